@@ -177,8 +177,8 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
   if (own !== undefined) return own;
   const data = getRevertData(error);
   if (data !== undefined) return decodeContractError(data, { cause: error, ...options });
-  const said = error instanceof BaseError ? error.shortMessage || error.details : String(error);
-  const message = said.replace(/\.$/, "");
+  const raw = error instanceof BaseError ? error.shortMessage || error.details : String(error);
+  const message = raw.replace(/\.$/, "");
   const names = listErrorNames(error);
   if (names.has("InsufficientFundsError")) return insufficientGas(error);
   if (names.has("ExecutionRevertedError")) {

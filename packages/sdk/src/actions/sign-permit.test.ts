@@ -28,7 +28,7 @@ function createClient(domain: TypedDataDomain, views: Readonly<Record<string, un
     DOMAIN_SEPARATOR: domainSeparator({ domain }),
     ...views,
   };
-  const node = {
+  const publicClient = {
     getCode: async () => undefined,
     getBlock: async () => ({ timestamp: 1_000n }),
     readContract: async ({ functionName }: { functionName: string }) => {
@@ -37,7 +37,7 @@ function createClient(domain: TypedDataDomain, views: Readonly<Record<string, un
     },
   };
   const wallet = createWalletClient({ account, transport: custom({ request: async () => assert.fail("asked") }) });
-  return { public: node as unknown as PublicClient, wallet, chainId: 137, market };
+  return { public: publicClient as unknown as PublicClient, wallet, chainId: 137, market };
 }
 
 const permitTypes = {

@@ -65,28 +65,28 @@ export async function signPermit(
 ): Promise<SignPermitReturnType> {
   const account = requireAccount(client);
   const { token, value } = parameters;
-  const node = client.public;
+  const publicClient = client.public;
   const unsupported = (cause?: unknown): Error => permitUnsupported(token, account.address, cause);
   let nonce: bigint;
   let separator: Hex;
   try {
     nonce = await readPermitNonce(client, token, account.address);
-    separator = await node.readContract({ address: token, abi: permitAbi, functionName: "DOMAIN_SEPARATOR" });
+    separator = await publicClient.readContract({ address: token, abi: permitAbi, functionName: "DOMAIN_SEPARATOR" });
   } catch (cause) {
     throw unsupported(cause);
   }
   // Contract accounts sign via ERC-1271, which ERC-2612 doesn't accept.
-  if (await isContractAccount(node, account.address)) throw unsupported();
+  if (await isContractAccount(publicClient, account.address)) throw unsupported();
   // DAI's permit is nonstandard: it grants an unlimited allowance, and the market can't forward it. An approval costs
   // no more.
-  const kind = await node
+  const kind = await publicClient
     .readContract({ address: token, abi: permitAbi, functionName: "PERMIT_TYPEHASH" })
     .catch(() => PERMIT_TYPEHASH);
   if (kind !== PERMIT_TYPEHASH) throw unsupported();
   const candidates = await listTokenDomains(client, token);
   const domain = candidates.find((candidate) => domainSeparator({ domain: candidate }) === separator);
   if (domain === undefined) throw unsupported();
-  const deadline = parameters.deadline ?? (await node.getBlock()).timestamp + DEFAULT_VALIDITY_S;
+  const deadline = parameters.deadline ?? (await publicClient.getBlock()).timestamp + DEFAULT_VALIDITY_S;
   const signature = await (client.wallet as WalletClient).signTypedData({
     account,
     domain,
@@ -111,10 +111,10 @@ const DOMAIN_FIELDS = ["name", "version", "chainId", "verifyingContract", "salt"
 
 /** Candidates for the token's domain. Its domain separator identifies the right one. */
 async function listTokenDomains(client: MarketClient, token: Address): Promise<readonly TypedDataDomain[]> {
-  const { public: node, chainId } = client;
+  const { public: publicClient, chainId } = client;
   const place = { chainId, verifyingContract: token };
   try {
-    const [fields, name, version, , , salt] = await node.readContract({
+    const [fields, name, version, , , salt] = await publicClient.readContract({
       address: token,
       abi: permitAbi,
       functionName: "eip712Domain",
@@ -123,8 +123,8 @@ async function listTokenDomains(client: MarketClient, token: Address): Promise<r
     const named = DOMAIN_FIELDS.filter((_, bit) => (Number(fields) >> bit) % 2 === 1);
     return [Object.fromEntries(named.map((member) => [member, domain[member]]))];
   } catch {
-    const name = await node.readContract({ address: token, abi: erc20Abi, functionName: "name" });
-    const version = await node
+    const name = await publicClient.readContract({ address: token, abi: erc20Abi, functionName: "name" });
+    const version = await publicClient
       .readContract({ address: token, abi: permitAbi, functionName: "version" })
       .catch(() => undefined);
     const versions = version === undefined ? ["1", "2"] : [version];

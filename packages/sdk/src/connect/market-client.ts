@@ -43,15 +43,15 @@ export async function createMarketClient(network: Network, given: Wallet): Promi
       'The network file lists no RPC endpoint. Pass one: connect({ rpc: "https://…" }).',
     );
   const chain = toChain(network);
-  const node = createPublicClient({ chain, transport, pollingInterval: 1_000 }) as PublicClient;
-  requireChain("RPC endpoint", await getChainId(node, "RPC endpoint"), chainId);
-  if ((await read(node.getCode({ address: market }))) === undefined)
+  const publicClient = createPublicClient({ chain, transport, pollingInterval: 1_000 }) as PublicClient;
+  requireChain("RPC endpoint", await getChainId(publicClient, "RPC endpoint"), chainId);
+  if ((await read(publicClient.getCode({ address: market }))) === undefined)
     throw new FatalError(
       "CONTRACT_MISSING",
       `There's no market at ${market} on chain ${chainId}. Check the network file.`,
     );
   return {
-    public: node,
+    public: publicClient,
     wallet: account === undefined ? (own as WalletClient) : createWalletClient({ account, chain, transport }),
     chainId,
     market,

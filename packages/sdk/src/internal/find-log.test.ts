@@ -126,13 +126,13 @@ test("skips the search for an unopened job, and finds an old one by bisecting co
 test("reports known agents even if the search doesn't finish", async () => {
   const call = () => encodeFunctionResult({ abi: jobMarketAbi, functionName: "authorizationOf", result: [5n, 0, 99] });
   const { client, ranges } = createEndpoint({ call, refuses: (length) => length > 10 && tenBlocks });
-  const told: unknown[] = [];
+  const found: unknown[] = [];
   const listing = listAgents(client, {
     provider: testAddress(2),
     fromBlock: 1,
     known: [{ agent: testAddress(3), token: testAddress(4) }],
-    onFound: ({ agent, validUntil }) => void told.push([agent, validUntil, ranges.length]),
+    onFound: ({ agent, validUntil }) => void found.push([agent, validUntil, ranges.length]),
   });
   await assertCode(listing, "SEARCH_INCOMPLETE");
-  assert.deepEqual(told, [[testAddress(3), 99, 0]]);
+  assert.deepEqual(found, [[testAddress(3), 99, 0]]);
 });

@@ -200,13 +200,13 @@ export async function locateJournal(client: MarketClient, address: Address): Pro
 const storesByUrl = new Map<string, SendingStore>();
 const storesByClient = new WeakMap<object, SendingStore>();
 
-function getStore(node: MarketClient["public"]): SendingStore {
-  const { url } = node.transport as { readonly url?: unknown };
-  const known = typeof url === "string" ? storesByUrl.get(url) : storesByClient.get(node);
+function getStore(publicClient: MarketClient["public"]): SendingStore {
+  const { url } = publicClient.transport as { readonly url?: unknown };
+  const known = typeof url === "string" ? storesByUrl.get(url) : storesByClient.get(publicClient);
   if (known !== undefined) return known;
   const store = memorySendingStore();
   if (typeof url === "string") storesByUrl.set(url, store);
-  else storesByClient.set(node, store);
+  else storesByClient.set(publicClient, store);
   return store;
 }
 

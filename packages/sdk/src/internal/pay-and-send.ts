@@ -37,7 +37,7 @@ async function launchJournaled<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   purpose: Purpose,
   call: EncodedCall,
-  options: Pick<SendOptions, "turn" | "spends"> = {},
+  options: Pick<SendOptions, "lock" | "spends"> = {},
 ): Promise<LaunchedCall> {
   const { client, clock } = sender;
   const account = requireAccount(client);

@@ -39,12 +39,12 @@ export async function resolvePending<Purpose extends string>(
   const { transactions, askedWalletAt, askedBatch } = await sender.load();
   for (const attempt of groupAttempts(transactions)) {
     const [sent] = attempt;
-    const fate = await findOutcome(sender, attempt);
-    if (fate === "dead") continue;
-    if (fate !== "possible") {
-      if (sent.purpose !== goal || fate.status !== "success") continue;
+    const outcome = await findOutcome(sender, attempt);
+    if (outcome === "dead") continue;
+    if (outcome !== "possible") {
+      if (sent.purpose !== goal || outcome.status !== "success") continue;
       // Mined after the caller looked at the chain.
-      return { ...sent, hash: (await awaitReceipt(client, fate.transactionHash, getWriteOptions(sender))).hash };
+      return { ...sent, hash: (await awaitReceipt(client, outcome.transactionHash, getWriteOptions(sender))).hash };
     }
     logger.info("send.resume", { ...about, hash: sent.hash, purpose: sent.purpose });
     let result: WriteResult;

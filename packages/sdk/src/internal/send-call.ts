@@ -150,11 +150,11 @@ async function requireChain(client: MarketClient): Promise<void> {
 const knownContracts = new WeakMap<MarketClient["public"], Set<Address>>();
 
 /** A call to an address without code succeeds, and does nothing. */
-async function requireContract({ public: node, chainId }: MarketClient, address: Address): Promise<void> {
-  const known = knownContracts.get(node) ?? new Set();
-  knownContracts.set(node, known);
+async function requireContract({ public: publicClient, chainId }: MarketClient, address: Address): Promise<void> {
+  const known = knownContracts.get(publicClient) ?? new Set();
+  knownContracts.set(publicClient, known);
   if (known.has(address)) return;
-  if ((await read(node.getCode({ address }))) === undefined) {
+  if ((await read(publicClient.getCode({ address }))) === undefined) {
     throw new FatalError(
       "CONTRACT_MISSING",
       `There's no contract at ${address} on chain ${chainId}. Nothing was sent. Check the addresses of market and token.`,

@@ -1,11 +1,12 @@
 import { leastQuorum } from "@quorate/core";
-import { completeJobOptions, getMaxEscrow, type JobWishes } from "../requester/build-request.ts";
+import { completeJobOptions, getMaxEscrow } from "../requester/build-request.ts";
+import type { JobOptions } from "./options.ts";
 
 /** Seats, spares and shadows that the contract takes for one job. */
 const MAX_PANEL = 16;
 
 /** The most that one job can cost, in base units. */
-export function getMaxJobCost(options: JobWishes): bigint {
+export function getMaxJobCost(options: JobOptions): bigint {
   return getMaxEscrow(completeJobOptions(options));
 }
 
@@ -14,7 +15,7 @@ export function getMaxJobCost(options: JobWishes): bigint {
  *
  * @param seats Default: the next odd number, which is the next size that outvotes one more faulty provider.
  */
-export function getSecondPanelOptions(first: JobWishes, seats?: number): JobWishes {
+export function getSecondPanelOptions(first: JobOptions, seats?: number): JobOptions {
   const terms = completeJobOptions(first);
   const size = seats ?? Math.min(MAX_PANEL, terms.seats + 1 + (terms.seats % 2));
   return {
@@ -29,6 +30,6 @@ export function getSecondPanelOptions(first: JobWishes, seats?: number): JobWish
 /**
  * The most that a run can cost, in base units: a first panel that is paid in full, and the second one if it's allowed.
  */
-export function getMaxRunCost(options: JobWishes, secondPanel: boolean): bigint {
+export function getMaxRunCost(options: JobOptions, secondPanel: boolean): bigint {
   return getMaxJobCost(options) + (secondPanel ? getMaxJobCost(getSecondPanelOptions(options)) : 0n);
 }

@@ -2,13 +2,14 @@ import { FatalError, isQuorateError, RetryableError, readProgramResult, systemCl
 import type { Hex } from "viem";
 import { getFunds } from "../actions/get-funds.ts";
 import { getBlockHead } from "../internal/head.ts";
-import { completeJobOptions, getMaxEscrow, type JobWishes } from "../requester/build-request.ts";
+import { completeJobOptions, getMaxEscrow } from "../requester/build-request.ts";
 import { makePackage, type PreparedPackage } from "../requester/make-package.ts";
 import type { JobClient } from "./client.ts";
 import { type GatheredOffers, getCandidates, hasAddress, uniqueAddresses } from "./gather-offers.ts";
 import { getJobResult, waitForSettlement } from "./get-job-result.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
 import { openJobOfRun } from "./open-requested-job.ts";
+import type { JobOptions } from "./options.ts";
 import { getRunCost, replaceAttempts, saveRun } from "./run-record.ts";
 import {
   filterSeatable,
@@ -152,7 +153,7 @@ export async function isUnpaid(
 export async function publishJob(
   client: JobClient,
   before: Run,
-  job: { readonly prepared: PreparedPackage; readonly wishes: JobWishes; readonly label: string | undefined },
+  job: { readonly prepared: PreparedPackage; readonly wishes: JobOptions; readonly label: string | undefined },
   local: LocalState,
   { signal, onEvent }: RunOptions,
 ): Promise<Run> {
@@ -222,7 +223,7 @@ async function planRepair(client: JobClient, run: Run, candidates: Run["candidat
 async function requestSecondPanel(
   client: JobClient,
   run: Run,
-  wishes: JobWishes,
+  wishes: JobOptions,
   local: LocalState,
   options: RunOptions,
 ): Promise<Run> {
@@ -268,9 +269,9 @@ async function explainEnd(
   if (!(cause instanceof FatalError)) throw cause;
   const dishonest = end?.unconfirmed ? "" : (end?.dishonest.join(", ") ?? "");
   const who = dishonest === "" ? "" : ` These providers revealed a wrong result: ${dishonest}.`;
-  const doubt = end?.unconfirmed ? " The providers' exact engine couldn't run here, so either side may be wrong." : "";
+  const caveat = end?.unconfirmed ? " The providers' exact engine couldn't run here, so either side may be wrong." : "";
   const repair = obstacle ? OBSTACLES[obstacle] : run.attempts.length > 1 ? " This was already the second panel." : "";
-  return new FatalError(cause.code, `${cause.message}${who}${doubt}${repair}`, {
+  return new FatalError(cause.code, `${cause.message}${who}${caveat}${repair}`, {
     details: { ...cause.details, jobId, cost: String(getRunCost(run)), dishonest },
     ...(cause.docsPath === undefined ? {} : { docsPath: cause.docsPath }),
   });

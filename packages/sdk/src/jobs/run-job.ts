@@ -2,12 +2,13 @@ import { encodePackage, FatalError, type Package, RetryableError, systemClock, u
 import { bytesToHex, type Hex, sha256 } from "viem";
 import { encodeFiles } from "../internal/encode-files.ts";
 import { requireAccount } from "../internal/send-call.ts";
-import { completeJobOptions, getMaxEscrow, type JobWishes } from "../requester/build-request.ts";
+import { completeJobOptions, getMaxEscrow } from "../requester/build-request.ts";
 import { makePackage, type PreparedPackage } from "../requester/make-package.ts";
 import { getMaxJobCost } from "./budget.ts";
 import type { JobClient } from "./client.ts";
 import { finishRun, isUnpaid, publishJob, requireFunds } from "./finish-run.ts";
 import { requireSuccess, runLocally } from "./local-run.ts";
+import type { JobOptions } from "./options.ts";
 import { type ResolvedRunTerms, resolveRunTerms } from "./prices.ts";
 import { findRun, loadRun, RUN_PREFIX, replaceAttempts } from "./run-record.ts";
 import type { Unlock } from "./run-store.ts";
@@ -145,7 +146,7 @@ function resolveRun(parameters: RunParameters): ResolvedRunTerms {
 /**
  * Leaves out the budget and the way of voting: a call that differs only in those must not pay for the same job again.
  */
-function getFingerprint(client: JobClient, pkg: Package, terms: JobWishes, parameters: RunParameters): string {
+function getFingerprint(client: JobClient, pkg: Package, terms: JobOptions, parameters: RunParameters): string {
   const request = Object.values(completeJobOptions({ ...terms, setVotes: false })).map((value) =>
     String(value).toLowerCase(),
   );

@@ -8,8 +8,8 @@ const providers = (count: number): Address[] =>
   Array.from({ length: count }, (_, n) => numberToHex(n + 1, { size: 20 }));
 const base = { token: numberToHex(99, { size: 20 }), priceCeiling: 100n };
 
-function plan({ seats = 3, quorum = 2, known = 9, liars: dishonestProviders = 0, budget = 10_000n }) {
-  const end = { panel: providers(seats), dishonest: providers(dishonestProviders), unable: [] };
+function plan({ seats = 3, quorum = 2, known = 9, liars = 0, budget = 10_000n }) {
+  const end = { panel: providers(seats), dishonest: providers(liars), unable: [] };
   const { options, obstacle } = planSecondPanel({
     options: { ...base, seats, quorum },
     end,

@@ -1,11 +1,12 @@
 import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core";
 import type { Address } from "viem";
 import { getStanding } from "../actions/get-standing.ts";
-import { completeJobOptions, type JobWishes } from "../requester/build-request.ts";
+import { completeJobOptions } from "../requester/build-request.ts";
 import { filterTrusted, listProviders } from "../requester/list-providers.ts";
 import { getMaxJobCost, getSecondPanelOptions } from "./budget.ts";
 import type { JobClient } from "./client.ts";
 import { hasAddress, type PanelPreferences, uniqueAddresses } from "./gather-offers.ts";
+import type { JobOptions } from "./options.ts";
 import type { AttemptOutcome, RunAttempt, SecondPanelPlan } from "./types.ts";
 
 type End = NonNullable<RunAttempt["end"]>;
@@ -13,7 +14,7 @@ type End = NonNullable<RunAttempt["end"]>;
 /** Parameters of {@link planSecondPanel}. */
 export type SecondPanelParameters = {
   /** The first job's options. */
-  readonly options: JobWishes;
+  readonly options: JobOptions;
   readonly end: Pick<End, "panel" | "dishonest" | "unable">;
   /** Trusted providers that may make an offer. */
   readonly candidates: readonly Address[];
@@ -79,7 +80,7 @@ export async function findCandidates(
 export async function filterSeatable(
   { client }: Pick<JobClient, "client">,
   providers: readonly Address[],
-  { acceptProbation }: Pick<JobWishes, "acceptProbation">,
+  { acceptProbation }: Pick<JobOptions, "acceptProbation">,
 ): Promise<readonly Address[]> {
   if (acceptProbation === true) return providers;
   const standings = await Promise.all(providers.map((provider) => getStanding(client, { provider })));
@@ -87,7 +88,7 @@ export async function filterSeatable(
 }
 
 /** The options that a request was made with, except its offer window. */
-export function getRequestOptions(request: Request): JobWishes {
+export function getRequestOptions(request: Request): JobOptions {
   const { token, priceCeiling, bond, carrierFee, seats, quorum, spares, shadows, flags, callback, callbackGas } =
     request;
   const { calloutBps, standbyBps, commitWindow, revealWindow } = request;

@@ -1,7 +1,6 @@
 import type { Request } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Address, Hex } from "viem";
-import type { JobWishes } from "../requester/build-request.ts";
 import type { DiagnoseOffersOptions } from "../requester/collect-offers.ts";
 import type { ReceivedOffer } from "../requester/examine-offer.ts";
 import type { JobView } from "../requester/job-view.ts";
@@ -9,12 +8,13 @@ import type { MakePackageParameters } from "../requester/make-package.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "../requester/open-selected-job.ts";
 import type { PublishVia } from "../requester/publish.ts";
 import type { Selection } from "../trust/select-offers.ts";
+import type { JobOptions } from "./options.ts";
 
 /** What to run, and on which terms. */
 export type RunParameters = {
   readonly package: Omit<MakePackageParameters, "packageKey">;
   /** Terms of the first job. A second panel gets the same ones with more seats. */
-  readonly options: JobWishes;
+  readonly options: JobOptions;
   /**
    * `two-first` pays two providers, which have to agree, and asks three only if they don't. It needs a second panel.
    * Default `majority`: the seats of `options`.
@@ -112,7 +112,7 @@ export type RunProposal = {
 
 /** The terms of a second panel, or what rules one out. */
 export type SecondPanelPlan =
-  | { readonly options: JobWishes; readonly obstacle?: undefined }
+  | { readonly options: JobOptions; readonly obstacle?: undefined }
   | { readonly options?: undefined; readonly obstacle: "providers" | "budget" };
 
 /** Progress of a run. */

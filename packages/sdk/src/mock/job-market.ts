@@ -144,7 +144,7 @@ export function mockJobMarket(): MockJobMarket {
     return encodeFunctionResult({ abi: jobMarketAbi, functionName: "jobState", result });
   };
 
-  const node = mockNode(({ method, params = [] }: NodeCall) => {
+  const endpoint = mockNode(({ method, params = [] }: NodeCall) => {
     switch (method) {
       case "eth_chainId":
         return numberToHex(CHAIN_ID);
@@ -181,8 +181,8 @@ export function mockJobMarket(): MockJobMarket {
     accepts,
     requester: MARKET,
     providers: PROVIDERS,
-    client: createPublicClient({ transport: node.transport }) as PublicClient,
-    listen: node.listen,
+    client: createPublicClient({ transport: endpoint.transport }) as PublicClient,
+    listen: endpoint.listen,
     certificate(result, { kind = "good", prepared, shows = "everything", title } = {}) {
       const bytes = typeof result === "string" ? utf8(result) : result;
       const request = buildRequest({

@@ -216,7 +216,7 @@ function createKeyedSubject(options: SubjectOptions, others: () => Promise<reado
           { docsPath: "protocol/queries.md#what-the-subjects-client-checks" },
         );
       const { shown, record } = findRecordForStatement(records, request.statement);
-      const [asked, now, code, doubt] = await Promise.all([
+      const [asked, now, code, keyProblem] = await Promise.all([
         readRoot(client, { dataset: request.dataset, root: request.root }),
         readRoot(client, { dataset: request.dataset, root: shownRoot }),
         read(client.public.getCode({ address: request.verifier })),
@@ -245,7 +245,7 @@ function createKeyedSubject(options: SubjectOptions, others: () => Promise<reado
         chainFacts: {
           root: isAddressEqual(onChain.provider, provider) ? root : { ...root, publishedAt: 0, askable: false },
           verifierCodeHash: keccak256(code ?? "0x"),
-          keySignerOk: doubt === undefined,
+          keySignerOk: keyProblem === undefined,
         },
         knownVerifiers: verifiers,
         domain,

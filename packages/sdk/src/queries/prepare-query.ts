@@ -253,8 +253,8 @@ async function requireKey(
     isAddressEqual(key.provider, listed.provider) && key.dataset === listed.dataset && isAddressEqual(key.asker, asker);
   if (!isOurs) throw keyInvalid("it is for another provider, dataset or asker");
   if (key.expiry < now + MIN_KEY_LIFETIME_S) throw keyInvalid("it ends too soon");
-  const doubt = await findKeyProblem(client, listed, signed, now);
-  if (doubt !== undefined) throw keyInvalid(doubt);
+  const problem = await findKeyProblem(client, listed, signed, now);
+  if (problem !== undefined) throw keyInvalid(problem);
 }
 
 function keyInvalid(why: string): FatalError {

@@ -73,11 +73,11 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
       const signed = await agent.questionKey({ dataset, asker: zeroAddress });
       // Anyone who could substitute their own key could read the enrollment code and the identity document.
       const isOurs = isAddressEqual(signed.key.provider, provider);
-      const doubt = isOurs ? await channel.findKeyProblem(signed) : "it is another provider's";
-      if (doubt !== undefined) {
+      const problem = isOurs ? await channel.findKeyProblem(signed) : "it is another provider's";
+      if (problem !== undefined) {
         throw new FatalError(
           "QUESTION_KEY_INVALID",
-          `The data provider's one-time key can't be used: ${doubt}. Nothing was sent. Check the URL.`,
+          `The data provider's one-time key can't be used: ${problem}. Nothing was sent. Check the URL.`,
         );
       }
       const { encryptionKey } = signed.key;

@@ -20,13 +20,13 @@ class CountingSource {
 test("jobs that are followed together share requests for the latest block", async (t) => {
   let now = 1;
   t.mock.method(performance, "now", () => now);
-  const node = new CountingSource();
-  const shared = cacheHead(node as unknown as BlockSource, 250);
+  const source = new CountingSource();
+  const shared = cacheHead(source as unknown as BlockSource, 250);
   for (; now <= 250; now += 10) assert.equal((await shared.latest()).number, 1);
   assert.deepEqual([shared.name, shared.answered?.(), shared.finalized], ["node", 1, undefined]);
 
-  node.isDown = true;
+  source.isDown = true;
   await assert.rejects(shared.latest(), /down/, "an old answer doesn't hide an outage");
-  node.isDown = false;
+  source.isDown = false;
   assert.equal((await shared.latest()).number, 2, "and a failure isn't kept");
 });

@@ -48,7 +48,7 @@ export async function* collectOffers(
   const timer = setTimeout(stop, Math.min(leftMs, options.timeoutMs ?? Number.POSITIVE_INFINITY, 2 ** 31 - 1));
   const perSender = new Map<string, readonly number[]>();
   const trusted = new Set(context.policy.allow.map(({ provider }) => provider.toLowerCase()));
-  let strangers = 0;
+  let unlistedCount = 0;
   try {
     for await (const envelope of context.relays.subscribe(jobId, { signal: controller.signal })) {
       if (envelope.kind !== "offer") continue;
@@ -58,10 +58,10 @@ export async function* collectOffers(
       perSender.set(sender, [...recent, performance.now()]);
       const opened = await readOffer(context, record, envelope);
       if (opened.kind === "unusable" || !trusted.has(opened.offer.provider.toLowerCase())) {
-        strangers += 1;
-        if (strangers === MAX_FROM_UNLISTED + 1)
+        unlistedCount += 1;
+        if (unlistedCount === MAX_FROM_UNLISTED + 1)
           context.logger.warn("offers.too-many", { jobId, examined: MAX_FROM_UNLISTED });
-        if (strangers > MAX_FROM_UNLISTED) continue;
+        if (unlistedCount > MAX_FROM_UNLISTED) continue;
       }
       const received = opened.kind === "unusable" ? opened : await judgeReceived(context, record, opened);
       context.logger.info("offers.received", {

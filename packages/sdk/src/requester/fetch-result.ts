@@ -79,9 +79,9 @@ export async function fetchResult(
       { docsPath: "protocol/lifecycle.md#money" },
     );
   }
-  const speakers = await recoverSenders(context, record);
+  const senders = await recoverSenders(context, record);
   const isReport = job.outcome === Outcome.Report;
-  const openings = sure && !isReport ? [] : await readOpenings(context, record, speakers, signal);
+  const openings = sure && !isReport ? [] : await readOpenings(context, record, senders, signal);
   const signed = sure ? undefined : findQuorumVote(openings, record.request.quorum);
   if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
     throw new RetryableError(
@@ -120,13 +120,13 @@ export async function fetchResult(
   const reach = { isReached: false };
   const delivered = new Pulse();
   const done = new AbortController();
-  void listenForDeliveries(context, jobId, speakers, delivered, done.signal);
+  void listenForDeliveries(context, jobId, senders, delivered, done.signal);
   try {
     for (;;) {
       const result = await tryDeliveries(
         context,
         record,
-        { panel, senders: speakers, resultKey, hashPrefix: job.resultHashPrefix },
+        { panel, senders, resultKey, hashPrefix: job.resultHashPrefix },
         tried,
         limit,
         reach,
@@ -162,11 +162,11 @@ export async function fetchResult(
 async function listenForDeliveries(
   context: RequesterContext,
   jobId: Hex,
-  speakers: Expected["senders"],
+  senders: Expected["senders"],
   delivered: Pulse,
   signal: AbortSignal,
 ): Promise<void> {
-  const awaited = new Set([...speakers.values()].flatMap((senders) => [...senders]));
+  const awaited = new Set([...senders.values()].flatMap((accounts) => [...accounts]));
   try {
     for await (const { kind, sender } of context.relays.subscribe(jobId, { signal })) {
       if (kind === "delivery" && awaited.delete(sender.toLowerCase())) delivered.fire();
@@ -183,7 +183,7 @@ async function listenForDeliveries(
 async function readOpenings(
   context: RequesterContext,
   { jobId, request, selection }: JobRecord,
-  speakers: Expected["senders"],
+  senders: Expected["senders"],
   signal: AbortSignal | undefined,
 ): Promise<readonly OpeningBody[]> {
   if (selection === undefined) return [];
@@ -192,7 +192,7 @@ async function readOpenings(
   return envelopes.flatMap(({ kind, sender, body }) => {
     if (kind !== "opening") return [];
     const provider = voting[body.opening.place]?.provider.toLowerCase();
-    return provider !== undefined && speakers.get(provider)?.has(sender.toLowerCase()) === true ? [body] : [];
+    return provider !== undefined && senders.get(provider)?.has(sender.toLowerCase()) === true ? [body] : [];
   });
 }
 

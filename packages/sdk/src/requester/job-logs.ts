@@ -78,7 +78,7 @@ export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
 ): Promise<JobLog<Name> | undefined> {
   const hinted = await findJobLogInBlock(client, jobId, name, hint).catch(() => undefined);
   if (hinted !== undefined) return hinted;
-  const search = { mostRequests: QUICK_SEARCH_REQUESTS, isOldestFirst: name === "JobSettled", signal };
+  const search = { maxRequests: QUICK_SEARCH_REQUESTS, isOldestFirst: name === "JobSettled", signal };
   try {
     const log = await findLog(client, [getSelector(name), jobId], fromBlock, search);
     return log === undefined ? undefined : decode(client, log, name);

@@ -1,9 +1,9 @@
 import type { Hex, TaskResult } from "@quorate/core";
 import { BatchOpener } from "../jobs/batch/opener.ts";
+import type { JobOptions } from "../jobs/options.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../tasks/job-tasks.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
 import { DEFAULT_TASKS_PER_JOB, endedWithoutResult } from "../tasks/trial.ts";
-import type { JobWishes } from "./build-request.ts";
 import type { RequesterContext } from "./context.ts";
 import { fetchResult } from "./fetch-result.ts";
 import type { MakePackageParameters } from "./make-package.ts";
@@ -16,7 +16,7 @@ export type MapParameters = Omit<MakePackageParameters, "packageKey"> & {
   /** Tasks per job, which share the manifest's limits. Default 100. */
   readonly perJob?: number;
   /** The options for each job. */
-  readonly wishes: JobWishes;
+  readonly wishes: JobOptions;
   /** Your name for the jobs, numbered if there are several. It stays in the key store. */
   readonly label?: string;
   /** Lets everyone read the program, data and results. Default false. */

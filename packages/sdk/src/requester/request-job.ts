@@ -12,7 +12,8 @@ import { type Address, bytesToBigInt, bytesToHex, type Hex, hexToBytes, isAddres
 import { getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
 import { requireAccount } from "../internal/send-call.ts";
-import { buildRequest, getMaxEscrow, type JobWishes } from "./build-request.ts";
+import type { JobOptions } from "../jobs/options.ts";
+import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import type { RequesterContext } from "./context.ts";
 import { deriveJobKeys, publicSecret } from "./derive-job-keys.ts";
 import type { PreparedPackage } from "./make-package.ts";
@@ -24,7 +25,7 @@ import { requireRecord } from "./recover-job.ts";
 export type RequestJobParameters = {
   /** From `makePackage`. */
   readonly prepared: PreparedPackage;
-  readonly wishes: JobWishes;
+  readonly wishes: JobOptions;
   /** How providers learn of it. Default `relays`. */
   readonly via?: PublishVia;
   /** Your name for the job. It stays in the key store. */

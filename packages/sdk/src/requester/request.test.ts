@@ -15,14 +15,15 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import type { MarketClient } from "../client.ts";
-import { buildRequest, getMaxEscrow, type JobWishes } from "./build-request.ts";
+import type { JobOptions } from "../jobs/options.ts";
+import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import { deriveJobKeys, deriveRequesterSecret, deriveRequesterSecrets } from "./derive-job-keys.ts";
 import { makePackage } from "./make-package.ts";
 import { previewPackage } from "./preview-package.ts";
 
 const prepared = makePackage({ manifest: buildManifest(), files: { "main.js": 'print("42")' } });
 
-function makeRequest(wishes: Partial<JobWishes> = {}): ReturnType<typeof buildRequest> {
+function makeRequest(wishes: Partial<JobOptions> = {}): ReturnType<typeof buildRequest> {
   return buildRequest({
     wishes: { token: testAddress(0x70ce), priceCeiling: 1_000n, ...wishes },
     requester: testAddress(1),

@@ -118,8 +118,8 @@ export function endedWithoutResult(error: unknown): boolean {
 }
 
 /** Finds the line of a program's diagnostics that says why it failed: the last one that isn't part of a stack trace. */
-export function findErrorLine(said: string): string {
-  const lines = said.split("\n").filter((line) => line.trim() !== "");
+export function findErrorLine(diagnostics: string): string {
+  const lines = diagnostics.split("\n").filter((line) => line.trim() !== "");
   const thrown = lines.find((line) => line.startsWith("Uncaught "));
   return thrown ?? lines.findLast((line) => !/^(\s|stack traceback:|note: )/.test(line)) ?? lines.at(-1) ?? "";
 }

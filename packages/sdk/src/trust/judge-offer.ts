@@ -72,11 +72,11 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
   if (offer.expiry <= facts.now && !facts.faults.includes("Expired")) against.push(faultReasons.Expired);
 
   // The market's fault for the signer is more specific.
-  const doubt =
+  const problem =
     facts.backing === undefined || facts.faults.length > 0
       ? undefined
       : findBackingProblem(policy, offer, facts.backing);
-  if (doubt !== undefined) against.push(doubt);
+  if (problem !== undefined) against.push(problem);
   if (denied !== undefined)
     against.push(`the provider is on the deny list${denied.reason ? `: ${denied.reason}` : ""}`);
   const { highestPrice, leastBond } = policy.tokens?.[facts.request.token.toLowerCase()] ?? policy;

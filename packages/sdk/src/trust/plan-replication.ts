@@ -40,12 +40,12 @@ export function planReplication(history: TrustedHistory, policy: Pick<TrustPolic
       aligned: (aligned + 1) / (jobs - missed + 2),
     }))
     .sort((a, b) => b.answers * b.aligned - a.answers * a.aligned);
-  const stranger = { answers: 0.5, aligned: 0.5 };
+  const unknown = { answers: 0.5, aligned: 0.5 };
   let best: ReplicationPlan | undefined;
   for (let seats = leastSeats; seats <= mostSeats; seats++) {
     const quorum = leastQuorum(seats);
     for (let spares = 0; spares <= Math.min(mostSpares, 16 - seats); spares++) {
-      const panel = Array.from({ length: seats + spares }, (_, index) => ranked[index] ?? stranger);
+      const panel = Array.from({ length: seats + spares }, (_, index) => ranked[index] ?? unknown);
       const chance = getQuorumProbability(panel, seats, quorum);
       const plan = { seats, quorum, spares, chance, belowTarget: chance < target };
       if (!plan.belowTarget) return plan;
