@@ -189,9 +189,13 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
     );
   }
   if (names.has("RpcRequestError")) {
-    return new RetryableError("NODE_REFUSED", `The node refused the request: ${message}. Try another node.`, {
-      cause: error,
-    });
+    return new RetryableError(
+      "NODE_REFUSED",
+      `The RPC endpoint refused the request: ${message}. Try another endpoint.`,
+      {
+        cause: error,
+      },
+    );
   }
   return new RetryableError(
     "NODE_UNREACHABLE",

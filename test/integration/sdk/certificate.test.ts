@@ -172,7 +172,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const other = await check(everything, { client: elsewhere });
     assert.deepEqual(
       [other.verdict, other.sentence],
-      ["unknown", "Not known yet. The node serves chain 1, not 31337. Use a node on that chain."],
+      ["unknown", "Not known yet. The RPC endpoint serves chain 1, not 31337. Use one on that chain."],
     );
     assert.equal((await check(everything, { rpc: ["http://127.0.0.1:9"] })).verdict, "unknown");
   });

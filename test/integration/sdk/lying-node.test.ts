@@ -131,7 +131,7 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
   test("alone, it gets no package key with forged offers, and does not stop honest ones", async () => {
     const by = requesterOn([liar.url]);
     const { job, received } = await offered(by, true);
-    assert.match(reasonsOf(received).join(), /^only one node says that 0x\w+ may sign for the provider/);
+    assert.match(reasonsOf(received).join(), /^only one RPC endpoint says that 0x\w+ may sign for the provider/);
     assert.equal((await by.selectOffers(job.jobId, received)).complete, false);
     seen.length = 0;
     await assertCode(insist(by, job, received), "OFFER_DOUBTFUL");
@@ -195,7 +195,7 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
       v: hex(yParity ?? 0),
     };
     const { received } = await offered(requesterOn([liar.url]), true);
-    assert.match(reasonsOf(received).join(), /^only one node says/);
+    assert.match(reasonsOf(received).join(), /^only one RPC endpoint says/);
   });
 
   test("an honest node beside it is enough to notice, two are enough to go on", async () => {

@@ -926,8 +926,8 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       return offer?.kind === "offer" ? offer.judgement.reasons.join() : String(offer?.reason);
     };
     assert.match(await reasonsWith(known, two), /^its answer was accepted in \d+ of \d+ jobs that count$/);
-    assert.match(await reasonsWith(madeUp, two), /^only one node, or an index, reports its track record/);
-    assert.match(await reasonsWith(known, oneNode), /^only one node, or an index, reports its track record/);
+    assert.match(await reasonsWith(madeUp, two), /^only one RPC endpoint or indexer reports its track record/);
+    assert.match(await reasonsWith(known, oneNode), /^only one RPC endpoint or indexer reports its track record/);
   });
 
   test("a request can be announced on chain, and the wallet can be one that signs and sends by itself", async () => {

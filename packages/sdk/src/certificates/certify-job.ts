@@ -39,7 +39,7 @@ export async function certifyJob(
     (["JobOpened", "JobSettled"] as const).map((name) => findJobLog(context, jobId, name, record.createdAtBlock)),
   );
   if (opened === undefined || settled === undefined) {
-    throw new RetryableError("NODE_REFUSED", `The node has no events of job ${jobId}. Ask another one.`);
+    throw new RetryableError("NODE_REFUSED", `The RPC endpoint has no events of job ${jobId}. Ask another one.`);
   }
   const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
   return {

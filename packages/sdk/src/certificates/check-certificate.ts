@@ -165,7 +165,7 @@ export async function checkCertificate(
       if (error instanceof FatalError) return stop("chain", "refused", error.message);
       const silence = isQuorateError(error)
         ? error.message
-        : "The chain did not answer. Try again, or use another node.";
+        : "The chain did not answer. Try again, or use another RPC endpoint.";
       return stop("chain", "unknown", silence);
     }
     found = { ...found, settlement };

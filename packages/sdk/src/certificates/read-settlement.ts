@@ -61,14 +61,14 @@ async function readState(
   if (served !== chainId) {
     throw new RetryableError(
       "NODE_REFUSED",
-      `The node serves chain ${served}, not ${chainId}. Use a node on that chain.`,
+      `The RPC endpoint serves chain ${served}, not ${chainId}. Use one on that chain.`,
     );
   }
   const read = { address: market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
   const { phase, outcome, resultHash, agreeing, seats } = await client.readContract(read);
   if (phase === 0) {
     throw contradiction(
-      "The market has no such job. If it's only minutes old, your node may be behind. Ask another one.",
+      "The market has no such job. If it's only minutes old, your RPC endpoint may be behind. Ask another one.",
     );
   }
   if (phase !== ACCEPTED || outcome !== Outcome.Ok) {

@@ -26,7 +26,7 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
     if (verdict === "insufficient-funds") throw insufficientGas(cause);
     throw new RetryableError(
       "TRANSACTION_REJECTED",
-      `The node refused transaction ${hash}: ${getShortMessage(cause)}. Nothing was sent. ${REMEDIES[verdict] ?? "Try again, or use another node."}`,
+      `The RPC endpoint refused transaction ${hash}: ${getShortMessage(cause)}. Nothing was sent. ${REMEDIES[verdict] ?? "Try again, or use another RPC endpoint."}`,
       { cause, details: { hash } },
     );
   }

@@ -79,7 +79,9 @@ test("doesn't mistake a rate limit for a range limit, and grows a reduced range 
 test("searches all that a pruned endpoint has, from either end", async () => {
   const pruned = { code: 4444, message: "pruned history unavailable" };
   const { client } = createEndpoint({ logsAt: [HEAD - 600], refuses: (_, from) => from < HEAD - 600 && pruned });
-  await assert.rejects(search(client, 1), { message: /left out blocks 1 to 15799399. Your node doesn't keep them/ });
+  await assert.rejects(search(client, 1), {
+    message: /left out blocks 1 to 15799399. Your RPC endpoint doesn't keep them/,
+  });
   assert.equal((await findLog(client, [], 1, { isOldestFirst: true }))?.blockNumber, HEAD - 600);
 });
 

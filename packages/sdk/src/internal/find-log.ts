@@ -71,14 +71,14 @@ export async function* findLogs(
   const incomplete = (why: string, cause?: unknown): FatalError =>
     new FatalError(
       "SEARCH_INCOMPLETE",
-      `The search covered ${all - (last - first + 1)} of ${all} blocks, and left out blocks ${first} to ${last}. ${why} Use a node that keeps all events and searches long ranges of blocks.`,
+      `The search covered ${all - (last - first + 1)} of ${all} blocks, and left out blocks ${first} to ${last}. ${why} Use an RPC endpoint that keeps all events and searches long ranges of blocks.`,
       { cause, details: { fromBlock: first, toBlock: last } },
     );
   for (let requests = 0; first <= last; requests += 1) {
     signal?.throwIfAborted();
     const isInfeasible = requests >= MAX_REQUESTS.hopeless && requests + (last - first) / range > MAX_REQUESTS.whole;
     if (isInfeasible || requests >= maxRequests)
-      throw incomplete(`Your node searches ${range} at a time, so the rest would take too long.`);
+      throw incomplete(`Your RPC endpoint searches ${range} at a time, so the rest would take too long.`);
     const length = Math.min(range, last - first + 1);
     const from = isForward ? first : last - length + 1;
     const blocks = { fromBlock: numberToHex(from), toBlock: numberToHex(from + length - 1) };
@@ -91,7 +91,7 @@ export async function* findLogs(
       const isOfSize = error instanceof BaseError && kind !== "rate" && kind !== "plan" && kind !== "missing";
       answers = 0;
       if (kind === "pruned" && isForward) isForward = false;
-      else if (kind === "pruned" && length === 1) throw incomplete("Your node doesn't keep them.", error);
+      else if (kind === "pruned" && length === 1) throw incomplete("Your RPC endpoint doesn't keep them.", error);
       else if (!isOfSize || length === 1) throw toContractError(error);
       else if (kind === "range" && max !== undefined && max < length) [range, ceiling] = [max, max];
       // Also shrink after an unrecognized message or a timeout, since every endpoint reports this differently.

@@ -83,8 +83,8 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
     // The ID becomes part of a path, so it must be exactly 32 bytes of hex.
     if (!FILE.test(name)) {
       throw what === "job"
-        ? new FatalError("JOB_ID_INVALID", "A job id is 0x and 64 hex digits.")
-        : new FatalError("QUERY_ID_INVALID", "The id of a query is 0x and 64 hex digits.");
+        ? new FatalError("JOB_ID_INVALID", "A job ID is 0x and 64 hex digits.")
+        : new FatalError("QUERY_ID_INVALID", "A query ID is 0x and 64 hex digits.");
     }
     return name;
   };

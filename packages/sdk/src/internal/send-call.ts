@@ -140,7 +140,7 @@ async function requireChain(client: MarketClient): Promise<void> {
   if (found !== client.chainId) {
     throw new FatalError(
       "WRONG_CHAIN",
-      `The node serves chain ${found}, the market is on chain ${client.chainId}. Nothing was signed. Point the client at a node of chain ${client.chainId}.`,
+      `The RPC endpoint serves chain ${found}, but the market is on chain ${client.chainId}. Nothing was signed. Use an endpoint for chain ${client.chainId}.`,
       { details: { found, required: client.chainId } },
     );
   }

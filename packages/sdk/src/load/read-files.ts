@@ -55,7 +55,7 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
     if (!isSafeFileName(name))
       throw new FatalError(
         "USAGE_FILE",
-        `"${name}" cannot be the name of a file in a package: letters, digits, dots, dashes and underscores can. Rename it, or give it another name there: ${safeFileNames([basename(name)])[0]}=${shellWord(path)}`,
+        `"${name}" cannot be the name of a file in a package. Use only letters, digits, dots, dashes and underscores. Rename it, or give it another name there: ${safeFileNames([basename(name)])[0]}=${shellWord(path)}`,
       );
     if (files.has(name))
       throw new FatalError(

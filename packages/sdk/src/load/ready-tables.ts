@@ -54,7 +54,7 @@ export async function withPreparedTables(
         return prepareTable(cells, program, { ...answers, name: file, settings });
       },
     );
-    if (input === undefined) throw new Error("A table without doubts has an input.");
+    if (input === undefined) throw new Error("An unambiguous table always has an input.");
     const { isCopy, report } = input;
     const own = isCopy && !isExtra ? name.replace(/(\.\w+)?$/, ".csv") : name;
     prepared.set(files.has(own) ? name : own, input.bytes);

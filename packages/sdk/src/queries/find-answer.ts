@@ -58,7 +58,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
     isOldestFirst: true,
   });
   if (log === undefined) {
-    throw notFound(record, "the node has no event of it since the query was prepared");
+    throw notFound(record, "the RPC endpoint has no event of it since the query was prepared");
   }
   const { args } = decodeEventLog({
     abi: queryMarketAbi,
@@ -108,6 +108,6 @@ function word(value: bigint): string {
 function notFound({ queryId }: QueryRecord, why: string): FatalError {
   return new FatalError(
     "ANSWER_NOT_FOUND",
-    `The chain says that query ${queryId} is answered, but ${why}. Ask another node, one that keeps older transactions. If none shows it, open the answer without its proof (--without-proof).`,
+    `The chain says that query ${queryId} is answered, but ${why}. Use an RPC endpoint that keeps older transactions. If none shows it, open the answer without its proof (--without-proof).`,
   );
 }

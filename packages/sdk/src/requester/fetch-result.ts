@@ -86,7 +86,7 @@ export async function fetchResult(
   if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
     throw new RetryableError(
       "RESULT_DISPUTED",
-      `Your node says that job ${jobId} ended with a different result from the one its providers signed. Don't rely on either. Ask another node.`,
+      `Your RPC endpoint says that job ${jobId} ended with a different result from the one its providers signed. Don't rely on either. Ask another one.`,
       { details: { jobId } },
     );
   }

@@ -51,7 +51,8 @@ export async function uploadPackage(
 
 function describeFailures(failures: ReadonlyMap<string, QuorateError>): string {
   return (
-    [...failures].map(([url, error]) => `${new URL(url).host}: ${error.code}`).join(", ") || "no relay failed by name"
+    [...failures].map(([url, error]) => `${new URL(url).host}: ${error.code}`).join(", ") ||
+    "no relay reported an error"
   );
 }
 
