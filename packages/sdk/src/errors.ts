@@ -199,7 +199,8 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
   }
   return new RetryableError(
     "NODE_UNREACHABLE",
-    `Can't reach the chain: ${message}. Check your connection and try again. Anything you already sent will be found, so you won't pay twice.`,
+    `Can't reach the chain: ${message}. Check your connection and try again. ` +
+      "Anything you already sent will be found, so you won't pay twice.",
     { cause: error },
   );
 }

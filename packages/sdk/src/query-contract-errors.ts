@@ -125,7 +125,8 @@ export const queryContractErrors: Readonly<Record<string, ContractErrorRow>> = {
     code: "QUOTE_NOT_SIGNED",
     reason: "Nobody authorized by the provider has signed this quote",
     advice:
-      "Get another quote. The signature may be wrong, or the bond would cut into the reserve. Or the agent's authorization has expired, or doesn't cover this bond and window.",
+      "Get another quote. The signature may be wrong, or the bond would cut into the reserve. " +
+      "Or the agent's authorization has expired, or doesn't cover this bond and window.",
     retry: false,
   },
   RootIsCurrent: {

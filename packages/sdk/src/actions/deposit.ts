@@ -86,7 +86,8 @@ export async function requireTokens(
   if (balance < amount) {
     throw new RetryableError(
       "TOKEN_BALANCE_TOO_LOW",
-      `${payer} holds ${balance} base units of ${token}, but ${amount} are needed. Get more tokens, or ask for less: a lower maximum price, or fewer providers.`,
+      `${payer} holds ${balance} base units of ${token}, but ${amount} are needed. ` +
+        "Get more tokens, or ask for less: a lower maximum price, or fewer providers.",
       { details: { found: balance.toString(), required: amount.toString(), token } },
     );
   }

@@ -42,7 +42,7 @@ export type WriteOptions = {
 export type WriteResult = { readonly hash: Hex; readonly receipt: TransactionReceipt };
 
 /**
- * The parameters of an action's `encode…` function: the action's own plus the market's address, without write options.
+ * The parameters of an action's `encode…` function: its own plus the market's address, without write options.
  */
 export type Encodable<Parameters> = Omit<Parameters, keyof WriteOptions> & {
   /** Address of the `JobMarket` contract. */

@@ -88,7 +88,10 @@ export function findUnmetRequirement(
   if (Object.keys(pkg?.manifest.env ?? {}).length > 0)
     return "The job has the program that you require, but also environment variables that could change it.";
   if (program.loadsModules && (program.mayHaveHiddenFiles || program.otherCode.length > 0))
-    return "The job has the program that you require, but files that are hidden or could be code can replace its modules.";
+    return (
+      "The job has the program that you require, " +
+      "but files that are hidden or could be code can replace its modules."
+    );
   return undefined;
 }
 

@@ -93,7 +93,8 @@ export function parseCertificateTitle(title: string): string {
   if (isTitle(title.trim())) return title.trim();
   throw new FatalError(
     "CERTIFICATE_TITLE_INVALID",
-    `A certificate's title has to be one line of 1 to ${MAX_CERTIFICATE_TITLE} characters. Shorten it, or leave it out.`,
+    `A certificate's title has to be one line of 1 to ${MAX_CERTIFICATE_TITLE} characters. ` +
+      "Shorten it, or leave it out.",
   );
 }
 

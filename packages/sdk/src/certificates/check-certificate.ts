@@ -100,16 +100,16 @@ export type CheckedCertificate = {
 const TIMEOUT_MS = 45_000;
 
 /**
- * Checks a certificate: by computation alone, then against the market on chain, then, if asked to, by running the program again. It makes
- * the whole verdict, which `quorate check`, the web app and `<quorate-result>` only display. What is wrong with the certificate is never
- * thrown: each part says in words what it found.
+ * Verifies a certificate: first offline, then against the market on chain, and optionally by rerunning the program.
+ * It returns the whole verdict, which `quorate check`, the web app and `<quorate-result>` only display. Problems with
+ * the certificate are reported in the verdict's steps, never thrown.
  *
  * @param given The text of a certificate, or a parsed one.
- * @param options The market that is trusted, what else is required, and where the chain is read.
- * @throws FatalError `ACCEPTS_INVALID` for options that make no sense.
+ * @throws FatalError `ACCEPTS_INVALID` for invalid options.
  * @example
  * ```ts
- * const { verdict, sentence } = await checkCertificate(await file.text(), { accepts: { chainId, market, program: "draw" }, rpc });
+ * const accepts = { chainId, market, program: "draw" };
+ * const { verdict, sentence } = await checkCertificate(await file.text(), { accepts, rpc });
  * ```
  */
 export async function checkCertificate(

@@ -27,7 +27,8 @@ export async function loadToken(
     .slice(0, 32);
   if (!confirmed && !isLocalChain(client.chainId))
     warn(
-      `Only one RPC endpoint says that ${address} is ${symbol} with ${decimals} decimals. Compare that with its issuer: all amounts depend on it.`,
+      `Only one RPC endpoint says that ${address} is ${symbol} with ${decimals} decimals. ` +
+        "Compare that with its issuer: all amounts depend on it.",
     );
   return { address, symbol, decimals };
 }
@@ -59,7 +60,8 @@ export function toBaseUnits(amount: unknown, name: string, { symbol, decimals }:
         : `can't be ${typeof amount === "string" ? JSON.stringify(amount) : String(amount)}`;
   throw new FatalError(
     "USAGE_AMOUNT",
-    `${name} ${problem}. Write a string for ${symbol}, such as "12.5", with up to ${decimals} decimals and no separators, or a bigint for base units.`,
+    `${name} ${problem}. Write a string for ${symbol}, such as "12.5", ` +
+      `with up to ${decimals} decimals and no separators, or a bigint for base units.`,
   );
 }
 

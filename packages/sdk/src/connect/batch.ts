@@ -51,6 +51,7 @@ export async function previewTasks(
 function previewFailed(reason: string): FatalError {
   return new FatalError(
     "PREVIEW_FAILED",
-    `None of the tasks that ran on this machine gave a result. This call paid nothing. Fix the program, raise its limits, or pass localRun: false.\n${reason}`,
+    "None of the tasks that ran on this machine gave a result. This call paid nothing. " +
+      `Fix the program, raise its limits, or pass localRun: false.\n${reason}`,
   );
 }

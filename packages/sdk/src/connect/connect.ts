@@ -116,7 +116,8 @@ const referenceRun: PackageRunner = async (pkg, { signal = new AbortController()
     if (!isQuorateError(cause, "ISOLATION_UNAVAILABLE")) throw cause;
     throw new FatalError(
       "ENGINE_UNAVAILABLE",
-      `The providers' answer differs from this computer's, and their exact engine can't run here to settle it, so either may be wrong. ${cause.message}`,
+      "The providers' answer differs from this computer's, and their exact engine can't run here to settle it, " +
+        `so either may be wrong. ${cause.message}`,
       { cause },
     );
   }

@@ -109,7 +109,8 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const key = secrets[0] && new Uint8Array(hkdfSync("sha256", secrets[0], "", "quorate/sdk/key-store/v1", 32));
   if (key === undefined && passphrase === undefined)
     warn(
-      `This wallet signs the same message differently each time, so the keys in ${directory} aren't encrypted. Pass a passphrase to encrypt them.`,
+      `This wallet signs the same message differently each time, so the keys in ${directory} aren't encrypted. ` +
+        "Pass a passphrase to encrypt them.",
     );
   const runStore = fileRunStore({ directory: join(directory, "runs") });
   return {

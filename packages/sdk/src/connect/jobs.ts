@@ -185,7 +185,9 @@ async function withSeed(
     throw new FatalError(
       "USAGE_DRAW",
       isRehearsal
-        ? `${program} needs a seed that nobody can know yet. Add draw: { name: "…" }, with the name that participants were told. That locks the list on chain, for good. Nothing was locked or paid.`
+        ? `${program} needs a seed that nobody can know yet. ` +
+            'Add draw: { name: "…" }, with the name that participants were told. ' +
+            "That locks the list on chain, for good. Nothing was locked or paid."
         : "draw is for a draw without a seed. Leave out either it, or the settings seed and from.",
     );
   }

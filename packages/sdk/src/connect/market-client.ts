@@ -73,7 +73,8 @@ async function inspectWallet(wallet: Wallet): Promise<{ account?: LocalAccount; 
   // The value stays out of the message: it may be a private key.
   throw new FatalError(
     "WALLET_MISSING",
-    "wallet must be a viem account, a viem wallet client with an account, or an ethers v6 signer. For a private key, pass privateKeyToAccount(key) from viem/accounts.",
+    "wallet must be a viem account, a viem wallet client with an account, or an ethers v6 signer. " +
+      "For a private key, pass privateKeyToAccount(key) from viem/accounts.",
   );
 }
 
@@ -93,7 +94,8 @@ function requireChain(what: string, found: number, required: number): void {
   if (found === required) return;
   throw new FatalError(
     "WRONG_CHAIN",
-    `The ${what} is on chain ${found}, but the market is on chain ${required}. Nothing was signed. Switch it to chain ${required}.`,
+    `The ${what} is on chain ${found}, but the market is on chain ${required}. Nothing was signed. ` +
+      `Switch it to chain ${required}.`,
     { details: { found, required } },
   );
 }

@@ -39,6 +39,8 @@ export function requireTrust(policy: TrustPolicy): void {
   if (trustsSomeone({ ...policy, allow })) return;
   throw new FatalError(
     "TRUST_MISSING",
-    'You don\'t trust any provider on this network yet. Providers read your program and data, so name them: connect({ trust: ["0x…", "0x…", "0x…"] }). Nothing was requested or paid.',
+    "You don't trust any provider on this network yet. " +
+      'Providers read your program and data, so name them: connect({ trust: ["0x…", "0x…", "0x…"] }). ' +
+      "Nothing was requested or paid.",
   );
 }

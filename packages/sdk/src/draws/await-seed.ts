@@ -36,7 +36,8 @@ export async function awaitRound(
       if (Date.now() - dueSince >= timeoutMs) {
         throw new RetryableError(
           "BEACON_UNREACHABLE",
-          `No relay has round ${round} of ${beacon.name} yet. Your list stays locked, and you haven't paid for a job. Try again later: the same round decides.`,
+          `No relay has round ${round} of ${beacon.name} yet. ` +
+            "Your list stays locked, and you haven't paid for a job. Try again later: the same round decides.",
           { docsPath: "use/programs.md#seed-sources" },
         );
       }

@@ -60,7 +60,8 @@ export async function checkDraw(
     if (!(error instanceof TransactionNotFoundError)) return read(Promise.reject(error));
     throw new RetryableError(
       "NODE_REFUSED",
-      `The RPC endpoint doesn't have transaction ${source.note}, which should have locked this draw's list. Without it, the draw proves nothing. Try another endpoint.`,
+      `The RPC endpoint doesn't have transaction ${source.note}, which should have locked this draw's list. ` +
+        "Without it, the draw proves nothing. Try another endpoint.",
     );
   });
   const { fixed, decides } = value;
@@ -81,6 +82,7 @@ export async function checkDraw(
   if (isTrue) return;
   throw new FatalError(
     "DRAW_REFUSED",
-    `The seed of this draw isn't what it says: "${from.slice(from.indexOf("=") + 1)}". Whoever asked for the draw could have chosen who wins.`,
+    `The seed of this draw isn't what it says: "${from.slice(from.indexOf("=") + 1)}". ` +
+      "Whoever asked for the draw could have chosen who wins.",
   );
 }

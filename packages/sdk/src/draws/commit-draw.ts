@@ -98,7 +98,10 @@ function drawConflict(id: DrawId, { committedAt }: Commitment): FatalError {
   return new FatalError(
     "DRAW_FIXED",
     "name" in id
-      ? `Your account locked the draw "${id.name}", or one whose name looks like it, at ${time}, with another list, program version or settings. Only that draw counts. Put them back, or announce a new draw under another name.`
-      : `Your account locked this list at ${time}, with another program version or other settings. Only that draw counts. Put them back, or announce a new draw under a name.`,
+      ? `Your account locked the draw "${id.name}", or one whose name looks like it, at ${time}, with another list, ` +
+          "program version or settings. Only that draw counts. " +
+          "Put them back, or announce a new draw under another name."
+      : `Your account locked this list at ${time}, with another program version or other settings. ` +
+          "Only that draw counts. Put them back, or announce a new draw under a name.",
   );
 }

@@ -34,7 +34,9 @@ export async function deployDrawRegistry(client: MarketClient, options: WriteOpt
   if (!(await hasCode(CREATE2_PROXY)) && !(isLocalChain(client.chainId) && (await installProxy(client.public)))) {
     throw new FatalError(
       "DRAW_REGISTRY_MISSING",
-      `Chain ${client.chainId} has no draw registry, and lacks the deterministic deployment proxy ${CREATE2_PROXY} that deploys it. Nothing was sent. Ask the chain's operator to add the proxy.`,
+      `Chain ${client.chainId} has no draw registry, ` +
+        `and lacks the deterministic deployment proxy ${CREATE2_PROXY} that deploys it. Nothing was sent. ` +
+        "Ask the chain's operator to add the proxy.",
       { docsPath: "operate/deploy.md#draw-registry" },
     );
   }

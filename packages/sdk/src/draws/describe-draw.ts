@@ -45,7 +45,9 @@ export function describeCommitted(
     `The account has locked ${others} on this chain.`,
     name === undefined
       ? "Without an announced name, other tries can't be ruled out."
-      : `It can use this name only once on chain ${chainId}. Check that this chain, account and name were announced before the list was locked: with others, the organizer could have tried again.`,
+      : `It can use this name only once on chain ${chainId}. ` +
+        "Check that this chain, account and name were announced before the list was locked: with others, " +
+        "the organizer could have tried again.",
   ].join(" ");
   return { words, account, otherDraws, ...(name === undefined ? {} : { name }), ...(caveat === "" ? {} : { caveat }) };
 }

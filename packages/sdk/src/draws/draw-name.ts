@@ -77,7 +77,8 @@ export function parseDrawName(typed: string): string {
   if (isDrawName(name)) return name;
   throw new FatalError(
     "DRAW_NAME_INVALID",
-    `A draw's name needs a letter or digit, and has at most ${MAX_LENGTH} ordinary characters. Nothing was locked. Choose another, such as "May raffle".`,
+    `A draw's name needs a letter or digit, and has at most ${MAX_LENGTH} ordinary characters. Nothing was locked. ` +
+      'Choose another, such as "May raffle".',
   );
 }
 

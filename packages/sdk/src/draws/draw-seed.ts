@@ -39,15 +39,13 @@ export type DrawSeedErrorType =
   | { readonly code: "DRAW_NAME_INVALID" | "DRAW_REGISTRY_MISSING" | "BEACON_UNREACHABLE" };
 
 /**
- * Commits to a draw on chain, waits for its seed, and verifies it. An account gets one seed for each name, however often and from
- * wherever it asks. A list that `fixDraw` locked under the same label keeps the seed that it has.
+ * Commits to a draw on chain, waits for its seed, and verifies it. An account gets one seed per name, however often
+ * and from whichever machine it asks. A list that `fixDraw` locked under the same label keeps its seed.
  *
- * @param client Market client with a wallet.
- * @param parameters What to commit to, and where the seed comes from.
  * @throws A {@link DrawSeedErrorType}: `DRAW_FIXED` if the name was used for another list, program or settings.
  * @example
  * ```ts
- * const { seed, source } = await drawSeed(client, { draw: fixedDrawOf(pkg, ["seed", "from"]), name: "May raffle" });
+ * const { seed, source } = await drawSeed(client, { draw: toFixedDraw(pkg, ["seed", "from"]), name: "May raffle" });
  * ```
  */
 export async function drawSeed(client: MarketClient, parameters: DrawSeedParameters): Promise<DrawSeedReturnType> {

@@ -138,7 +138,7 @@ export async function fixDraw(
 /**
  * Looks in the client's store for a draw that {@link fixDraw} sent or may have sent.
  *
- * @param client Market client with the wallet and the `sending` store that `fixDraw` had.
+ * @param client Must have the wallet and the `sending` store that `fixDraw` used.
  * @param parameters SHA-256 of the list in hex, and the name that `fixDraw` was given.
  * @returns SHA-256 of the program that it was locked with, in hex. Undefined if there's no such draw.
  */
@@ -181,6 +181,8 @@ function drawConflict(text: string): FatalError {
   const settings = text.split("\n").slice(3, -1).join(" ");
   return new FatalError(
     "DRAW_FIXED",
-    `This list was fixed for a draw before, with ${settings === "" ? "no settings" : settings}. Only that draw counts, because anyone who could change it now could choose who wins. Put the program and its settings back, or draw from another list.`,
+    `This list was fixed for a draw before, with ${settings === "" ? "no settings" : settings}. ` +
+      "Only that draw counts, because anyone who could change it now could choose who wins. " +
+      "Put the program and its settings back, or draw from another list.",
   );
 }

@@ -48,7 +48,9 @@ export async function verifyNoted(draw: Draw, source: DrawSource): Promise<DrawF
   const maker = describeBlockMaker(chainId);
   return {
     account: requester,
-    words: `Account ${requester} locked the list before block ${source.block}, whose hash is the seed. ${maker} It was locked without an announced name, so other tries can't be ruled out.`,
+    words:
+      `Account ${requester} locked the list before block ${source.block}, whose hash is the seed. ` +
+      `${maker} It was locked without an announced name, so other tries can't be ruled out.`,
     caveat: "whoever made a block could have chosen the seed, and other tries can't be ruled out",
   };
 }

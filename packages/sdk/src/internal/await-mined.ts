@@ -149,7 +149,8 @@ async function rebroadcast(client: MarketClient, { versions }: PendingTransactio
 function replaced(hashes: ReadonlySet<Hex>, address: Address, nonce: number): RetryableError {
   return new RetryableError(
     "TRANSACTION_REPLACED",
-    `Another transaction of ${address} was faster, so transaction ${[...hashes].at(-1)} had no effect. Someone may use the same key on another computer. Try again.`,
+    `Another transaction of ${address} was faster, so transaction ${[...hashes].at(-1)} had no effect. ` +
+      "Someone may use the same key on another computer. Try again.",
     { details: { hash: [...hashes].at(-1) as Hex, nonce } },
   );
 }
@@ -157,7 +158,8 @@ function replaced(hashes: ReadonlySet<Hex>, address: Address, nonce: number): Re
 function receiptTimeout(hashes: ReadonlySet<Hex>, isTooExpensive: boolean): RetryableError {
   const hash = [...hashes].at(-1) as Hex;
   const why = isTooExpensive
-    ? "Gas costs more than your limit now. Wait until it's cheaper, or raise the limit (`maxFeePerGas`, quorate network add NAME --max-fee GWEI)."
+    ? "Gas costs more than your limit now. " +
+      "Wait until it's cheaper, or raise the limit (`maxFeePerGas`, quorate network add NAME --max-fee GWEI)."
     : "It may still be mined.";
   return new RetryableError(
     "TRANSACTION_UNKNOWN",

@@ -116,14 +116,16 @@ export async function awaitReceipt(
     options.signal?.throwIfAborted();
     throw new RetryableError(
       "TRANSACTION_UNKNOWN",
-      `Transaction ${hash} wasn't confirmed in time. It may still be mined. Look for its hash before you send anything again.`,
+      `Transaction ${hash} wasn't confirmed in time. It may still be mined. ` +
+        "Look for its hash before you send anything again.",
       { cause, details: { hash } },
     );
   }
   if (replaced !== undefined) {
     throw new RetryableError(
       "TRANSACTION_REPLACED",
-      `Transaction ${hash} was ${replaced === "cancelled" ? "cancelled" : "replaced by another one"} in the wallet. It has no effect.`,
+      `Transaction ${hash} was ${replaced === "cancelled" ? "cancelled" : "replaced by another one"} in the ` +
+        "wallet. It has no effect.",
       { details: { hash, replacement: receipt.transactionHash } },
     );
   }

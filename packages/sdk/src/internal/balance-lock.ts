@@ -45,7 +45,8 @@ export async function withBalanceLock<T>(
 function busy(address: string, cause: QuorateError): RetryableError {
   return new RetryableError(
     "ACCOUNT_BUSY",
-    `Another payment of ${address} changed its balance at the same moment, perhaps from another computer. This one had no effect. Try again.`,
+    `Another payment of ${address} changed its balance at the same moment, perhaps from another computer. ` +
+      "This one had no effect. Try again.",
     { cause, details: { code: cause.code } },
   );
 }

@@ -26,7 +26,8 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
     if (verdict === "insufficient-funds") throw insufficientGas(cause);
     throw new RetryableError(
       "TRANSACTION_REJECTED",
-      `The RPC endpoint refused transaction ${hash}: ${getShortMessage(cause)}. Nothing was sent. ${REMEDIES[verdict] ?? "Try again, or use another RPC endpoint."}`,
+      `The RPC endpoint refused transaction ${hash}: ${getShortMessage(cause)}. Nothing was sent. ` +
+        `${REMEDIES[verdict] ?? "Try again, or use another RPC endpoint."}`,
       { cause, details: { hash } },
     );
   }
@@ -41,7 +42,8 @@ const MAX_POLL_INTERVAL_MS = 1_000;
 const REMEDIES: Readonly<Record<string, string>> = {
   "nonce-too-low": "Another transaction of this account was faster, perhaps from another computer. Try again.",
   underpriced:
-    "Either gas costs more now, or another transaction of this account is waiting, perhaps from another computer. Try again in a minute.",
+    "Either gas costs more now, or another transaction of this account is waiting, perhaps from another computer. " +
+    "Try again in a minute.",
 };
 
 /** Whether the RPC endpoint has a transaction, mined or pending. */

@@ -26,7 +26,8 @@ export function browserRecords(name: string): BrowserRecords {
       opened = undefined;
       throw new FatalError(
         "STORAGE_UNAVAILABLE",
-        "This browser didn't keep the keys, so nothing was sent. Leave private browsing, or allow storage for this site, then try again.",
+        "This browser didn't keep the keys, so nothing was sent. " +
+          "Leave private browsing, or allow storage for this site, then try again.",
         { cause },
       );
     }

@@ -57,7 +57,11 @@ export function limitFees<Planned extends PlannedFees>(client: MarketClient, pla
   if (max > limit) {
     throw new FatalError(
       "FEE_ABOVE_LIMIT",
-      `The RPC endpoint asks for ${formatGwei(max)} gwei per unit of gas, up to ${formatGasMoney(client.chainId, max * gas)} for this transaction. Your limit is ${formatGwei(limit)} gwei. Nothing was signed. Compare with another endpoint. If gas really costs that much, wait, or raise \`maxFeePerGas\` of the client (quorate network add NAME --max-fee GWEI).`,
+      `The RPC endpoint asks for ${formatGwei(max)} gwei per unit of gas, ` +
+        `up to ${formatGasMoney(client.chainId, max * gas)} for this transaction. ` +
+        `Your limit is ${formatGwei(limit)} gwei. Nothing was signed. Compare with another endpoint. ` +
+        "If gas really costs that much, wait, " +
+        "or raise `maxFeePerGas` of the client (quorate network add NAME --max-fee GWEI).",
       { details: { maxFeePerGas: max.toString(), limit: limit.toString(), gas: gas.toString() } },
     );
   }

@@ -71,7 +71,8 @@ export async function* findLogs(
   const incomplete = (why: string, cause?: unknown): FatalError =>
     new FatalError(
       "SEARCH_INCOMPLETE",
-      `The search covered ${all - (last - first + 1)} of ${all} blocks, and left out blocks ${first} to ${last}. ${why} Use an RPC endpoint that keeps all events and searches long ranges of blocks.`,
+      `The search covered ${all - (last - first + 1)} of ${all} blocks, and left out blocks ${first} to ${last}. ` +
+        `${why} Use an RPC endpoint that keeps all events and searches long ranges of blocks.`,
       { cause, details: { fromBlock: first, toBlock: last } },
     );
   for (let requests = 0; first <= last; requests += 1) {

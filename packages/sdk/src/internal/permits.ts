@@ -12,7 +12,8 @@ const abi = parseAbi([
 export function permitUnsupported(token: Address, owner: Address, cause?: unknown): FatalError {
   return new FatalError(
     "PERMIT_UNSUPPORTED",
-    `Token ${token} doesn't accept a permit from ${owner}. Pay in with \`depositTokens\`, which approves the market first.`,
+    `Token ${token} doesn't accept a permit from ${owner}. ` +
+      "Pay in with `depositTokens`, which approves the market first.",
     { cause },
   );
 }

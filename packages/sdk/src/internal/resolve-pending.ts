@@ -100,7 +100,8 @@ function hadNoEffect(error: unknown): error is QuorateError {
 export function walletUnresponsive(details: Readonly<Record<string, string>>): RetryableError {
   return new RetryableError(
     "TRANSACTION_UNKNOWN",
-    "Your wallet didn't say if it sent the transaction. Check its history, and wait for anything pending. If nothing is, pass `nothingIsPending`.",
+    "Your wallet didn't say if it sent the transaction. Check its history, and wait for anything pending. " +
+      "If nothing is, pass `nothingIsPending`.",
     { details },
   );
 }

@@ -23,7 +23,8 @@ export async function findRevertReason(
   }
   return new FatalError(
     "TRANSACTION_REVERTED",
-    `Transaction ${hash} was reverted, and the RPC endpoint didn't say why. You only paid for gas. Read the job's state and try again.`,
+    `Transaction ${hash} was reverted, and the RPC endpoint didn't say why. You only paid for gas. ` +
+      "Read the job's state and try again.",
     { details: { hash } },
   );
 }

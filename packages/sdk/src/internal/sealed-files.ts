@@ -171,7 +171,8 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
       if (passphrase === undefined) return text;
       throw new FatalError(
         "KEY_STORE_DAMAGED",
-        `The record of ${what} ${id} is not encrypted, and this store has a passphrase: the file is damaged, or somebody else wrote it. Restore it from a backup.`,
+        `The record of ${what} ${id} is not encrypted, and this store has a passphrase: the file is damaged, ` +
+          "or somebody else wrote it. Restore it from a backup.",
       );
     },
     async peek(id) {
@@ -233,7 +234,8 @@ function unseal(file: Sealed, id: Hex, what: string, key: Uint8Array): string {
   } catch (cause) {
     throw new FatalError(
       "KEY_STORE_PASSPHRASE_WRONG",
-      `The record of ${what} ${id} can't be decrypted with this ${file.kdf === "key" ? "key" : "passphrase"}, or it was changed. Check the ${file.kdf === "key" ? "account" : "passphrase"}, or restore a backup.`,
+      `The record of ${what} ${id} can't be decrypted with this ${file.kdf === "key" ? "key" : "passphrase"}, ` +
+        `or it was changed. Check the ${file.kdf === "key" ? "account" : "passphrase"}, or restore a backup.`,
       { cause },
     );
   }

@@ -117,7 +117,8 @@ export async function awaitBatch(
     if (performance.now() > until) {
       throw new RetryableError(
         "TRANSACTION_UNKNOWN",
-        "The wallet has the calls, but they aren't mined yet. Try again later, or check its history. Nothing is sent again in the meantime.",
+        "The wallet has the calls, but they aren't mined yet. Try again later, or check its history. " +
+          "Nothing is sent again in the meantime.",
       );
     }
     await pause(POLL_MS, signal);
@@ -132,6 +133,7 @@ const MAX_ATTEMPTS = 5;
 export function batchFailed(): QuorateError {
   return new FatalError(
     "TRANSACTION_REVERTED",
-    "The wallet says that the calls had no effect: all of them were undone. Read the job's or question's state and try again.",
+    "The wallet says that the calls had no effect: all of them were undone. " +
+      "Read the job's or question's state and try again.",
   );
 }

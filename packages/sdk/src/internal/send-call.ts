@@ -52,7 +52,8 @@ export function requireAccount(client: MarketClient): Account {
   if (account === undefined) {
     throw new FatalError(
       "WALLET_MISSING",
-      "This action sends a transaction, and the client has no wallet with an account. Create the market client with `wallet`.",
+      "This action sends a transaction, and the client has no wallet with an account. " +
+        "Create the market client with `wallet`.",
     );
   }
   return account;
@@ -140,7 +141,8 @@ async function requireChain(client: MarketClient): Promise<void> {
   if (found !== client.chainId) {
     throw new FatalError(
       "WRONG_CHAIN",
-      `The RPC endpoint serves chain ${found}, but the market is on chain ${client.chainId}. Nothing was signed. Use an endpoint for chain ${client.chainId}.`,
+      `The RPC endpoint serves chain ${found}, but the market is on chain ${client.chainId}. Nothing was signed. ` +
+        `Use an endpoint for chain ${client.chainId}.`,
       { details: { found, required: client.chainId } },
     );
   }
@@ -157,7 +159,8 @@ async function requireContract({ public: publicClient, chainId }: MarketClient, 
   if ((await read(publicClient.getCode({ address }))) === undefined) {
     throw new FatalError(
       "CONTRACT_MISSING",
-      `There's no contract at ${address} on chain ${chainId}. Nothing was sent. Check the addresses of market and token.`,
+      `There's no contract at ${address} on chain ${chainId}. Nothing was sent. ` +
+        "Check the addresses of market and token.",
     );
   }
   known.add(address);

@@ -13,7 +13,8 @@ export async function requireWalletChain(client: MarketClient): Promise<void> {
   if (found === client.chainId) return;
   throw new FatalError(
     "WRONG_CHAIN",
-    `The wallet is on chain ${found}, the market on chain ${client.chainId}. Nothing was signed. Switch the wallet's network.`,
+    `The wallet is on chain ${found}, the market on chain ${client.chainId}. Nothing was signed. ` +
+      "Switch the wallet's network.",
     { details: { found, required: client.chainId } },
   );
 }
@@ -32,7 +33,8 @@ export function walletDeclined(cause: unknown): FatalError {
 export function walletRejectedAsInvalid(cause: unknown): FatalError {
   return new FatalError(
     "TRANSACTION_REJECTED",
-    `The wallet refused the transaction as invalid (${getShortMessage(cause)}). Nothing was sent. Update the wallet, or use another one.`,
+    `The wallet refused the transaction as invalid (${getShortMessage(cause)}). Nothing was sent. ` +
+      "Update the wallet, or use another one.",
     { cause },
   );
 }
@@ -41,7 +43,8 @@ export function walletRejectedAsInvalid(cause: unknown): FatalError {
 export function walletNoResponse(what: "transaction" | "calls", cause: unknown): RetryableError {
   return new RetryableError(
     "TRANSACTION_UNKNOWN",
-    `The wallet didn't say whether it sent the ${what} (${getShortMessage(cause)}). Check the chain or the wallet's history before you try again.`,
+    `The wallet didn't say whether it sent the ${what} (${getShortMessage(cause)}). ` +
+      "Check the chain or the wallet's history before you try again.",
     { cause },
   );
 }

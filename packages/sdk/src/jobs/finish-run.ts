@@ -197,7 +197,8 @@ async function getAvailable(
 function fundsMissing(jobId: Hex, needed: bigint, available: bigint): RetryableError {
   return new RetryableError(
     "FUNDS_MISSING",
-    `The job can need ${needed} base units, and you have ${available}, so no provider will answer. You haven't paid for it. Add funds and try again, or ask for less.`,
+    `The job can need ${needed} base units, and you have ${available}, so no provider will answer. ` +
+      "You haven't paid for it. Add funds and try again, or ask for less.",
     { details: { jobId, needed: String(needed), available: String(available) } },
   );
 }
@@ -240,7 +241,8 @@ async function requestSecondPanel(
     if (local.result.kind === "report") {
       throw new RetryableError(
         "LOCAL_RUN_UNFINISHED",
-        "This machine ran the program before, but can't finish it now, so nothing would check a second panel. You haven't paid for one. Try again when the machine is less busy.",
+        "This machine ran the program before, but can't finish it now, so nothing would check a second panel. " +
+          "You haven't paid for one. Try again when the machine is less busy.",
         { details: { jobId } },
       );
     }

@@ -33,7 +33,9 @@ export function requireSuccess(result: RunResult): void {
   );
   throw new FatalError(
     "PREVIEW_FAILED",
-    `The program fails on this machine (${describeFailure(cause ?? "Trap", exitCode)}), and would fail at every provider. You haven't paid. Fix it, or raise its limits.${diagnostics.trim() === "" ? "" : `\n${diagnostics.trimEnd()}`}`,
+    `The program fails on this machine (${describeFailure(cause ?? "Trap", exitCode)}), ` +
+      "and would fail at every provider. You haven't paid. " +
+      `Fix it, or raise its limits.${diagnostics.trim() === "" ? "" : `\n${diagnostics.trimEnd()}`}`,
     { details: { cause: cause ?? "Trap", exitCode } },
   );
 }

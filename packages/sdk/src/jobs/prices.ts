@@ -68,7 +68,8 @@ export function resolveRunTerms(terms: RunTerms): ResolvedRunTerms {
   if (isTwoFirst && ((terms.options.seats ?? 2) > 3 || (terms.options.quorum ?? 2) > 2)) {
     throw new FatalError(
       "REPLICATION_INVALID",
-      "Two providers first accepts a result that two agree on, but you asked for more seats or a higher quorum. Leave out one or the other.",
+      "Two providers first accepts a result that two agree on, but you asked for more seats or a higher quorum. " +
+        "Leave out one or the other.",
     );
   }
   const { commitWindow = getDefaultWindows(terms.package?.manifest.limits.wallTimeMs ?? 0).commitWindow } =

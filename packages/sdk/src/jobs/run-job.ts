@@ -138,7 +138,8 @@ function resolveRun(parameters: RunParameters): ResolvedRunTerms {
   if (maxTotal >= needed) return resolved;
   throw new FatalError(
     "BUDGET_TOO_LOW",
-    `The job alone can cost ${needed} base units, which is more than the maximum total of ${maxTotal}. You haven't paid. Raise the total, or lower the price or the number of providers.`,
+    `The job alone can cost ${needed} base units, which is more than the maximum total of ${maxTotal}. ` +
+      "You haven't paid. Raise the total, or lower the price or the number of providers.",
     { details: { needed: String(needed), maxTotal: String(maxTotal) } },
   );
 }

@@ -46,7 +46,7 @@ for (const code of ["JOB_REPORTED", "JOB_FAILED", "JOB_INCONCLUSIVE", "RESULT_WR
   });
 }
 
-test("a period that a release left stuck after a reported job gets a new job at once, and its cost counts once", async () => {
+test("retries a period that an earlier release left stuck on a report, and counts its cost once", async () => {
   for (const earlier of [
     { jobId: OLD, cost: 100n, state: "accepted" },
     { jobId: OLD, cost: 0n, state: "begun" },

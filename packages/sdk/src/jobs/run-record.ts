@@ -65,7 +65,9 @@ export async function loadRun(store: RunStore, key: string): Promise<Run | undef
   if (run !== undefined) return run;
   throw new FatalError(
     "RUN_DAMAGED",
-    `The saved run ${key} is damaged or from a newer version, so it's unknown what it has paid. Nothing more was paid. Update, or restore it from a backup. To start over, look at your jobs first, then delete it from the run store.`,
+    `The saved run ${key} is damaged or from a newer version, so it's unknown what it has paid. ` +
+      "Nothing more was paid. Update, or restore it from a backup. " +
+      "To start over, look at your jobs first, then delete it from the run store.",
     { details: { key } },
   );
 }

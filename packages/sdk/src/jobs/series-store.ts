@@ -54,7 +54,8 @@ export function createSeriesStore(runStore: RunStore, key: string): SeriesStore 
       } catch (cause) {
         throw new FatalError(
           "RUN_DAMAGED",
-          `The saved series ${key} is damaged or from a newer version, so it's unknown what it has paid. Nothing more was paid. Update, or restore it from a backup.`,
+          `The saved series ${key} is damaged or from a newer version, so it's unknown what it has paid. ` +
+            "Nothing more was paid. Update, or restore it from a backup.",
           { cause, details: { key } },
         );
       }

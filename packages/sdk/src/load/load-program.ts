@@ -28,14 +28,16 @@ export async function loadProgram(source: ProgramSource, options: LoadOptions = 
   if (ready !== undefined && source.runtime === undefined) {
     throw new FatalError(
       "USAGE_PROGRAM",
-      `${program} is a file here, and also a ready program. Write ./${program} for the file, or ${ready.name}@${ready.version} for the program.`,
+      `${program} is a file here, and also a ready program. ` +
+        `Write ./${program} for the file, or ${ready.name}@${ready.version} for the program.`,
     );
   }
   const foreign = settings !== undefined ? "settings" : table.columns !== undefined ? "columns" : undefined;
   if (foreign !== undefined) {
     throw new FatalError(
       "USAGE_PROGRAM",
-      `${spelling.option(foreign)} is for ready programs. Give ${program} its arguments with ${spelling.option("args")}.`,
+      `${spelling.option(foreign)} is for ready programs. ` +
+        `Give ${program} its arguments with ${spelling.option("args")}.`,
     );
   }
   if (!isFile && /^[a-z][a-z0-9-]*(@[\d.]*)?$/.test(program)) {

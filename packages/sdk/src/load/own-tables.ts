@@ -48,7 +48,9 @@ export async function withConvertedCopies(
   }
   if (unused.size > 0)
     throw refuse(
-      `No file here needs ${[...unused].map((name) => spelling.option(name)).join(" or ")}. For your own program, ${spelling.option("encoding")} is for texts, and the other options go with ${spelling.option("sheet")} for workbooks.`,
+      `No file here needs ${[...unused].map((name) => spelling.option(name)).join(" or ")}. ` +
+        `For your own program, ${spelling.option("encoding")} is for texts, ` +
+        `and the other options go with ${spelling.option("sheet")} for workbooks.`,
     );
   return { manifest, files, notes, tables };
 }

@@ -65,7 +65,8 @@ async function loadInterpreter(
   if (runtimes === undefined) {
     throw new FatalError(
       "RUNTIMES_NOT_INSTALLED",
-      `${program} isn't JavaScript or WebAssembly, and no interpreters are installed. Install the full quorate package instead of the slim one, or add @quorate/runtimes.`,
+      `${program} isn't JavaScript or WebAssembly, and no interpreters are installed. ` +
+        "Install the full quorate package instead of the slim one, or add @quorate/runtimes.",
     );
   }
   const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf: getRuntime } = runtimes;
@@ -79,7 +80,10 @@ async function loadInterpreter(
   throw new FatalError(
     "USAGE_RUNTIME",
     runtime === undefined
-      ? `${program} can't run here. Programs are ${languages.map(({ title, endings }) => `${title} (${endings.join(", ")})`).join(", ")}, JavaScript (.js, .mjs) or WebAssembly for WASI (.wasm): compile or rewrite it, or say what it is with ${choices}.`
+      ? `${program} can't run here. ` +
+          `Programs are ${languages.map(({ title, endings }) => `${title} (${endings.join(", ")})`).join(", ")}, ` +
+          "JavaScript (.js, .mjs) or WebAssembly for WASI (.wasm): compile or rewrite it, " +
+          `or say what it is with ${choices}.`
       : `There is no runtime ${runtime}. Name one of these: ${choices}.`,
   );
 }

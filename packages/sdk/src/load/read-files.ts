@@ -40,7 +40,9 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
   if (count >= MAX_FILES)
     throw new FatalError(
       "USAGE_FILE",
-      `${spelling.option("data")} names ${count} files, and a job can have ${MAX_FILES} with its program. Put them in an archive, or run the program for each with ${spelling === SOURCE_SPELLING ? "runBatch" : "quorate job map"}.`,
+      `${spelling.option("data")} names ${count} files, and a job can have ${MAX_FILES} with its program. ` +
+        "Put them in an archive, or run the program for each with " +
+        `${spelling === SOURCE_SPELLING ? "runBatch" : "quorate job map"}.`,
     );
   const given = [program, ...(stdin === undefined ? [] : [stdin]), ...data].map(parseNamedFile);
   const add = (text: string, known?: Uint8Array): string => {
@@ -55,7 +57,9 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
     if (!isSafeFileName(name))
       throw new FatalError(
         "USAGE_FILE",
-        `"${name}" cannot be the name of a file in a package. Use only letters, digits, dots, dashes and underscores. Rename it, or give it another name there: ${safeFileNames([basename(name)])[0]}=${shellWord(path)}`,
+        `"${name}" cannot be the name of a file in a package. ` +
+          "Use only letters, digits, dots, dashes and underscores. " +
+          `Rename it, or give it another name there: ${safeFileNames([basename(name)])[0]}=${shellWord(path)}`,
       );
     if (files.has(name))
       throw new FatalError(

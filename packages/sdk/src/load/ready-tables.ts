@@ -45,7 +45,8 @@ export async function withPreparedTables(
     const isExtra = extras.includes(name);
     const headings = program.columns.flatMap((one) => (one.isOptional ? [] : one.name)).join(",");
     const advice = isExtra
-      ? `${spelling === SOURCE_SPELLING ? "Save" : "Run this in a terminal to answer, or save"} the file as CSV with the heading ${headings}, plain numbers and no other lines.`
+      ? `${spelling === SOURCE_SPELLING ? "Save" : "Run this in a terminal to answer, or save"} the file as CSV with ` +
+        `the heading ${headings}, plain numbers and no other lines.`
       : undefined;
     const { input } = await resolveAmbiguities(
       { file, answers: isExtra ? {} : typed, ask, spelling, refuse, advice },
@@ -62,7 +63,8 @@ export async function withPreparedTables(
     added = { ...added, ...input.settings };
     if (isCopy)
       notes.push(
-        `The program gets a copy of ${file} with only the lines and columns used. It has its own SHA-256 and line numbers.`,
+        `The program gets a copy of ${file} with only the lines and columns used. ` +
+          "It has its own SHA-256 and line numbers.",
       );
     else if (report.unused.length > 0)
       notes.push(`${file} is sent as it is, so providers also see the columns that aren't used.`);

@@ -20,9 +20,15 @@ export function findGarbledTexts(pkg: Package, { option }: OptionSpelling = SOUR
   const readsWorkbooks = own.some((name) => /(^|\/)openpyxl/.test(name));
   return own.flatMap((name) => {
     if (WORKBOOK.test(name) && !readsWorkbooks)
-      return `${name} is a workbook, and the program gets it as it is. To give it one sheet as CSV, add ${option("sheet", "NAME")}.`;
+      return (
+        `${name} is a workbook, and the program gets it as it is. ` +
+        `To give it one sheet as CSV, add ${option("sheet", "NAME")}.`
+      );
     if (!TEXT.test(name) || isUtf8(files.get(name) as Uint8Array)) return [];
-    return `${name} isn't UTF-8 text, so the program ${finds} its letters garbled. Save it as UTF-8, or name its encoding, such as ${option("encoding", "windows-1252")}.`;
+    return (
+      `${name} isn't UTF-8 text, so the program ${finds} its letters garbled. ` +
+      `Save it as UTF-8, or name its encoding, such as ${option("encoding", "windows-1252")}.`
+    );
   });
 }
 

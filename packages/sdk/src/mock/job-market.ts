@@ -107,8 +107,8 @@ function makeLogs({
 }
 
 /**
- * A market that has settled the jobs of the certificates that it makes, by three providers who agree, without a chain, relays or
- * providers: for tests of a site that checks certificates.
+ * A mock market for testing a site that checks certificates. It needs no chain, relays or providers. Each certificate
+ * that it creates is for a job that three providers agreed on.
  *
  * @example
  * ```ts

@@ -59,7 +59,8 @@ export async function requireQuery(context: AskerContext, queryId: Hex): Promise
   if (record === undefined) {
     throw new FatalError(
       "QUERY_UNKNOWN",
-      `This store doesn't have query ${queryId}. Use the one where you asked it. Without its answer key nobody can read the answer.`,
+      `This store doesn't have query ${queryId}. Use the one where you asked it. ` +
+        "Without its answer key nobody can read the answer.",
       { details: { queryId } },
     );
   }
@@ -67,7 +68,8 @@ export async function requireQuery(context: AskerContext, queryId: Hex): Promise
   if (record.chainId !== chainId || record.market.toLowerCase() !== market.toLowerCase()) {
     throw new FatalError(
       "QUERY_OF_OTHER_MARKET",
-      `Query ${queryId} belongs to market ${record.market} on chain ${record.chainId}, but this client is for ${market} on chain ${chainId}.`,
+      `Query ${queryId} belongs to market ${record.market} on chain ${record.chainId}, ` +
+        `but this client is for ${market} on chain ${chainId}.`,
       { details: { queryId } },
     );
   }

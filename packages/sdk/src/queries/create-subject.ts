@@ -212,7 +212,8 @@ function createKeyedSubject(options: SubjectOptions, others: () => Promise<reado
       if (papers !== undefined)
         throw new FatalError(
           "CONSENT_REFUSED_RECORD_CHANGED",
-          `Do not consent yet: ${papers.changes.join(", ")}, says your provider. If that's right, accept the change. If not, ask the provider.`,
+          `Do not consent yet: ${papers.changes.join(", ")}, says your provider. ` +
+            "If that's right, accept the change. If not, ask the provider.",
           { docsPath: "protocol/queries.md#what-the-subjects-client-checks" },
         );
       const { shown, record } = findRecordForStatement(records, request.statement);
@@ -330,7 +331,8 @@ function toText(request: ConsentRequest): string {
 function codeRejected(cause: unknown): FatalError {
   return new FatalError(
     "CANNOT_ANSWER",
-    "The provider doesn't know this code. It may have a typo, or it was used or has expired. Check it, or ask the provider for a new one.",
+    "The provider doesn't know this code. It may have a typo, or it was used or has expired. " +
+      "Check it, or ask the provider for a new one.",
     { cause, docsPath: "use/queries.md#give-consent" },
   );
 }
@@ -340,7 +342,8 @@ function unknownKey(cause: unknown): never {
   if (!isQuorateError(cause, "CANNOT_ANSWER")) throw cause;
   throw new FatalError(
     "CANNOT_ANSWER",
-    "The provider has nobody with your key. It may have changed your ID details since you enrolled. Ask it to check them, or for a new code.",
+    "The provider has nobody with your key. It may have changed your ID details since you enrolled. " +
+      "Ask it to check them, or for a new code.",
     { cause, docsPath: "use/queries.md#give-consent" },
   );
 }

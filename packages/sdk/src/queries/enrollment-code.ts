@@ -18,7 +18,9 @@ export function parseEnrollmentCode(text: string): string {
   if (!CODE.test(letters)) {
     throw new FatalError(
       "ENROLMENT_CODE_INVALID",
-      `An enrollment code has 16 letters and digits, like 7K2M-9QXR-4TWA-B3CD. ${letters.length === 16 ? "This one has a character that codes never have" : `This one has ${letters.length}`}. Compare it with what the provider gave you.`,
+      "An enrollment code has 16 letters and digits, like 7K2M-9QXR-4TWA-B3CD. " +
+        `${letters.length === 16 ? "This one has a character that codes never have" : `This one has ${letters.length}`}. ` +
+        "Compare it with what the provider gave you.",
       { docsPath: "use/queries.md#give-consent" },
     );
   }

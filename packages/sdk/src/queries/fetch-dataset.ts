@@ -39,7 +39,8 @@ export async function fetchDataset(
   if (info.chainId !== domain.chainId || !isAddressEqual(info.market, domain.market)) {
     throw new FatalError(
       "DOMAIN_OTHER_MARKET",
-      `${agent.url} answers on market ${info.market} of chain ${info.chainId}, but this client is for ${domain.market} on chain ${domain.chainId}.`,
+      `${agent.url} answers on market ${info.market} of chain ${info.chainId}, ` +
+        `but this client is for ${domain.market} on chain ${domain.chainId}.`,
     );
   }
   const wanted = parameters.dataset?.toLowerCase();
@@ -57,7 +58,8 @@ export async function fetchDataset(
   if (datasetIdOf(provider, definitionHash(definition)) !== dataset) {
     throw new FatalError(
       "DATASET_MISMATCH",
-      `The definition from ${agent.url} doesn't match dataset ${dataset} of ${provider}, so it's unclear what its numbers mean. Check the URL and the provider.`,
+      `The definition from ${agent.url} doesn't match dataset ${dataset} of ${provider}, ` +
+        "so it's unclear what its numbers mean. Check the URL and the provider.",
     );
   }
   return { provider, dataset, definition, offers, profile: info.profile };

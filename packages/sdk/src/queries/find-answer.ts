@@ -108,6 +108,8 @@ function word(value: bigint): string {
 function notFound({ queryId }: QueryRecord, why: string): FatalError {
   return new FatalError(
     "ANSWER_NOT_FOUND",
-    `The chain says that query ${queryId} is answered, but ${why}. Use an RPC endpoint that keeps older transactions. If none shows it, open the answer without its proof (--without-proof).`,
+    `The chain says that query ${queryId} is answered, but ${why}. ` +
+      "Use an RPC endpoint that keeps older transactions. " +
+      "If none shows it, open the answer without its proof (--without-proof).",
   );
 }

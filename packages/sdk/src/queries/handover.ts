@@ -36,7 +36,8 @@ export function parseSubjectCard(json: unknown, site: Pick<SubjectCard, "chainId
   if (card.chainId !== site.chainId || !isAddressEqual(card.market, site.market)) {
     throw new FatalError(
       "SUBJECT_CARD_OTHER_MARKET",
-      `The card is for market ${card.market} on chain ${card.chainId}, not for ${site.market} on chain ${site.chainId}. Choose that network, or ask for another card.`,
+      `The card is for market ${card.market} on chain ${card.chainId}, ` +
+        `not for ${site.market} on chain ${site.chainId}. Choose that network, or ask for another card.`,
     );
   }
   return card;
@@ -88,7 +89,8 @@ export function parseConsentFile(json: unknown, query: Hex): ConsentFile {
   if (parsed.data.query !== query.toLowerCase()) {
     throw new FatalError(
       "CONSENT_FILE_OTHER_QUERY",
-      `This is the consent to another question (${parsed.data.query}). Open that question, or ask for their consent to this one.`,
+      `This is the consent to another question (${parsed.data.query}). ` +
+        "Open that question, or ask for their consent to this one.",
     );
   }
   return parsed.data;

@@ -62,7 +62,8 @@ export function resolveRecord(shown: SubjectRecord, definition: DatasetDefinitio
   if (record !== undefined) return record;
   throw new FatalError(
     "RECORD_INVALID",
-    `The provider shows a record "${shown.name}" that its dataset does not define. Do not consent to anything about it.`,
+    `The provider shows a record "${shown.name}" that its dataset does not define. ` +
+      "Do not consent to anything about it.",
   );
 }
 

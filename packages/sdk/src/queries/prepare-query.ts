@@ -111,7 +111,8 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   if (onChain.root === 0n || !isAddressEqual(onChain.provider, provider)) {
     throw new RetryableError(
       "DATASET_NOT_PUBLISHED",
-      `Dataset ${dataset} has no root on chain yet. A new provider publishes within a minute or two, so try again. If that fails, ask the provider.`,
+      `Dataset ${dataset} has no root on chain yet. A new provider publishes within a minute or two, so try again. ` +
+        "If that fails, ask the provider.",
     );
   }
   const { publishedAt } = await readRoot(client, { dataset, root: onChain.root });
@@ -204,7 +205,8 @@ function requireOffered(statement: Statement, definition: DatasetDefinition): vo
   const known = [...definition.attributes, ...definition.scorecards].map((item) => item.name);
   throw new FatalError(
     "STATEMENT_NOT_OFFERED",
-    `The dataset "${definition.name}" does not define "${name}" the way your question does. It has: ${known.join(", ")}.`,
+    `The dataset "${definition.name}" does not define "${name}" the way your question does. ` +
+      `It has: ${known.join(", ")}.`,
   );
 }
 
@@ -217,7 +219,8 @@ function requireOffer(
   if (offer === undefined) {
     throw new FatalError(
       "STATEMENT_NOT_OFFERED",
-      `The provider doesn't answer questions of the kind ${circuit} about dataset ${listed.dataset}${token === undefined ? "" : ` for token ${token}`}.`,
+      `The provider doesn't answer questions of the kind ${circuit} about dataset ` +
+        `${listed.dataset}${token === undefined ? "" : ` for token ${token}`}.`,
     );
   }
   if (maxPrice !== undefined && offer.price > maxPrice) {
@@ -237,7 +240,9 @@ async function requireVerifier({ client }: AskerContext, offer: DomainOffer, kno
   if (found === offer.verifierCodeHash && known.some((hash) => hash.toLowerCase() === found)) return;
   throw new FatalError(
     "VERIFIER_UNKNOWN",
-    `The verifier ${offer.verifier} of circuit ${offer.circuit} has the code hash ${found ?? "of no contract"}, which isn't a known one, so its proofs could mean anything. Only add the hash after you've compared it with the published one.`,
+    `The verifier ${offer.verifier} of circuit ${offer.circuit} has the code hash ${found ?? "of no contract"}, ` +
+      "which isn't a known one, so its proofs could mean anything. " +
+      "Only add the hash after you've compared it with the published one.",
     { details: { verifier: offer.verifier, circuit: offer.circuit, ...(found === undefined ? {} : { found }) } },
   );
 }

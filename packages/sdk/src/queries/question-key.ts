@@ -30,5 +30,8 @@ export async function findKeyProblem(
   });
   if (standing === "none") return "it wasn't signed by the provider or one of its authorized agents";
   if (standing !== "unproven") return undefined;
-  return `only one RPC endpoint says that ${address} may sign for the provider, and no signature of the provider does. Add a second endpoint`;
+  return (
+    `only one RPC endpoint says that ${address} may sign for the provider, and no signature of the provider does. ` +
+    "Add a second endpoint"
+  );
 }

@@ -59,7 +59,8 @@ async function requestQuote(
     if (consent === undefined) {
       throw new FatalError(
         "CONSENT_MISSING",
-        `The person's consent to question ${queryId} is missing. Send them the request, then continue with their consent.`,
+        `The person's consent to question ${queryId} is missing. ` +
+          "Send them the request, then continue with their consent.",
       );
     }
     if (record.key.key.expiry <= head.timestamp) throw keyExpired();
@@ -107,7 +108,8 @@ async function chooseRoot({ client }: AskerContext, record: QueryRecord, now: nu
   if (onChain.root !== 0n) return onChain.root;
   throw new RetryableError(
     "DATASET_NOT_PUBLISHED",
-    `Dataset ${dataset} has no current root: its provider revoked it. Nothing was sent. Ask again once it has published.`,
+    `Dataset ${dataset} has no current root: its provider revoked it. Nothing was sent. ` +
+      "Ask again once it has published.",
   );
 }
 
@@ -173,7 +175,8 @@ async function validateQuote(
   if (wrong.length > 0) {
     throw new FatalError(
       "QUOTE_MISMATCH",
-      `The provider's quote doesn't match your question or its own offer: ${wrong.join(", ")}. You haven't paid. Don't use this provider.`,
+      `The provider's quote doesn't match your question or its own offer: ${wrong.join(", ")}. You haven't paid. ` +
+        "Don't use this provider.",
       { details: { fields: wrong.join(",") } },
     );
   }
@@ -216,7 +219,8 @@ function keyExpired(cause?: unknown): RetryableError {
 function cannotAnswer(cause?: unknown): FatalError {
   return new FatalError(
     "CANNOT_ANSWER",
-    "The data provider can't answer. It won't say if that's the consent, the record or its rules. You haven't paid. The person can ask why.",
+    "The data provider can't answer. It won't say if that's the consent, the record or its rules. " +
+      "You haven't paid. The person can ask why.",
     { cause },
   );
 }

@@ -82,7 +82,8 @@ export async function requestConsent(
   if (offer !== preferred && offer !== undefined && (parameters.token !== undefined || maxPrice !== null)) {
     throw new FatalError(
       "TOKEN_NOT_OFFERED",
-      `The data provider doesn't take the token ${token}. It asks for ${offer.price} base units of ${offer.token}. You haven't paid. To pay in that, pass it as token.`,
+      `The data provider doesn't take the token ${token}. It asks for ${offer.price} base units of ${offer.token}. ` +
+        "You haven't paid. To pay in that, pass it as token.",
       { details: { token: offer.token, price: offer.price.toString() } },
     );
   }

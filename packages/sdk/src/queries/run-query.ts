@@ -140,7 +140,8 @@ export async function finishQuery(
       onEvent?.({ type: "refunded", ...refunded });
       throw new FatalError(
         "QUERY_EXPIRED",
-        `Query ${queryId} was never answered. Your payment is back in your balance for questions, and the provider has lost its bond.`,
+        `Query ${queryId} was never answered. ` +
+          "Your payment is back in your balance for questions, and the provider has lost its bond.",
         { details: { queryId, refunded: refunded.amount.toString() } },
       );
     }
@@ -166,7 +167,8 @@ async function requireKey(client: QueryClient, queryId: Hex, { withoutKey }: Run
   if (verificationKeyFor(circuit as Circuit, verifierCodeHash, verificationKeys) !== undefined) return;
   throw new FatalError(
     "VERIFICATION_KEY_MISSING",
-    `The network has no verification key for the verifier ${verifier}, so the answer's proof can't be checked. This call paid nothing. Use a network file with the ceremony's keys, then run the question again.`,
+    `The network has no verification key for the verifier ${verifier}, so the answer's proof can't be checked. ` +
+      "This call paid nothing. Use a network file with the ceremony's keys, then run the question again.",
     { details: { queryId, verifier } },
   );
 }

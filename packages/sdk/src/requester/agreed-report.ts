@@ -14,7 +14,8 @@ const DESCRIPTIONS: Readonly<Record<keyof typeof ReportCode, string>> = {
 };
 
 const USUAL_CAUSES =
-  "Usually the relays lost or damaged the program and data, or the program ran past its time limit. Check your relays, and try it with `quorate job preview`.";
+  "Usually the relays lost or damaged the program and data, or the program ran past its time limit. " +
+  "Check your relays, and try it with `quorate job preview`.";
 
 /**
  * The error for a job whose panel agreed that it couldn't run it. The reasons are unverified, because the chain counts

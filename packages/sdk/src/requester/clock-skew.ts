@@ -8,7 +8,10 @@ export function describeClockSkew(relays: RelayClient): string | undefined {
   const effect = isBehind
     ? "you can't see their newest messages"
     : "messages look expired to you, and yours are refused";
-  return `Your clock is ${formatDuration(Math.abs(behindS))} ${isBehind ? "behind" : "ahead of"} the relays, so ${effect}. Set your clock, then try again.`;
+  return (
+    `Your clock is ${formatDuration(Math.abs(behindS))} ${isBehind ? "behind" : "ahead of"} the relays, ` +
+    `so ${effect}. Set your clock, then try again.`
+  );
 }
 
 function formatDuration(seconds: number): string {

@@ -136,7 +136,8 @@ export async function diagnoseOffers(
   if (funds.available < funds.needed) {
     add(
       "REQUESTER_CANNOT_FUND",
-      `The job can need ${format(funds.needed)} and the account has ${format(funds.available)}. Providers ignore requests that can't be paid for. Deposit more, or ask for less.`,
+      `The job can need ${format(funds.needed)} and the account has ${format(funds.available)}. ` +
+        "Providers ignore requests that can't be paid for. Deposit more, or ask for less.",
     );
   }
   const offers = received.filter((item) => item.kind === "offer");
@@ -153,7 +154,8 @@ export async function diagnoseOffers(
     if (!(error instanceof RetryableError)) throw error;
     add(
       "NO_RELAY_REACHABLE",
-      `None of ${context.relays.urls.length} relays can be reached, so no offer can arrive. Check the connection, or add relays.`,
+      `None of ${context.relays.urls.length} relays can be reached, so no offer can arrive. ` +
+        "Check the connection, or add relays.",
     );
     return found;
   }
@@ -174,12 +176,14 @@ export async function diagnoseOffers(
   } else if (online.length === 0) {
     add(
       "NO_PROVIDER_ONLINE",
-      `The relays know ${known.length} providers, and none of them that you could choose is online now. Wait, or use other relays.`,
+      `The relays know ${known.length} providers, and none of them that you could choose is online now. ` +
+        "Wait, or use other relays.",
     );
   } else if (codes.filter((own) => own.includes("ENGINE_NOT_OFFERED")).length === online.length) {
     add(
       "NO_ENGINE",
-      `${online.length} providers are online, and none runs ${engine.name} ${engine.version}. Use an engine and version that providers offer.`,
+      `${online.length} providers are online, and none runs ${engine.name} ${engine.version}. ` +
+        "Use an engine and version that providers offer.",
     );
   } else if (takers.length < needed) {
     const isPrice = codes.flat().every((code) => code === "PRICE_ABOVE_CEILING");
@@ -190,7 +194,8 @@ export async function diagnoseOffers(
     add(
       isPrice ? "PRICE_TOO_LOW" : "TERMS_NOT_TAKEN",
       isPrice
-        ? `You pay at most ${format(request.priceCeiling)}, and ${others.length} of ${online.length} providers ask more. ${todo}.`
+        ? `You pay at most ${format(request.priceCeiling)}, ` +
+            `and ${others.length} of ${online.length} providers ask more. ${todo}.`
         : `${others.length} of ${online.length} providers that are online don't take this job. ${todo}.`,
     );
   }
@@ -200,12 +205,15 @@ export async function diagnoseOffers(
   if (able < Math.min(request.seats, fitting)) {
     add(
       "BOND_NOT_COVERED",
-      `${fitting} providers that fit are online, and ${able} of them can lock the bond of ${format(request.bond)} now. Wait until their other jobs end, or ask for a lower bond.`,
+      `${fitting} providers that fit are online, ` +
+        `and ${able} of them can lock the bond of ${format(request.bond)} now. ` +
+        "Wait until their other jobs end, or ask for a lower bond.",
     );
   } else {
     add(
       "NO_ANSWER_YET",
-      `${fitting} providers that fit are online and have not answered, or not enough of them. Wait. They answer only some requests of one account at a time: open your other jobs first.`,
+      `${fitting} providers that fit are online and have not answered, or not enough of them. Wait. ` +
+        "They answer only some requests of one account at a time: open your other jobs first.",
     );
   }
   return found;

@@ -89,7 +89,8 @@ export async function deriveRequesterSecrets(client: MarketClient): Promise<read
   if ((await sign())[0] !== first) {
     throw new FatalError(
       "WALLET_NOT_DETERMINISTIC",
-      "The wallet signs the same message differently each time, so you couldn't recover keys made from it. Use random keys and keep a backup of the key store.",
+      "The wallet signs the same message differently each time, so you couldn't recover keys made from it. " +
+        "Use random keys and keep a backup of the key store.",
     );
   }
   const deriveSecret = (signature: Hex): Uint8Array => hexToBytes(keccak256(signature));

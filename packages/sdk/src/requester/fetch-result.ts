@@ -69,13 +69,15 @@ export async function fetchResult(
   if (job.phase === "none" || job.phase === "open") {
     throw new RetryableError(
       "JOB_NOT_SETTLED",
-      `Job ${jobId} is ${job.phase === "none" ? "not open" : "still open"}. You get the result when the job is finished. Watch the job and come back.`,
+      `Job ${jobId} is ${job.phase === "none" ? "not open" : "still open"}. ` +
+        "You get the result when the job is finished. Watch the job and come back.",
     );
   }
   if (job.phase === "inconclusive") {
     throw new FatalError(
       "JOB_INCONCLUSIVE",
-      `Too few providers agreed on job ${jobId}, so there's no result. Unspent money is back in your balance. \`watchJob\` (\`quorate job watch\`) shows who said what. Try other providers, or more of them.`,
+      `Too few providers agreed on job ${jobId}, so there's no result. Unspent money is back in your balance. ` +
+        "`watchJob` (`quorate job watch`) shows who said what. Try other providers, or more of them.",
       { docsPath: "protocol/lifecycle.md#money" },
     );
   }
@@ -86,7 +88,8 @@ export async function fetchResult(
   if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
     throw new RetryableError(
       "RESULT_DISPUTED",
-      `Your RPC endpoint says that job ${jobId} ended with a different result from the one its providers signed. Don't rely on either. Ask another one.`,
+      `Your RPC endpoint says that job ${jobId} ended with a different result from the one its providers signed. ` +
+        "Don't rely on either. Ask another one.",
       { details: { jobId } },
     );
   }
@@ -101,7 +104,8 @@ export async function fetchResult(
   if (localVote && !(localVote.outcome === job.outcome && localVote.resultHash.startsWith(job.resultHashPrefix))) {
     throw new FatalError(
       "RESULT_WRONG",
-      `The providers of job ${jobId} agreed on something other than what the program gives on this machine, so their result isn't used or certified. The contract has paid them. Run the job again with other providers.`,
+      `The providers of job ${jobId} agreed on something other than what the program gives on this machine, ` +
+        "so their result isn't used or certified. The contract has paid them. Run the job again with other providers.",
       { details: { jobId } },
     );
   }
@@ -241,7 +245,8 @@ async function requestRedelivery(
 function relaysUnreachable(jobId: Hex): RetryableError {
   return new RetryableError(
     "RELAYS_UNREACHABLE",
-    `No relay could be reached, so the result of job ${jobId} can't be fetched now. Your payment isn't affected. Check your connection and try again.`,
+    `No relay could be reached, so the result of job ${jobId} can't be fetched now. Your payment isn't affected. ` +
+      "Check your connection and try again.",
   );
 }
 
@@ -250,7 +255,8 @@ function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: bo
   if (problems.length === 0) {
     return new RetryableError(
       "RESULT_NOT_DELIVERED",
-      `No provider of job ${jobId} has delivered its result to the relays yet. ${outlook}, or add the relays that they use.`,
+      `No provider of job ${jobId} has delivered its result to the relays yet. ` +
+        `${outlook}, or add the relays that they use.`,
     );
   }
   const words = problems.map(({ provider, place, code }) => `${provider} (place ${place}): ${code}`).join("; ");
@@ -258,7 +264,9 @@ function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: bo
   return new RetryableError(
     mismatch ? "RESULT_MISMATCH" : "RESULT_NOT_DELIVERED",
     mismatch
-      ? `What was delivered for job ${jobId} is not the result that the chain accepted. ${words}. ${asked ? "The other providers that agreed were asked to deliver. Try again later" : "Come back"}, and deny these providers.`
+      ? `What was delivered for job ${jobId} is not the result that the chain accepted. ${words}. ` +
+          `${asked ? "The other providers that agreed were asked to deliver. Try again later" : "Come back"}, ` +
+          "and deny these providers."
       : `The deliveries of job ${jobId} could not be fetched. ${words}. Try again later, or add relays.`,
     { details: { deliveries: problems.length } },
   );

@@ -212,7 +212,8 @@ async function storeSelection(
     if (record.selection !== undefined) return record;
     throw new FatalError(
       "SELECTION_MISSING",
-      `You haven't selected providers for job ${record.jobId} yet. Collect offers, select, and open with the selection.`,
+      `You haven't selected providers for job ${record.jobId} yet. ` +
+        "Collect offers, select, and open with the selection.",
     );
   }
   if (!selection.complete) {
@@ -268,7 +269,9 @@ async function requireBacking(
   if (bad.length === 0) return;
   throw new FatalError(
     "OFFER_DOUBTFUL",
-    `${bad.length} of ${offers.length} offers can't be relied on. ${bad.map(({ offer, doubt }) => `${offer.provider}: ${doubt}`).join("; ")}. Nobody got the package, and you haven't paid. Select again without them.`,
+    `${bad.length} of ${offers.length} offers can't be relied on. ` +
+      `${bad.map(({ offer, doubt }) => `${offer.provider}: ${doubt}`).join("; ")}. ` +
+      "Nobody got the package, and you haven't paid. Select again without them.",
     { details: { providers: bad.map(({ offer }) => offer.provider).join(",") } },
   );
 }
@@ -291,7 +294,8 @@ async function requirePackage({ relays }: RequesterContext, record: JobRecord, s
       : "Try again when your relays are back, or request a new job";
     throw new RetryableError(
       "PACKAGE_NOT_ON_RELAYS",
-      `Your relays don't have all of the program and data of job ${record.jobId}, so no provider could run it. You haven't paid. ${todo}.`,
+      `Your relays don't have all of the program and data of job ${record.jobId}, so no provider could run it. ` +
+        `You haven't paid. ${todo}.`,
       { cause, details: { cid: record.packageCid } },
     );
   }
@@ -309,7 +313,8 @@ async function validateOffers(
   );
   throw new FatalError(
     "OFFERS_REFUSED",
-    `The market would refuse ${bad.length} of ${offers.length} offers now. ${words.join("; ")}. You haven't paid. Select again without them.`,
+    `The market would refuse ${bad.length} of ${offers.length} offers now. ${words.join("; ")}. You haven't paid. ` +
+      "Select again without them.",
     {
       details: {
         providers: bad.map(({ place }) => offers[place]?.provider ?? "").join(","),

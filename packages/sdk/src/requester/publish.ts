@@ -39,7 +39,8 @@ export async function uploadPackage(
   if (complete.size < context.leastRelays) {
     throw new RetryableError(
       "PACKAGE_NOT_STORED",
-      `Only ${complete.size} of ${context.leastRelays} relays took the whole package: ${describeFailures(incomplete)}. Nothing was published. Try again, or add relays.`,
+      `Only ${complete.size} of ${context.leastRelays} relays took the whole package: ` +
+        `${describeFailures(incomplete)}. Nothing was published. Try again, or add relays.`,
       { details: { found: complete.size, required: context.leastRelays } },
     );
   }
@@ -96,7 +97,8 @@ export async function publishRequest(
   } else if (signer === undefined) {
     throw new FatalError(
       "SIGNER_MISSING",
-      'Relays only accept requests signed by plain accounts, and this wallet cannot sign one. Publish with `via: "chain"`.',
+      "Relays only accept requests signed by plain accounts, and this wallet cannot sign one. " +
+        'Publish with `via: "chain"`.',
     );
   } else {
     relays = await send(
@@ -127,7 +129,8 @@ async function send(
     const what = content.kind === "request" ? "request" : "requirements of the request";
     throw new RetryableError(
       "REQUEST_NOT_PUBLISHED",
-      `${report.accepted.length} relays took the ${what}, but ${context.leastRelays} are needed. It's safe to try again.`,
+      `${report.accepted.length} relays took the ${what}, but ${context.leastRelays} are needed. ` +
+        "It's safe to try again.",
       { details: { found: report.accepted.length, required: context.leastRelays } },
     );
   }

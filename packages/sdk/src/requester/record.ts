@@ -158,6 +158,7 @@ export function decodeJobRecord(text: string): JobRecord {
 function damaged(what: string): FatalError {
   return new FatalError(
     "KEY_STORE_DAMAGED",
-    `An entry of the requester's key store cannot be read: ${what}. Restore it from a backup. Without it, the job's result can't be decrypted.`,
+    `An entry of the requester's key store cannot be read: ${what}. Restore it from a backup. ` +
+      "Without it, the job's result can't be decrypted.",
   );
 }

@@ -39,7 +39,9 @@ export async function requireRecord(context: RequesterContext, jobId: Hex): Prom
   if (record === undefined) {
     throw new FatalError(
       "JOB_UNKNOWN",
-      `The key store holds no keys of job ${jobId}${context.secrets.length === 0 ? "" : ", and they can't be recovered from this wallet"}. Use the key store that requested it. Without its keys, the result can't be decrypted.`,
+      "The key store holds no keys of job " +
+        `${jobId}${context.secrets.length === 0 ? "" : ", and they can't be recovered from this wallet"}. ` +
+        "Use the key store that requested it. Without its keys, the result can't be decrypted.",
       { details: { jobId } },
     );
   }
@@ -47,7 +49,8 @@ export async function requireRecord(context: RequesterContext, jobId: Hex): Prom
   if (record.chainId !== chainId || record.market.toLowerCase() !== market.toLowerCase()) {
     throw new FatalError(
       "JOB_OF_OTHER_MARKET",
-      `Job ${jobId} belongs to market ${record.market} on chain ${record.chainId}, but this client is for ${market} on chain ${chainId}.`,
+      `Job ${jobId} belongs to market ${record.market} on chain ${record.chainId}, ` +
+        `but this client is for ${market} on chain ${chainId}.`,
       { details: { jobId } },
     );
   }

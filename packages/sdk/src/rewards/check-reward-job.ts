@@ -55,12 +55,15 @@ export async function checkRewardJob(client: MarketClient, parameters: CheckRewa
   if (BigInt(agreed) === 0n) reasons.push("The sponsor hasn't agreed on a list. Have them call agreeOn first.");
   else if (agreed !== request.contentHash.toLowerCase())
     reasons.push(
-      `The sponsor agreed on content ${agreed}, but this job has ${request.contentHash}. Use the agreed package unchanged: the same program version (such as reward-root@1.0), engine, limits, settings, files and package key.`,
+      `The sponsor agreed on content ${agreed}, but this job has ${request.contentHash}. ` +
+        "Use the agreed package unchanged: the same program version (such as reward-root@1.0), engine, limits, " +
+        "settings, files and package key.",
     );
   if (request.quorum < quorum) reasons.push(`It needs a quorum of at least ${quorum}, not ${request.quorum}.`);
   if (maxVoters !== undefined && voters.length > maxVoters)
     reasons.push(
-      `It allows ${maxVoters} seats and spares together, not ${voters.length}, so that others can answer an objection. Order fewer.`,
+      `It allows ${maxVoters} seats and spares together, not ${voters.length}, ` +
+        "so that others can answer an objection. Order fewer.",
     );
   for (const [index, number] of numbers.entries()) {
     if (number === 0n) reasons.push(`${voters[index]} isn't one of its providers. Choose another.`);

@@ -44,7 +44,8 @@ export function readJobResults(archive: Uint8Array | undefined, tasks: JobTasks)
   if (results.length !== tasks.filter((task) => task !== undefined).length)
     throw new FatalError(
       "RESULT_MALFORMED",
-      "The job's result doesn't have one part for each task, so its providers didn't run them. Deny them, and run these tasks again.",
+      "The job's result doesn't have one part for each task, so its providers didn't run them. " +
+        "Deny them, and run these tasks again.",
     );
   return tasks.map((task) => (task === undefined ? LEFT_OUT : (results.shift() as TaskResult)));
 }

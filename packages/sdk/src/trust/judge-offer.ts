@@ -122,7 +122,10 @@ export function findBackingProblem(
   { signer: { address, standing }, historySure }: OfferBacking,
 ): string | undefined {
   if (!historySure) {
-    return "only one RPC endpoint or indexer reports its track record. Add a second endpoint, or put the provider on your allow list";
+    return (
+      "only one RPC endpoint or indexer reports its track record. " +
+      "Add a second endpoint, or put the provider on your allow list"
+    );
   }
   if (standing === "own") return undefined;
   const pinned = policy.allow.find((trusted) => isAddressEqual(trusted.provider, provider))?.agents;
@@ -132,7 +135,10 @@ export function findBackingProblem(
   }
   if (standing === "none") return faultReasons.BadSignature;
   if (standing === "proven") return undefined;
-  return `only one RPC endpoint says that ${address} may sign for the provider: add a second endpoint, or name the agent in your trust policy`;
+  return (
+    `only one RPC endpoint says that ${address} may sign for the provider: add a second endpoint, ` +
+    "or name the agent in your trust policy"
+  );
 }
 
 function getRoles(offer: SignedOffer, { request, onProbation }: OfferFacts): number {

@@ -35,7 +35,8 @@ export async function agreeOnBatch(
   if (saved && (saved.fingerprint !== identity.fingerprint || !isAddressEqual(saved.token, options.token))) {
     throw new FatalError(
       "BATCH_CHANGED",
-      "This batch began with another program, other data or tasks, or another token. Nothing more was paid. Put them back as they were, or start a new batch with another id.",
+      "This batch began with another program, other data or tasks, or another token. Nothing more was paid. " +
+        "Put them back as they were, or start a new batch with another id.",
     );
   }
   const batch = saved ?? (await createBatch(client, identity, parameters, options));
@@ -61,7 +62,8 @@ export async function agreeOnBatch(
     if (!isNew) return batch;
     throw new FatalError(
       "BUDGET_TOO_LOW",
-      `The jobs of this batch can cost ${needed} base units, which is more than the maximum total of ${limit}. You haven't paid. Raise the total, or lower the price or the number of providers.`,
+      `The jobs of this batch can cost ${needed} base units, which is more than the maximum total of ${limit}. ` +
+        "You haven't paid. Raise the total, or lower the price or the number of providers.",
       { details: { needed: String(needed), maxTotal: String(limit) } },
     );
   }

@@ -16,7 +16,8 @@ export function requireDistinctFiles(pkg: BatchParameters["package"], tasks: Bat
       if (other !== undefined && !equalBytes(other, bytes)) {
         throw new FatalError(
           "BATCH_INVALID",
-          `The file ${name} of tasks[${number}] has the name of another file in this batch. You haven't paid. Give each task's file its own name, and pass that name in args or stdin.`,
+          `The file ${name} of tasks[${number}] has the name of another file in this batch. You haven't paid. ` +
+            "Give each task's file its own name, and pass that name in args or stdin.",
         );
       }
       seen.set(name, bytes);

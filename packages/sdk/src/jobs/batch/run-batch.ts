@@ -37,7 +37,8 @@ export async function runBatch(
   ) {
     throw new FatalError(
       "BATCH_INVALID",
-      `A batch needs a whole \`perJob\` from 1 to ${MAX_TASKS}, a \`sampleRate\` from 0 to 1, and a \`concurrency\` of at least 1. You haven't paid.`,
+      `A batch needs a whole \`perJob\` from 1 to ${MAX_TASKS}, a \`sampleRate\` from 0 to 1, ` +
+        "and a `concurrency` of at least 1. You haven't paid.",
     );
   }
   requireDistinctFiles(parameters.package, parameters.tasks);

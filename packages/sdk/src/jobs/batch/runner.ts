@@ -350,7 +350,8 @@ export class BatchRunner {
               () =>
                 new RetryableError(
                   "RESULT_DISPUTED",
-                  `Your RPC endpoints report different results for job ${jobId}. Don't rely on either. Ask another one.`,
+                  `Your RPC endpoints report different results for job ${jobId}. Don't rely on either. ` +
+                    "Ask another one.",
                 ),
               (error: unknown) => error,
             );

@@ -99,7 +99,8 @@ export async function loadBatch(store: RunStore, key: string): Promise<Batch | u
   } catch (cause) {
     throw new FatalError(
       "RUN_DAMAGED",
-      `The saved batch ${key} is damaged or from a newer version, so it's unknown what it has paid. Nothing more was paid. Update, or restore it from a backup.`,
+      `The saved batch ${key} is damaged or from a newer version, so it's unknown what it has paid. ` +
+        "Nothing more was paid. Update, or restore it from a backup.",
       { cause, details: { key } },
     );
   }
