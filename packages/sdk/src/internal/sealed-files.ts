@@ -129,7 +129,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
     return lastSalt ?? randomBytes(16).toString("base64");
   };
 
-  const keyOf = async (file: Sealed, id: Hex): Promise<Uint8Array> => {
+  const getKey = async (file: Sealed, id: Hex): Promise<Uint8Array> => {
     if (file.kdf === "key") {
       if (options.key !== undefined) return options.key(file.open);
     } else if (passphrase !== undefined) {
@@ -167,7 +167,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
       const text = await toText(id);
       if (text === undefined) return undefined;
       const file = parse(text);
-      if (file !== undefined) return unseal(file, id, what, await keyOf(file, id));
+      if (file !== undefined) return unseal(file, id, what, await getKey(file, id));
       if (passphrase === undefined) return text;
       throw new FatalError(
         "KEY_STORE_DAMAGED",

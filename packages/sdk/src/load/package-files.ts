@@ -69,12 +69,12 @@ async function loadInterpreter(
         "Install the full quorate package instead of the slim one, or add @quorate/runtimes.",
     );
   }
-  const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf: getRuntime } = runtimes;
+  const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
   const ending = runtime === undefined ? program : (findRuntime(runtime)?.endings[0] ?? "");
   // The program's own modules may need what only the larger interpreter has. Each counts as a script, whatever its
   // extension.
-  const scripts = [...files].filter(([name]) => name === programName || getRuntime(name) !== undefined);
-  const found = getRuntime(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
+  const scripts = [...files].filter(([name]) => name === programName || runtimeOf(name) !== undefined);
+  const found = runtimeOf(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
   if (found !== undefined) return { interpretedBy, interpreter: await loadRuntime(found.name, cacheFolder()) };
   const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "js or wasi"].join(", ")}`;
   throw new FatalError(
