@@ -90,6 +90,23 @@ describe("a review", () => {
     );
   });
 
+  test("returns the record and what is revealed as data too", () => {
+    const earlier = asked({ relation: "at-least", value: "100000" }, { relation: "at-most", value: "110000" });
+    const lost = asked({ relation: "at-least", value: "1" }).map((question) => ({ ...question, validFrom: 5 }));
+    const parameters = reviewOf(undefined, income({ relation: "at-least", value: "125000" }));
+    const { record, revealed } = reviewConsent({ ...parameters, earlier: [...earlier, ...lost] });
+    assert.deepEqual(record, parameters.record.record);
+    assert.deepEqual(
+      revealed.values.map(({ attribute, intervals }) => [attribute.name, intervals]),
+      [["yearly income", [{ low: 11_000_001n, high: 12_499_999n }]]],
+    );
+    assert.deepEqual(
+      revealed.earlier.map(({ answer }) => answer),
+      [true, false, undefined],
+    );
+    assert.equal(revealed.uncounted, 1);
+  });
+
   test("counts answers about an earlier record while the value is the same, and says which it does not count", () => {
     const before = { validFrom: 5, validUntil: TERMS.validFrom - 1 };
     const earlier = asked({ relation: "at-least", value: "120000" }).map((question) => ({ ...question, validFrom: 5 }));

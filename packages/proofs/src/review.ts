@@ -24,7 +24,7 @@ import * as z from "zod";
 import { recordChanges } from "./changes.ts";
 import type { Consent } from "./consent.ts";
 import { checkProvable } from "./inputs.ts";
-import { type AnsweredQuestion, type Knowledge, knowledgeOf } from "./internal/told.ts";
+import { type AnsweredQuestion, type Knowledge, knowledgeOf, type Revealed } from "./internal/told.ts";
 import { type BlindQuestion, consentMessage, queryOfQuestion } from "./query.ts";
 import { leafOf, NO_END, type RecordData, recordSchema, titleOf, topicOf, valuesOf } from "./record.ts";
 import { type PublicKey, type Subject, subjectIdOf } from "./subject.ts";
@@ -107,6 +107,10 @@ export type ConsentReview = {
   readonly publicKey: PublicKey;
   /** What the answer will be. */
   readonly answer: boolean;
+  /** The record that the answer comes from. */
+  readonly record: RecordData;
+  /** The facts behind `words.together`, for apps that word them in another language. */
+  readonly revealed: Revealed;
   readonly words: {
     readonly statement: string;
     readonly asker: string;
@@ -235,6 +239,8 @@ export function reviewConsent(parameters: ReviewParameters): ConsentReview {
     leaf,
     publicKey: subject.publicKey,
     answer,
+    record,
+    revealed: knowledge.revealed,
     words: {
       statement: describeStatement(statement),
       asker:

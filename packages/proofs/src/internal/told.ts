@@ -34,8 +34,19 @@ export type KnowledgeParameters = {
   readonly earlier: readonly AnsweredQuestion[];
 };
 
+/** What an answer reveals together with earlier ones. */
+export type Revealed = {
+  /** The values that remain possible, for each attribute that the answers narrow down on its own. */
+  readonly values: readonly { readonly attribute: AttributeDefinition; readonly intervals: readonly Interval[] }[];
+  /** Earlier questions about the same attributes. The answer is undefined if the client no longer has the record. */
+  readonly earlier: readonly { readonly statement: Statement; readonly answer: boolean | undefined }[];
+  /** How many of them `values` leaves out, because they included other attributes or were about another record. */
+  readonly uncounted: number;
+};
+
 /** What is known after an answer. */
 export type Knowledge = {
+  readonly revealed: Revealed;
   /** For the subject: what was known before, and what will be. */
   readonly words: string;
   /** Whether earlier answers tell this one already. */
@@ -80,11 +91,24 @@ export function knowledgeOf(statement: Statement, parameters: KnowledgeParameter
     };
   });
   const [only] = figures;
+  const related = parameters.earlier.filter((question) =>
+    [...attributesIn(question.statement)].some((number) => used.has(number)),
+  );
+  const uncounted = figures.flatMap(({ told }) => told.filter(({ left }) => left === undefined));
+  const revealed: Revealed = {
+    values: figures
+      .filter(({ isTold, told }) => isTold || told.some(({ left }) => left !== undefined))
+      .map(({ attribute, after }) => ({ attribute, intervals: after })),
+    earlier: related.map((question) => {
+      const about = recordOf(question, [record, ...parameters.stored]);
+      return { statement: question.statement, answer: about && evaluateStatement(question.statement, valuesOf(about)) };
+    }),
+    uncounted: new Set(uncounted.map(({ question }) => question)).size,
+  };
   return {
+    revealed,
     words:
-      statement.kind === "attribute" && only !== undefined
-        ? describeFigure(only)
-        : describeList(parameters, used, figures),
+      statement.kind === "attribute" && only !== undefined ? describeFigure(only) : describeList(related, revealed),
     isOld: figures.length === 1 && only?.isOld === true,
     exact: figures
       .filter(({ isTold, after }) => isTold && countValues(after) === 1n)
@@ -154,23 +178,11 @@ function describeFigure({ attribute, told, known, after }: Figure): string {
   return `${before.trim()} ${notCounted(told)}After it: ${describeIntervals(after, attribute)}.`.trim();
 }
 
-function describeList(
-  { record, stored, earlier }: KnowledgeParameters,
-  used: ReadonlySet<bigint>,
-  figures: readonly Figure[],
-): string {
-  const related = earlier.filter(({ statement }) => [...attributesIn(statement)].some((number) => used.has(number)));
-  const fixed = figures
-    .filter(({ isTold, told }) => isTold || told.some(({ left }) => left !== undefined))
-    .map(({ attribute, after }) => describeIntervals(after, attribute));
+function describeList(related: readonly AnsweredQuestion[], { values, earlier }: Revealed): string {
+  const fixed = values.map(({ attribute, intervals }) => describeIntervals(intervals, attribute));
   const then = fixed.length === 0 ? "" : ` After it: ${fixed.join("; ")}.`;
   if (related.length === 0) return `You haven't agreed to any earlier question about these figures.${then}`;
-  const list = related.map((question) => {
-    const { statement } = question;
-    const about = recordOf(question, [record, ...stored]);
-    const answer = about === undefined ? "answered" : evaluateStatement(statement, valuesOf(about)) ? "true" : "false";
-    return `${describeStatement(statement)}: ${answer}`;
-  });
+  const list = earlier.map(({ statement, answer }) => `${describeStatement(statement)}: ${answer ?? "answered"}`);
   return `With ${consentsOf(related)}, all put together, it would be known: ${list.join("; ")}. And then the answer to this question.${then}`;
 }
 
