@@ -23,7 +23,7 @@ function textsOfApp(): ReadonlyMap<string, Text & { readonly file: string }> {
       "**/*.{ts,tsx}",
       "../../programs/src/descriptions/*.ts",
       "../../programs/src/summaries.ts",
-      "../../receipt-check/src/verdict.ts",
+      "../../receipt-check/src/{verdict,words}.ts",
       "../../sdk/src/certificates/wording.ts",
     ],
     { cwd: app },

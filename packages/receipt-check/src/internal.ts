@@ -1,3 +1,4 @@
-/** For `@quorate/proofs` alone: how it reads JSON and divides. */
+/** Shared with `@quorate/proofs` and the web app. Not a public API. */
 export { ceilDivide } from "./internal/divide.ts";
 export { address, decimalBelow, fieldElement, hash32, parseWith, unixTime } from "./internal/json.ts";
+export { refusalWords, signalWords } from "./words.ts";

@@ -10,11 +10,13 @@ import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { assertAccessible } from "./support/looks.ts";
 import { playSite, SITE } from "./support/other-site.ts";
-import { fillPapers, hrefOf, longRequest } from "./support/question-form.ts";
+import { fillPapers, hrefOf, longRequest, PAY } from "./support/question-form.ts";
 import { seedEmployee } from "./support/seed.ts";
 import type { Visitor } from "./support/visitor.ts";
 
-const WORDS = /annual income is at least 104\u202f250 USD on \d{4}-\d{2}-\d{2}/;
+const WORDS = /annual income is at least 104,250 USD as of [\w ,]+ \d{4}/;
+/** The embedded element has no reader's language. */
+const EMBEDDED_WORDS = /^Yes: annual income is at least 104\u202f250 USD on \d{4}-\d{2}-\d{2}\.$/;
 
 test("a question is asked with its subject's consent and answered with a proof, and its receipt is checked", async ({
   visit,
@@ -30,8 +32,8 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await subject.page.getByRole("textbox", { name: "Your code" }).fill(code.toLowerCase().replaceAll("-", " "));
   await fillPapers(subject.page, papers);
   await subject.page.getByRole("button", { name: "Link my records" }).click();
-  await expect(subject.page.getByText("Published", { exact: true })).toBeVisible();
-  const card = await hrefOf(subject.page, "Link to your card");
+  await expect(subject.page.getByText("Ready", { exact: true })).toBeVisible();
+  const card = await hrefOf(subject.page, "Link for asking about you");
 
   // The asker writes the question; what says nothing is refused in words.
   const asker = await visit({ wallet: "funded" });
@@ -40,7 +42,7 @@ test("a question is asked with its subject's consent and answered with a proof, 
   const { page } = asker;
   const value = page.getByRole("textbox", { name: "Value" });
   await value.fill("0");
-  await expect(page.getByText(/says nothing about anybody/).first()).toBeVisible();
+  await expect(page.getByText(/would be the same for everyone/).first()).toBeVisible();
   await value.fill("104250");
   // Another tab has a question of its own, and leaves this one alone.
   const other = await asker.tab("#/ask");
@@ -50,8 +52,8 @@ test("a question is asked with its subject's consent and answered with a proof, 
   await asker.closeTab(other);
   await expect(page.getByText(WORDS).first()).toBeVisible();
   await fillPapers(page, papers);
-  await page.getByRole("textbox", { name: "What you call yourself" }).fill("Harbor Mortgage");
-  await page.getByRole("button", { name: "Create the request" }).click();
+  await page.getByRole("textbox", { name: "Your name" }).fill("Harbor Mortgage");
+  await page.getByRole("button", { name: "Ask for consent" }).click();
   const request = await longRequest(page);
 
   // The subject scans a code, reads what would be learned, and consents. The consent comes to the asker by itself.
@@ -62,12 +64,14 @@ test("a question is asked with its subject's consent and answered with a proof, 
   assert.ok(short.length < 100 && short.startsWith(market.url), short);
   await subject.open(new URL(short).hash);
   await expect(subject.page.getByText("Nobody has checked this name.")).toBeVisible();
-  await expect(subject.page.getByText("They call themselves “Harbor Mortgage”.")).toBeVisible();
-  await expect(subject.page.getByText("Yes, it's true")).toBeVisible();
+  await expect(subject.page.getByText("“Harbor Mortgage”")).toBeVisible();
+  await expect(
+    subject.page.getByRole("region", { name: "What they learn" }).getByText(new RegExp(`^Yes: ${WORDS.source}`)),
+  ).toBeVisible();
   await expect(subject.page.getByRole("heading", { name: "What stays hidden" })).toBeVisible();
   await subject.page.getByRole("button", { name: "I agree" }).click();
   await expect(subject.page.getByText("They have your consent.")).toBeVisible();
-  await expect(page.getByText("You have their consent.")).toBeVisible();
+  await expect(page.getByRole("heading", { name: "They agreed" })).toBeVisible();
 
   // The long link may name a page of the asker's site, which gets the consent in the fragment.
   await playSite(subject.context);
@@ -82,8 +86,7 @@ test("a question is asked with its subject's consent and answered with a proof, 
 
   // A reload in between loses nothing.
   await page.reload();
-  await page.getByRole("button", { name: "Get the price" }).click();
-  await page.getByRole("button", { name: "Pay and ask" }).click();
+  await page.getByRole("button", { name: PAY }).click();
   await expect(page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
   await hrefOf(page, "Link to the receipt");
   expect(
@@ -203,6 +206,6 @@ async function checkEmbedded(
   );
   expect(verdict).toBe("accepted");
   await expect(page.getByRole("heading", { name: /^The receipt is good/ })).toBeVisible();
-  await expect(page.getByText(new RegExp(`^Yes: ${WORDS.source}\\.$`))).toBeVisible();
+  await expect(page.getByText(EMBEDDED_WORDS)).toBeVisible();
   await assertAccessible(page, "the embedded check of a receipt");
 }

@@ -1,4 +1,4 @@
-// A press on "Create the request" always ends in a request or in a reason that stays.
+// A press on "Ask for consent" always ends in a request or in a reason that stays.
 import type { Page } from "@playwright/test";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
@@ -6,7 +6,7 @@ import { holdRequests } from "./support/network.ts";
 import { fillPapers } from "./support/question-form.ts";
 import { seedSubject } from "./support/seed.ts";
 
-const createButton = (page: Page) => page.getByRole("button", { name: "Create the request", disabled: false });
+const createButton = (page: Page) => page.getByRole("button", { name: "Ask for consent", disabled: false });
 const QUESTION_PAGE = /#\/questions\/0x/;
 
 /** Holds back the data providers' answers until the returned function is called. */
@@ -26,8 +26,7 @@ async function openForm(visit: Visit, market: WebMarket): Promise<Page> {
 /** Opens the completed form about the demo person, and keeps it waiting for the data provider until `release` is called. */
 async function openLoadingForm(visit: Visit, market: WebMarket): Promise<{ page: Page; release: () => void }> {
   const { page, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
-  await open("#/questions");
-  await page.getByRole("button", { name: /^Ask about / }).click();
+  await open("#/ask?demo=yes");
   await expect(page.getByRole("textbox", { name: "Value" })).toHaveValue("100000");
   const release = await holdProviders(page, market);
   await page.reload();
@@ -47,10 +46,10 @@ test("typing takes back a press that still waits for the data provider", async (
 
   await createButton(page).click();
   await expect(page.getByText("Waiting for the data provider")).toBeVisible();
-  await page.getByRole("textbox", { name: "What you call yourself" }).fill("Harbor B");
+  await page.getByRole("textbox", { name: "Your name" }).fill("Harbor B");
   await expect(createButton(page)).toBeVisible();
   release();
-  await expect(page.getByText("You get a link to send them.")).toBeVisible();
+  await expect(page.getByText("You pay only after they agree.")).toBeVisible();
   await createButton(page).click();
   await expect(page).toHaveURL(QUESTION_PAGE);
 });
@@ -67,7 +66,7 @@ test("an early press on an incomplete form says what's missing, and completing i
   await expect(page.getByText("Waiting for the data provider")).toBeVisible();
   release();
 
-  const hint = page.getByText("You get a link to send them.");
+  const hint = page.getByText("You pay only after they agree.");
   await expect(createButton(page)).toBeVisible();
   await expect(hint).toBeHidden();
   await page.getByRole("textbox", { name: "Value" }).fill("90000");
@@ -88,5 +87,5 @@ test("a press right after typing uses what was typed", async ({ visit, market })
     element.click();
   });
   await expect(page).toHaveURL(QUESTION_PAGE);
-  await expect(page.getByText(/at least 90\u202f000 USD/).first()).toBeVisible();
+  await expect(page.getByText(/at least 90,000 USD/).first()).toBeVisible();
 });

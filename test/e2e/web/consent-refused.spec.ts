@@ -1,7 +1,7 @@
 import { createRelayClient, handedOver, handOver } from "@quorate/wire";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
-import { fillPapers, hrefOf, longRequest } from "./support/question-form.ts";
+import { fillPapers, hrefOf, longRequest, PAY } from "./support/question-form.ts";
 import { seedSubject } from "./support/seed.ts";
 
 test("a question with the wrong ID details can't be agreed to, and one that is declined goes nowhere", async ({
@@ -12,7 +12,7 @@ test("a question with the wrong ID details can't be agreed to, and one that is d
   const subject = await visit({ user: await user() });
   await subject.open("#/records");
   await subject.page.getByRole("button", { name: "Unlock my records" }).click();
-  const card = await hrefOf(subject.page, "Link to your card");
+  const card = await hrefOf(subject.page, "Link for asking about you");
 
   const asker = await visit({ wallet: "funded", dollars: 0 });
   await asker.open("#/");
@@ -21,7 +21,7 @@ test("a question with the wrong ID details can't be agreed to, and one that is d
     await asker.open(card);
     await asker.page.getByRole("textbox", { name: "Value" }).fill("90000");
     await fillPapers(asker.page, { ...papers, name });
-    await asker.page.getByRole("button", { name: "Create the request" }).click();
+    await asker.page.getByRole("button", { name: "Ask for consent" }).click();
     return longRequest(asker.page);
   };
 
@@ -37,7 +37,7 @@ test("a question with the wrong ID details can't be agreed to, and one that is d
   await subject.page.getByRole("button", { name: "No", exact: true }).click();
   await expect(subject.page.getByText("You said no.")).toBeVisible();
   expect(await leftFor(market, short.slice("#/consent/".length))).toStrictEqual(["request"]);
-  await expect(asker.page.getByRole("button", { name: "Get the price" })).toHaveCount(0);
+  await expect(asker.page.getByRole("button", { name: PAY })).toHaveCount(0);
 });
 
 /** What relays have for a link, up to now: a mark of its own comes after everything that was sent. */

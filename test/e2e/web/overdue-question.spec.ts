@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
-import { fillPapers, longRequest } from "./support/question-form.ts";
+import { holdCalls } from "./support/network.ts";
+import { fillPapers, longRequest, PAY } from "./support/question-form.ts";
 import { seedSubject } from "./support/seed.ts";
 
 /** Suspends this market's payroll provider. If it kept running, it would answer, or refund the question itself. */
@@ -29,7 +30,7 @@ test("a question that isn't answered in time is refunded", async ({ visit, marke
   await asker.open(cardLink);
   await page.getByRole("textbox", { name: "Value" }).fill("60000");
   await fillPapers(page, papers);
-  await page.getByRole("button", { name: "Create the request" }).click();
+  await page.getByRole("button", { name: "Ask for consent" }).click();
   await subject.open(await longRequest(page));
   await subject.page.getByRole("button", { name: "Show me" }).click();
   await subject.page.getByRole("button", { name: "I agree" }).click();
@@ -37,14 +38,14 @@ test("a question that isn't answered in time is refunded", async ({ visit, marke
   await expect(subject.page.getByRole("button", { name: "Copied: now send it" })).toBeVisible();
   const consent = await subject.page.evaluate(() => navigator.clipboard.readText());
   await subject.leave();
-  await page.getByRole("button", { name: "They sent you a text or a file" }).click();
   await page.getByRole("textbox", { name: "Their consent" }).fill(consent);
-  await page.getByRole("button", { name: "Get the price" }).click();
-  const pay = page.getByRole("button", { name: "Pay and ask" });
-  await expect(pay).toBeVisible();
+  const release = await holdCalls(page, "eth_sendRawTransaction");
+  await page.getByRole("button", { name: PAY }).click();
+  // The wallet is asked to pay once the data provider has sent its quote.
+  await expect.poll(() => asker.prompts()).toContain("eth_sendTransaction");
 
   using _ = suspendPayroll(market);
-  await pay.click();
+  release();
   await expect(page.getByText("Your answer is on its way")).toBeVisible();
   // The provider has 60 seconds.
   await chain.skip(61);

@@ -52,7 +52,7 @@ const withJobs: Record<string, (jobs: SampleJobs, market: WebMarket) => View> = 
 
 const withQuestions: Record<string, (questions: SampleQuestions) => View> = {
   questions: ({ asker }) => ({ address: "#/questions", user: asker, shows: /^Yes$/ }),
-  ask: ({ asker }) => ({ address: "#/ask", user: asker, shows: "Time to answer" }),
+  ask: ({ asker }) => ({ address: "#/ask", user: asker, shows: "If no answer comes" }),
   question: ({ asker, answered }) => ({
     address: `#/questions/${answered}`,
     user: asker,

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { startGuideSite } from "../../integration/web/guide-site.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { expect, test } from "./support/fixtures.ts";
+import { PAY } from "./support/question-form.ts";
 import { seedSubject } from "./support/seed.ts";
 
 test("the guide's site gets an income proof from a person who asks about themselves", async ({ visit, market }) => {
@@ -17,10 +18,9 @@ test("the guide's site gets an income proof from a person who asks about themsel
     await expect(page.getByText(`${site.url}/`, { exact: true })).toBeVisible();
     await page.getByRole("button", { name: "Unlock my records" }).click();
     await page.getByRole("button", { name: "Show me the answer first" }).click();
-    await expect(page.getByText("Yes, it's true")).toBeVisible();
+    await expect(page.getByText(/^Yes: /).first()).toBeVisible();
     await page.getByRole("button", { name: "I agree" }).click();
-    await page.getByRole("button", { name: "Get the price" }).click();
-    await page.getByRole("button", { name: "Pay and ask" }).click();
+    await page.getByRole("button", { name: PAY }).click();
     await page.getByRole("button", { name: `Take the receipt to ${new URL(site.url).host}` }).click();
     await expect(page.getByText("The flat is yours to see.")).toBeVisible();
     expect(page.url()).toBe(`${site.url}/`);

@@ -1,28 +1,28 @@
 import { expect, test } from "./support/fixtures.ts";
 import { arrive, looks } from "./support/newcomer.ts";
+import { PAY } from "./support/question-form.ts";
 
 for (const look of looks({ size: "desktop", colorScheme: "dark" })) {
   test(`a newcomer asks about the demo person and reads a proven answer: ${look.size}, ${look.colorScheme}, keyboard only`, async ({
     visit,
   }) => {
-    const { page, press, sees, open } = await arrive(visit, look);
-    await press("link", "Ask about a person");
-    await press("button", /^Ask about /);
-    await expect(page.getByText("Their records are at", { exact: true })).toBeVisible();
+    const { page, press, sees, open, clicks } = await arrive(visit, look);
+    await open("#/questions");
+    await press("link", /^Ask about /);
+    await expect(page.getByText("Their records are at")).toBeVisible();
     await expect(page.getByText("Connect a wallet to continue.")).toBeVisible();
-    await press("button", "Connect a wallet");
+    await sees("ask");
     await press("button", "Use a test wallet");
-    await press("button", "Create the request");
-    await press("link", /^See what .* sees$/);
-    await expect(page.getByText("Yes, it's true")).toBeVisible();
+    await press("button", "Ask for consent");
+    const answer = /^Yes: annual income is at least 100,000 USD as of [\w ,]+ \d{4}\.$/;
+    await expect(page.getByRole("region", { name: "What they learn" }).getByText(answer)).toBeVisible();
     await sees("consent");
     await press("button", "I agree");
-    await press("link", "Back to the question");
-    await press("button", "Get the price");
-    await press("button", "Pay and ask");
-    await expect(
-      page.getByText(/^Yes: annual income is at least 100\u202f000 USD on \d{4}-\d{2}-\d{2}\.$/),
-    ).toBeVisible();
+    await expect(page.getByRole("heading", { name: "They agreed" })).toBeVisible();
+    await sees("pay");
+    await press("button", PAY);
+    await expect(page.getByText(answer)).toBeVisible();
+    expect(clicks(), "clicks to the answer, wallet included").toBe(5);
     await page.waitForFunction(() => document.title.startsWith("✓ Done: "));
     await sees("answer");
     await open("#/account");

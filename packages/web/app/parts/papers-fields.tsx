@@ -1,8 +1,21 @@
-import type { Papers } from "@quorate/proofs";
+import { type Papers, personOf } from "@quorate/proofs";
 import type { ReactNode } from "react";
 import { TextField } from "../ui/index.ts";
 
-/** Details of somebody's ID as they are typed. */
+/** Empty ID details. */
+export const noPapers: Papers = { name: "", birthDate: "", documentNumber: "" };
+
+/** Says what to do if ID details are incomplete or invalid. */
+export function findPapersProblem(papers: Papers): string | undefined {
+  try {
+    personOf(papers);
+    return;
+  } catch {
+    return "Type the name, birth date and document number exactly as they're written on the ID.";
+  }
+}
+
+/** Fields for the details on an ID. */
 export function PapersFields({
   papers,
   onChange,
@@ -12,12 +25,7 @@ export function PapersFields({
 }): ReactNode {
   return (
     <div className="grid-3">
-      <TextField
-        label="Name"
-        hint="As it's written on the ID."
-        value={papers.name}
-        onChange={(name) => onChange({ ...papers, name })}
-      />
+      <TextField label="Name" value={papers.name} onChange={(name) => onChange({ ...papers, name })} />
       <TextField
         label="Birth date"
         type="date"
@@ -26,7 +34,6 @@ export function PapersFields({
       />
       <TextField
         label="Document number"
-        hint="Of the passport or identity card."
         value={papers.documentNumber}
         onChange={(documentNumber) => onChange({ ...papers, documentNumber })}
       />

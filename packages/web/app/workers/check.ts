@@ -1,9 +1,8 @@
 import { FatalError } from "@quorate/core";
-import type { CheckReceiptOptions, CheckStep, JudgedReceipt } from "@quorate/receipt-check";
+import type { CheckReceiptOptions, JudgedReceipt } from "@quorate/receipt-check";
 
 /** What the worker says. */
 export type CheckMessage =
-  | { readonly kind: "step"; readonly step: CheckStep }
   | { readonly kind: "done"; readonly checked: JudgedReceipt }
   | { readonly kind: "failed"; readonly message: string };
 
@@ -15,7 +14,7 @@ export type CheckMessage =
  */
 export async function checkInWorker(
   given: unknown,
-  { onStep, ...options }: CheckReceiptOptions,
+  options: Pick<CheckReceiptOptions, "accepts" | "rpc">,
   signal?: AbortSignal,
 ): Promise<JudgedReceipt> {
   signal?.throwIfAborted();
@@ -27,8 +26,7 @@ export async function checkInWorker(
       signal?.addEventListener("abort", () => reject(signal.reason), { once: true });
       worker.addEventListener("error", ({ message }) => reject(failed(message || "its worker did not start")));
       worker.addEventListener("message", ({ data }: MessageEvent<CheckMessage>) => {
-        if (data.kind === "step") onStep?.(data.step);
-        else if (data.kind === "done") resolve(data.checked);
+        if (data.kind === "done") resolve(data.checked);
         else reject(failed(data.message));
       });
       worker.postMessage({ given, options });

@@ -9,7 +9,7 @@ type Scope = {
 const scope = self as unknown as Scope;
 
 scope.onmessage = ({ data: { given, options } }) => {
-  checkReceipt(given, { ...options, onStep: (step) => scope.postMessage({ kind: "step", step }) }).then(
+  checkReceipt(given, options).then(
     (checked) => scope.postMessage({ kind: "done", checked }),
     (error: unknown) => scope.postMessage({ kind: "failed", message: String(error) }),
   );

@@ -1,3 +1,4 @@
+import { personLike } from "@quorate/proofs";
 import { isHandoverSecret } from "@quorate/wire";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, useMemo, useState } from "react";
@@ -5,12 +6,13 @@ import { type Address, isHex } from "viem";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
 import type { NetworkConfig } from "../../../src/config.ts";
-import type { AcceptedReceipts, CheckStep } from "../../../src/receipt-check/index.ts";
+import type { AcceptedReceipts } from "../../../src/receipt-check/index.ts";
 import { knownKeys, knownVerifiers } from "../../connection/asker.ts";
 import { networkKey, useSession } from "../../connection/index.ts";
 import { useSetting } from "../../data/settings.ts";
 import { explain } from "../../lib/explain.ts";
 import { readShared, toLinkPart } from "../../lib/share.ts";
+import { findPapersProblem, noPapers } from "../../parts/papers-fields.tsx";
 import { receiveReceipt } from "../../parts/receipt-link.ts";
 import { routes } from "../../routes.ts";
 import {
@@ -26,8 +28,8 @@ import {
   Wait,
 } from "../../ui/index.ts";
 import { checkInWorker } from "../../workers/check.ts";
-import { Checked, Steps } from "./checked.tsx";
-import { noPapers, personOfPapers, type Terms, TermsForm } from "./terms-form.tsx";
+import { Origin, Signals, Steps, Verdict } from "./checked.tsx";
+import { type Terms, TermsForm, Trust } from "./terms-form.tsx";
 import { WhoseReceipt } from "./whose.tsx";
 
 /** A receipt, verified in the browser and on chain. */
@@ -35,8 +37,9 @@ export default function CheckPage(): ReactNode {
   const { receipt: part } = useParams<{ receipt?: string }>();
   return (
     <Page
-      title="Check a proof"
-      lead="Did someone show you a result or an answer? Check here that it's real. You don't need a wallet, and they won't know."
+      width="narrow"
+      title="Check a certificate or receipt"
+      lead="A certificate shows a job's result, and a receipt a question's answer. You don't need a wallet to check them."
     >
       {part === undefined ? (
         <Take />
@@ -87,7 +90,7 @@ function Take(): ReactNode {
     );
   }
   return (
-    <Card title="What did they give you?">
+    <Card isPlain>
       <div className="stack-wide">
         <FileDrop
           label="Drop the file here"
@@ -100,7 +103,7 @@ function Take(): ReactNode {
         <TextField
           label="Or paste it"
           hint="A link, or the text of the file."
-          rows={5}
+          rows={3}
           value={text}
           onChange={(next) => {
             setText(next);
@@ -190,7 +193,6 @@ function OnNetwork({
   const key = networkKey(network);
   const trusted = useSetting<readonly Address[]>(`check/${key}`);
   const [terms, setTerms] = useState<Terms>({ days: "30", papers: noPapers, challenge: "", signature: "" });
-  const [steps, setSteps] = useState<readonly CheckStep[]>([]);
   const providers = trusted.value ?? [];
   const accepts: AcceptedReceipts = {
     chainId: network.chainId,
@@ -214,16 +216,16 @@ function OnNetwork({
     retry: false,
     staleTime: Number.POSITIVE_INFINITY,
     placeholderData: keepPreviousData,
-    queryFn: async ({ signal }) => {
-      setSteps([]);
-      const onStep = (step: CheckStep): void => setSteps((before) => [...before, step]);
-      return checkInWorker(json, { accepts, rpc: network.rpc, onStep }, signal);
-    },
+    queryFn: ({ signal }) => checkInWorker(json, { accepts, rpc: network.rpc }, signal),
   });
   const checked = query.data;
   const receipt = checked?.verdict === "refused" ? undefined : checked?.receipt;
   const shown = receipt?.person ?? 0n;
-  const { person, problem } = useMemo(() => personOfPapers(terms.papers, shown), [terms.papers, shown]);
+  // Another spelling of the same ID details gives the receipt's number.
+  const person = useMemo(
+    () => (findPapersProblem(terms.papers) === undefined ? personLike(terms.papers, shown) : undefined),
+    [terms.papers, shown],
+  );
   const whose =
     receipt?.person === 0n
       ? "nobody"
@@ -234,42 +236,36 @@ function OnNetwork({
           : "another";
   return (
     <>
-      {receipt === undefined ? undefined : (
-        <WhoseReceipt
-          receipt={receipt}
-          papers={terms.papers}
-          onChange={(papers) => setTerms((before) => ({ ...before, papers }))}
-          problem={problem}
-          whose={whose}
-        />
-      )}
-      {query.error === null ? undefined : <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}
-      {checked === undefined ? (
-        query.error === null ? (
-          <Card title="Checking">
-            <div className="stack">
-              <Wait>{steps.length === 0 ? "Checking the proof" : `Comparing it with ${network.name}`}</Wait>
-              <Steps steps={steps} />
-            </div>
-          </Card>
-        ) : undefined
+      {query.error && <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}
+      {query.isFetching ? (
+        <Wait>Checking the receipt against {network.name}</Wait>
       ) : (
-        <Checked
-          checked={checked}
-          network={network}
-          trusted={providers}
-          onTrust={(next) => void trusted.write(next)}
-          onRetry={() => void query.refetch()}
-          isChecking={query.isFetching}
-          whose={whose}
-          name={terms.papers.name.trim()}
-        >
-          {checked.receipt === undefined ? undefined : (
+        checked && <Verdict checked={checked} whose={whose} onRetry={() => void query.refetch()} />
+      )}
+      {checked && receipt && (
+        <>
+          <WhoseReceipt papers={terms.papers} onChange={(papers) => setTerms({ ...terms, papers })} whose={whose} />
+          <Trust receipt={receipt} trusted={providers} onChange={(next) => void trusted.write(next)} />
+          {whose === "another" ? undefined : <Origin checked={checked} receipt={receipt} />}
+        </>
+      )}
+      {checked && (
+        <div>
+          {checked.receipt && (
             <Disclosure title="More to check">
               <TermsForm terms={terms} onChange={setTerms} receipt={checked.receipt} />
             </Disclosure>
           )}
-        </Checked>
+          <Disclosure title="How it was checked" isOpenAtFirst={checked.verdict === "refused"}>
+            <div className="stack-wide">
+              <Steps steps={checked.steps} />
+              <p className="soft small">
+                The check runs in this browser, against {network.name} at {network.rpc.join(", ")}.
+              </p>
+              {checked.signals.length === 0 ? undefined : <Signals checked={checked} />}
+            </div>
+          </Disclosure>
+        </div>
       )}
       <div className="row">
         <ButtonLink href={routes.check}>Check something else</ButtonLink>

@@ -1,10 +1,9 @@
-import { drawChallenge, type Papers, personLike, type Receipt } from "@quorate/proofs";
+import { drawChallenge, type Papers, type Receipt } from "@quorate/proofs";
 import { type ReactNode, useState } from "react";
 import { type Address, isAddressEqual, isHex } from "viem";
 import { challengeFor } from "../../../src/receipt-check/index.ts";
 import { useNames } from "../../connection/index.ts";
-import { explain } from "../../lib/explain.ts";
-import { Button, Checkbox, CopyButton, Select, TextField } from "../../ui/index.ts";
+import { Button, Card, Checkbox, CopyButton, Select, TextField } from "../../ui/index.ts";
 
 /** What the reader accepts of a receipt. */
 export type Terms = {
@@ -14,8 +13,6 @@ export type Terms = {
   readonly signature: string;
 };
 
-export const noPapers: Papers = { name: "", birthDate: "", documentNumber: "" };
-
 const ages = [
   { id: "1", label: "1 day" },
   { id: "7", label: "7 days" },
@@ -23,16 +20,6 @@ const ages = [
   { id: "365", label: "1 year" },
   { id: "36500", label: "Any age" },
 ] as const;
-
-/** Number of the person whose papers the reader typed: that of the receipt if they are its person's in another spelling. */
-export function personOfPapers(papers: Papers, known: bigint): { readonly person?: bigint; readonly problem?: string } {
-  if (Object.values(papers).some((text) => text === "")) return {};
-  try {
-    return { person: personLike(papers, known) };
-  } catch (error) {
-    return { problem: explain(error).message };
-  }
-}
 
 /** Whether the reader trusts the provider of the receipt. */
 export function Trust({
@@ -47,21 +34,25 @@ export function Trust({
   const { name } = useNames()(provider);
   const others = trusted.filter((other) => !isAddressEqual(other, provider));
   return (
-    <div className="stack">
-      <p>The proof shows what the data provider has on record. It can't show that the record is true.</p>
-      <Checkbox
-        isSelected={others.length < trusted.length}
-        onChange={(isOn) => onChange(isOn ? [...others, provider] : others)}
-      >
-        I trust the data provider <code className="small">{provider}</code>
-      </Checkbox>
-      {name === undefined ? undefined : (
-        <p className="soft small">
-          They call themselves “<bdi>{name}</bdi>”. Anyone can take any name, so compare the address with one that you
-          got from them.
+    <Card isPlain title="Do you trust the data provider?">
+      <div className="stack-tight">
+        <p className="soft">
+          The receipt shows what the data provider has on record. It can't show that the record is true.
         </p>
-      )}
-    </div>
+        <Checkbox
+          isSelected={others.length < trusted.length}
+          onChange={(isOn) => onChange(isOn ? [...others, provider] : others)}
+        >
+          I trust the data provider <code className="small">{provider}</code>
+        </Checkbox>
+        {name === undefined ? undefined : (
+          <p className="soft small">
+            They call themselves “<bdi>{name}</bdi>”. Anyone can take any name, so compare the address with one that you
+            got from them.
+          </p>
+        )}
+      </div>
+    </Card>
   );
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ReceiptFacts } from "@quorate/receipt-check/verdict";
-import { headlineOf, type Whose } from "./words.ts";
+import { describeStep, headlineOf, type Whose } from "./words.ts";
 
 const good = {
   answer: true,
@@ -35,4 +35,11 @@ test("shows no answer for someone else's receipt, a refused one, or one that the
 test("never says that ID details weren't compared after they were", () => {
   for (const whose of ["theirs", "another"] as const)
     assert.doesNotMatch(headlineOf({ facts: { ...good, isProviderTrusted: false } }, whose).sentence, /compared/);
+});
+
+test("describes a step as confirmed only if it passed", () => {
+  assert.match(describeStep({ id: "chain", state: "passed" }).meaning, /^The chain has this answer/);
+  assert.match(describeStep({ id: "chain", state: "unknown" }).meaning, /no reliable answer/);
+  assert.equal(describeStep({ id: "chain", state: "skipped" }).meaning, "Not checked.");
+  assert.equal(describeStep({ id: "here", state: "refused", code: "RECEIPT_ANSWER" }).title, "It was changed");
 });

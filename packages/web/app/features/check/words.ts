@@ -1,4 +1,5 @@
 import type { CheckStep, JudgedReceipt } from "@quorate/receipt-check";
+import { refusalWords } from "@quorate/receipt-check/internal";
 import { judgeReceipt, type ReceiptFacts, type ReceiptJudgment } from "@quorate/receipt-check/verdict";
 
 /** Whether a receipt is about the person whose ID details were typed; `open` while none were, `nobody` where the record has none. */
@@ -19,7 +20,7 @@ export function headlineOf({ facts, statement }: Pick<JudgedReceipt, "facts" | "
     case "unspecified":
       return whose === "nobody"
         ? { ...judged, tone: "warn", advice: "Rely on it only if you know from elsewhere who it's about." }
-        : { ...judged, tone: "warn", advice: "Type the ID details above to see if it's theirs." };
+        : { ...judged, tone: "warn", advice: "Type the ID details below to see if it's theirs." };
     case "unanchored":
     case "unknown":
       return { ...judged, tone: "warn", advice: "Try again, or check the network in Settings." };
@@ -38,12 +39,23 @@ function withPerson(facts: ReceiptFacts, whose: Whose): ReceiptFacts {
   return facts.chain === "unknown" ? facts : { ...facts, person: whose === "theirs" ? "expected" : "open" };
 }
 
-/**
- * What to do about a part of a check.
- *
- * @param step - Decided part.
- * @returns Empty when nothing is to be done.
- */
-export function adviceOf({ code }: Pick<CheckStep, "code">): string {
-  return code === "RECEIPT_PROVIDER" ? "If you trust it, say so above." : "";
+const stepWords: Readonly<Record<CheckStep["id"], { readonly title: string; readonly meaning: string }>> = {
+  here: { title: "Computed here", meaning: "The proof is valid, and the answer belongs to exactly this question." },
+  chain: {
+    title: "Compared with the chain",
+    meaning: "The chain has this answer to this question, and the data provider hasn't withdrawn its records.",
+  },
+  verifier: { title: "Checked by the verifier on chain", meaning: "The contract that checks proofs accepts this one." },
+  provider: { title: "Who vouches for it", meaning: "You trust the data provider that it names." },
+  expected: { title: "What you expect", meaning: "It answers your question." },
+};
+
+/** A step of the check in the reader's language. The worker that runs it only speaks English. */
+export function describeStep({ id, state, code = "" }: Pick<CheckStep, "id" | "state" | "code">): {
+  readonly title: string;
+  readonly meaning: string;
+} {
+  if (state === "refused") return refusalWords(code);
+  if (state === "passed") return stepWords[id];
+  return { ...stepWords[id], meaning: state === "skipped" ? "Not checked." : "The chain gave no reliable answer." };
 }

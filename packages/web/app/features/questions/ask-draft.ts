@@ -5,7 +5,6 @@ import {
   attributeOf,
   checkStatement,
   type DatasetDefinition,
-  describeStatement,
   parseStatement,
   type RangeRelation,
   type Relation,
@@ -13,7 +12,8 @@ import {
   type Statement,
   schemaOf,
 } from "@quorate/proofs";
-import type { Hex } from "viem";
+import { count } from "../../lib/format.ts";
+import { formatStatement, translateLabel } from "../../parts/statements.ts";
 
 /** A clause as it is being typed. */
 export type ClauseDraft = {
@@ -25,10 +25,8 @@ export type ClauseDraft = {
 
 /** A question as it is being written; kept in this browser until it is prepared. */
 export type AskDraft = {
-  /** Empty until one is chosen. */
+  /** The data provider whose questions the form shows until there is a card. */
   readonly providerUrl: string;
-  /** Undefined for the provider's only dataset. */
-  readonly dataset: Hex | undefined;
   /** Number of the attribute or scorecard, decimal; empty for the first. */
   readonly topic: string;
   readonly relation: Relation | RangeRelation;
@@ -51,10 +49,12 @@ export type AskDraft = {
   readonly label: string;
 };
 
+/** What a part of the form gets. */
+export type DraftProps = { readonly draft: AskDraft; readonly update: (change: Partial<AskDraft>) => void };
+
 /** A question before anything is written. */
 export const emptyDraft: AskDraft = {
   providerUrl: "",
-  dataset: undefined,
   topic: "",
   relation: "at-least",
   value: "",
@@ -79,7 +79,7 @@ export const relations: readonly { readonly id: Relation | RangeRelation; readon
   { id: "greater-than", label: "is greater than" },
   { id: "less-than", label: "is less than" },
   { id: "equal", label: "is exactly" },
-  { id: "not-equal", label: "is not" },
+  { id: "not-equal", label: "is not exactly" },
   { id: "between", label: "is between" },
   { id: "outside", label: "is outside" },
 ];
@@ -126,44 +126,44 @@ export function exampleClauses({ fields }: ScorecardDefinition): readonly Clause
   return last === second ? [share] : [share, { ...single(last.name), atLeast: "700" }];
 }
 
-/** What a draft says, or what keeps it from saying anything. */
-export type DraftedStatement =
-  | {
-      readonly statement: Statement;
-      readonly words: string;
-      readonly problem?: undefined;
-      readonly isUnfinished?: undefined;
-    }
-  | {
-      readonly problem: string;
-      /** Nothing is wrong, something is missing still. */
-      readonly isUnfinished: boolean;
-      readonly statement?: undefined;
-      readonly words?: undefined;
-    };
+/** A draft's statement and its words, or else what is wrong. */
+export type DraftedStatement = {
+  readonly statement?: Statement;
+  readonly words?: string;
+  readonly problem?: string;
+  /** The problem is only that a field is still empty. */
+  readonly isUnfinished?: boolean;
+};
 
-/**
- * The statement that a draft stands for.
- *
- * @param draft - As typed.
- * @param topic - What it is about.
- * @param parameters - Time in unix s, and whether the dataset answers about earlier days.
- */
-export function draftedStatement(
+/** Turns a draft into a statement. An empty day means the day of `now`, in Unix seconds. */
+export function parseDraft(
   draft: AskDraft,
-  topic: Topic,
-  { now, history }: { readonly now: number; readonly history: boolean },
+  definition: DatasetDefinition,
+  now: number = Math.floor(Date.now() / 1000),
 ): DraftedStatement {
+  const topics = topicsOf(definition);
+  const topic = topics.find(({ id }) => id === draft.topic) ?? topics[0];
+  if (topic === undefined) return { problem: "This data provider has nothing to ask about.", isUnfinished: false };
   const missing = missingIn(draft, topic);
   if (missing !== undefined) return { problem: missing, isUnfinished: true };
   try {
     const statement = parseStatement(jsonOf(draft, topic, asOfDay(draft.day === "" ? localDay(now) : draft.day, now)));
-    checkStatement(statement, { now, history });
-    return { statement, words: describeStatement(statement) };
+    checkStatement(statement, { now, history: definition.history });
+    return { statement, words: formatStatement(statement) };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
-    return { problem: error.message, isUnfinished: false };
+    return { problem: explainProblem(error.code, topic) ?? error.message, isUnfinished: false };
   }
+}
+
+function explainProblem(code: string, topic: Topic): string | undefined {
+  if (code === "STATEMENT_VACUOUS") return "The answer would be the same for everyone. Change the values.";
+  if (code === "STATEMENT_STALE") return "This data provider can't answer for that day. Ask about today.";
+  if (code !== "VALUE_INVALID" || topic.kind !== "attribute") return;
+  const { signed, scale } = topic.attribute;
+  return signed
+    ? `The value is too large, or has more than ${count(scale, "decimal place")}.`
+    : `The value is negative, too large, or has more than ${count(scale, "decimal place")}.`;
 }
 
 function isEmpty(text: string): boolean {
@@ -171,14 +171,19 @@ function isEmpty(text: string): boolean {
 }
 
 function numberIn(text: string, unit = ""): string {
-  const { value, problem } = readNumber(text, unit);
-  if (problem !== undefined) throw new FatalError("VALUE_INVALID", `“${text}” ${problem}`);
-  return value;
+  const { value } = readNumber(text, unit);
+  if (value !== undefined) return value;
+  throw new FatalError(
+    "STATEMENT_INVALID",
+    /\d[.,]\d{3}\b/.test(text)
+      ? `“${text}” can be read in two ways. Leave out the thousands separator, or add a zero after the decimals.`
+      : `“${text}” isn't a number. Type only its digits.`,
+  );
 }
 
 function missingIn(draft: AskDraft, topic: Topic): string | undefined {
   if (topic.kind === "attribute") {
-    if (isEmpty(draft.value)) return `Enter a value to compare ${topic.attribute.name} with.`;
+    if (isEmpty(draft.value)) return `Enter a value to compare ${translateLabel(topic.attribute.name)} with.`;
     if (isRange(draft.relation) && isEmpty(draft.high)) return "Enter the end of the range.";
     return;
   }

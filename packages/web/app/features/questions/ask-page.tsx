@@ -1,44 +1,52 @@
+import { toJson } from "@quorate/proofs";
 import type { SubjectCard } from "@quorate/sdk/queries";
+import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useDeferredValue, useEffect, useMemo } from "react";
 import { isAddressEqual } from "viem";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
+import { type Demo, useDemo } from "../../connection/demo.ts";
 import { useDomains, useSession } from "../../connection/index.ts";
 import { explain } from "../../lib/explain.ts";
-import { Card, ErrorNote, Page, Stepper, Wait } from "../../ui/index.ts";
+import { useAddressQuery } from "../../lib/location.ts";
+import { Card, Disclosure, ErrorNote, Note, Page, Select, TextField, Wait } from "../../ui/index.ts";
 import { AboutWhom } from "./ask/about-whom.tsx";
-import { draftedOf } from "./ask/drafted-of.ts";
 import { Prepare } from "./ask/prepare.tsx";
-import type { AskDraft } from "./ask-draft.ts";
+import { type AskDraft, emptyDraft, parseDraft } from "./ask-draft.ts";
 import { readCard } from "./card.ts";
 import { NoQueryMarket } from "./parts.tsx";
-import { ProviderChoice } from "./provider-choice.tsx";
-import { StatementForm } from "./statement-form.tsx";
-import { useAskDraft } from "./use-ask-draft.ts";
+import { DayField, StatementForm } from "./statement-form.tsx";
+import { type AskDraftState, useAskDraft } from "./use-ask-draft.ts";
 import { useDataset } from "./use-dataset.ts";
-import { questionSteps } from "./words.ts";
 
-/** A new question: what, about whom, then the request for consent. */
+/** The form for a new question. Its address can name the person, or ask for the demo question. */
 export default function AskPage(): ReactNode {
-  const { network } = useSession();
+  const { network, networkKey } = useSession();
   const { card } = useParams<{ card?: string }>();
+  const [parameters] = useAddressQuery();
+  const demo = useDemo();
+  const isDemo = demo !== undefined && parameters.has("demo");
+  const example = useQuery({
+    queryKey: ["demo-draft", networkKey],
+    enabled: isDemo,
+    queryFn: () => createDemoDraft(demo as Demo),
+  });
   const { draft, update, discard } = useAskDraft();
-  const isRead = draft !== undefined;
+  const isLoaded = draft !== undefined;
   useEffect(() => {
-    if (card === undefined || !isRead) return;
-    // From here on the draft keeps the card: the address may lead back to an empty form.
-    update({ card });
+    const change = card === undefined ? isDemo && example.data : { card };
+    if (!change || !isLoaded) return;
+    update(change);
     navigate("/ask", { replace: true });
-  }, [card, isRead, update]);
+  }, [card, isDemo, example.data, isLoaded, update]);
   return (
-    <Page
-      title="Ask a question"
-      lead="Write your question and say who it's about. They decide whether you get an answer, and you see the price before you pay."
-    >
+    <Page width="narrow" title="Ask a question" lead="You get a yes or no, and only if the person agrees.">
       {network.queryMarket === undefined ? (
         <NoQueryMarket />
-      ) : draft === undefined || card !== undefined ? (
-        // Dropping the card from the address mounts the page again, which would lose a press or a keystroke.
+      ) : isDemo && example.error !== null ? (
+        <ErrorNote error={example.error} onRetry={() => void example.refetch()} />
+      ) : draft === undefined || card !== undefined || isDemo ? (
+        // Changing the address mounts the page again, which would lose a press or a keystroke.
         <Wait>Loading your draft</Wait>
       ) : (
         <Form draft={draft} update={update} discard={discard} />
@@ -47,84 +55,92 @@ export default function AskPage(): ReactNode {
   );
 }
 
-type CardState = { readonly card?: SubjectCard; readonly problem?: string };
+async function createDemoDraft(demo: Demo): Promise<AskDraft> {
+  const { name, birthDate, documentNumber } = demo.person;
+  const card = JSON.stringify(toJson(await (await demo.subject()).card()));
+  return { ...emptyDraft, card, name, birthDate, documentNumber, label: `About ${name}`, value: "100000" };
+}
 
-function useCard(text: string): CardState {
-  const { network } = useSession();
-  const { chainId, queryMarket } = network;
+function useCard(text: string): { readonly card?: SubjectCard; readonly problem?: string } {
+  const { chainId, queryMarket } = useSession().network;
   return useMemo(() => {
     if (text.trim() === "" || queryMarket === undefined) return {};
     try {
       return { card: readCard(text, { chainId, market: queryMarket }) };
     } catch (error) {
-      return { problem: explain(error).message };
+      return explain(error).code === "SUBJECT_CARD_OTHER_MARKET"
+        ? { problem: "This link is for another network. Choose that network in Settings." }
+        : { problem: "This isn't a link from My records, or a part is missing. Ask them to send it again." };
     }
   }, [text, chainId, queryMarket]);
 }
 
-function Form({
-  draft,
-  update,
-  discard,
-}: {
-  readonly draft: AskDraft;
-  readonly update: (change: Partial<AskDraft>) => void;
-  readonly discard: () => Promise<void>;
-}): ReactNode {
+function Form({ draft, update, discard }: AskDraftState & { readonly draft: AskDraft }): ReactNode {
   const domains = useDomains();
-  const { card, problem: cardProblem } = useCard(draft.card);
-  // A card says where its records are; until the asker chooses, that provider is asked, else the first one.
-  const ofCard =
-    card === undefined
-      ? undefined
-      : (domains.find(({ info }) => info !== undefined && isAddressEqual(info.provider, card.provider))?.url ??
-        card.providerUrl);
-  const providerUrl = draft.providerUrl === "" ? (ofCard ?? domains[0]?.url ?? "") : draft.providerUrl;
-  const dataset = useDataset(providerUrl, draft.dataset);
-  // Putting a scorecard into numbers takes a while: what is being typed shows first.
+  const { card, problem } = useCard(draft.card);
+  // The card decides who is asked. Until there is one, the form shows what a known data provider can answer.
+  const known = card
+    ? domains.find(({ info }) => info !== undefined && isAddressEqual(info.provider, card.provider))
+    : (domains.find(({ url }) => url === draft.providerUrl) ?? domains[0]);
+  const providerUrl = known?.url ?? card?.providerUrl ?? "";
+  const listed = known?.info?.datasets ?? [];
+  const dataset = useDataset(providerUrl, card?.dataset ?? (listed.length > 1 ? listed[0]?.dataset : undefined));
+  // Encoding a scorecard takes a while, so typing is shown first.
   const shown = useDeferredValue(draft);
-  const drafted = useMemo(
-    () => (dataset.data === undefined ? undefined : draftedOf(shown, dataset.data)),
-    [shown, dataset.data],
-  );
+  const drafted = useMemo(() => dataset.data && parseDraft(shown, dataset.data.definition), [shown, dataset.data]);
   return (
     <>
-      <Stepper label="Steps of a question" steps={questionSteps(undefined)} />
-      <Card title="1. What do you want to know?">
-        <div className="stack-wide">
-          <ProviderChoice
-            domains={domains}
-            url={providerUrl}
-            dataset={draft.dataset}
-            onChange={(change) => update({ ...change, topic: "", clauses: [], cutoff: "" })}
+      <Card isPlain title="Who is it about?">
+        <AboutWhom draft={draft} update={update} card={card} problem={problem} />
+      </Card>
+      {card === undefined || domains.some(({ url }) => url === providerUrl) ? undefined : (
+        <Note tone="warn">
+          <p>
+            This app doesn't know the data provider at {providerUrl}, and anyone can run one. Continue only if you trust
+            the account <code>{card.provider}</code>.
+          </p>
+        </Note>
+      )}
+      <Card isPlain title="What do you want to know?">
+        <div className="stack">
+          {card !== undefined || domains.length < 2 ? undefined : (
+            <Select
+              label="Data provider"
+              value={providerUrl}
+              onChange={(url) => update({ providerUrl: url, topic: "", clauses: [], cutoff: "" })}
+              options={domains.map(({ url, signedName, info }) => ({
+                id: url,
+                label: signedName ?? info?.name ?? url,
+              }))}
+            />
+          )}
+          {dataset.isLoading ? <Wait>Asking the data provider what it can answer</Wait> : undefined}
+          {dataset.error && <ErrorNote error={dataset.error} onRetry={() => void dataset.refetch()} />}
+          {dataset.data && <StatementForm draft={draft} update={update} definition={dataset.data.definition} />}
+          <TextField
+            label="Your name"
+            hint="Optional. They see it when they decide."
+            value={draft.askerName}
+            onChange={(askerName) => update({ askerName })}
           />
-          {dataset.isFetching && dataset.data === undefined ? (
-            <Wait>Asking the data provider what it can answer</Wait>
-          ) : undefined}
-          {dataset.error === null ? undefined : (
-            <ErrorNote error={dataset.error} onRetry={() => void dataset.refetch()} />
-          )}
-          {dataset.data === undefined ? undefined : (
-            <StatementForm draft={draft} update={update} dataset={dataset.data} drafted={drafted} />
-          )}
+          <Disclosure title="More options">
+            <div className="grid-3">
+              <DayField draft={draft} update={update} history={dataset.data?.definition.history === true} />
+              <TextField label="Title, only for you" value={draft.label} onChange={(label) => update({ label })} />
+            </div>
+          </Disclosure>
         </div>
       </Card>
-      <Card title="2. Who is it about?">
-        <AboutWhom draft={draft} update={update} card={card} problem={cardProblem} dataset={dataset.data} />
-      </Card>
-      <Card title="3. Ask for their consent">
-        <Prepare
-          draft={draft}
-          update={update}
-          discard={discard}
-          providerUrl={providerUrl}
-          card={card}
-          dataset={dataset.data}
-          drafted={drafted}
-          isLoading={dataset.isLoading}
-          isTyping={shown !== draft}
-        />
-      </Card>
+      <Prepare
+        draft={draft}
+        discard={discard}
+        providerUrl={providerUrl}
+        card={card}
+        dataset={dataset.data}
+        drafted={drafted}
+        isLoading={dataset.isLoading}
+        isTyping={shown !== draft}
+      />
     </>
   );
 }

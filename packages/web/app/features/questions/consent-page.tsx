@@ -1,4 +1,4 @@
-import { type ConsentRequest, consentRequestToJson, describeStatement, queryOfQuestion } from "@quorate/proofs";
+import { type ConsentRequest, consentRequestToJson, queryOfQuestion } from "@quorate/proofs";
 import { type ConsentFile, receiveRequest } from "@quorate/sdk/queries";
 import { isHandoverSecret } from "@quorate/wire";
 import { useQuery } from "@tanstack/react-query";
@@ -10,6 +10,7 @@ import { useSession } from "../../connection/index.ts";
 import { useSubjectDomains } from "../../connection/subject.ts";
 import { useSetting } from "../../data/settings.ts";
 import { toLinkPart } from "../../lib/share.ts";
+import { formatStatement } from "../../parts/statements.ts";
 import { routes } from "../../routes.ts";
 import { Button, ButtonLink, ErrorNote, Note, Page, Wait } from "../../ui/index.ts";
 import { Given } from "./consent/given.tsx";
@@ -33,6 +34,7 @@ export default function ConsentPage(): ReactNode {
   const { network } = useSession();
   return (
     <Page
+      width="narrow"
       title="Someone's asking about you"
       lead="They get an answer only if you agree. See what they'd learn, then decide."
     >
@@ -68,7 +70,7 @@ function Shown({ part, secret }: { readonly part: string; readonly secret?: stri
   const read = useMemo(() => {
     try {
       const request = requestOf(part);
-      return { request, statement: describeStatement(request.statement), query: queryOfQuestion(request) };
+      return { request, statement: formatStatement(request.statement), query: queryOfQuestion(request) };
     } catch (error) {
       return { error };
     }
@@ -113,7 +115,7 @@ function Request({
     <>
       <Question request={request} statement={statement} back={back} problem={problem} />
       {!isHere ? (
-        <Refusal code="CONSENT_REFUSED_MARKET" message="" />
+        <Refusal code="CONSENT_REFUSED_MARKET" />
       ) : given.value !== undefined ? (
         <Given file={given.value} back={back} secret={secret} />
       ) : hasDeclined ? (
@@ -157,7 +159,7 @@ function Request({
           title="What they'd learn"
           label="Show me"
           words="Open your record to see what the answer would be. Your wallet signs twice to unlock it. You aren't agreeing to anything yet, and nothing is sent."
-          wallet="Connect the wallet you enrolled with."
+          wallet="Connect the wallet that your records are linked to."
           actions={<Button onPress={() => setDeclined(true)}>No</Button>}
         >
           {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}

@@ -1,9 +1,46 @@
+import type { DomainOffer } from "@quorate/wire";
 import type { ReactNode } from "react";
-import { useSession } from "../../connection/index.ts";
+import { FileTrigger } from "react-aria-components";
+import { Amount, useSession } from "../../connection/index.ts";
+import { formatDuration } from "../../lib/format.ts";
+import { useChainTime } from "../../market/index.ts";
+import { Term } from "../../parts/term.tsx";
 import { routes } from "../../routes.ts";
-import { Connect } from "../../shell/connect.tsx";
-import { FileDrop, Note, TextField } from "../../ui/index.ts";
+import { WalletButtons } from "../../shell/connect.tsx";
+import { Button, Countdown, Note, TextField } from "../../ui/index.ts";
 import styles from "./questions.module.css";
+
+/** A statement in words, shown as a question. */
+export function QuestionText({ children }: { readonly children: string }): ReactNode {
+  return <p className={styles.sentence}>Is it true that {children}?</p>;
+}
+
+/** The price of an answer, and what happens if none comes. */
+export function Price({
+  price,
+  bond,
+  window,
+  token,
+}: Pick<DomainOffer, "price" | "bond" | "window" | "token">): ReactNode {
+  return (
+    <div className="stack-tight">
+      <p className="row-apart">
+        <span>Price</span>
+        <Amount value={price} token={token} />
+      </p>
+      <p className="soft small">
+        If no answer comes within {formatDuration(window)} of paying, you get your money back, and the data provider
+        loses its <Term of="bond">bond</Term> of <Amount value={bond} token={token} />.
+      </p>
+    </div>
+  );
+}
+
+/** The time left until `at`, in Unix seconds. */
+export function Deadline({ at }: { readonly at: number | undefined }): ReactNode {
+  const now = useChainTime();
+  return <span className="soft small">{at && <Countdown until={at} now={now} over="time's up" />}</span>;
+}
 
 /** Asks for a wallet, and says what for; nothing once one is connected on this network. */
 export function NeedsWallet({ children }: { readonly children: ReactNode }): ReactNode {
@@ -17,10 +54,10 @@ export function NeedsWallet({ children }: { readonly children: ReactNode }): Rea
     );
   }
   return (
-    <Note>
+    <div className="stack-tight">
       <p>{children}</p>
-      <Connect kind="primary" />
-    </Note>
+      <WalletButtons />
+    </div>
   );
 }
 
@@ -43,34 +80,21 @@ export function useCanSign(): boolean {
 }
 
 /** Takes a text by paste or as a file. */
-export function TextOrFile({
-  label,
-  hint,
-  dropLabel,
-  value,
-  onChange,
-  error,
-  rows = 4,
-}: {
+export function TextOrFile(props: {
   readonly label: string;
-  readonly hint?: ReactNode;
-  readonly dropLabel: string;
+  readonly hint: ReactNode;
   readonly value: string;
   readonly onChange: (text: string) => void;
-  readonly error?: string | undefined;
-  readonly rows?: number;
+  readonly error: string | undefined;
 }): ReactNode {
   return (
-    <div className={styles.textOrFile}>
-      <TextField label={label} hint={hint} rows={rows} value={value} onChange={onChange} error={error} />
-      <FileDrop
-        label={dropLabel}
-        button="Choose a file"
-        accept={[".json", "application/json"]}
-        onFiles={([file]) => {
-          if (file !== undefined) void file.text().then(onChange);
-        }}
-      />
+    <div className="stack-tight">
+      <TextField {...props} rows={2} />
+      <div className="row">
+        <FileTrigger acceptedFileTypes={[".json"]} onSelect={(files) => void files?.[0]?.text().then(props.onChange)}>
+          <Button isSmall>Choose a file instead</Button>
+        </FileTrigger>
+      </div>
     </div>
   );
 }

@@ -1,14 +1,14 @@
 import { FatalError, fromLinkPart } from "@quorate/core";
-import { describeStatement, getChallengeAddress } from "@quorate/proofs";
+import { getChallengeAddress } from "@quorate/proofs";
 import { parseReceiptWish, type ReceiptWish } from "@quorate/sdk/queries";
 import { type ReactNode, useMemo } from "react";
 import { useParams } from "wouter";
 import { useSession } from "../../connection/index.ts";
+import { formatStatement } from "../../parts/statements.ts";
 import { routes } from "../../routes.ts";
-import { ButtonLink, Card, ErrorNote, Facts, Note, Page } from "../../ui/index.ts";
-import { NoQueryMarket } from "./parts.tsx";
+import { ButtonLink, ErrorNote, Facts, Note, Page } from "../../ui/index.ts";
+import { NoQueryMarket, QuestionText } from "./parts.tsx";
 import { AboutMyself } from "./prove/about-myself.tsx";
-import styles from "./questions.module.css";
 import { useReturnAddress } from "./use-return-address.ts";
 
 /** A site wants to know something about the visitor, who asks about themselves and takes the receipt there. */
@@ -26,6 +26,7 @@ export default function ProvePage(): ReactNode {
   }, [part, back]);
   return (
     <Page
+      width="narrow"
       title="A site wants to know something about you"
       lead="See the answer first, then decide if the site gets it. It only gets this answer, not your records."
     >
@@ -66,25 +67,21 @@ function Wished({ wish, back }: { readonly wish: ReceiptWish; readonly back: str
   const statement = useMemo(() => ({ ...wish.statement, asOf: Math.floor(Date.now() / 1_000) }), [wish]);
   return (
     <>
-      <Card title="The question">
-        <div className="stack">
-          <p className={styles.sentence}>Is it true that {describeStatement(statement)}?</p>
-          <Facts
-            rows={[
-              ["Wanted by", new URL(back).host],
-              ["Takes you back to", <code key="b">{back}</code>],
-            ]}
-          />
-          {wish.challenge === undefined || getChallengeAddress(wish.challenge) !== undefined ? undefined : (
-            <Note tone="warn">
-              <p>
-                This site doesn't confirm the page that you return to. Continue only if you came here from{" "}
-                {new URL(back).host} yourself, and not by a link that someone sent you.
-              </p>
-            </Note>
-          )}
-        </div>
-      </Card>
+      <QuestionText>{formatStatement(statement)}</QuestionText>
+      <Facts
+        rows={[
+          ["Wanted by", new URL(back).host],
+          ["Takes you back to", <code key="b">{back}</code>],
+        ]}
+      />
+      {wish.challenge === undefined || getChallengeAddress(wish.challenge) !== undefined ? undefined : (
+        <Note tone="warn">
+          <p>
+            This site doesn't confirm the page that you return to. Continue only if you came here from{" "}
+            {new URL(back).host} yourself, and not by a link that someone sent you.
+          </p>
+        </Note>
+      )}
       <AboutMyself statement={statement} returning={{ back, challenge: wish.challenge }} />
       <p className="soft small">
         Are your records somewhere else, or not linked to your wallet yet? Start at{" "}

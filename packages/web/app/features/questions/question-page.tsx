@@ -1,24 +1,23 @@
+import type { ConsentFile } from "@quorate/sdk/queries";
 import { type ReactNode, useEffect } from "react";
 import { type Hex, isHex } from "viem";
 import { useParams } from "wouter";
 import { type OwnQuestion, useOwnQuestion } from "../../connection/asker.ts";
 import { useSession } from "../../connection/index.ts";
 import { useSetting } from "../../data/settings.ts";
+import { formatStoredStatement } from "../../parts/statements.ts";
 import { useNews } from "../../parts/use-news.tsx";
 import { routes } from "../../routes.ts";
-import { Badge, ButtonLink, Card, Empty, ErrorNote, Page, Stepper, Wait, WithDates } from "../../ui/index.ts";
+import { ButtonLink, Empty, ErrorNote, Page, Stepper, Wait } from "../../ui/index.ts";
 import { consentSetting } from "./consent-file.ts";
-import { NoQueryMarket } from "./parts.tsx";
+import { NoQueryMarket, QuestionText } from "./parts.tsx";
 import { About } from "./question/about.tsx";
-import { Again } from "./question/again.tsx";
 import { Answered } from "./question/answered.tsx";
 import { Consent } from "./question/consent.tsx";
 import { Pay } from "./question/pay.tsx";
 import { Proving } from "./question/proving.tsx";
-import { Expired, Overdue } from "./question/refund.tsx";
-import { SendAgain } from "./question/send-again.tsx";
-import styles from "./questions.module.css";
-import { questionSteps, stageWords } from "./words.ts";
+import { Overdue, Unanswered } from "./question/refund.tsx";
+import { questionSteps } from "./words.ts";
 
 /** One question of the visitor: from the request for consent to the receipt. */
 export default function QuestionPage(): ReactNode {
@@ -37,6 +36,7 @@ function Frame({ question, children }: { readonly question?: OwnQuestion; readon
   const news = useNews(title, stage === "asking" || stage === "pending" ? "running" : ending);
   return (
     <Page
+      width="narrow"
       title={title}
       tab={news.tab}
       actions={
@@ -83,56 +83,54 @@ function Loaded({ queryId }: { readonly queryId: Hex }): ReactNode {
   );
 }
 
-function Question({ question: { record, view } }: { readonly question: OwnQuestion }): ReactNode {
-  const { title, tone, next } = stageWords(view.stage);
-  const consent = useSetting<unknown>(consentSetting(record.queryId));
+function Question({ question }: { readonly question: OwnQuestion }): ReactNode {
+  const { record, view } = question;
+  const consent = useSetting<ConsentFile>(consentSetting(record.queryId));
   const hasAgreed = view.stage === "prepared" && consent.value !== undefined;
-  // On a phone, the button that pays is a screen below the answer.
+  const statement = formatStoredStatement(record.statement) ?? view.statement;
+  // On a phone, the next step starts a screen above the button that was pressed.
   const isPaid = view.stage === "pending" || view.stage === "answered";
   useEffect(() => {
-    if (isPaid) scrollTo({ top: 0 });
-  }, [isPaid]);
+    if (hasAgreed || isPaid) scrollTo({ top: 0 });
+  }, [hasAgreed, isPaid]);
   return (
     <>
-      <Card>
-        <div className="stack">
-          <div className="row-apart">
-            <p className={styles.sentence}>
-              <WithDates>{`Is it true that ${view.statement}?`}</WithDates>
-            </p>
-            {hasAgreed ? undefined : <Badge tone={tone}>{title}</Badge>}
-          </div>
+      {view.stage === "answered" ? undefined : (
+        <>
+          <QuestionText>{statement}</QuestionText>
           <Stepper label="Steps of this question" steps={questionSteps(hasAgreed ? { stage: "sent" } : view)} />
-          {hasAgreed ? undefined : <p className="soft">{next}</p>}
-        </div>
-      </Card>
-      <Stage record={record} view={view} />
-      <About record={record} view={view} />
+        </>
+      )}
+      {consent.isLoaded ? <Stage {...question} statement={statement} consent={consent.value} /> : undefined}
+      <About {...question} />
     </>
   );
 }
 
-function Stage({ record, view }: OwnQuestion): ReactNode {
-  switch (view.stage) {
+function Stage({
+  statement,
+  consent,
+  ...question
+}: OwnQuestion & { readonly statement: string; readonly consent: ConsentFile | undefined }): ReactNode {
+  const { stage } = question.view;
+  switch (stage) {
+    // One press goes through these four, so `Pay` has to stay mounted.
     case "prepared":
-      return <Consent record={record} view={view} />;
     case "sent":
-      return <SendAgain record={record} />;
     case "quoted":
     case "asking":
-      return <Pay record={record} view={view} />;
+      return stage === "prepared" && !consent ? <Consent {...question} /> : <Pay {...question} consent={consent} />;
     case "pending":
-      return <Proving record={record} view={view} />;
+      return <Proving {...question} />;
     case "overdue":
-      return <Overdue record={record} view={view} />;
+      return <Overdue {...question} />;
     case "answered":
-      return <Answered record={record} view={view} />;
+      return <Answered {...question} statement={statement} />;
     case "expired":
-      return <Expired record={record} view={view} />;
     case "refused":
     case "lapsed":
-      return <Again record={record} />;
+      return <Unanswered {...question} />;
     default:
-      return view.stage satisfies never;
+      return stage satisfies never;
   }
 }

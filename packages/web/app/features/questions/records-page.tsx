@@ -3,9 +3,9 @@ import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { isAddressEqual } from "viem";
 import { useDemo } from "../../connection/demo.ts";
-import { AddressName, useNames, useSession } from "../../connection/index.ts";
+import { useNames, useSession } from "../../connection/index.ts";
 import { type SubjectDomain, useSubjectDomains } from "../../connection/subject.ts";
-import { Button, Card, Disclosure, Facts, Page, Select, Wait } from "../../ui/index.ts";
+import { Button, Card, Disclosure, Page, Select, Wait } from "../../ui/index.ts";
 import { AsDemoPerson } from "./demo/as-demo-person.tsx";
 import { NoQueryMarket } from "./parts.tsx";
 import { AddProvider } from "./records/add-provider.tsx";
@@ -30,8 +30,9 @@ export default function RecordsPage(): ReactNode {
   const domain = domains.find(({ provider }) => provider.toLowerCase() === selected);
   return (
     <Page
+      width="narrow"
       title="My records"
-      lead="Your employer, your bank and others keep records about you. See what they say and who has asked about them. Nobody gets an answer unless you agree."
+      lead="See what your employer or bank has on record, and who has asked. Nobody gets an answer unless you agree."
     >
       {network.queryMarket === undefined ? (
         <NoQueryMarket />
@@ -39,25 +40,23 @@ export default function RecordsPage(): ReactNode {
         <Wait>Connecting to data providers</Wait>
       ) : (
         <>
-          <Card title="Who has your records?">
-            <div className="stack">
-              <Select
-                label="Data provider"
-                value={selected}
-                onChange={setChosen}
-                options={[
-                  ...domains.map(({ provider, url }) => ({
-                    id: provider.toLowerCase(),
-                    label: nameOf(provider).name ?? provider,
-                    note: url,
-                  })),
-                  { id: OTHER, label: "Another data provider", note: "by its address" },
-                ]}
-              />
-              {domain === undefined ? <AddProvider onAdded={setChosen} /> : <DomainFacts domain={domain} />}
-            </div>
-          </Card>
-          {domain === undefined ? undefined : demo !== undefined && isDemo ? (
+          <Select
+            label="Who has your records?"
+            hint={domain && `${domain.provider}, ${domain.url}`}
+            value={selected}
+            onChange={setChosen}
+            options={[
+              ...domains.map(({ provider, url }) => ({
+                id: provider.toLowerCase(),
+                label: nameOf(provider).name ?? provider,
+                note: url,
+              })),
+              { id: OTHER, label: "Another data provider", note: "by its address" },
+            ]}
+          />
+          {domain === undefined ? (
+            <AddProvider onAdded={setChosen} />
+          ) : demo !== undefined && isDemo ? (
             <AsDemoPerson demo={demo}>{(subject) => <Unlocked domain={domain} subject={subject} />}</AsDemoPerson>
           ) : (
             <Unlock
@@ -84,17 +83,6 @@ export default function RecordsPage(): ReactNode {
   );
 }
 
-function DomainFacts({ domain }: { readonly domain: SubjectDomain }): ReactNode {
-  return (
-    <Facts
-      rows={[
-        ["Account", <AddressName key="a" address={domain.provider} />],
-        ["Address on the web", <code key="u">{domain.url}</code>],
-      ]}
-    />
-  );
-}
-
 function Unlocked({ domain, subject }: { readonly domain: SubjectDomain; readonly subject: SubjectClient }): ReactNode {
   const { networkKey } = useSession();
   const key = subject.publicKey[0].toString();
@@ -116,11 +104,9 @@ function Unlocked({ domain, subject }: { readonly domain: SubjectDomain; readonl
       <Records subject={subject} onRead={() => void states.refetch()} />
       <OwnCard subject={subject} />
       <Log subject={subject} consents={kept.flatMap(({ consents }) => consents)} />
-      <Card>
-        <Disclosure title="Enter another code">
-          <Enrol subject={subject} onEnrolled={() => void states.refetch()} />
-        </Disclosure>
-      </Card>
+      <Disclosure title="Enter another code">
+        <Enrol subject={subject} onEnrolled={() => void states.refetch()} />
+      </Disclosure>
     </>
   );
 }

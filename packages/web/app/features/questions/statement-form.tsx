@@ -1,139 +1,72 @@
 import { localDay } from "@quorate/core";
-import { AS_OF_TOLERANCE_S, asOfDay, type ScorecardDefinition } from "@quorate/proofs";
-import type { FetchedDataset } from "@quorate/sdk/queries";
+import { AS_OF_TOLERANCE_S, asOfDay, type DatasetDefinition, type ScorecardDefinition } from "@quorate/proofs";
 import type { ReactNode } from "react";
-import { Button, Note, Select, TextField } from "../../ui/index.ts";
-import {
-  type AskDraft,
-  type ClauseDraft,
-  type DraftedStatement,
-  exampleClauses,
-  isRange,
-  relations,
-  topicsOf,
-} from "./ask-draft.ts";
+import { translateLabel } from "../../parts/statements.ts";
+import { Button, Select, TextField } from "../../ui/index.ts";
+import { type ClauseDraft, type DraftProps, exampleClauses, isRange, relations, topicsOf } from "./ask-draft.ts";
 import styles from "./questions.module.css";
 
 const MOST_CLAUSES = 4;
 const DAY_S = 86_400;
 
-/** A statement about what a data set defines. */
+/** Fields for a statement about what a dataset defines. */
 export function StatementForm({
   draft,
   update,
-  dataset,
-  drafted,
-}: {
-  readonly draft: AskDraft;
-  readonly update: (change: Partial<AskDraft>) => void;
-  readonly dataset: FetchedDataset;
-  readonly drafted: DraftedStatement | undefined;
-}): ReactNode {
-  const { definition } = dataset;
+  definition,
+}: DraftProps & { readonly definition: DatasetDefinition }): ReactNode {
   const topics = topicsOf(definition);
   const topic = topics.find(({ id }) => id === draft.topic) ?? topics[0];
-  if (topic === undefined) {
+  if (topic === undefined) return;
+  const about = (
+    <Select
+      label="About"
+      value={topic.id}
+      onChange={(id) => update({ topic: id, clauses: [], cutoff: "" })}
+      options={topics.map((one) => ({
+        id: one.id,
+        label: translateLabel(one.kind === "attribute" ? one.attribute.name : one.scorecard.name),
+      }))}
+    />
+  );
+  if (topic.kind === "scorecard") {
     return (
-      <Note tone="warn">
-        <p>There's nothing to ask about in “{definition.name}”.</p>
-      </Note>
+      <>
+        {about}
+        <Scorecard scorecard={topic.scorecard} draft={draft} update={update} />
+      </>
     );
   }
-  const about = topic.kind === "attribute" ? topic.attribute : topic.scorecard;
-  return (
-    <div className="stack">
-      <Select
-        label="About"
-        hint={about.description}
-        value={topic.id}
-        onChange={(id) => update({ topic: id, clauses: [], cutoff: "" })}
-        options={topics.map((one) => ({
-          id: one.id,
-          label: one.kind === "attribute" ? one.attribute.name : one.scorecard.name,
-          note:
-            one.kind === "attribute"
-              ? one.attribute.unit === ""
-                ? "a number"
-                : `in ${one.attribute.unit}`
-              : `several numbers: ${one.scorecard.fields.map(({ name }) => name).join(", ")}`,
-        }))}
-      />
-      {topic.kind === "attribute" ? (
-        <div className="grid-3">
-          <Select
-            label="Comparison"
-            value={draft.relation}
-            onChange={(relation) => update({ relation })}
-            options={relations}
-          />
-          <ValueField
-            label={isRange(draft.relation) ? "From" : "Value"}
-            unit={topic.attribute.unit}
-            value={draft.value}
-            onChange={(value) => update({ value })}
-          />
-          {isRange(draft.relation) ? (
-            <ValueField
-              label="To"
-              unit={topic.attribute.unit}
-              value={draft.high}
-              onChange={(high) => update({ high })}
-            />
-          ) : undefined}
-        </div>
-      ) : (
-        <Scorecard scorecard={topic.scorecard} draft={draft} update={update} />
-      )}
-      <DayField draft={draft} update={update} history={definition.history} />
-      {drafted === undefined ? undefined : drafted.statement !== undefined ? (
-        <Note tone="good">
-          <p>
-            You'll learn whether it's true that <strong>{drafted.words}</strong>. Just yes or no.
-          </p>
-        </Note>
-      ) : drafted.isUnfinished ? (
-        <p className="soft">{drafted.problem}</p>
-      ) : (
-        <Note tone="warn">
-          <p>{drafted.problem}</p>
-        </Note>
-      )}
-    </div>
-  );
-}
-
-function ValueField({
-  label,
-  unit,
-  value,
-  onChange,
-}: {
-  readonly label: string;
-  readonly unit: string;
-  readonly value: string;
-  readonly onChange: (value: string) => void;
-}): ReactNode {
-  return (
+  const { unit, description } = topic.attribute;
+  const field = (label: string, name: "value" | "high"): ReactNode => (
     <TextField
       label={label}
-      value={value}
-      onChange={(text) => onChange(text)}
+      value={draft[name]}
+      onChange={(text) => update({ [name]: text })}
       inputMode="decimal"
       {...(unit === "" ? {} : { unit })}
     />
   );
+  return (
+    <div className="stack-tight">
+      <div className="grid-3">
+        {about}
+        <Select
+          label="Comparison"
+          value={draft.relation}
+          onChange={(relation) => update({ relation })}
+          options={relations}
+        />
+        {field(isRange(draft.relation) ? "From" : "Value", "value")}
+        {isRange(draft.relation) ? field("To", "high") : undefined}
+      </div>
+      <p className="soft small">{translateLabel(description)}</p>
+    </div>
+  );
 }
 
 /** The day that a statement is about; one at most from today unless the data set answers about earlier ones. */
-function DayField({
-  draft,
-  update,
-  history,
-}: {
-  readonly draft: AskDraft;
-  readonly update: (change: Partial<AskDraft>) => void;
-  readonly history: boolean;
-}): ReactNode {
+export function DayField({ draft, update, history }: DraftProps & { readonly history: boolean }): ReactNode {
   const now = Math.floor(Date.now() / 1000);
   const today = localDay(now);
   if (history) {
@@ -153,23 +86,15 @@ function DayField({
       value={draft.day === "" ? today : draft.day}
       onChange={(day) => update({ day: day === today ? "" : day })}
       options={[
-        { id: today, label: `Today, ${today}` },
-        { id: localDay(now - DAY_S), label: `Yesterday, ${localDay(now - DAY_S)}` },
-        { id: localDay(now + DAY_S), label: `Tomorrow, ${localDay(now + DAY_S)}` },
+        { id: today, label: "Today" },
+        { id: localDay(now - DAY_S), label: "Yesterday" },
+        { id: localDay(now + DAY_S), label: "Tomorrow" },
       ].filter(({ id }) => Math.abs(asOfDay(id, now) - now) <= AS_OF_TOLERANCE_S)}
     />
   );
 }
 
-function Scorecard({
-  scorecard,
-  draft,
-  update,
-}: {
-  readonly scorecard: ScorecardDefinition;
-  readonly draft: AskDraft;
-  readonly update: (change: Partial<AskDraft>) => void;
-}): ReactNode {
+function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scorecard: ScorecardDefinition }): ReactNode {
   const { clauses } = draft;
   const replace = (index: number, change: Partial<ClauseDraft>): void =>
     update({ clauses: clauses.map((clause, n) => (n === index ? { ...clause, ...change } : clause)) });
@@ -179,6 +104,7 @@ function Scorecard({
   };
   return (
     <div className="stack">
+      <p className="soft small">{translateLabel(scorecard.description)}</p>
       <p>
         This question combines several numbers. Each rule multiplies them, adds them up, and gives points if the sum is
         high enough. The answer is yes if there are enough points.
@@ -201,7 +127,7 @@ function Scorecard({
             {scorecard.fields.map((field) => (
               <TextField
                 key={field.name}
-                label={`${field.name} ×`}
+                label={`${translateLabel(field.name)} ×`}
                 hint={field.unit === "" ? "empty means 0" : `in ${field.unit}, empty means 0`}
                 inputMode="decimal"
                 value={clause.coefficients[field.name] ?? ""}

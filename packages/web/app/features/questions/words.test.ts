@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, test } from "node:test";
-import { answerSentence, questionSteps, refusalWords, stageWords } from "./words.ts";
+import { answerSentence, questionSteps, refusalWords, stageBadges } from "./words.ts";
 
 const STAGES = [
   "prepared",
@@ -16,10 +16,10 @@ const STAGES = [
   "expired",
 ] as const;
 
-describe("the way of a question", () => {
-  test("has words for each stage, and stands at one step until it is answered", () => {
+describe("a question", () => {
+  test("has a badge for each stage, and one current step until it is answered", () => {
     for (const stage of STAGES) {
-      assert.notEqual(stageWords(stage).next, "");
+      assert.notEqual(stageBadges[stage].title, "");
       const states = questionSteps({ stage }).map(({ state }) => state);
       const at = states.filter((state) => state === "current" || state === "failed");
       assert.equal(at.length, stage === "answered" ? 0 : 1, stage);
@@ -27,12 +27,12 @@ describe("the way of a question", () => {
     }
   });
 
-  test("that lapsed tells whether it waited for consent or for payment", () => {
+  test("shows whether it expired waiting for consent or for payment", () => {
     const failedAt = (hasQuote: boolean): number =>
       questionSteps({ stage: "lapsed", ...(hasQuote ? { price: 1n } : {}) }).findIndex(
         ({ state }) => state === "failed",
       );
-    assert.deepEqual([failedAt(false), failedAt(true)], [1, 3]);
+    assert.deepEqual([failedAt(false), failedAt(true)], [0, 1]);
   });
 });
 

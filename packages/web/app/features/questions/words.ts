@@ -1,84 +1,29 @@
+import type { WarningCode } from "@quorate/proofs";
 import { getQueryStatus, type QueryStage, type QueryView } from "@quorate/sdk/queries";
 import type { Step, Tone } from "../../ui/index.ts";
 
-/** A stage for people. */
-export type StageWords = {
-  readonly title: string;
-  readonly tone: Tone | "neutral";
-  /** What happens next, and by whom. */
-  readonly next: string;
+/** The badge of each stage. */
+export const stageBadges: Readonly<Record<QueryStage, { readonly title: string; readonly tone: Tone | "neutral" }>> = {
+  prepared: { title: "Not asked yet", tone: "info" },
+  sent: { title: "No reply", tone: "warn" },
+  refused: { title: "Can't be answered", tone: "bad" },
+  quoted: { title: "Not paid yet", tone: "info" },
+  asking: { title: "Paying", tone: "info" },
+  lapsed: { title: "Expired", tone: "neutral" },
+  pending: { title: "Answer on its way", tone: "info" },
+  overdue: { title: "Late", tone: "warn" },
+  answered: { title: "Answered", tone: "good" },
+  expired: { title: "Refunded", tone: "neutral" },
 };
 
-const stages: Readonly<Record<QueryStage, StageWords>> = {
-  prepared: {
-    title: "Waiting for consent",
-    tone: "info",
-    next: "Ask the person. Nothing has gone to the data provider yet, and you haven't paid.",
-  },
-  sent: {
-    title: "No reply",
-    tone: "warn",
-    next: "The data provider may or may not have your question. Send it again. It counts only once.",
-  },
-  refused: {
-    title: "Can't be answered",
-    tone: "bad",
-    next: "The data provider can't answer, and never says why. You haven't paid. The person can ask it for the reason.",
-  },
-  quoted: {
-    title: "Price offered",
-    tone: "info",
-    next: "The data provider promises an answer at this price. You haven't paid yet.",
-  },
-  asking: {
-    title: "Paying",
-    tone: "info",
-    next: "Your payment may be on its way. Continue below: the app looks for it first, so you never pay twice.",
-  },
-  lapsed: {
-    title: "Expired",
-    tone: "neutral",
-    next: "Time ran out, so there's no answer. You haven't paid. You can ask again.",
-  },
-  pending: {
-    title: "Answer on its way",
-    tone: "info",
-    next: "The contract is holding your payment while the data provider proves its answer. That takes about half a minute.",
-  },
-  overdue: {
-    title: "Late",
-    tone: "warn",
-    next: "The data provider didn't answer in time and loses its bond. Take your payment back.",
-  },
-  answered: { title: "Answered", tone: "good", next: "Here's your answer, with a proof you can show others." },
-  expired: {
-    title: "Refunded",
-    tone: "neutral",
-    next: "The data provider didn't answer. Your payment is back in your available balance for questions.",
-  },
-};
+const order = ["Consent", "Payment", "Answer"] as const;
+const positions = { consent: 0, quote: 1, payment: 1, answer: 2 } as const;
 
-/**
- * A stage in words.
- *
- * @param stage - Of a question.
- */
-export function stageWords(stage: QueryStage): StageWords {
-  return stages[stage];
-}
-
-const order = ["Question", "Consent", "Price", "Payment", "Answer"] as const;
-const positions = { consent: 1, quote: 2, payment: 3, answer: 4 } as const;
-
-/**
- * The steps of a question.
- *
- * @param view - Undefined while the question is being written.
- */
-export function questionSteps(view: Pick<QueryView, "stage" | "price"> | undefined): readonly Step[] {
-  const status = view && getQueryStatus(view);
-  const at = status === undefined ? 0 : status.verdict === "answered" ? order.length : positions[status.step];
-  const current = status?.verdict === "unanswered" ? "failed" : "current";
+/** The steps of a question, and which one it's at. */
+export function questionSteps(view: Pick<QueryView, "stage" | "price">): readonly Step[] {
+  const { step, verdict } = getQueryStatus(view);
+  const at = verdict === "answered" ? order.length : positions[step];
+  const current = verdict === "unanswered" ? "failed" : "current";
   return order.map((title, index) => ({ title, state: index < at ? "done" : index > at ? "ahead" : current }));
 }
 
@@ -91,6 +36,19 @@ export function questionSteps(view: Pick<QueryView, "stage" | "price"> | undefin
 export function answerSentence(answer: boolean, statement: string): string {
   return answer ? `Yes: ${statement}.` : `No: it is not true that ${statement}.`;
 }
+
+/** What a person should think about before they agree. */
+export const warningWords: Readonly<Record<WarningCode, string>> = {
+  FIRST_SEEN: "This record is new to you. Agree only if it's right.",
+  RENEWED_EARLY:
+    "The data provider renewed this record early. That resets its answer limit, and with many answers people can guess the value.",
+  BUDGET_TIGHT: "With this question, you reach or exceed this record's answer limit.",
+  ROOT_SUPERSEDED: "The data provider has newer records. This question is about the older ones.",
+  ABOUT_THE_PAST: "This question is about an earlier day, not today.",
+  EXACT_RELATION: "This question is about one exact value, so the answer may give the value away.",
+  TELLS_NOTHING_NEW: "Earlier answers already give this one away.",
+  REVEALS_VALUE: "This answer gives away an exact value, alone or together with earlier answers.",
+};
 
 /** Why a question can't be agreed to: what is wrong, and what to do. */
 export type RefusalWords = { readonly title: string; readonly advice: string };
@@ -111,7 +69,8 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
   },
   CONSENT_REFUSED_SUBJECT: {
     title: "This question isn't about the wallet you're using",
-    advice: "Connect the wallet you enrolled with. If you only have this one, the question is about someone else.",
+    advice:
+      "Connect the wallet that your records are linked to. If you only have this one, the question is about someone else.",
   },
   CONSENT_REFUSED_VERIFIER: {
     title: "An unknown contract would check the proof",
@@ -119,7 +78,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
   },
   CONSENT_REFUSED_ROOT: {
     title: "The data provider doesn't stand behind this data",
-    advice: "It was never published, or it was withdrawn, or it's too old. Ask for a new link.",
+    advice: "It was never registered, or it was withdrawn, or it's too old. Ask for a new link.",
   },
   CONSENT_REFUSED_STATEMENT: {
     title: "Nobody can answer this question",
@@ -135,22 +94,22 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
   },
   CONSENT_REFUSED_RECORD_CHANGED: {
     title: "Your record has changed since you last saw it",
-    advice: "Ask the data provider why. If the change is right, accept it under “Your data”.",
+    advice: "Ask the data provider why. If the change is right, accept it under My records.",
   },
   CONSENT_REFUSED_NULLIFIER_KEY: {
     title: "The data provider has a wrong key for you",
     advice: "Don't agree. Ask the data provider to correct it.",
   },
   CONSENT_REFUSED_PATH: {
-    title: "Your record isn't in the published data",
-    advice: "Nothing can be proved from it yet. Ask the data provider when it will publish.",
+    title: "Your record isn't ready for questions",
+    advice: "The data provider hasn't registered it yet. Ask when it will.",
   },
   RECORD_NOT_FOUND: {
-    title: "The data provider hasn't published a record that answers this",
-    advice: "If you enrolled just now, wait a moment and look again. Otherwise ask the data provider.",
+    title: "The data provider has no record of yours that answers this",
+    advice: "If you linked your records just now, wait a moment and look again. Otherwise ask the data provider.",
   },
   SUBJECT_NOT_ENROLLED: {
-    title: "You haven't enrolled with this data provider here",
+    title: "You haven't linked your records at this data provider",
     advice: "Go to My records and enter the code it gave you.",
   },
 };

@@ -1,98 +1,59 @@
-import type { FetchedDataset, SubjectCard } from "@quorate/sdk/queries";
+import type { SubjectCard } from "@quorate/sdk/queries";
 import type { ReactNode } from "react";
-import { isAddressEqual } from "viem";
+import { useDemo } from "../../../connection/demo.ts";
 import { AddressName } from "../../../connection/index.ts";
 import { PapersFields } from "../../../parts/papers-fields.tsx";
-import { Button, Choices, Facts, Note } from "../../../ui/index.ts";
-import type { AskDraft } from "../ask-draft.ts";
+import { Button, Select } from "../../../ui/index.ts";
+import type { DraftProps } from "../ask-draft.ts";
 import { TextOrFile } from "../parts.tsx";
 
-/** The card of the person that a question is about, and how the asker knows who they are. */
+const identities = [
+  { id: "papers", label: "I've seen their ID", note: "Their record must have the same ID details." },
+  { id: "nobody", label: "I haven't seen an ID", note: "Works only for records without ID details." },
+  { id: "same", label: "Same person as in my earlier question", note: "Uses the ID details you typed then." },
+] as const;
+
+/** The person's card, and how the asker knows who they are. */
 export function AboutWhom({
   draft,
   update,
   card,
   problem,
-  dataset,
-}: {
-  readonly draft: AskDraft;
-  readonly update: (change: Partial<AskDraft>) => void;
-  readonly card: SubjectCard | undefined;
-  readonly problem: string | undefined;
-  readonly dataset: FetchedDataset | undefined;
-}): ReactNode {
-  const isElsewhere =
-    card !== undefined &&
-    dataset !== undefined &&
-    (!isAddressEqual(card.provider, dataset.provider) || card.dataset !== dataset.dataset);
+}: DraftProps & { readonly card: SubjectCard | undefined; readonly problem: string | undefined }): ReactNode {
+  const demo = useDemo();
+  const { name, birthDate, documentNumber } = draft;
   return (
-    <div className="stack-wide">
+    <div className="stack">
       {card === undefined ? (
         <TextOrFile
-          label="Their card"
-          hint="A link or text they send you from their page My records. It says where their records are, not what's in them."
-          dropLabel="Or drop card.json here"
+          label="Their link"
+          hint="They find it under My records. It says where their records are, not what's in them."
           value={draft.card}
           onChange={(text) => update({ card: text })}
           error={problem}
         />
       ) : (
-        <div className="stack">
-          <Facts
-            rows={[
-              ["Their card", "Added"],
-              ["Their records are at", <AddressName key="p" address={card.provider} />],
-            ]}
-          />
-          {isElsewhere ? (
-            <Note tone="warn">
-              <p>Their records are at another data provider than the one you chose above.</p>
-              <Button
-                isSmall
-                onPress={() => update({ providerUrl: "", dataset: card.dataset, topic: "", clauses: [], cutoff: "" })}
-              >
-                Ask that data provider
-              </Button>
-            </Note>
-          ) : undefined}
-          <div className="row">
-            <Button isSmall onPress={() => update({ card: "" })}>
-              Use another card
-            </Button>
-          </div>
+        <div className="row-apart">
+          <p>
+            {demo?.isAbout(card.subjectKey) ? `${demo.person.name} is a made-up person. ` : undefined}
+            <span>
+              Their records are at <AddressName address={card.provider} />
+            </span>
+          </p>
+          <Button isSmall kind="quiet" onPress={() => update({ card: "", topic: "", clauses: [], cutoff: "" })}>
+            Ask about someone else
+          </Button>
         </div>
       )}
-      <Choices
+      <Select
         label="How do you know who they are?"
+        hint={identities.find(({ id }) => id === draft.identity)?.note}
         value={draft.identity}
         onChange={(identity) => update({ identity })}
-        options={[
-          ...(draft.person === ""
-            ? []
-            : [
-                {
-                  id: "same" as const,
-                  title: "Same person as in your earlier question",
-                  note: "This browser kept only a fingerprint of the ID details you typed then.",
-                },
-              ]),
-          {
-            id: "papers",
-            title: "I've seen their ID",
-            note: "You only get an answer if their record has the same ID details. They stay in this browser.",
-          },
-          {
-            id: "nobody",
-            title: "I haven't seen an ID",
-            note: "Works only for records the data provider keeps without ID details.",
-          },
-        ]}
+        options={identities.filter(({ id }) => id !== "same" || draft.person !== "")}
       />
       {draft.identity === "papers" ? (
-        <PapersFields
-          papers={{ name: draft.name, birthDate: draft.birthDate, documentNumber: draft.documentNumber }}
-          onChange={update}
-        />
+        <PapersFields papers={{ name, birthDate, documentNumber }} onChange={update} />
       ) : undefined}
     </div>
   );

@@ -1,4 +1,3 @@
-import { personOf } from "@quorate/proofs";
 import {
   type FetchedDataset,
   MAX_QUERY_LABEL,
@@ -9,19 +8,13 @@ import {
 } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
-import { type Address, isAddressEqual } from "viem";
+import { isAddressEqual } from "viem";
 import { navigate } from "wouter/use-hash-location";
 import { useQueryClient } from "../../../connection/asker.ts";
-import { Amount, useSession } from "../../../connection/index.ts";
-import { explain } from "../../../lib/explain.ts";
-import { formatDuration } from "../../../lib/format.ts";
-import { Term } from "../../../parts/term.tsx";
-import { routes } from "../../../routes.ts";
-import { Button, ButtonLink, ErrorNote, Facts, Note, TextField, Wait } from "../../../ui/index.ts";
-import type { AskDraft, DraftedStatement } from "../ask-draft.ts";
-import { NeedsWallet, useCanSign } from "../parts.tsx";
-import styles from "../questions.module.css";
-import { draftedOf } from "./drafted-of.ts";
+import { findPapersProblem } from "../../../parts/papers-fields.tsx";
+import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import { type AskDraft, type DraftedStatement, parseDraft } from "../ask-draft.ts";
+import { NeedsWallet, Price, QuestionText, useCanSign } from "../parts.tsx";
 
 /** What is missing before a question can be prepared, in words. */
 function missingOf(
@@ -30,28 +23,21 @@ function missingOf(
   dataset: FetchedDataset | undefined,
   drafted: DraftedStatement | undefined,
 ): string | undefined {
-  if (dataset === undefined || drafted === undefined) return "Choose a data provider that's online.";
+  if (card === undefined) return "Add the link of the person you're asking about.";
+  if (dataset === undefined || drafted === undefined) return "The data provider isn't answering. Try again later.";
   if (drafted.statement === undefined) return drafted.problem;
-  if (card === undefined) return "Add the card of the person you're asking about.";
   if (!isAddressEqual(card.provider, dataset.provider) || card.dataset !== dataset.dataset) {
-    return "Their records are at another data provider. Choose that one.";
+    return "Their link doesn't match the data provider at its web address. Ask them for a new one.";
   }
   if (draft.askerName.length > MAX_QUERY_LABEL || draft.label.length > MAX_QUERY_LABEL) {
-    return `Shorten the name to ${MAX_QUERY_LABEL} characters.`;
+    return `Shorten your name and the title to ${MAX_QUERY_LABEL} characters.`;
   }
-  if (draft.identity !== "papers") return;
-  try {
-    personOf(draft);
-    return;
-  } catch (error) {
-    return explain(error).message;
-  }
+  return draft.identity === "papers" ? findPapersProblem(draft) : undefined;
 }
 
 /** What it costs, and the button that prepares the question. */
 export function Prepare({
   draft,
-  update,
   discard,
   providerUrl,
   card,
@@ -61,7 +47,6 @@ export function Prepare({
   isTyping,
 }: {
   readonly draft: AskDraft;
-  readonly update: (change: Partial<AskDraft>) => void;
   readonly discard: () => Promise<void>;
   readonly providerUrl: string;
   readonly card: SubjectCard | undefined;
@@ -72,7 +57,6 @@ export function Prepare({
   /** `drafted` hasn't caught up with `draft` yet. */
   readonly isTyping: boolean;
 }): ReactNode {
-  const { account } = useSession();
   const client = useQueryClient();
   const canSign = useCanSign();
   const [isAsked, setAsked] = useState(false);
@@ -82,7 +66,8 @@ export function Prepare({
   const preparing = useMutation({
     mutationFn: async () => {
       if (card === undefined || dataset === undefined) return;
-      const statement = draftedOf(draft, dataset)?.statement;
+      // The day may have changed since the draft was last shown.
+      const { statement } = parseDraft(draft, dataset.definition);
       if (statement === undefined) return;
       const identity =
         draft.identity === "papers"
@@ -122,69 +107,33 @@ export function Prepare({
     return () => document.removeEventListener("input", cancel, { capture: true });
   }, [isPressed]);
   const isBusy = isPressed || preparing.isPending;
+  const problem = (isAsked && !isLoading && missing) || (drafted?.isUnfinished === false && drafted.problem);
   return (
-    <div className="stack-wide">
-      <div className="grid-2">
-        <TextField
-          label="What you call yourself"
-          hint="Optional. They see it, with a note that nobody has checked it."
-          value={draft.askerName}
-          onChange={(askerName) => update({ askerName })}
-        />
-        <TextField
-          label="Your name for this question"
-          hint="Optional. Only you see it."
-          value={draft.label}
-          onChange={(label) => update({ label })}
-        />
-      </div>
-      {drafted?.statement === undefined ? undefined : (
-        <p className={styles.sentence}>Is it true that {drafted.words}?</p>
-      )}
-      {offer === undefined ? undefined : (
-        <Facts
-          rows={[
-            ["Price", <Amount key="p" value={offer.price} token={offer.token as Address} />],
-            [
-              "If no answer comes",
-              <span key="b">
-                you get your money back, and the data provider loses its <Term of="bond">bond</Term> of{" "}
-                <Amount value={offer.bond} token={offer.token as Address} />
-              </span>,
-            ],
-            ["Time to answer", `${formatDuration(offer.window)} after you pay`],
-          ]}
-        />
-      )}
-      <NeedsWallet>Connect a wallet to continue. You don't pay yet.</NeedsWallet>
-      {account === undefined ? undefined : (
-        <>
+    <Card>
+      <div className="stack">
+        {drafted?.words && <QuestionText>{drafted.words}</QuestionText>}
+        {offer && <Price {...offer} />}
+        {problem ? (
+          <Note tone="warn">
+            <p>{problem}</p>
+          </Note>
+        ) : (
+          <p className="soft small">You pay only after they agree.</p>
+        )}
+        <NeedsWallet>Connect a wallet to continue.</NeedsWallet>
+        {canSign ? (
           <div className="row">
-            <Button kind="primary" isDisabled={!canSign || isBusy} onPress={() => setPressed(true)}>
-              Create the request
+            <Button kind="primary" isDisabled={isBusy} onPress={() => setPressed(true)}>
+              Ask for consent
             </Button>
             <Button kind="quiet" isDisabled={isBusy} onPress={() => void discard()}>
               Clear the form
             </Button>
-            {isPressed && isLoading ? <Wait>Waiting for the data provider</Wait> : undefined}
-            {preparing.isPending ? <Wait>Checking the data provider against the chain</Wait> : undefined}
+            {(isPressed && isLoading) || preparing.isPending ? <Wait>Waiting for the data provider</Wait> : undefined}
           </div>
-          {isAsked && !isLoading && missing !== undefined ? (
-            <Note tone="warn">
-              <p>{missing}</p>
-            </Note>
-          ) : (
-            <p className="soft small">You get a link to send them. You don't pay yet.</p>
-          )}
-        </>
-      )}
-      {preparing.error === null ? undefined : (
-        <ErrorNote error={preparing.error}>
-          <ButtonLink isSmall href={routes.questions}>
-            All questions
-          </ButtonLink>
-        </ErrorNote>
-      )}
-    </div>
+        ) : undefined}
+        {preparing.error && <ErrorNote error={preparing.error} />}
+      </div>
+    </Card>
   );
 }

@@ -7,8 +7,7 @@ import { formatMoment } from "../../../lib/format.ts";
 import { downloadJson } from "../../../lib/share.ts";
 import { CopyTextButton } from "../../../parts/shared-link.tsx";
 import { routes } from "../../../routes.ts";
-import { Button, ButtonLink, Card, Disclosure, ErrorNote, Note, Wait } from "../../../ui/index.ts";
-import styles from "../questions.module.css";
+import { Button, ButtonLink, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 
 /** The consent, and how it reaches the asker. */
 export function Given({
@@ -37,41 +36,25 @@ export function Given({
   });
   if ((question !== undefined && back === undefined) || sent.data === true) {
     return (
-      <Card title="You agreed">
-        <div className="stack">
-          <Note tone="good">
-            <p>
-              {question === undefined
-                ? "They have your consent. You can close this page."
-                : "Now go back to the question to get the answer."}
-            </p>
-          </Note>
-          {question === undefined ? undefined : (
-            <div className="row">
-              <ButtonLink kind="primary" href={routes.question(file.query)}>
-                Back to the question
-              </ButtonLink>
-            </div>
-          )}
-        </div>
-      </Card>
+      <Note tone="good">
+        <p>They have your consent. You can close this page.</p>
+        {question && <a href={routes.question(file.query)}>Back to the question</a>}
+      </Note>
     );
   }
   return (
     <Card title="You agreed">
       <div className="stack">
-        <Note tone="good">
-          <p>
-            Your consent is for this question only, until {formatMoment(file.notAfter)}. It's encrypted for the data
-            provider, so the asker can pass it on but not read it.
-          </p>
-        </Note>
+        <p className="soft">
+          Your consent is for this question only, until {formatMoment(file.notAfter)}. It's encrypted for the data
+          provider, so the asker can pass it on but not read it.
+        </p>
         {secret === undefined ? undefined : sent.error === null ? (
           <Wait>Sending it</Wait>
         ) : (
           <ErrorNote error={sent.error} onRetry={() => void sent.refetch()} />
         )}
-        <p>{back === undefined ? "Send this text back to whoever asked you." : "Go back with it, and you're done."}</p>
+        <p>{back === undefined ? "Send it to whoever asked you." : "Go back with it, and you're done."}</p>
         <div className="row">
           {back === undefined ? undefined : (
             <ButtonLink kind="primary" href={returnWithConsent(back, file)}>
@@ -85,13 +68,7 @@ export function Given({
             done="Copied: now send it"
           />
           <Button onPress={() => downloadJson("consent.json", file)}>Download as a file</Button>
-          <ButtonLink kind="quiet" href={routes.records}>
-            My records
-          </ButtonLink>
         </div>
-        <Disclosure title="Show the text">
-          <pre className={styles.raw}>{text}</pre>
-        </Disclosure>
       </div>
     </Card>
   );

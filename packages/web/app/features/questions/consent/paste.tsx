@@ -19,12 +19,11 @@ export function Paste(): ReactNode {
     }
   }, [text]);
   return (
-    <Card title="The request">
+    <Card isPlain>
       <div className="stack">
         <TextOrFile
           label="Link or text"
           hint="Paste what they sent you."
-          dropLabel="Or drop the file here"
           value={text}
           onChange={setText}
           error={read.problem}

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { routes } from "../../../routes.ts";
-import { Button, ButtonLink, Note } from "../../../ui/index.ts";
+import { Button, ButtonLink, Disclosure, Note } from "../../../ui/index.ts";
 import { refusalWords } from "../words.ts";
 
 /** Why this question is not one to consent to. */
@@ -10,7 +10,8 @@ export function Refusal({
   onRetry,
 }: {
   readonly code: string;
-  readonly message: string;
+  /** The SDK's English explanation. */
+  readonly message?: string;
   readonly onRetry?: () => void;
 }): ReactNode {
   const words = refusalWords(code);
@@ -19,9 +20,12 @@ export function Refusal({
       <p>
         <strong>{words?.title ?? "You can't agree to this question"}.</strong> {words?.advice}
       </p>
-      <p className="soft small">
-        {message} <code>{code}</code>
-      </p>
+      <code className="soft small">{code}</code>
+      {message && (
+        <Disclosure title="Details">
+          <p lang="en">{message}</p>
+        </Disclosure>
+      )}
       <div className="row">
         {onRetry === undefined ? undefined : (
           <Button isSmall onPress={onRetry}>

@@ -1,16 +1,19 @@
 import { type ConsentRequest, type ConsentReview, consentRequestToJson } from "@quorate/proofs";
 import { type ConsentFile, consentFileOf, type SubjectClient } from "@quorate/sdk/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
-import { Check, Eye, EyeOff, X } from "lucide-react";
+import { Eye, EyeOff, type LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { useSession } from "../../../connection/index.ts";
 import { writeSetting } from "../../../data/settings.ts";
 import { explain } from "../../../lib/explain.ts";
+import { count } from "../../../lib/format.ts";
 import { toLinkPart } from "../../../lib/share.ts";
-import { Button, Card, ErrorNote, Facts, Note, Wait } from "../../../ui/index.ts";
+import { formatIntervals, formatStatement } from "../../../parts/statements.ts";
+import { Button, Card, Disclosure, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { consentSetting } from "../consent-file.ts";
 import styles from "../questions.module.css";
-import { refusalWords } from "../words.ts";
+import { RecordFacts } from "../records/record-facts.tsx";
+import { answerSentence, refusalWords, warningWords } from "../words.ts";
 import { Refusal } from "./refusal.tsx";
 
 /** What the answer would tell, and the yes or no to it. */
@@ -52,48 +55,69 @@ export function Review({
   if (review.data === undefined) {
     return <Wait>Loading your record and checking the question</Wait>;
   }
-  const { words, warnings, answer } = review.data;
+  const { record, revealed, warnings, answer } = review.data;
+  const { earlier, uncounted } = revealed;
+  const statement = formatStatement(request.statement);
+  // On its own, the answer about one number says the same as its range.
+  const values = earlier.length === 0 && request.statement.kind === "attribute" ? [] : revealed.values;
   return (
     <Card title="If you agree">
-      <div className="stack">
-        <Facts
-          rows={[
-            ["The answer", <strong key="a">{answer ? "Yes, it's true" : "No, it isn't true"}</strong>],
-            ["With earlier answers", words.together],
-            ["Your record (hidden from them)", words.record],
-          ]}
-        />
-        <div className="grid-2">
-          <section className={styles.column} aria-labelledby="learned">
-            <h3 id="learned" className="row">
-              <Eye size={18} aria-hidden /> What they learn
-            </h3>
+      <div className="stack-wide">
+        <div className={styles.columns}>
+          <section className="stack-tight" aria-labelledby="learned">
+            <h3 id="learned">What they learn</h3>
             <ul className={styles.bullets}>
-              <Bullet isLearned>{words.learns}</Bullet>
-              <Bullet isLearned>{words.forever}</Bullet>
+              <Bullet icon={Eye}>{answerSentence(answer, statement)}</Bullet>
+              {values.map(({ attribute, intervals }) => (
+                <Bullet key={attribute.name} icon={Eye}>
+                  Anyone with all your answers knows that {formatIntervals(intervals, attribute)}.
+                </Bullet>
+              ))}
+              {uncounted === 0 ? undefined : (
+                <Bullet icon={Eye}>
+                  They may work out more from {count(uncounted, "earlier answer")} that included other numbers or
+                  another record.
+                </Bullet>
+              )}
+              <Bullet icon={Eye}>They can prove the answer to anyone, forever. You can't take it back.</Bullet>
             </ul>
           </section>
-          <section className={styles.column} aria-labelledby="not-learned">
-            <h3 id="not-learned" className="row">
-              <EyeOff size={18} aria-hidden /> What stays hidden
-            </h3>
+          <section className="stack-tight" aria-labelledby="not-learned">
+            <h3 id="not-learned">What stays hidden</h3>
             <ul className={styles.bullets}>
-              <Bullet>The value itself. They only get yes or no.</Bullet>
-              <Bullet>Your other records, and what others have asked about you.</Bullet>
-              <Bullet>
-                Question and answer, from everyone else. The chain only shows that this account asked this data provider
+              {warnings.some(({ code }) => code === "REVEALS_VALUE") ? undefined : (
+                <Bullet icon={EyeOff}>The value itself. They only get yes or no.</Bullet>
+              )}
+              <Bullet icon={EyeOff}>Your other records, and what others have asked about you.</Bullet>
+              <Bullet icon={EyeOff}>
+                The question and answer, from the public. It only sees that this account asked this data provider
                 something, and when.
               </Bullet>
             </ul>
           </section>
         </div>
+        <section className="stack-tight" aria-labelledby="record">
+          <h3 id="record">Your record, which they don't see</h3>
+          <RecordFacts record={record} />
+        </section>
+        {earlier.length === 0 ? undefined : (
+          <Disclosure title={`You agreed to ${count(earlier.length, "earlier question")} about this`}>
+            <ul className="stack-tight">
+              {earlier.map((given, n) => (
+                // biome-ignore lint/suspicious/noArrayIndexKey: the same question can come up twice
+                <li key={n}>
+                  {given.answer === undefined
+                    ? `Is it true that ${formatStatement(given.statement)}?`
+                    : answerSentence(given.answer, formatStatement(given.statement))}
+                </li>
+              ))}
+            </ul>
+          </Disclosure>
+        )}
         {warnings.length === 0 ? undefined : (
           <Note tone="warn">
-            <p>
-              <strong>Before you agree</strong>
-            </p>
-            {warnings.map(({ code, text }) => (
-              <p key={code}>{text}</p>
+            {warnings.map(({ code }) => (
+              <p key={code}>{warningWords[code]}</p>
             ))}
           </Note>
         )}
@@ -112,16 +136,10 @@ export function Review({
   );
 }
 
-function Bullet({
-  isLearned = false,
-  children,
-}: {
-  readonly isLearned?: boolean;
-  readonly children: ReactNode;
-}): ReactNode {
+function Bullet({ icon: Icon, children }: { readonly icon: LucideIcon; readonly children: ReactNode }): ReactNode {
   return (
     <li>
-      {isLearned ? <Check size={16} aria-hidden /> : <X size={16} aria-hidden />}
+      <Icon size={16} aria-hidden />
       <span>{children}</span>
     </li>
   );

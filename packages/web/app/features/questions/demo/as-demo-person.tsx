@@ -27,7 +27,7 @@ export function AsDemoPerson({
   return (
     <>
       <Note>
-        <p>You're {name} now. They don't exist, so you answer for them.</p>
+        <p>You're playing {name} now. A real person would see this on their own phone.</p>
       </Note>
       {children(subject.data)}
     </>

@@ -8,14 +8,14 @@ import {
 } from "@quorate/sdk/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import type { Address } from "viem";
 import { navigate } from "wouter/use-hash-location";
 import { useQueryClient } from "../../../connection/asker.ts";
-import { Amount, useNames, useSession } from "../../../connection/index.ts";
+import { useNames, useSession } from "../../../connection/index.ts";
 import { type SubjectDomain, useSubjectDomains } from "../../../connection/subject.ts";
 import { writeSetting } from "../../../data/settings.ts";
-import { Button, ButtonLink, Card, ErrorNote, Facts, Note, Select, Wait } from "../../../ui/index.ts";
+import { Button, ButtonLink, Card, ErrorNote, Note, Select, Wait } from "../../../ui/index.ts";
 import { Review } from "../consent/review.tsx";
+import { Price } from "../parts.tsx";
 import { type Returning, returningSetting } from "../returning.ts";
 import { Unlock } from "../unlock.tsx";
 import { useDataset } from "../use-dataset.ts";
@@ -44,18 +44,16 @@ export function AboutMyself({
   return (
     <>
       {domains.length < 2 ? undefined : (
-        <Card title="Who has your records?">
-          <Select
-            label="Data provider"
-            value={domain.provider}
-            onChange={setChosen}
-            options={domains.map(({ provider, url }) => ({
-              id: provider,
-              label: nameOf(provider).name ?? provider,
-              note: url,
-            }))}
-          />
-        </Card>
+        <Select
+          label="Who has your records?"
+          value={domain.provider}
+          onChange={setChosen}
+          options={domains.map(({ provider, url }) => ({
+            id: provider,
+            label: nameOf(provider).name ?? provider,
+            note: url,
+          }))}
+        />
       )}
       <Unlock
         key={domain.provider}
@@ -63,7 +61,7 @@ export function AboutMyself({
         title="Open your records"
         label="Unlock my records"
         words="Your wallet signs twice to unlock them. Nothing goes to the site."
-        wallet="Connect the wallet you enrolled with."
+        wallet="Connect the wallet that your records are linked to."
       >
         {(subject) => <Ask subject={subject} domain={domain} statement={statement} returning={returning} />}
       </Unlock>
@@ -124,9 +122,7 @@ function Ask({
   return (
     <Card title="Ask about yourself">
       <div className="stack">
-        {offer === undefined ? undefined : (
-          <Facts rows={[["You pay", <Amount key="p" value={offer.price} token={offer.token as Address} />]]} />
-        )}
+        {offer && <Price {...offer} />}
         <div className="row">
           <Button
             kind="primary"
@@ -136,7 +132,7 @@ function Ask({
             Show me the answer first
           </Button>
           <ButtonLink href={returning.back}>No, go back</ButtonLink>
-          {preparing.isPending ? <Wait>Checking the data provider against the chain</Wait> : undefined}
+          {preparing.isPending ? <Wait>Waiting for the data provider</Wait> : undefined}
         </div>
         <p className="soft small">You don't pay yet, and the site gets nothing yet.</p>
         {preparing.error === null ? undefined : <ErrorNote error={preparing.error} />}

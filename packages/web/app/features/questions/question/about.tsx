@@ -5,7 +5,7 @@ import { AddressName, Amount } from "../../../connection/index.ts";
 import { count, formatDuration, formatMoment } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
 import { Term } from "../../../parts/term.tsx";
-import { Card, Disclosure, Facts, Hash, Moment } from "../../../ui/index.ts";
+import { Disclosure, Facts, Hash, Moment } from "../../../ui/index.ts";
 
 /** What is stored and what the chain says about a question. */
 export function About({ record, view }: OwnQuestion): ReactNode {
@@ -18,12 +18,11 @@ export function About({ record, view }: OwnQuestion): ReactNode {
       <Term key="name" of="id-details">
         ID details
       </Term>,
-      record.person === 0n ? "not compared" : "the ones you typed, kept as a fingerprint",
+      record.person === 0n ? "Not compared" : "Compared with the record",
     ],
     ["Created", <Moment key="c" at={Math.floor(view.createdAt / 1000)} />],
     ["Question ID", <Hash key="q" value={view.queryId} label="question id" />],
   ];
-  if (view.label !== undefined) rows.unshift(["Your name for it", view.label]);
   if (record.quote !== undefined) {
     rows.push(
       ["Price", <Amount key="pr" value={record.quote.quote.price} token={record.offer.token} />],
@@ -57,10 +56,8 @@ export function About({ record, view }: OwnQuestion): ReactNode {
   const sent = record.transactions.length;
   if (sent > 0) rows.push(["Sent from this browser", count(sent, "transaction")]);
   return (
-    <Card>
-      <Disclosure title="Details">
-        <Facts rows={rows} />
-      </Disclosure>
-    </Card>
+    <Disclosure title="Details">
+      <Facts rows={rows} />
+    </Disclosure>
   );
 }

@@ -3,7 +3,7 @@ import type { QueryRecord } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { navigate } from "wouter/use-hash-location";
-import { Button, Card, ErrorNote } from "../../../ui/index.ts";
+import { Button, ErrorNote } from "../../../ui/index.ts";
 import { emptyDraft } from "../ask-draft.ts";
 import { writeAskDraft } from "../use-ask-draft.ts";
 
@@ -16,8 +16,6 @@ export function Again({ record }: { readonly record: QueryRecord }): ReactNode {
       await writeAskDraft({
         ...emptyDraft,
         ...draftOfStatement(parseStatement(record.statement)),
-        providerUrl,
-        dataset,
         card: JSON.stringify(toJson(card)),
         identity: person === 0n ? "nobody" : "same",
         person: person === 0n ? "" : person.toString(),
@@ -28,17 +26,15 @@ export function Again({ record }: { readonly record: QueryRecord }): ReactNode {
     },
   });
   return (
-    <Card title="Ask again">
-      <div className="stack">
-        <p>Ask the same question about today. They have to agree again.</p>
-        <div className="row">
-          <Button isDisabled={again.isPending} onPress={() => again.mutate()}>
-            Ask again
-          </Button>
-        </div>
-        {again.error === null ? undefined : <ErrorNote error={again.error} />}
+    <>
+      <div className="row">
+        <Button isDisabled={again.isPending} onPress={() => again.mutate()}>
+          Ask again
+        </Button>
+        <span className="soft">They have to agree again.</span>
       </div>
-    </Card>
+      {again.error && <ErrorNote error={again.error} />}
+    </>
   );
 }
 

@@ -1,95 +1,76 @@
-import type { ConsentFile } from "@quorate/sdk/queries";
+import { consentRequestToJson } from "@quorate/proofs";
+import type { Asker } from "@quorate/sdk/queries";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import type { Hex } from "viem";
-import type { OwnQuestion } from "../../../connection/asker.ts";
+import { navigate } from "wouter/use-hash-location";
+import { type OwnQuestion, useAsker } from "../../../connection/asker.ts";
 import { useDemo } from "../../../connection/demo.ts";
-import { useSetting } from "../../../data/settings.ts";
+import { useSession } from "../../../connection/index.ts";
+import { writeSetting } from "../../../data/settings.ts";
 import { explain } from "../../../lib/explain.ts";
-import { Button, Card, Disclosure, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import { downloadJson, toLinkPart } from "../../../lib/share.ts";
+import { SharedLink } from "../../../parts/shared-link.tsx";
+import { routes } from "../../../routes.ts";
+import { Button, Card, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
+import { Review } from "../consent/review.tsx";
 import { consentSetting, readConsentFile } from "../consent-file.ts";
-import { TextOrFile } from "../parts.tsx";
-import { HandOver } from "./hand-over.tsx";
-import { useConsentByRelay } from "./short-link.tsx";
-import { useIsAsker } from "./use-is-asker.tsx";
-import { useQuoting } from "./use-quoting.ts";
+import { AsDemoPerson } from "../demo/as-demo-person.tsx";
+import { Deadline, TextOrFile } from "../parts.tsx";
+import { ShortLink, useConsentByRelay } from "./short-link.tsx";
 
-/** Hands the request to the person, and takes the consent that comes back. */
+/** Hands the request to the person, and stores the consent that comes back. */
 export function Consent({ record, view }: OwnQuestion): ReactNode {
-  const { queryId, subjectKey } = record;
+  const { queryId } = record;
+  const asker = useAsker();
+  const hasRelays = useSession().network.relays.length > 0;
   const demo = useDemo();
-  const arrived = useSetting<ConsentFile>(consentSetting(queryId));
-  useConsentByRelay(record, arrived.isLoaded && arrived.value === undefined);
+  useConsentByRelay(record);
+  const { data: request, error } = useQuery({
+    queryKey: ["consent-request", queryId],
+    enabled: asker !== undefined,
+    staleTime: Number.POSITIVE_INFINITY,
+    queryFn: () => (asker as Asker).consentRequest(queryId),
+  });
   const [text, setText] = useState("");
-  const pasted = readPasted(text, queryId);
-  const consent = pasted.file ?? arrived.value;
-  if (!arrived.isLoaded) return;
+  const pasting = useMutation({
+    mutationFn: async (pasted: string) => writeSetting(consentSetting(queryId), readConsentFile(pasted, queryId)),
+  });
+  if (request === undefined) return error ? <ErrorNote error={error} /> : <Wait>Writing the request</Wait>;
+  if (demo?.isAbout(record.subjectKey)) {
+    return (
+      <AsDemoPerson demo={demo}>
+        {(subject) => <Review request={request} subject={subject} onDecline={() => navigate("/questions")} />}
+      </AsDemoPerson>
+    );
+  }
+  const json = consentRequestToJson(request);
   return (
-    <>
-      {consent === undefined ? (
-        <HandOver
-          record={record}
-          deadline={view.deadline}
-          demo={demo?.isAbout(subjectKey) === true ? demo.person.name : undefined}
-        />
-      ) : (
-        <Send record={record} consent={consent} />
-      )}
-      {arrived.value !== undefined ? undefined : (
-        <Card>
-          <Disclosure title="They sent you a text or a file">
+    <Card title="Ask for their consent" aside={<Deadline at={view.deadline} />}>
+      <div className="stack">
+        {hasRelays ? <ShortLink record={record} /> : undefined}
+        <Disclosure title="Send it another way" isOpenAtFirst={!hasRelays}>
+          <div className="stack">
+            <p className="soft">This long link holds the whole question. They send you their consent as a text.</p>
+            <SharedLink
+              fragment={routes.consent(toLinkPart(json))}
+              label="Link to the request for consent"
+              copyLabel="Copy the long link"
+            >
+              <Button onPress={() => downloadJson("request.json", json)}>Download as a file</Button>
+            </SharedLink>
             <TextOrFile
               label="Their consent"
               hint="You can't read it. It's encrypted for the data provider."
-              dropLabel="Or drop consent.json here"
               value={text}
-              onChange={setText}
-              error={pasted.problem}
+              onChange={(pasted) => {
+                setText(pasted);
+                pasting.mutate(pasted);
+              }}
+              error={pasting.error && text !== "" ? explain(pasting.error).message : undefined}
             />
-          </Disclosure>
-        </Card>
-      )}
-    </>
-  );
-}
-
-/** The question goes to the data provider, which names its price. */
-function Send({
-  record,
-  consent,
-}: {
-  readonly record: OwnQuestion["record"];
-  readonly consent: ConsentFile;
-}): ReactNode {
-  const { canSign, notice } = useIsAsker(record);
-  const quoting = useQuoting(record);
-  return (
-    <Card title="They agreed">
-      <div className="stack">
-        <Note tone="good">
-          <p>You have their consent. Now get the price from the data provider. You don't pay yet.</p>
-        </Note>
-        {notice}
-        <div className="row">
-          <Button
-            kind="primary"
-            isDisabled={!canSign || quoting.isPending}
-            onPress={() => quoting.mutate(consent.consent)}
-          >
-            Get the price
-          </Button>
-          {quoting.isPending ? <Wait>Confirm in your wallet, then wait for the price</Wait> : undefined}
-        </div>
-        {quoting.error === null ? undefined : <ErrorNote error={quoting.error} />}
+          </div>
+        </Disclosure>
       </div>
     </Card>
   );
-}
-
-function readPasted(text: string, queryId: Hex): { readonly file?: ConsentFile; readonly problem?: string } {
-  if (text.trim() === "") return {};
-  try {
-    return { file: readConsentFile(text, queryId) };
-  } catch (error) {
-    return { problem: explain(error).message };
-  }
 }

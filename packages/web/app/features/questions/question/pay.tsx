@@ -1,24 +1,20 @@
-import { type QueryClient, startQuery } from "@quorate/sdk/queries";
+import { type ConsentFile, type QueryClient, startQuery } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useRef, useState } from "react";
 import { type OwnQuestion, useQueryClient } from "../../../connection/asker.ts";
-import { Amount, promptsInWords, useBalances, useSession } from "../../../connection/index.ts";
+import { Amount, useBalances } from "../../../connection/index.ts";
 import { explain } from "../../../lib/explain.ts";
-import { formatDuration } from "../../../lib/format.ts";
-import { useChainTime } from "../../../market/index.ts";
 import { SlowTransaction } from "../../../parts/slow-transaction.tsx";
-import { Term } from "../../../parts/term.tsx";
-import { Button, Card, Checkbox, Countdown, ErrorNote, Facts, Note, Wait } from "../../../ui/index.ts";
+import { Button, Card, Checkbox, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import { Deadline, Price } from "../parts.tsx";
 import { useIsAsker } from "./use-is-asker.tsx";
 
-/** The provider's price, and the button that pays it. */
-export function Pay({ record, view }: OwnQuestion): ReactNode {
+/** Sends the question and pays. The SDK rejects a quote that is worse than the offer shown here. */
+export function Pay({ record, view, consent }: OwnQuestion & { readonly consent: ConsentFile | undefined }): ReactNode {
   const client = useQueryClient();
-  const now = useChainTime();
-  const { account } = useSession();
   const { canSign, notice } = useIsAsker(record);
   const [nothingIsPending, setNothingIsPending] = useState(false);
-  const { price = 0n, bond = 0n } = view;
+  const { price, bond, window } = record.quote?.quote ?? record.offer;
   const { token } = record.offer;
   const { balances } = useBalances(record.asker, token);
   const free = balances?.questions?.free ?? 0n;
@@ -33,7 +29,7 @@ export function Pay({ record, view }: OwnQuestion): ReactNode {
       current.current = controller;
       await startQuery(
         client as QueryClient,
-        { queryId: record.queryId },
+        { queryId: record.queryId, consent: consent?.consent },
         { signal, raiseFee, nothingIsPending, withoutKey: true },
       );
     },
@@ -41,59 +37,21 @@ export function Pay({ record, view }: OwnQuestion): ReactNode {
   const isLost = paying.error !== null && explain(paying.error).code === "TRANSACTION_UNKNOWN";
   const waiting = record.transactions.findLast(({ purpose }) => purpose === "ask");
   return (
-    <Card
-      title="Price"
-      aside={
-        view.deadline === undefined ? undefined : (
-          <span className="soft small">
-            <Countdown until={view.deadline} now={now} over="time's up" />
-          </span>
-        )
-      }
-    >
+    <Card title="They agreed" aside={<Deadline at={view.deadline} />}>
       <div className="stack">
-        <Facts
-          rows={[
-            [
-              "You pay",
-              <strong key="p">
-                <Amount value={price} token={token} />
-              </strong>,
-            ],
-            [
-              "If no answer comes",
-              <span key="b">
-                you get your money back, and the data provider loses its <Term of="bond">bond</Term> of{" "}
-                <Amount value={bond} token={token} />
-              </span>,
-            ],
-            ["Time to answer", formatDuration(record.quote?.quote.window ?? record.offer.window)],
-            [
-              "Paid from",
-              balances === undefined ? (
-                "loading your balances"
-              ) : missing === 0n ? (
-                "your available balance for questions"
-              ) : (
-                <span key="f">
-                  {free === 0n ? undefined : (
-                    <>
-                      <Amount value={free} token={token} /> from your available balance and{" "}
-                    </>
-                  )}
-                  <Amount value={missing} token={token} /> from your wallet, which has{" "}
-                  <Amount value={balances.wallet} token={token} />
-                </span>
-              ),
-            ],
-            ["Your wallet asks you", promptsInWords(account, missing, "send the question")],
-          ]}
-        />
+        <Price price={price} bond={bond} window={window} token={token} />
+        {missing === price ? undefined : (
+          <p className="soft small">
+            <Amount value={price - missing} token={token} /> of it comes from your available balance.
+          </p>
+        )}
+        {view.stage === "prepared" || paying.isPending ? undefined : (
+          <p>You started this earlier. It's safe to continue: a question is never paid for twice.</p>
+        )}
         {isShort ? (
           <Note tone="warn">
             <p>
-              You need <Amount value={missing} token={token} /> in your wallet. Top it up, then pay here. The price
-              stays valid for a while.
+              You need <Amount value={missing} token={token} /> in your wallet. Top it up, then pay here.
             </p>
           </Note>
         ) : undefined}
@@ -104,7 +62,13 @@ export function Pay({ record, view }: OwnQuestion): ReactNode {
             isDisabled={!canSign || isShort || balances === undefined || paying.isPending}
             onPress={() => paying.mutate(false)}
           >
-            {view.stage === "asking" ? "Continue" : "Pay and ask"}
+            {view.stage === "asking" ? (
+              "Continue"
+            ) : (
+              <span>
+                Pay <Amount value={price} token={token} /> for the answer
+              </span>
+            )}
           </Button>
           {paying.isPending ? <Wait>Confirm in your wallet, then wait for the chain</Wait> : undefined}
         </div>

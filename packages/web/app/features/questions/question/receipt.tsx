@@ -35,7 +35,7 @@ export function Receipt({ record }: { readonly record: QueryRecord }): ReactNode
   });
   const returning = useSetting<Returning>(returningSetting(record.queryId));
   return (
-    <Card title="Receipt">
+    <Card isPlain title="Receipt">
       <div className="stack">
         <p>Show others this answer. Anyone with the receipt can check it, without a wallet. You can't take it back.</p>
         {receipt.error === null ? undefined : (
@@ -43,7 +43,7 @@ export function Receipt({ record }: { readonly record: QueryRecord }): ReactNode
         )}
         {receipt.data === undefined ? (
           receipt.error === null ? (
-            <Wait>Loading the proof</Wait>
+            <Wait>Loading the receipt</Wait>
           ) : undefined
         ) : (
           <>

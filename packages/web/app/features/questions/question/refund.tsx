@@ -5,7 +5,7 @@ import type { ReactNode } from "react";
 import { type OwnQuestion, useQueryClient } from "../../../connection/asker.ts";
 import { Amount } from "../../../connection/index.ts";
 import { routes } from "../../../routes.ts";
-import { Button, ButtonLink, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { Again } from "./again.tsx";
 import { useIsAsker } from "./use-is-asker.tsx";
 
@@ -42,19 +42,24 @@ export function Overdue({ record, view }: OwnQuestion): ReactNode {
   );
 }
 
-/** The money came back. */
-export function Expired({ record, view }: OwnQuestion): ReactNode {
-  const { price = 0n } = view;
+/** A question that ended without an answer. */
+export function Unanswered({ record, view }: OwnQuestion): ReactNode {
   return (
     <>
-      <Note>
-        <p>
-          The data provider didn't answer and lost its bond. Your <Amount value={price} token={record.offer.token} />{" "}
-          came back. Withdraw the money under Account, or use it for another question.
-        </p>
-        <ButtonLink isSmall href={routes.account}>
-          Account
-        </ButtonLink>
+      <Note tone={view.stage === "refused" ? "warn" : "info"}>
+        {view.stage === "expired" ? (
+          <p>
+            The data provider didn't answer and lost its bond. Your{" "}
+            <Amount value={view.price ?? 0n} token={record.offer.token} /> came back. Withdraw the money under{" "}
+            <a href={routes.account}>Account</a>, or use it for another question.
+          </p>
+        ) : view.stage === "refused" ? (
+          <p>
+            The data provider can't answer, and never says why. You haven't paid. The person can ask it for the reason.
+          </p>
+        ) : (
+          <p>Time ran out, so there's no answer. You haven't paid. You can ask again.</p>
+        )}
       </Note>
       <Again record={record} />
     </>

@@ -34,17 +34,12 @@ export function ShortLink({ record }: { readonly record: QueryRecord }): ReactNo
   );
 }
 
-/**
- * Takes the consent that relays bring, and keeps it as if it were given in this browser.
- *
- * @param record - Of the question.
- * @param isWaiting - False once there is a consent.
- */
-export function useConsentByRelay({ queryId }: QueryRecord, isWaiting: boolean): void {
+/** Waits for a consent from the relays, and stores it as if it were given in this browser. */
+export function useConsentByRelay({ queryId }: QueryRecord): void {
   const asker = useAsker();
   const { relays } = useSession();
   useEffect(() => {
-    if (asker === undefined || !isWaiting) return;
+    if (asker === undefined) return;
     const controller = new AbortController();
     asker
       .consent(queryId, { relays, signal: controller.signal })
@@ -52,5 +47,5 @@ export function useConsentByRelay({ queryId }: QueryRecord, isWaiting: boolean):
       // The page was left; or it's pasted by hand.
       .catch(() => {});
     return () => controller.abort();
-  }, [asker, relays, queryId, isWaiting]);
+  }, [asker, relays, queryId]);
 }

@@ -35,7 +35,7 @@ export function TakeBack({
   return (
     <div className="stack">
       <p>
-        {host} gets this answer with its proof, and can show both to others.
+        {host} gets the receipt with this answer, and can show it to others.
         {challenge === undefined ? "" : " Your wallet signs that the receipt is yours."}
       </p>
       <p>

@@ -1,11 +1,8 @@
-import { type Papers, personOf } from "@quorate/proofs";
 import { readEnrolmentCode, type SubjectClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { PapersFields } from "../../../parts/papers-fields.tsx";
+import { findPapersProblem, noPapers, PapersFields } from "../../../parts/papers-fields.tsx";
 import { Button, ErrorNote, TextField, Wait } from "../../../ui/index.ts";
-
-const noPapers: Papers = { name: "", birthDate: "", documentNumber: "" };
 
 /** Binds the records behind a provider's code to the subject's key. */
 export function Enrol({
@@ -18,7 +15,7 @@ export function Enrol({
   const [code, setCode] = useState("");
   const [papers, setPapers] = useState(noPapers);
   const hasPapers = Object.values(papers).some((text) => text !== "");
-  const problem = hasPapers ? problemOf(papers) : undefined;
+  const problem = hasPapers ? findPapersProblem(papers) : undefined;
   const enrolling = useMutation({
     mutationFn: () => subject.enrol({ code: readEnrolmentCode(code), ...(hasPapers ? { papers } : {}) }),
     onSuccess: onEnrolled,
@@ -51,13 +48,4 @@ export function Enrol({
       {enrolling.error === null ? undefined : <ErrorNote error={enrolling.error} />}
     </div>
   );
-}
-
-function problemOf(papers: Papers): string | undefined {
-  try {
-    personOf(papers);
-    return;
-  } catch (error) {
-    return (error as Error).message;
-  }
 }

@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type Address, numberToHex } from "viem";
 import { AddressName, useSession } from "../../../connection/index.ts";
-import { statementOf } from "../../../parts/statements.ts";
+import { formatStoredStatement } from "../../../parts/statements.ts";
 import { Badge, Card, type Column, Empty, ErrorNote, Hash, Moment, Table, type Tone, Wait } from "../../../ui/index.ts";
 import { LOOK_AGAIN_MS, ReadAgain } from "./read-again.tsx";
 
@@ -20,7 +20,7 @@ type LogRow = {
 };
 
 const outcomes: Readonly<Record<SubjectAuditEntry["outcome"], readonly [string, Tone | "neutral"]>> = {
-  quoted: ["Price offered", "info"],
+  quoted: ["Not paid yet", "info"],
   lapsed: ["Never paid for", "neutral"],
   asked: ["Answer on its way", "info"],
   answered: ["Answered", "good"],
@@ -35,7 +35,7 @@ const logColumns: readonly Column<LogRow>[] = [
     title: "Question",
     cell: ({ statement, query }) => (
       <div className="stack-tight">
-        <span>{statement ?? "You agreed to this in another browser, so its words aren't here."}</span>
+        <span>{statement ? `Is it true that ${statement}?` : "You agreed to this in another browser."}</span>
         <span className="soft small">
           Question <Hash value={numberToHex(query, { size: 32 })} label="question id" />
         </span>
@@ -82,7 +82,7 @@ export function Log({
       return {
         query: entry.query,
         asker: entry.asker,
-        statement: given === undefined ? undefined : statementOf(given.statement),
+        statement: given === undefined ? undefined : formatStoredStatement(given.statement),
         at: entry.quotedAt,
         outcome: entry.outcome,
         reason: entry.reason,
@@ -94,7 +94,7 @@ export function Log({
         (given): LogRow => ({
           query: given.query,
           asker: given.asker,
-          statement: statementOf(given.statement),
+          statement: formatStoredStatement(given.statement),
           at: Math.floor(given.givenAt / 1000),
           outcome: undefined,
           reason: undefined,
@@ -102,7 +102,7 @@ export function Log({
       ),
   ].sort((a, b) => b.at - a.at);
   return (
-    <Card title="Who asked about you" aside={<ReadAgain query={query} />}>
+    <Card isPlain title="Who asked about you" aside={<ReadAgain query={query} />}>
       <div className="stack">
         {query.isPending ? <Wait>Loading the list</Wait> : undefined}
         {query.error === null ? undefined : <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}

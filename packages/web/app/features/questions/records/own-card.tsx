@@ -18,7 +18,7 @@ export function OwnCard({ subject }: { readonly subject: SubjectClient }): React
   });
   const json = query.data === undefined ? undefined : toJson(query.data);
   return (
-    <Card title="Your card">
+    <Card isPlain title="Your link">
       <div className="stack">
         <p>
           Give this to anyone who may ask about you. It only says where your records are. You still decide on every
@@ -27,14 +27,14 @@ export function OwnCard({ subject }: { readonly subject: SubjectClient }): React
         {query.error === null ? undefined : <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}
         {json === undefined ? (
           query.error === null ? (
-            <Wait>Making your card</Wait>
+            <Wait>Making the link</Wait>
           ) : undefined
         ) : (
           <SharedLink
             fragment={routes.askAbout(toDenseLinkPart(json))}
-            label="Link to your card"
+            label="Link for asking about you"
             copyLabel="Copy the link"
-            codeLabel="QR code of your card"
+            codeLabel="QR code of your link"
           >
             <Button onPress={() => downloadJson("card.json", json)}>Download as a file</Button>
           </SharedLink>

@@ -1,15 +1,15 @@
-import { describeValue, NO_END } from "@quorate/proofs";
 import type { OwnRecordView, SubjectClient } from "@quorate/sdk/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useSession } from "../../../connection/index.ts";
-import { formatDay } from "../../../lib/format.ts";
-import { Badge, Button, Card, Empty, ErrorNote, Facts, type Tone, Wait } from "../../../ui/index.ts";
+import { translateLabel } from "../../../parts/statements.ts";
+import { Badge, Button, Card, Empty, ErrorNote, type Tone, Wait } from "../../../ui/index.ts";
 import { LOOK_AGAIN_MS, ReadAgain } from "./read-again.tsx";
+import { RecordFacts } from "./record-facts.tsx";
 
 const states: Readonly<Record<OwnRecordView["state"], readonly [title: string, tone: Tone, words: string]>> = {
-  published: ["Published", "good", "It matches what the data provider has published, so people can ask about it."],
-  unpublished: ["Not published yet", "warn", "Nobody can ask about it yet. This page looks again by itself."],
+  published: ["Ready", "good", "It's private. People can ask about it, and you decide each time."],
+  unpublished: ["Not ready yet", "warn", "Nobody can ask about it yet. This page looks again by itself."],
   foreign: ["Not yours", "bad", "It doesn't match your key. Don't agree to any question, and ask the data provider."],
   changed: ["Changed", "warn", "If that's right, accept it. If not, don't, and ask the data provider."],
 };
@@ -63,26 +63,13 @@ export function Records({
 function OneRecord({ view, children }: { readonly view: OwnRecordView; readonly children?: ReactNode }): ReactNode {
   const { name, record, used, state, changes } = view;
   const [title, tone, words] = states[state];
-  const values: readonly (readonly [string, string])[] =
-    record.kind === "attribute"
-      ? [[record.attribute.name, describeValue(record.value, record.attribute)]]
-      : record.scorecard.fields.map((field, n) => [field.name, describeValue(record.values[n] ?? 0n, field)]);
-  const from = formatDay(record.validFrom);
   return (
-    <section className="stack-tight" aria-label={name}>
-      <div className="row">
-        <h3>{name}</h3>
-        <Badge tone={tone}>{title}</Badge>
-      </div>
-      <Facts
-        rows={[
-          ...values.map(([label, value]): readonly [string, ReactNode] => [label, <strong key="v">{value}</strong>]),
-          ["Valid", record.validUntil === NO_END ? `from ${from} on` : `${from} to ${formatDay(record.validUntil)}`],
-          ["Answers left", `${Math.max(record.budget - used, 0)} of ${record.budget}`],
-        ]}
-      />
+    <section className="stack-tight" aria-label={translateLabel(name)}>
+      <RecordFacts record={record} used={used} />
       {changes === undefined ? undefined : <p>Your data provider says: {changes.join(", ")}.</p>}
-      <p className="soft small">{words}</p>
+      <p className="soft small">
+        <Badge tone={tone}>{title}</Badge> {words}
+      </p>
       {children}
     </section>
   );
