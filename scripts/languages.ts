@@ -9,14 +9,14 @@ import { root } from "./lib/workspace.ts";
 
 const USAGE = `usage: node scripts/languages.ts [--write]
 
-Lists the texts of the web app that have no translation, by catalogue in packages/web/languages.
+Lists the texts of the web app that have no translation, by catalog in packages/web/languages.
 
-  --write   add them to the catalogues, to be filled in, and take out what the app no longer says`;
+  --write   add them to the catalogs, to be filled in, and take out what the app no longer says`;
 
 const app = join(root, "packages/web/app");
 
 /** Texts of the app in the order of its files, each with the first file that has it. */
-function textsOfApp(): ReadonlyMap<string, Text & { readonly file: string }> {
+function collectTexts(): ReadonlyMap<string, Text & { readonly file: string }> {
   const texts = new Map<string, Text & { readonly file: string }>();
   for (const path of globSync(
     [
@@ -37,22 +37,22 @@ function textsOfApp(): ReadonlyMap<string, Text & { readonly file: string }> {
 
 if (isMain(import.meta.url)) {
   const { write } = readOptions(USAGE, { write: { type: "boolean" } });
-  const texts = textsOfApp();
+  const texts = collectTexts();
   for (const path of globSync("packages/web/languages/*.po", { cwd: root })) {
-    const catalogue = PO.parse(readFileSync(join(root, path), "utf8"));
-    const known = new Map(catalogue.items.map((item) => [item.msgid, item]));
+    const catalog = PO.parse(readFileSync(join(root, path), "utf8"));
+    const known = new Map(catalog.items.map((item) => [item.msgid, item]));
     const missing = [...texts.values()].filter(({ words }) => !known.get(words)?.msgstr[0]);
     for (const { file, words } of write ? [] : missing) console.log(`${file}: ${words}`);
     console.log(`${path}: ${texts.size - missing.length} of ${texts.size} texts are translated`);
     if (!write) continue;
-    catalogue.items = [...texts.values()].map(({ words, values, file }) => {
+    catalog.items = [...texts.values()].map(({ words, values, file }) => {
       const item = known.get(words) ?? new PO.Item();
       item.msgid = words;
       item.references = [file];
       item.extractedComments = [...values];
       return item;
     });
-    catalogue.headers = Object.fromEntries(Object.entries(catalogue.headers).filter(([, value]) => value !== ""));
-    writeFileSync(join(root, path), `${catalogue}\n`);
+    catalog.headers = Object.fromEntries(Object.entries(catalog.headers).filter(([, value]) => value !== ""));
+    writeFileSync(join(root, path), `${catalog}\n`);
   }
 }

@@ -14,7 +14,7 @@ const VERDICT = /\/(receipt-check\/src\/(internal|verdict|words)|sdk\/src\/certi
 const MARK = /\?language=([\w-]+)$/;
 
 /** Translations by their English words, by language. */
-const catalogues: Readonly<Record<string, ReadonlyMap<string, string>>> = Object.fromEntries(
+const catalogs: Readonly<Record<string, ReadonlyMap<string, string>>> = Object.fromEntries(
   readdirSync(import.meta.dirname)
     .filter((file) => file.endsWith(".po"))
     .map((file) => {
@@ -31,7 +31,7 @@ const isTranslated = (id: string): boolean =>
 
 /** The ids of a module of the app, one for each language. */
 export function inEveryLanguage(file: string): readonly string[] {
-  return [file, ...Object.keys(catalogues).map((language) => `${file}?language=${language}`)];
+  return [file, ...Object.keys(catalogs).map((language) => `${file}?language=${language}`)];
 }
 
 /** In which language a module is written; undefined if all share it. */
@@ -39,11 +39,11 @@ export function languageOf(id: string): string | undefined {
   return MARK.exec(id)?.[1] ?? (isTranslated(id) ? "en" : undefined);
 }
 
-/** Imported, a catalogue is the app in its language. Both share what isn't the app's own. */
+/** Imported, a catalog is the app in its language. Both share what isn't the app's own. */
 export const languages: Plugin = {
   name: "languages",
   enforce: "pre",
-  config: () => ({ define: { "import.meta.env.LANGUAGES": JSON.stringify(["en", ...Object.keys(catalogues)]) } }),
+  config: () => ({ define: { "import.meta.env.LANGUAGES": JSON.stringify(["en", ...Object.keys(catalogs)]) } }),
   async resolveId(source, importer, options) {
     const [mark] = MARK.exec(importer ?? "") ?? [];
     if (mark === undefined) return;
@@ -63,7 +63,7 @@ export const languages: Plugin = {
     handler(code, id) {
       const [mark = "", language = ""] = MARK.exec(id) ?? [];
       const file = id.slice(0, -mark.length);
-      return { code: rewriteTexts(file, code, ({ words }) => catalogues[language]?.get(words)), map: null };
+      return { code: rewriteTexts(file, code, ({ words }) => catalogs[language]?.get(words)), map: null };
     },
   },
 };

@@ -10,33 +10,16 @@ const NO_WORDS =
 const MACHINE =
   /^(console\.\w+|(.*\.)?(matchMedia|querySelector|querySelectorAll|getElementById|createElement|addEventListener|removeEventListener|startsWith|endsWith|includes|indexOf|split|replace|replaceAll|join|signMessage|signTypedData|test|match|hasOwn|padStart|padEnd|useSetting|fetch|URL|TypeError|RangeError|Worker|RegExp|Blob|Intl\.\w+))$/;
 
-/**
- * Whether an attribute, a property or a constant is there for words.
- *
- * @param name - Its name.
- */
+/** Whether an attribute, a property or a constant is there for words. */
 export const holdsWords = (name: string): boolean => WORDS.test(name);
 
-/**
- * Whether an attribute or a property is never shown.
- *
- * @param name - Its name.
- */
+/** Whether an attribute or a property is never shown. */
 export const holdsNoWords = (name: string): boolean => NO_WORDS.test(name);
 
-/**
- * Whether what a function is called with is never shown.
- *
- * @param callee - Its name.
- */
+/** Whether what a function is called with is never shown. */
 export const isForMachines = (callee: string): boolean => MACHINE.test(callee);
 
-/**
- * Whether people read a string.
- *
- * @param text - The string.
- * @param place - Attribute, property or constant that it belongs to.
- */
+/** Whether people read a string. */
 export function isProse(text: string, place: string | undefined): boolean {
   if (!/\p{L}/u.test(text) || /[\n{}=\\]|;(?! )|\w\(|:\/\/|^[./#]|^0x/.test(text)) return false;
   if (place !== undefined && holdsWords(place) && !/[a-z][A-Z]|_/.test(text)) return true;

@@ -3,7 +3,7 @@
 import { parseSync } from "vite";
 import { holdsNoWords, holdsWords, isForMachines, isProse } from "./prose.ts";
 
-/** A text as a catalogue holds it. */
+/** A text as a catalog holds it. */
 export type Text = {
   /**
    * The English words on one line. `{1}` stands for a value, `<2>…</2>` for an element with words, `<2/>` for one without,
@@ -51,8 +51,6 @@ const childrenOf = (node: Node): Node[] => Object.values(node).flat().filter(isN
 /**
  * Reads a module's texts, or writes them in another language.
  *
- * @param file - Its name, for the parser.
- * @param source - Of the module.
  * @param translate - A text's translation; undefined leaves the English.
  * @returns The module with what was translated.
  */
@@ -256,12 +254,7 @@ export function rewriteTexts(file: string, source: string, translate: (text: Tex
   return write(0, source.length, visit(program as unknown as Node));
 }
 
-/**
- * Texts of a module, in their order.
- *
- * @param file - Its name, for the parser.
- * @param source - Of the module.
- */
+/** Texts of a module, in their order. */
 export function findTexts(file: string, source: string): readonly Text[] {
   const texts: Text[] = [];
   rewriteTexts(file, source, (text) => {

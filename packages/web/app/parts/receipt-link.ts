@@ -12,10 +12,7 @@ type Handed = { readonly receipt?: unknown };
 /**
  * Leaves a receipt with the relays for a day.
  *
- * @param json - The receipt.
  * @param key - Secret that only holders of the receipt know; the same one gives the same link.
- * @param relays - Of this network.
- * @param options - Signal.
  * @returns The link.
  * @throws What `handOver` throws.
  */
@@ -34,9 +31,6 @@ export async function makeReceiptLink(
 /**
  * Fetches the receipt of such a link.
  *
- * @param secret - Last part of the link.
- * @param relays - Of this network.
- * @param options - Signal that ends the waiting.
  * @throws FatalError `HANDOVER_NOT_FOUND`.
  */
 export async function receiveReceipt(secret: string, relays: RelayClient, options: CallOptions): Promise<unknown> {

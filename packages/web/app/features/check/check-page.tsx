@@ -56,7 +56,7 @@ const CertificateView = lazy(async () => ({
   default: (await import("../../parts/certificate-view.tsx")).CertificateView,
 }));
 /** Certificates may show large data, characters. */
-const LONGEST_FILE = 256 * 1024 * 1024;
+const MAX_FILE_LENGTH = 256 * 1024 * 1024;
 
 /** Takes a certificate or a receipt by file or paste. */
 function Take(): ReactNode {
@@ -70,7 +70,7 @@ function Take(): ReactNode {
         setCertificate(given);
         return;
       }
-      const json = readShared(given, "a receipt or certificate", LONGEST_FILE);
+      const json = readShared(given, "a receipt or certificate", MAX_FILE_LENGTH);
       // It may be too long for an address.
       if ((json as { readonly type?: unknown } | null)?.type === "quorate-certificate") {
         setCertificate(JSON.stringify(json));
@@ -122,7 +122,7 @@ function Take(): ReactNode {
 }
 
 /** How long relays may take to show what a link stands for. */
-const FETCH_MS = 15_000;
+const FETCH_TIMEOUT_MS = 15_000;
 
 /** A receipt that relays carry: the link has no more than the key to it. */
 function Fetched({ secret }: { readonly secret: string }): ReactNode {
@@ -132,7 +132,7 @@ function Fetched({ secret }: { readonly secret: string }): ReactNode {
     retry: false,
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: ({ signal }) =>
-      receiveReceipt(secret, relays, { signal: AbortSignal.any([signal, AbortSignal.timeout(FETCH_MS)]) }),
+      receiveReceipt(secret, relays, { signal: AbortSignal.any([signal, AbortSignal.timeout(FETCH_TIMEOUT_MS)]) }),
   });
   if (receipt.error !== null) return <ErrorNote error={receipt.error} onRetry={() => void receipt.refetch()} />;
   if (receipt.data === undefined) return <Wait>Loading the receipt</Wait>;
@@ -148,7 +148,10 @@ function Check({ part }: { readonly part: string }): ReactNode {
       return { error };
     }
   }, [part]);
-  const network = useMemo(() => networkOf(given.json, networks.all) ?? selected, [given.json, networks.all, selected]);
+  const network = useMemo(
+    () => findNetwork(given.json, networks.all) ?? selected,
+    [given.json, networks.all, selected],
+  );
   if (given.json === undefined) {
     return (
       <ErrorNote error={given.error}>
@@ -169,7 +172,7 @@ function Check({ part }: { readonly part: string }): ReactNode {
 }
 
 /** The network that a receipt is of, among those of this browser. */
-function networkOf(json: unknown, all: readonly NetworkConfig[]): NetworkConfig | undefined {
+function findNetwork(json: unknown, all: readonly NetworkConfig[]): NetworkConfig | undefined {
   const { chainId, market } = (json ?? {}) as { readonly chainId?: unknown; readonly market?: unknown };
   return all.find(
     (network) =>
@@ -202,7 +205,7 @@ function OnNetwork({
     verificationKeys: knownKeys(network),
     // The page shows the statement, and whoever reads it decides.
     statement: "anything",
-    // `headlineOf` adds the comparison as the reader types, without verifying the proof again.
+    // `getHeadline` adds the comparison as the reader types, without verifying the proof again.
     person: "anybody",
     maxAgeS: Number(terms.days) * 86_400,
     challenge:

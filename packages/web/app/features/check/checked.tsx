@@ -7,7 +7,7 @@ import { formatMoment } from "../../lib/format.ts";
 import { formatStoredStatement } from "../../parts/statements.ts";
 import { Button, CopyButton, Facts, Hash, Note } from "../../ui/index.ts";
 import styles from "./check.module.css";
-import { describeStep, headlineOf, type Whose } from "./words.ts";
+import { describeStep, getHeadline, type Whose } from "./words.ts";
 
 /** The verdict on a receipt, and its answer if that may be shown. */
 export function Verdict({
@@ -19,7 +19,7 @@ export function Verdict({
   readonly whose: Whose;
   readonly onRetry: () => void;
 }): ReactNode {
-  const headline = headlineOf({ facts, statement: formatStoredStatement(receipt?.statement) }, whose);
+  const headline = getHeadline({ facts, statement: formatStoredStatement(receipt?.statement) }, whose);
   return (
     <>
       <Note tone={headline.tone}>
@@ -69,8 +69,8 @@ export function Steps({ steps }: { readonly steps: readonly CheckStep[] }): Reac
   return (
     <ol className={styles.steps} aria-label="Parts of the check">
       {steps.map((step) => (
-        <li key={step.id} className={styles[stateOf(step)]}>
-          {icons[stateOf(step)]}
+        <li key={step.id} className={styles[getStepState(step)]}>
+          {icons[getStepState(step)]}
           <div className="stack-tight">
             <h3>{describeStep(step).title}</h3>
             <p className="soft">{describeStep(step).meaning}</p>
@@ -83,7 +83,7 @@ export function Steps({ steps }: { readonly steps: readonly CheckStep[] }): Reac
 }
 
 /** Trust is the visitor's to give: that it is missing is no fault of the receipt. */
-function stateOf({ id, state }: CheckStep): CheckStep["state"] {
+function getStepState({ id, state }: CheckStep): CheckStep["state"] {
   return id === "provider" && state === "refused" ? "unknown" : state;
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { ReceiptFacts } from "@quorate/receipt-check/verdict";
-import { describeStep, headlineOf, type Whose } from "./words.ts";
+import { describeStep, getHeadline, type Whose } from "./words.ts";
 
 const good = {
   answer: true,
@@ -13,7 +13,7 @@ const good = {
 } as const;
 
 function show(facts: ReceiptFacts, whose: Whose): readonly (string | undefined)[] {
-  const { tone, answerSentence } = headlineOf({ facts, statement: "X" }, whose);
+  const { tone, answerSentence } = getHeadline({ facts, statement: "X" }, whose);
   return [tone, answerSentence];
 }
 
@@ -34,7 +34,7 @@ test("shows no answer for someone else's receipt, a refused one, or one that the
 
 test("never says that ID details weren't compared after they were", () => {
   for (const whose of ["theirs", "another"] as const)
-    assert.doesNotMatch(headlineOf({ facts: { ...good, isProviderTrusted: false } }, whose).sentence, /compared/);
+    assert.doesNotMatch(getHeadline({ facts: { ...good, isProviderTrusted: false } }, whose).sentence, /compared/);
 });
 
 test("describes a step as confirmed only if it passed", () => {

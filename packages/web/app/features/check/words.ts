@@ -9,7 +9,7 @@ export type Whose = "theirs" | "another" | "open" | "nobody";
 export type Headline = ReceiptJudgment & { readonly tone: "good" | "info" | "warn" | "bad"; readonly advice: string };
 
 /** The verdict on a checked receipt, given the ID details that are typed now. */
-export function headlineOf({ facts, statement }: Pick<JudgedReceipt, "facts" | "statement">, whose: Whose): Headline {
+export function getHeadline({ facts, statement }: Pick<JudgedReceipt, "facts" | "statement">, whose: Whose): Headline {
   const judged = judgeReceipt(withPerson(facts, whose), statement);
   switch (judged.verdict) {
     case "accepted":

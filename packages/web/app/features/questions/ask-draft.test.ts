@@ -2,7 +2,15 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs";
 import { formatDay } from "../../lib/format.ts";
-import { type AskDraft, emptyDraft, exampleClauses, parseDraft, relations, type Topic, topicsOf } from "./ask-draft.ts";
+import {
+  type AskDraft,
+  createExampleClauses,
+  emptyDraft,
+  listTopics,
+  parseDraft,
+  relations,
+  type Topic,
+} from "./ask-draft.ts";
 
 const now = Date.parse("2026-11-23T10:00:00Z") / 1000;
 const today = formatDay(now);
@@ -20,7 +28,7 @@ const definition: DatasetDefinition = {
     },
   ],
 };
-const [attribute, scorecard] = topicsOf(definition) as [Topic, Extract<Topic, { kind: "scorecard" }>];
+const [attribute, scorecard] = listTopics(definition) as [Topic, Extract<Topic, { kind: "scorecard" }>];
 const of = (change: Partial<AskDraft>, topic: Topic = attribute) =>
   parseDraft({ ...emptyDraft, topic: topic.id, ...change }, definition, now);
 
@@ -74,7 +82,7 @@ describe("a draft", () => {
   });
 
   test("has a valid example for every scorecard", () => {
-    const clauses = exampleClauses(scorecard.scorecard);
+    const clauses = createExampleClauses(scorecard.scorecard);
     const { words } = of({ clauses, cutoff: String(clauses.length) }, scorecard);
     assert.equal(
       words,
@@ -82,7 +90,7 @@ describe("a draft", () => {
     );
     for (const count of [1, 2]) {
       const smaller = { ...scorecard.scorecard, fields: scorecard.scorecard.fields.slice(0, count) };
-      const example = exampleClauses(smaller);
+      const example = createExampleClauses(smaller);
       const draft = { ...emptyDraft, clauses: example, cutoff: "1" };
       const only = { ...definition, attributes: [], scorecards: [smaller] };
       assert.notEqual(parseDraft(draft, only, now).statement, undefined);

@@ -38,7 +38,7 @@ export type AskDraft = {
   readonly day: string;
   /** The subject's card as it was handed over. */
   readonly card: string;
-  /** Whose record it must be: of papers that the asker saw, of the person of an earlier question, of nobody's papers. */
+  /** The ID details that the record must have: the typed ones, those of an earlier question, or none. */
   readonly identity: "papers" | "same" | "nobody";
   /** From an earlier question, decimal; for `same`. */
   readonly person: string;
@@ -52,7 +52,7 @@ export type AskDraft = {
 /** What a part of the form gets. */
 export type DraftProps = { readonly draft: AskDraft; readonly update: (change: Partial<AskDraft>) => void };
 
-/** A question before anything is written. */
+/** A blank form. */
 export const emptyDraft: AskDraft = {
   providerUrl: "",
   topic: "",
@@ -72,7 +72,7 @@ export const emptyDraft: AskDraft = {
   label: "",
 };
 
-/** Relations to one value or two, as they stand in the form. */
+/** The comparisons that the form offers. */
 export const relations: readonly { readonly id: Relation | RangeRelation; readonly label: string }[] = [
   { id: "at-least", label: "is at least" },
   { id: "at-most", label: "is at most" },
@@ -89,34 +89,21 @@ export type Topic =
   | { readonly id: string; readonly kind: "attribute"; readonly attribute: AttributeDefinition }
   | { readonly id: string; readonly kind: "scorecard"; readonly scorecard: ScorecardDefinition };
 
-/**
- * What a dataset can be asked about, in its order.
- *
- * @param definition - Of the dataset.
- */
-export function topicsOf({ attributes, scorecards }: DatasetDefinition): readonly Topic[] {
+/** What a dataset can be asked about, in its order. */
+export function listTopics({ attributes, scorecards }: DatasetDefinition): readonly Topic[] {
   return [
     ...attributes.map((attribute): Topic => ({ id: attributeOf(attribute).toString(), kind: "attribute", attribute })),
     ...scorecards.map((scorecard): Topic => ({ id: schemaOf(scorecard).toString(), kind: "scorecard", scorecard })),
   ];
 }
 
-/**
- * Whether a relation needs two values.
- *
- * @param relation - Relation.
- */
+/** Whether a relation needs two values. */
 export function isRange(relation: Relation | RangeRelation): relation is RangeRelation {
   return relation === "between" || relation === "outside";
 }
 
-/**
- * An example that can be changed: whether the first field less the second, where there are two, reaches a number, and whether
- * the last one does.
- *
- * @param scorecard - Its fields give the names.
- */
-export function exampleClauses({ fields }: ScorecardDefinition): readonly ClauseDraft[] {
+/** Example rules to start from: the second field is at most 36% of the first, and the last reaches 700. */
+export function createExampleClauses({ fields }: ScorecardDefinition): readonly ClauseDraft[] {
   const [first, second] = fields;
   const last = fields.at(-1);
   if (first === undefined || last === undefined) return [];
@@ -141,13 +128,15 @@ export function parseDraft(
   definition: DatasetDefinition,
   now: number = Math.floor(Date.now() / 1000),
 ): DraftedStatement {
-  const topics = topicsOf(definition);
+  const topics = listTopics(definition);
   const topic = topics.find(({ id }) => id === draft.topic) ?? topics[0];
   if (topic === undefined) return { problem: "This data provider has nothing to ask about.", isUnfinished: false };
-  const missing = missingIn(draft, topic);
+  const missing = findEmptyField(draft, topic);
   if (missing !== undefined) return { problem: missing, isUnfinished: true };
   try {
-    const statement = parseStatement(jsonOf(draft, topic, asOfDay(draft.day === "" ? localDay(now) : draft.day, now)));
+    const statement = parseStatement(
+      toStatementJson(draft, topic, asOfDay(draft.day === "" ? localDay(now) : draft.day, now)),
+    );
     checkStatement(statement, { now, history: definition.history });
     return { statement, words: formatStatement(statement) };
   } catch (error) {
@@ -170,7 +159,7 @@ function isEmpty(text: string): boolean {
   return text.trim() === "";
 }
 
-function numberIn(text: string, unit = ""): string {
+function parseNumber(text: string, unit = ""): string {
   const { value } = readNumber(text, unit);
   if (value !== undefined) return value;
   throw new FatalError(
@@ -181,7 +170,7 @@ function numberIn(text: string, unit = ""): string {
   );
 }
 
-function missingIn(draft: AskDraft, topic: Topic): string | undefined {
+function findEmptyField(draft: AskDraft, topic: Topic): string | undefined {
   if (topic.kind === "attribute") {
     if (isEmpty(draft.value)) return `Enter a value to compare ${translateLabel(topic.attribute.name)} with.`;
     if (isRange(draft.relation) && isEmpty(draft.high)) return "Enter the end of the range.";
@@ -194,25 +183,25 @@ function missingIn(draft: AskDraft, topic: Topic): string | undefined {
   return isEmpty(draft.cutoff) ? "Enter how many points are needed for a yes." : undefined;
 }
 
-function jsonOf(draft: AskDraft, topic: Topic, asOf: number): unknown {
+function toStatementJson(draft: AskDraft, topic: Topic, asOf: number): unknown {
   if (topic.kind === "attribute") {
     const { unit } = topic.attribute;
     const about = { kind: "attribute", attribute: topic.attribute, relation: draft.relation, asOf };
     return isRange(draft.relation)
-      ? { ...about, low: numberIn(draft.value, unit), high: numberIn(draft.high, unit) }
-      : { ...about, value: numberIn(draft.value, unit) };
+      ? { ...about, low: parseNumber(draft.value, unit), high: parseNumber(draft.high, unit) }
+      : { ...about, value: parseNumber(draft.value, unit) };
   }
   return {
     kind: "scorecard",
     scorecard: topic.scorecard,
     clauses: draft.clauses.map(({ coefficients, atLeast, weight }) => ({
       coefficients: Object.fromEntries(
-        Object.entries(coefficients).flatMap(([name, text]) => (isEmpty(text) ? [] : [[name, numberIn(text)]])),
+        Object.entries(coefficients).flatMap(([name, text]) => (isEmpty(text) ? [] : [[name, parseNumber(text)]])),
       ),
-      atLeast: numberIn(atLeast),
-      weight: Number(numberIn(weight)),
+      atLeast: parseNumber(atLeast),
+      weight: Number(parseNumber(weight)),
     })),
-    cutoff: Number(numberIn(draft.cutoff)),
+    cutoff: Number(parseNumber(draft.cutoff)),
     asOf,
   };
 }

@@ -16,8 +16,8 @@ import { Button, ButtonLink, ErrorNote, Note, Page, Wait } from "../../ui/index.
 import { Given } from "./consent/given.tsx";
 import { Paste } from "./consent/paste.tsx";
 import { Question } from "./consent/question.tsx";
+import { readRequest } from "./consent/read-request.ts";
 import { Refusal } from "./consent/refusal.tsx";
-import { requestOf } from "./consent/request-of.ts";
 import { Review } from "./consent/review.tsx";
 import { consentSetting } from "./consent-file.ts";
 import { AsDemoPerson } from "./demo/as-demo-person.tsx";
@@ -26,7 +26,7 @@ import { Unlock } from "./unlock.tsx";
 import { useReturnAddress } from "./use-return-address.ts";
 
 /** How long relays may take to show what a link stands for. */
-const FETCH_MS = 15_000;
+const FETCH_TIMEOUT_MS = 15_000;
 
 /** What the subject opens: what will and will not be learned, yes or no. */
 export default function ConsentPage(): ReactNode {
@@ -59,7 +59,7 @@ function Fetched({ secret }: { readonly secret: string }): ReactNode {
     retry: false,
     staleTime: Number.POSITIVE_INFINITY,
     queryFn: ({ signal }) =>
-      receiveRequest(secret, { relays, signal: AbortSignal.any([signal, AbortSignal.timeout(FETCH_MS)]) }),
+      receiveRequest(secret, { relays, signal: AbortSignal.any([signal, AbortSignal.timeout(FETCH_TIMEOUT_MS)]) }),
   });
   if (request.error !== null) return <ErrorNote error={request.error} onRetry={() => void request.refetch()} />;
   if (request.data === undefined) return <Wait>Loading the question</Wait>;
@@ -69,7 +69,7 @@ function Fetched({ secret }: { readonly secret: string }): ReactNode {
 function Shown({ part, secret }: { readonly part: string; readonly secret?: string }): ReactNode {
   const read = useMemo(() => {
     try {
-      const request = requestOf(part);
+      const request = readRequest(part);
       return { request, statement: formatStatement(request.statement), query: queryOfQuestion(request) };
     } catch (error) {
       return { error };

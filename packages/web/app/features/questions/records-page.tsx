@@ -9,7 +9,7 @@ import { Button, Card, Disclosure, Page, Select, Wait } from "../../ui/index.ts"
 import { AsDemoPerson } from "./demo/as-demo-person.tsx";
 import { NoQueryMarket } from "./parts.tsx";
 import { AddProvider } from "./records/add-provider.tsx";
-import { Enrol } from "./records/enrol.tsx";
+import { Enroll } from "./records/enroll.tsx";
 import { Log } from "./records/log.tsx";
 import { OwnCard } from "./records/own-card.tsx";
 import { Records } from "./records/records.tsx";
@@ -21,7 +21,7 @@ const OTHER = "other";
 export default function RecordsPage(): ReactNode {
   const { network } = useSession();
   const { domains, isWaiting } = useSubjectDomains();
-  const nameOf = useNames();
+  const getName = useNames();
   const [chosen, setChosen] = useState<string>();
   const demo = useDemo();
   const [isDemo, setDemo] = useState(false);
@@ -48,7 +48,7 @@ export default function RecordsPage(): ReactNode {
             options={[
               ...domains.map(({ provider, url }) => ({
                 id: provider.toLowerCase(),
-                label: nameOf(provider).name ?? provider,
+                label: getName(provider).name ?? provider,
                 note: url,
               })),
               { id: OTHER, label: "Another data provider", note: "by its address" },
@@ -95,7 +95,7 @@ function Unlocked({ domain, subject }: { readonly domain: SubjectDomain; readonl
   if (kept.length === 0) {
     return (
       <Card title="Enter your code">
-        <Enrol subject={subject} onEnrolled={() => void states.refetch()} />
+        <Enroll subject={subject} onEnrolled={() => void states.refetch()} />
       </Card>
     );
   }
@@ -105,7 +105,7 @@ function Unlocked({ domain, subject }: { readonly domain: SubjectDomain; readonl
       <OwnCard subject={subject} />
       <Log subject={subject} consents={kept.flatMap(({ consents }) => consents)} />
       <Disclosure title="Enter another code">
-        <Enrol subject={subject} onEnrolled={() => void states.refetch()} />
+        <Enroll subject={subject} onEnrolled={() => void states.refetch()} />
       </Disclosure>
     </>
   );

@@ -8,11 +8,7 @@ export type Returning = {
   readonly challenge?: string | undefined;
 };
 
-/**
- * Where it is kept until the answer is there.
- *
- * @param query - Query.
- */
+/** Where it is kept until the answer is there. */
 export function returningSetting(query: Hex): string {
   return `return/${query.toLowerCase()}`;
 }

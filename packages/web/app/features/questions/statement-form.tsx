@@ -3,10 +3,17 @@ import { AS_OF_TOLERANCE_S, asOfDay, type DatasetDefinition, type ScorecardDefin
 import type { ReactNode } from "react";
 import { translateLabel } from "../../parts/statements.ts";
 import { Button, Select, TextField } from "../../ui/index.ts";
-import { type ClauseDraft, type DraftProps, exampleClauses, isRange, relations, topicsOf } from "./ask-draft.ts";
+import {
+  type ClauseDraft,
+  createExampleClauses,
+  type DraftProps,
+  isRange,
+  listTopics,
+  relations,
+} from "./ask-draft.ts";
 import styles from "./questions.module.css";
 
-const MOST_CLAUSES = 4;
+const MAX_CLAUSES = 4;
 const DAY_S = 86_400;
 
 /** Fields for a statement about what a dataset defines. */
@@ -15,7 +22,7 @@ export function StatementForm({
   update,
   definition,
 }: DraftProps & { readonly definition: DatasetDefinition }): ReactNode {
-  const topics = topicsOf(definition);
+  const topics = listTopics(definition);
   const topic = topics.find(({ id }) => id === draft.topic) ?? topics[0];
   if (topic === undefined) return;
   const about = (
@@ -99,7 +106,7 @@ function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scoreca
   const replace = (index: number, change: Partial<ClauseDraft>): void =>
     update({ clauses: clauses.map((clause, n) => (n === index ? { ...clause, ...change } : clause)) });
   const fillIn = (): void => {
-    const example = exampleClauses(scorecard);
+    const example = createExampleClauses(scorecard);
     update({ clauses: example, cutoff: String(example.length) });
   };
   return (
@@ -153,7 +160,7 @@ function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scoreca
       <div className="row">
         <Button
           isSmall
-          isDisabled={clauses.length >= MOST_CLAUSES}
+          isDisabled={clauses.length >= MAX_CLAUSES}
           onPress={() => update({ clauses: [...clauses, { coefficients: {}, atLeast: "", weight: "1" }] })}
         >
           Add a rule
@@ -161,7 +168,7 @@ function Scorecard({ scorecard, draft, update }: DraftProps & { readonly scoreca
         <Button isSmall kind="quiet" onPress={fillIn}>
           Use an example
         </Button>
-        <span className="soft small">At most {MOST_CLAUSES}.</span>
+        <span className="soft small">At most {MAX_CLAUSES}.</span>
       </div>
       <TextField
         label="Points needed for a yes"

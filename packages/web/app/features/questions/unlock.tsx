@@ -7,7 +7,7 @@ import { type SubjectDomain, useSubject } from "../../connection/subject.ts";
 import { Button, Card, ErrorNote, Wait } from "../../ui/index.ts";
 import { NeedsWallet, useCanSign } from "./parts.tsx";
 
-/** Opens the visitor's records at a provider with their wallet, then shows what needs them. */
+/** Derives the visitor's key for a data provider from their wallet, then renders its children. */
 export function Unlock({
   domain,
   dataset,

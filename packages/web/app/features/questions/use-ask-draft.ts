@@ -44,7 +44,7 @@ export function useAskDraft(): AskDraftState {
     clearTimeout(timer.current);
     if (timer.current === undefined) return;
     timer.current = undefined;
-    // A draft that could not be kept is no reason to stop writing it.
+    // The form still works if the draft can't be saved.
     void writeAskDraft(latest.current).catch(() => {});
   }, []);
 

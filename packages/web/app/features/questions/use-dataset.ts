@@ -7,7 +7,7 @@ import { useSession } from "../../connection/index.ts";
 const TIMEOUT_MS = 10_000;
 
 /**
- * A provider's dataset, its definition held against its id.
+ * A provider's dataset, with its definition checked against its ID.
  *
  * @param url - Of the provider's agent; nothing is asked while it is empty.
  * @param dataset - Default: the provider's only dataset.

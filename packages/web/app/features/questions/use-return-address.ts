@@ -6,7 +6,6 @@ import { useAddressQuery } from "../../lib/location.ts";
 /**
  * Where the link of this page says that the person returns to.
  *
- * @param askerName - What the asker calls itself.
  * @returns Neither, when the link names no address; `problem` when it is none to go to.
  */
 export function useReturnAddress(askerName?: string | undefined): {

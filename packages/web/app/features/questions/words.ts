@@ -27,12 +27,7 @@ export function questionSteps(view: Pick<QueryView, "stage" | "price">): readonl
   return order.map((title, index) => ({ title, state: index < at ? "done" : index > at ? "ahead" : current }));
 }
 
-/**
- * An answer as a sentence.
- *
- * @param answer - Whether the statement holds.
- * @param statement - In words, as `annual income is at least 104 250 USD on 2026-11-22`.
- */
+/** The answer to a statement in words, as a sentence. */
 export function answerSentence(answer: boolean, statement: string): string {
   return answer ? `Yes: ${statement}.` : `No: it is not true that ${statement}.`;
 }
@@ -117,7 +112,6 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
 /**
  * Why nothing can be consented to.
  *
- * @param code - Of the error.
  * @returns Undefined for errors that are no refusals.
  */
 export function refusalWords(code: string): RefusalWords | undefined {

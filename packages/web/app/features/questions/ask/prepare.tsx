@@ -17,7 +17,7 @@ import { type AskDraft, type DraftedStatement, parseDraft } from "../ask-draft.t
 import { NeedsWallet, Price, QuestionText, useCanSign } from "../parts.tsx";
 
 /** What is missing before a question can be prepared, in words. */
-function missingOf(
+function findMissing(
   draft: AskDraft,
   card: SubjectCard | undefined,
   dataset: FetchedDataset | undefined,
@@ -60,7 +60,7 @@ export function Prepare({
   const client = useQueryClient();
   const canSign = useCanSign();
   const [isAsked, setAsked] = useState(false);
-  const missing = missingOf(draft, card, dataset, drafted);
+  const missing = findMissing(draft, card, dataset, drafted);
   const circuit = drafted?.statement?.kind === "scorecard" ? "scorecard" : "sealed-answer";
   const offer = dataset === undefined ? undefined : offerFor(dataset, circuit);
   const preparing = useMutation({

@@ -5,7 +5,7 @@ import { toLinkPart } from "../../../lib/share.ts";
 import { routes } from "../../../routes.ts";
 import { ButtonLink, Card } from "../../../ui/index.ts";
 import { TextOrFile } from "../parts.tsx";
-import { requestOf } from "./request-of.ts";
+import { readRequest } from "./read-request.ts";
 
 /** A request that did not come as a link. */
 export function Paste(): ReactNode {
@@ -13,7 +13,7 @@ export function Paste(): ReactNode {
   const read = useMemo(() => {
     if (text.trim() === "") return {};
     try {
-      return { part: toLinkPart(consentRequestToJson(requestOf(text))) };
+      return { part: toLinkPart(consentRequestToJson(readRequest(text))) };
     } catch (error) {
       return { problem: explain(error).message };
     }

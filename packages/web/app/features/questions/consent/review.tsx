@@ -16,7 +16,7 @@ import { RecordFacts } from "../records/record-facts.tsx";
 import { answerSentence, refusalWords, warningWords } from "../words.ts";
 import { Refusal } from "./refusal.tsx";
 
-/** What the answer would tell, and the yes or no to it. */
+/** What the answer would reveal, with the buttons to agree or decline. */
 export function Review({
   request,
   subject,
@@ -25,7 +25,7 @@ export function Review({
 }: {
   readonly request: ConsentRequest;
   readonly subject: SubjectClient;
-  /** Told once the consent is kept. */
+  /** Called once the consent is stored. */
   readonly onConsent?: (file: ConsentFile) => void;
   readonly onDecline: () => void;
 }): ReactNode {
@@ -35,7 +35,7 @@ export function Review({
     queryFn: () => subject.review(request),
     retry: false,
     staleTime: Number.POSITIVE_INFINITY,
-    // What was reviewed is told by the object itself; nothing else is signed.
+    // The SDK signs only the very object that it returned.
     structuralSharing: false,
   });
   const consenting = useMutation({

@@ -29,7 +29,7 @@ export function AboutMyself({
   readonly returning: Returning;
 }): ReactNode {
   const { domains, isWaiting } = useSubjectDomains();
-  const nameOf = useNames();
+  const getName = useNames();
   const [chosen, setChosen] = useState<string>();
   const domain = domains.find(({ provider }) => provider === chosen) ?? domains[0];
   if (domain === undefined) {
@@ -50,7 +50,7 @@ export function AboutMyself({
           onChange={setChosen}
           options={domains.map(({ provider, url }) => ({
             id: provider,
-            label: nameOf(provider).name ?? provider,
+            label: getName(provider).name ?? provider,
             note: url,
           }))}
         />

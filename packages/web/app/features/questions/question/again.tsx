@@ -7,7 +7,7 @@ import { Button, ErrorNote } from "../../../ui/index.ts";
 import { emptyDraft } from "../ask-draft.ts";
 import { writeAskDraft } from "../use-ask-draft.ts";
 
-/** Writes the same question anew; the person has to consent again. */
+/** Fills in the form with the same question. */
 export function Again({ record }: { readonly record: QueryRecord }): ReactNode {
   const again = useMutation({
     mutationFn: async () => {
@@ -15,7 +15,7 @@ export function Again({ record }: { readonly record: QueryRecord }): ReactNode {
       const card = { version: 1, chainId, market, provider, providerUrl, dataset, subjectKey };
       await writeAskDraft({
         ...emptyDraft,
-        ...draftOfStatement(parseStatement(record.statement)),
+        ...toDraft(parseStatement(record.statement)),
         card: JSON.stringify(toJson(card)),
         identity: person === 0n ? "nobody" : "same",
         person: person === 0n ? "" : person.toString(),
@@ -38,7 +38,7 @@ export function Again({ record }: { readonly record: QueryRecord }): ReactNode {
   );
 }
 
-function draftOfStatement(statement: Statement): Partial<typeof emptyDraft> {
+function toDraft(statement: Statement): Partial<typeof emptyDraft> {
   const topic = encodeStatement(statement).nullifierTopic.toString();
   if (statement.kind === "scorecard") {
     return {

@@ -4,7 +4,7 @@ import { formatDuration } from "../../../lib/format.ts";
 import { useChainTime } from "../../../market/index.ts";
 import { Card, Progress } from "../../../ui/index.ts";
 
-/** The time in which the provider proves. */
+/** Counts down while the data provider makes its proof. */
 export function Proving({ record, view }: OwnQuestion): ReactNode {
   const now = useChainTime();
   const window = record.quote?.quote.window ?? record.offer.window;

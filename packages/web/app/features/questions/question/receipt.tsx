@@ -81,7 +81,7 @@ export function Receipt({ record }: { readonly record: QueryRecord }): ReactNode
   );
 }
 
-/** Anybody can copy a receipt; who asked can sign words that nobody could know before. */
+/** Signs a checker's challenge, which proves that the receipt isn't someone else's copy. */
 function SignWords({ record, receipt }: { readonly record: QueryRecord; readonly receipt: ReceiptData }): ReactNode {
   const { questions } = useSession();
   const { canSign, notice } = useIsAsker(record);

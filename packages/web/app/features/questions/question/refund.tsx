@@ -9,7 +9,7 @@ import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { Again } from "./again.tsx";
 import { useIsAsker } from "./use-is-asker.tsx";
 
-/** The provider's time is over: the money is the asker's again. */
+/** Offers the refund once the data provider has missed its deadline. */
 export function Overdue({ record, view }: OwnQuestion): ReactNode {
   const client = useQueryClient();
   const { canSign, notice } = useIsAsker(record);

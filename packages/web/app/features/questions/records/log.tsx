@@ -6,7 +6,7 @@ import { type Address, numberToHex } from "viem";
 import { AddressName, useSession } from "../../../connection/index.ts";
 import { formatStoredStatement } from "../../../parts/statements.ts";
 import { Badge, Card, type Column, Empty, ErrorNote, Hash, Moment, Table, type Tone, Wait } from "../../../ui/index.ts";
-import { LOOK_AGAIN_MS, ReadAgain } from "./read-again.tsx";
+import { POLL_INTERVAL_MS, ReadAgain } from "./read-again.tsx";
 
 /** A question about the subject: by its own consents, by the provider's log, or by both. */
 type LogRow = {
@@ -71,9 +71,9 @@ export function Log({
     queryKey: ["audit", networkKey, subject.publicKey[0].toString()],
     retry: false,
     queryFn: () => subject.audit(),
-    // An answer under way comes within the provider's time, and its log hears of it a block later than the asker.
+    // The data provider's log learns of an answer a block later than the asker.
     refetchInterval: ({ state: { data } }) =>
-      data?.some(({ outcome }) => outcome === "asked") ? LOOK_AGAIN_MS : false,
+      data?.some(({ outcome }) => outcome === "asked") ? POLL_INTERVAL_MS : false,
   });
   const seen = new Set((query.data ?? []).map((entry) => entry.query));
   const rows: readonly LogRow[] = [

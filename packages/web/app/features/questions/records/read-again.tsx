@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
 import { Button } from "../../../ui/index.ts";
 
-/** Pause before a provider is asked again by itself, while something of what it said will pass, milliseconds. */
-export const LOOK_AGAIN_MS = 4_000;
+/** How often to ask the data provider again while something is pending. */
+export const POLL_INTERVAL_MS = 4_000;
 
-/** Asks a provider once more. */
+/** A button that refetches a query. */
 export function ReadAgain({
   query,
 }: {

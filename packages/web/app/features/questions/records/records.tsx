@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { useSession } from "../../../connection/index.ts";
 import { translateLabel } from "../../../parts/statements.ts";
 import { Badge, Button, Card, Empty, ErrorNote, type Tone, Wait } from "../../../ui/index.ts";
-import { LOOK_AGAIN_MS, ReadAgain } from "./read-again.tsx";
+import { POLL_INTERVAL_MS, ReadAgain } from "./read-again.tsx";
 import { RecordFacts } from "./record-facts.tsx";
 
 const states: Readonly<Record<OwnRecordView["state"], readonly [title: string, tone: Tone, words: string]>> = {
@@ -32,7 +32,7 @@ export function Records({
       return records;
     },
     refetchInterval: ({ state }) =>
-      state.data?.some((record) => record.state === "unpublished") === true ? LOOK_AGAIN_MS : false,
+      state.data?.some((record) => record.state === "unpublished") === true ? POLL_INTERVAL_MS : false,
   });
   const accepting = useMutation({ mutationFn: (leaf: bigint) => subject.accept(leaf) });
   return (

@@ -5,7 +5,7 @@ import { findPapersProblem, noPapers, PapersFields } from "../../../parts/papers
 import { Button, ErrorNote, TextField, Wait } from "../../../ui/index.ts";
 
 /** Binds the records behind a provider's code to the subject's key. */
-export function Enrol({
+export function Enroll({
   subject,
   onEnrolled,
 }: {

@@ -4,9 +4,8 @@ import { readShared } from "../../../lib/share.ts";
 /**
  * Reads a request for consent.
  *
- * @param text - A link, its last part, or JSON.
  * @throws FatalError `SHARED_TEXT_INVALID`, `CONSENT_REQUEST_INVALID`.
  */
-export function requestOf(text: string): ConsentRequest {
+export function readRequest(text: string): ConsentRequest {
   return parseConsentRequest(readShared(text, "a request for consent"));
 }
