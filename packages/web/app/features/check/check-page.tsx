@@ -253,7 +253,7 @@ function OnNetwork({
         </>
       )}
       {checked && (
-        <div>
+        <div className="stack">
           {checked.receipt && (
             <Disclosure title="More to check">
               <TermsForm terms={terms} onChange={setTerms} receipt={checked.receipt} />

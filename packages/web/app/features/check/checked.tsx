@@ -59,7 +59,7 @@ export function Origin({
       </span>,
     ],
   ];
-  if (root) rows.push(["Records as of", formatMoment(root.publishedAt)]);
+  if (root) rows.push(["Records dated", formatMoment(root.publishedAt)]);
   if (root?.supersededAt) rows.push(["Newer records since", formatMoment(root.supersededAt)]);
   return <Facts rows={rows} />;
 }

@@ -37,10 +37,10 @@ export function AboutWhom({
           <p>
             {demo?.isAbout(card.subjectKey) ? `${demo.person.name} is a made-up person. ` : undefined}
             <span>
-              Their records are at <AddressName address={card.provider} />
+              Their records are at <AddressName address={card.provider} />.
             </span>
           </p>
-          <Button isSmall kind="quiet" onPress={() => update({ card: "", topic: "", clauses: [], cutoff: "" })}>
+          <Button isSmall onPress={() => update({ card: "", topic: "", clauses: [], cutoff: "" })}>
             Ask about someone else
           </Button>
         </div>

@@ -42,7 +42,7 @@ export function Pay({ record, view, consent }: OwnQuestion & { readonly consent:
         <Price price={price} bond={bond} window={window} token={token} />
         {missing === price ? undefined : (
           <p className="soft small">
-            <Amount value={price - missing} token={token} /> of it comes from your available balance.
+            <Amount value={price - missing} token={token} /> of it comes from your market balance.
           </p>
         )}
         {view.stage === "prepared" || paying.isPending ? undefined : (

@@ -26,8 +26,8 @@ export function Overdue({ record, view }: OwnQuestion): ReactNode {
     <Card title="No answer came">
       <div className="stack">
         <p>
-          Take back the <Amount value={price} token={token} /> you paid. The money goes to your available balance for
-          questions. The data provider loses its bond.
+          Take back the <Amount value={price} token={token} /> you paid. The money goes to your market balance. The data
+          provider loses its bond.
         </p>
         {notice}
         <div className="row">
