@@ -9,4 +9,4 @@ export { Badge, Empty, ErrorNote, Note, Progress, type Tone, Wait } from "./note
 export { type Step, Stepper } from "./stepper.tsx";
 export { Sums } from "./sums.tsx";
 export { type Column, Table } from "./table.tsx";
-export { Countdown, Moment, Relative, WithDates } from "./time.tsx";
+export { Countdown, Moment, Relative } from "./time.tsx";

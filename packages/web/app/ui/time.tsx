@@ -1,19 +1,9 @@
-import { createElement, Fragment, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { formatAgo, formatDuration, formatMoment } from "../lib/format.ts";
 
 /** A chain timestamp, in the reader's time zone. */
 export function Moment({ at }: { readonly at: number }): ReactNode {
   return <time dateTime={new Date(at * 1000).toISOString()}>{formatMoment(at)}</time>;
-}
-
-/** A sentence whose dates don't break after a hyphen. */
-export function WithDates({ children }: { readonly children: string }): ReactNode {
-  const parts = children
-    .split(/(\d{4}-\d{2}-\d{2})/)
-    .map((part, index) =>
-      index % 2 === 0 ? part : createElement("time", { dateTime: part, style: { whiteSpace: "nowrap" } }, part),
-    );
-  return createElement(Fragment, undefined, ...parts);
 }
 
 /** Time since or until a timestamp, by chain time. */
