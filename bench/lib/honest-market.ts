@@ -2,7 +2,8 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { JobWishes, Requester } from "@quorate/sdk";
+import type { Requester } from "@quorate/sdk";
+import type { JobOptions } from "@quorate/sdk/jobs";
 import { fileKeyStore } from "@quorate/sdk/node";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
@@ -14,7 +15,7 @@ export type HonestMarket = {
   readonly market: LocalMarket;
   readonly requester: Requester;
   /** Three seats, of which two have to agree, and votes by a set. */
-  readonly wishes: JobWishes;
+  readonly wishes: JobOptions;
 };
 
 /**

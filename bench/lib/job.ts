@@ -2,13 +2,14 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { type Hex, isQuorateError, JobStatus, nameOf, type Package, QuorateError, Verdict } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
-import { getJob, type JobWishes, makePackage, type ReceivedOffer } from "@quorate/sdk";
+import { getJob, makePackage, type ReceivedOffer } from "@quorate/sdk";
+import type { JobOptions } from "@quorate/sdk/jobs";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { type Phase, phases } from "../chaos/fault-kinds.ts";
 import type { Site } from "../chaos/site.ts";
 
 /** What is wanted of a job, but for the token. */
-export type Wishes = Omit<JobWishes, "token"> & { readonly seats: number };
+export type Wishes = Omit<JobOptions, "token"> & { readonly seats: number };
 
 /** How a job came out, as the chain shows it. */
 export type Ending = {

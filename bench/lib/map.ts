@@ -1,6 +1,6 @@
 // One program over a thousand tasks, spread over the five organizations of a local market.
 import type { Hex } from "@quorate/core";
-import { isOver } from "@quorate/sdk/tasks";
+import { endedWithoutResult } from "@quorate/sdk/tasks";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { withHonestMarket } from "./honest-market.ts";
 import { expectedOf, sumPackage } from "./job.ts";
@@ -47,7 +47,7 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
         if (results === undefined) {
           console.log(`job ${number + 1}: ${String(error)}`);
           // Settled without a result; any other goes on.
-          if (isOver(error)) jobs.delete(number);
+          if (endedWithoutResult(error)) jobs.delete(number);
           continue;
         }
         done.add(number);

@@ -1,5 +1,5 @@
 // Ways to steer a draw with the real program and honest providers.
-import { type DrawSeedParameters, drawSeed, fixDraw, fixedDrawOf, type MarketClient, readDraw } from "@quorate/sdk";
+import { type DrawSeedParameters, drawSeed, fixDraw, type MarketClient, readDraw, toFixedDraw } from "@quorate/sdk";
 import { realDraw, type UnfairJob, unfair } from "../../test/integration/sdk/unfair-jobs.ts";
 
 /** The accounts of an organizer, and where the market's beacon is served. */
@@ -16,7 +16,7 @@ type Seed = { readonly seed: string; readonly source: string };
 const NAME = "Spring raffle";
 const CHOSEN = "7".repeat(64);
 const settings = ["seats=1"];
-const fixed = (args: readonly string[]) => fixedDrawOf(realDraw({ args }).package, []);
+const fixed = (args: readonly string[]) => toFixedDraw(realDraw({ args }).package, []);
 const argsOf = ({ seed, source }: Seed): readonly string[] => [...settings, `seed=${seed}`, `from=${source}`];
 const drawBy = (seed: Seed) => realDraw({ args: argsOf(seed) });
 

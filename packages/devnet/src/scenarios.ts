@@ -1,5 +1,5 @@
 import type { Verdict } from "@quorate/core";
-import type { JobWishes } from "@quorate/sdk";
+import type { JobOptions } from "@quorate/sdk/jobs";
 import { dollars } from "./organizations.ts";
 
 /** A fault that the local market injects into a job. */
@@ -22,7 +22,7 @@ export type Scenario = {
   readonly explanation: string;
   /** Name of the demo program. */
   readonly program: string;
-  readonly wishes: Omit<JobWishes, "token">;
+  readonly wishes: Omit<JobOptions, "token">;
   /** The providers that make offers. The panel is chosen once all of them have. */
   readonly offers: number;
   readonly mishap?: Fault;

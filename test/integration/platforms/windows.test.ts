@@ -15,7 +15,7 @@ import { testHash } from "@quorate/testkit";
 import { toLocalName } from "../../../packages/cli/src/job/file-names.ts";
 import { saveResult } from "../../../packages/cli/src/job/save-result.ts";
 import { bundleProgram } from "../../../packages/cli/src/package/build-program.ts";
-import { preview, previewApart } from "../../../packages/cli/src/package/preview.ts";
+import { preview, previewIsolated } from "../../../packages/cli/src/package/preview.ts";
 import { safeWriteFile } from "../../../packages/cli/src/state/atomic-write.ts";
 import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
 import { sealedFiles } from "../../../packages/sdk/src/internal/sealed-files.ts";
@@ -95,7 +95,7 @@ test("a preview runs in a thread and saves its files under valid names; isolatio
   saveResult(folder, result.output);
   assert.equal(fs.readFileSync(join(folder, "_aux.txt"), "utf8"), "42");
   assert.deepEqual(await availableIsolations(), []);
-  await assert.rejects(previewApart(pkg, signal), { code: "ISOLATION_UNAVAILABLE", message: /WSL 2/ });
+  await assert.rejects(previewIsolated(pkg, signal), { code: "ISOLATION_UNAVAILABLE", message: /WSL 2/ });
 });
 
 test("names are adapted in both directions", (t) => {

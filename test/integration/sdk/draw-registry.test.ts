@@ -16,11 +16,11 @@ import {
   deployDrawRegistry,
   drawSeed,
   fixDraw,
-  fixedDrawOf,
   type MarketClient,
   memorySendingStore,
   quicknet,
   readDraw,
+  toFixedDraw,
   type VerifiedDraw,
   type VerifyDrawParameters,
   verifyDraw,
@@ -170,7 +170,7 @@ test("a reader who requires a draw accepts only that name, and only a beacon's s
     const certificate = market.certificate("Gus", { prepared: realDraw({ args: [`seed=${seed}`, `from=${source}`] }) });
     return checkCertificate(certificate, { client, accepts: { ...market.accepts, requester, ...accepts } });
   };
-  const locked = fixedDrawOf(realDraw({ args: [] }).package, []);
+  const locked = toFixedDraw(realDraw({ args: [] }).package, []);
 
   const may = await run({ draw: locked, name: "May" }, organizer);
   const required = await check(may, { draw: "May" });

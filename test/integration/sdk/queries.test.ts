@@ -18,7 +18,6 @@ import {
 import { fileQueryStore } from "@quorate/sdk/node";
 import {
   type Asker,
-  consentFileOf,
   createAsker,
   createSubject,
   memoryQueryStore,
@@ -29,6 +28,7 @@ import {
   type SubjectClient,
   sendConsent,
   subjectStateId,
+  toConsentFile,
 } from "@quorate/sdk/queries";
 import { assertCode } from "@quorate/testkit";
 import { createPublicClient, custom, type Hex, type PublicClient } from "viem";
@@ -191,7 +191,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     const secret = link.split("/").at(-1) ?? "";
     const request = await receiveRequest(secret, { relays });
     const given = await subject.consent(request, await subject.review(request));
-    await sendConsent(secret, consentFileOf(given), { relays });
+    await sendConsent(secret, toConsentFile(given), { relays });
 
     const { quote } = await askerOf(store).quote(queryId, (await waiting).consent);
     assert.equal(quote.query, BigInt(queryId));

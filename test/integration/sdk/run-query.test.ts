@@ -4,7 +4,6 @@ import { generateSubjectSecret, parseConsentRequest } from "@quorate/proofs";
 import { getAccount } from "@quorate/sdk";
 import {
   type ConsentFile,
-  consentFileOf,
   createSubject,
   finishQuery,
   getAsker,
@@ -19,6 +18,7 @@ import {
   runQuery,
   type SubjectClient,
   startQuery,
+  toConsentFile,
 } from "@quorate/sdk/queries";
 import { assertCode, testAddress } from "@quorate/testkit";
 import { getAddress, type Hex } from "viem";
@@ -86,7 +86,7 @@ describe("runQuery", { timeout: 300_000 }, () => {
     const subject = await enroll();
     const { queryId, request } = await requestConsent(client, await getParameters(subject, atLeast));
     const received = parseConsentRequest(JSON.parse(JSON.stringify(request)));
-    return { queryId, consent: consentFileOf(await subject.consent(received, await subject.review(received))) };
+    return { queryId, consent: toConsentFile(await subject.consent(received, await subject.review(received))) };
   }
 
   async function getWealth(): Promise<bigint> {

@@ -66,7 +66,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   const { output, signal } = context;
   // The program is untrusted, so it runs in the providers' sandbox or not at all.
   if (options.again === true) requirePart("node");
-  const [{ readTextFile }, { previewApart }, { SHARED, safeWriteFile }, { badge }, { withInterpreter }] =
+  const [{ readTextFile }, { previewIsolated }, { SHARED, safeWriteFile }, { badge }, { withInterpreter }] =
     await Promise.all([
       import("../input/json-file.ts"),
       import("../package/preview.ts"),
@@ -94,7 +94,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     accepts: { chainId: certificate.chainId, market, ...required },
     knownProviders: readTrust(context.home).allow.map(({ provider }) => provider),
     rpc: options.offline === true ? [] : rpc,
-    again: options.again === true && (async (pkg) => previewApart(await withInterpreter(pkg), signal)),
+    again: options.again === true && (async (pkg) => previewIsolated(await withInterpreter(pkg), signal)),
     signal,
   });
   const {

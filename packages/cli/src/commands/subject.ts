@@ -71,7 +71,7 @@ export function subjectCommand(command: Command): void {
       action(async (context, code: string, options: DataProviderOptions & IdentityOptions) => {
         const papers = parseIdentityDocument(options);
         const { sdk } = await loadQueries();
-        const read = sdk.readEnrolmentCode(code);
+        const read = sdk.parseEnrollmentCode(code);
         const domain = await resolveDataProvider(context, options);
         const subject = await getSubjectClient(context, domain);
         const enrolled = await context.sending(() => subject.enrol({ code: read, papers }));
@@ -193,7 +193,7 @@ async function consent(
   const notAfter =
     options.valid === undefined ? undefined : Math.floor(Date.now() / 1_000) + parseDuration(options.valid, "--valid");
   const given = await context.sending(() => subject.consent(request, review, { notAfter }));
-  const json = sdk.consentFileOf(given);
+  const json = sdk.toConsentFile(given);
   if (options.out !== undefined) safeWriteFile(options.out, `${JSON.stringify(json, null, 2)}\n`);
   const { words, warnings, answer: truth } = review;
   output.result(

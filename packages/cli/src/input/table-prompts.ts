@@ -1,4 +1,4 @@
-import { type AskAboutTable as Ask, describeDoubt, type FileReport } from "@quorate/sdk/node";
+import { type AskAboutTable as Ask, describeAmbiguity, type FileReport } from "@quorate/sdk/node";
 import { describeReport, toFlag } from "@quorate/tables";
 import { askTerminal } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
@@ -11,7 +11,7 @@ import type { Output } from "../output/output.ts";
 export function createAsk({ output, signal }: Pick<Context, "output" | "signal">, options: object): Ask | undefined {
   if (process.stdin.isTTY !== true || output.json || ("yes" in options && options.yes === true)) return undefined;
   return async (file, doubt) => {
-    output.step(`${file}: ${describeDoubt(doubt)}`);
+    output.step(`${file}: ${describeAmbiguity(doubt)}`);
     doubt.readings.forEach(({ meaning, value }, n) => {
       output.step(`  ${n + 1}: ${meaning} (${toFlag(doubt, value)})`);
     });

@@ -1,8 +1,8 @@
 import { FatalError, programHashOf } from "@quorate/core";
 import { numberFromElsewhere, programOfHash } from "@quorate/programs";
-import { type DrawProgress, drawSeed, findNotedProgram, fixedDrawOf, parseDrawName } from "@quorate/sdk";
+import { type DrawProgress, drawSeed, findNotedProgram, parseDrawName, toFixedDraw } from "@quorate/sdk";
 import type { Context } from "../framework/context.ts";
-import { type LaterNumber, laterSettingsOf, type ReadyPackage } from "../package/load-package.ts";
+import { type DrawnSeed, getSeedSettings, type ReadyPackage } from "../package/load-package.ts";
 import { isLocal } from "../state/config.ts";
 
 /** Options of a draw without a typed seed. */
@@ -48,7 +48,7 @@ export async function findLockedVersion(
   pkg: ReadyPackage,
   { label }: DrawOptions,
 ): Promise<string | undefined> {
-  const draw = fixedDrawOf(pkg, []);
+  const draw = toFixedDraw(pkg, []);
   const hash = await findNotedProgram(await context.signer(), { list: draw.list, name: label });
   const locked = hash === undefined || hash === draw.program ? undefined : programOfHash(hash);
   return locked?.name === program ? `${locked.name}@${locked.version}` : undefined;
@@ -63,12 +63,12 @@ export async function commitAndAwaitSeed(
   context: Context,
   pkg: ReadyPackage,
   options: DrawOptions,
-): Promise<LaterNumber> {
+): Promise<DrawnSeed> {
   const { output, signal } = context;
   const { network } = context.network();
   const { agreement = isLocal(network) ? 1 : 2, confirmations } = network;
   const client = { ...(await context.signer()), agreement };
-  const draw = fixedDrawOf(pkg, laterSettingsOf(pkg));
+  const draw = toFixedDraw(pkg, getSeedSettings(pkg));
   const { announce: name, label, seedFrom } = options;
   const beaconRelays = network.beaconRelays ?? (isLocal(network) ? network.relays : undefined);
   const locked = Promise.withResolvers<void>();

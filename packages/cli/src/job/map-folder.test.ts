@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { tasksOfRows } from "@quorate/sdk/tasks";
+import { rowsToTasks } from "@quorate/sdk/tasks";
 import { testAddress, testHash } from "@quorate/testkit";
 import { forecast } from "./forecast.ts";
 import { readMap, readTaskResults, saveTaskResult, writeMap } from "./map-folder.ts";
@@ -22,7 +22,7 @@ test("a retry keeps paid results, loses no job, and never attaches a result to t
   writeMap(folder, { ...earlier, ...own, only: [0] });
   assert.deepEqual(readMap(folder, own, true)?.only, [0]);
 
-  const tasks = (...sides: string[]) => tasksOfRows(sides.map((side) => ({ side })));
+  const tasks = (...sides: string[]) => rowsToTasks(sides.map((side) => ({ side })));
   const nine = { kind: "ok", output: Buffer.from("9") } as const;
   saveTaskResult(folder, tasks("two", "3"), 0, { kind: "failed", cause: "Trap", exitCode: 0 });
   saveTaskResult(folder, tasks("two", "3"), 1, nine);

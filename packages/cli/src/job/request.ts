@@ -1,15 +1,15 @@
 import { basename } from "node:path";
 import { FatalError, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import { checkSeed, getFunds, identifyProgram, type JobWishes, MAX_LABEL } from "@quorate/sdk";
+import { checkSeed, getFunds, identifyProgram, MAX_LABEL } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
-import { getDefaultWindows, getMaxJobCost, JOB_LIMITS } from "@quorate/sdk/jobs";
+import { getDefaultWindows, getMaxJobCost, JOB_LIMITS, type JobOptions } from "@quorate/sdk/jobs";
 import { chooseToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { parseAddress, parseDuration, parseInteger, parsePercent } from "../input/units.ts";
 import { oneLine } from "../output/output.ts";
-import { loadPackage, type ProgramOptions, withNumber } from "../package/load-package.ts";
+import { loadPackage, type ProgramOptions, withDrawnSeed } from "../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
 import { checkStartup, requireResult } from "../package/preview.ts";
 import {
@@ -52,7 +52,7 @@ export type RequestOptions = ProgramOptions &
 /** A validated job that is ready to publish. */
 export type Draft = {
   readonly pkg: Package;
-  readonly jobOptions: JobWishes;
+  readonly jobOptions: JobOptions;
   readonly token: Token;
   readonly label: string;
   /** The result of exactly this package, if it ran locally. */
@@ -117,7 +117,9 @@ export async function draftJob(
     return await draftJob(context, locked, options, check, confirmLock);
   }
   if (pkg.isRehearsal) await confirmLock();
-  const { manifest, files } = pkg.isRehearsal ? withNumber(pkg, await commitAndAwaitSeed(context, pkg, options)) : pkg;
+  const { manifest, files } = pkg.isRehearsal
+    ? withDrawnSeed(pkg, await commitAndAwaitSeed(context, pkg, options))
+    : pkg;
   await checkSeed(await context.reader(), { manifest, files }, context.address());
   // `job request` runs no preview, but a short program already finished during the startup check.
   const localRun = pkg.isRehearsal ? undefined : options.preview === undefined && seen?.kind === "ok" ? seen : tried;
@@ -140,7 +142,7 @@ export function parseVia({ via }: RequestOptions): "relays" | "chain" | "both" {
  *
  * @param wallTimeMs - The program's time limit, which determines the default commit window.
  */
-export function parseJobOptions(options: RequestOptions, token: Token, wallTimeMs = 0): JobWishes {
+export function parseJobOptions(options: RequestOptions, token: Token, wallTimeMs = 0): JobOptions {
   const count = (name: "seats" | "quorum" | "spares" | "shadows", text: string): number =>
     parseInteger(text, `--${name}`, JOB_LIMITS[name].min, JOB_LIMITS[name].max);
   return {
@@ -178,7 +180,7 @@ export async function readFunds(context: Context, token: Token): Promise<bigint>
   return free + wallet;
 }
 
-function parseCallback({ callback, callbackGas }: RequestOptions): Pick<JobWishes, "callback" | "callbackGas"> {
+function parseCallback({ callback, callbackGas }: RequestOptions): Pick<JobOptions, "callback" | "callbackGas"> {
   if (callback === undefined) {
     if (callbackGas === undefined) return {};
     throw new FatalError(

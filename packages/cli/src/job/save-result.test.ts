@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, test } from "node:test";
 import { utf8 } from "@quorate/core";
 import { newestEngine, runPackage } from "@quorate/sandbox";
-import { packageOfTasks, taskTable } from "@quorate/sdk/tasks";
+import { packageTasks, taskTable } from "@quorate/sdk/tasks";
 import { describeTasks } from "./result.ts";
 import { requireDestination, saveFiles, saveResult } from "./save-result.ts";
 
@@ -95,7 +95,7 @@ test("prints one line per task in a terminal, and any other result unchanged", a
     limits,
   } as const;
   const files = new Map([["main.js", utf8("export default ({ args }) => args[0].repeat(2)")]]);
-  const result = await runPackage(packageOfTasks({ manifest, files }, [{ args: ["a\n"] }, { args: [] }]));
+  const result = await runPackage(packageTasks({ manifest, files }, [{ args: ["a\n"] }, { args: [] }]));
   assert.ok(result.kind === "ok");
   assert.deepEqual(describeTasks(result.output)?.slice(0, 2), ["task 1: a a", "task 2: (failed)"]);
   for (const other of [utf8("42"), utf8(""), await resultWith({ "1": "a file" })])

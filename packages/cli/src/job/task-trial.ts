@@ -3,14 +3,14 @@ import { FatalError, MAX_TASKS, type Package, readProgramResult, type TaskResult
 import type { Usage } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
 import {
+  buildTrialPackage,
+  DEFAULT_TASKS_PER_JOB,
   findFailureReasons,
   fitTasks,
-  MOST_PER_JOB,
-  readTried,
-  sampleOf,
+  readTrialResults,
+  sampleTasks,
   type Tasks,
   type TriedTask,
-  trialOf,
 } from "@quorate/sdk/tasks";
 import type { Context } from "../framework/context.ts";
 import { parseInteger } from "../input/units.ts";
@@ -38,9 +38,9 @@ async function tryTasks(
   context: Context,
 ): Promise<{ readonly tried: readonly TriedTask[]; readonly usage: Usage }> {
   const chosen = numbers.map((number) => tasks[number] as MapTask);
-  const result = await tryProgram(trialOf(pkg, chosen), context);
+  const result = await tryProgram(buildTrialPackage(pkg, chosen), context);
   const elapsedMs = result.usage.elapsedMs - START_MS;
-  return { tried: readTried(result, numbers), usage: { ...result.usage, elapsedMs } };
+  return { tried: readTrialResults(result, numbers), usage: { ...result.usage, elapsedMs } };
 }
 
 /**
@@ -67,8 +67,8 @@ export async function planJobs(
         "and would get the same result, even with random numbers. " +
         "For other samples, add a column that numbers the lines.",
     );
-  if (options.preview === false) return { perJob: Math.min(tasks.length, max ?? MOST_PER_JOB) };
-  const numbers = sampleOf(tasks).map((index) => wanted[index] as number);
+  if (options.preview === false) return { perJob: Math.min(tasks.length, max ?? DEFAULT_TASKS_PER_JOB) };
+  const numbers = sampleTasks(tasks).map((index) => wanted[index] as number);
   output.progress(`running ${pluralize(numbers.length, "task")} here first`);
   const { tried, usage } = await tryTasks(pkg, work, numbers, context);
   const wordsOf = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
@@ -95,7 +95,7 @@ export async function planJobs(
 
 /** Packages one task as its own job. */
 function buildTaskPackage(pkg: Package, task: MapTask): Package {
-  const { manifest, files } = trialOf(pkg, [task]);
+  const { manifest, files } = buildTrialPackage(pkg, [task]);
   const { tasks: [own] = [], ...rest } = manifest;
   return { manifest: { ...rest, ...own, args: [...rest.args, ...(own?.args ?? [])] }, files };
 }

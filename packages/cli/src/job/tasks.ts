@@ -1,14 +1,19 @@
 import { readFileSync, statSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import { filesIn, isFolder, isPattern, matching } from "@quorate/core/node";
-import { type AskAboutTable as Ask, type FileReport, type Settling, settleDoubts } from "@quorate/sdk/node";
+import {
+  type AmbiguityOptions,
+  type AskAboutTable as Ask,
+  type FileReport,
+  resolveAmbiguities,
+} from "@quorate/sdk/node";
 import {
   columnsInArguments,
-  rowsOfTable,
+  filesToTasks,
+  rowsToTasks,
   type TaskRow,
   type Tasks,
-  tasksOfFiles,
-  tasksOfRows,
+  tableToRows,
 } from "@quorate/sdk/tasks";
 import { readCells, selectColumns } from "@quorate/tables";
 import { parseTableOptions, type TableOptions } from "../input/table-options.ts";
@@ -54,10 +59,10 @@ export async function readTasks(
 ): Promise<Tasks & { readonly tables?: readonly FileReport[] }> {
   if (each !== undefined && eachFile === undefined) {
     const { rows, report } = await readRows(each, table, arg, warn, ask);
-    return { ...tasksOfRows(rows, arg), tables: [report] };
+    return { ...rowsToTasks(rows, arg), tables: [report] };
   }
   if (each === undefined && eachFile !== undefined)
-    return tasksOfFiles(
+    return filesToTasks(
       eachFile.map((name) => ({ name, bytes: readFile(name) })),
       arg,
     );
@@ -74,13 +79,13 @@ async function readRows(
   warn: (text: string) => void,
   ask: Ask | undefined,
 ): Promise<{ readonly rows: readonly TaskRow[]; readonly report: FileReport }> {
-  const refuse: Settling["refuse"] = (why, more) => new FatalError("USAGE_TASKS", why, more);
+  const refuse: AmbiguityOptions["refuse"] = (why, more) => new FatalError("USAGE_TASKS", why, more);
   // Standard input has no size before it's read.
   const bytes = getFileSize(path) > MAX_TABLE_BYTES ? undefined : readFile(path);
   if (bytes === undefined || bytes.length > MAX_TABLE_BYTES)
     throw refuse(`${path} is larger than ${MAX_TABLE_BYTES / 1_048_576} MB.`, {});
   const named = columnsInArguments(args);
-  const { table, report } = await settleDoubts(
+  const { table, report } = await resolveAmbiguities(
     { file: path, answers: parseTableOptions(options), ask, spelling: FLAG_SPELLING, refuse },
     async (answers) => {
       const known = { ...answers, name: path, expected: { columns: named } };
@@ -93,7 +98,7 @@ async function readRows(
       `The column "${column}" is read as numbers, so the program gets ${from} as ${to}. ` +
         `To keep such cells as they are, put an apostrophe before them: '${from}`,
     );
-  return { rows: rowsOfTable(path, table), report: { file: path, isCopy: true, ...report } };
+  return { rows: tableToRows(path, table), report: { file: path, isCopy: true, ...report } };
 }
 
 function getFileSize(path: string): number {

@@ -1,13 +1,13 @@
 import { encryptedBytes, FatalError, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core";
 import {
   compareTerms,
+  filterTrusted,
   type KnownProvider,
   listProviders,
   type PlannedJob,
   type TermsAnswer,
   type TermsChange,
   type TermsComparison,
-  trustedAmong,
 } from "@quorate/sdk";
 import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
 import { formatUnits } from "viem";
@@ -104,7 +104,8 @@ export async function checkTerms(
 ): Promise<readonly TermsAnswer[]> {
   const online = await onlineProviders(context);
   const comparison =
-    online && compareTerms(trustedAmong(online, readTrust(context.home)), { wishes: jobOptions, ...describeWork(pkg) });
+    online &&
+    compareTerms(filterTrusted(online, readTrust(context.home)), { wishes: jobOptions, ...describeWork(pkg) });
   const problem = comparison && findTermsProblem(comparison, token);
   const takers = comparison?.takers ?? [];
   if (problem === undefined) return takers;
@@ -159,7 +160,7 @@ export async function describeCost(context: Context, pkg: Package): Promise<stri
     const policy = readTrust(context.home);
     const [options, work] = [{ token: address }, describeWork(pkg)];
     const estimate = estimateWithProviders(online, policy, { options, ...work });
-    const comparison = estimate?.providers ?? compareTerms(trustedAmong(online, policy), { wishes: options, ...work });
+    const comparison = estimate?.providers ?? compareTerms(filterTrusted(online, policy), { wishes: options, ...work });
     if (comparison.needed < JOB_DEFAULTS.seats) return undefined;
     const token = await readToken(context, address);
     if (estimate?.likelyCost === undefined) {

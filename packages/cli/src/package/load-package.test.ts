@@ -7,7 +7,7 @@ import type { Package } from "@quorate/core";
 import { programs } from "@quorate/programs";
 import { assertCode } from "@quorate/testkit";
 import { readTasks } from "../job/tasks.ts";
-import { loadPackage, rejectFixedSeed, withNumber } from "./load-package.ts";
+import { loadPackage, rejectFixedSeed, withDrawnSeed } from "./load-package.ts";
 import { getPackageWarnings } from "./package-options.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate ready "));
@@ -124,7 +124,7 @@ test("a draw is a rehearsal until it has a seed, and a series rejects a fixed se
   const options = { ...limits, data: ["list.csv"] };
   const rehearsal = await loadPackage("draw", { ...options, set: ["seats=1"] }, folder, true);
   assert.equal(rehearsal.isRehearsal, true);
-  const drawn = withNumber(rehearsal, { number: "0xab", source: "block 7" });
+  const drawn = withDrawnSeed(rehearsal, { number: "0xab", source: "block 7" });
   assert.deepEqual(drawn.manifest.args, ["seats=1", "seed=0xab", "from=block 7"]);
   assert.equal((await loadPackage("draw", { ...options, set }, folder, true)).isRehearsal, undefined);
   await assertCode(() => loadPackage("draw", { ...options, set: ["seats=1"] }, folder), "USAGE_PROGRAM");

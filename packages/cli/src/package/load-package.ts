@@ -6,7 +6,7 @@ import { findAnyProgram } from "./added-programs.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
 import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
 
-export { type LaterNumber, type LoadedProgram as ReadyPackage, laterSettingsOf, withNumber } from "@quorate/sdk/node";
+export { type DrawnSeed, getSeedSettings, type LoadedProgram as ReadyPackage, withDrawnSeed } from "@quorate/sdk/node";
 
 /** Package options, including those for ready programs. */
 export type ProgramOptions = PackageOptions &

@@ -7,7 +7,7 @@ import { FatalError, type Package, ReportCode } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { loadPackage } from "./load-package.ts";
-import { preview, previewApart, requireResult, runOnProvidersEngine, tryProgram } from "./preview.ts";
+import { preview, previewIsolated, requireResult, runOnProvidersEngine, tryProgram } from "./preview.ts";
 
 const context = { signal: new AbortController().signal, output: { progress() {} } };
 const engine = newestEngine("quickjs");
@@ -34,7 +34,7 @@ test("requesters can preview their program on a machine where no provider could 
   );
   assert.equal(endless.kind === "report" && endless.code, ReportCode.WallTime);
   // That doesn't apply to someone else's program.
-  await assert.rejects(previewApart(pkg, signal, isolated), { code: "ISOLATION_UNAVAILABLE" });
+  await assert.rejects(previewIsolated(pkg, signal, isolated), { code: "ISOLATION_UNAVAILABLE" });
   const broken = async (): Promise<never> => {
     throw new FatalError("PACKAGE_MALFORMED", "It is no package.");
   };

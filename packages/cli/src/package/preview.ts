@@ -15,12 +15,12 @@ import { isFolder, toPackageName } from "@quorate/core/node";
 import type { RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { hitLimit, measureLimits } from "@quorate/sdk";
-import { nameInPackage, previewOwn as preview, previewApart } from "@quorate/sdk/node";
+import { nameInPackage, previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
 import type { Output } from "../output/output.ts";
 import { providePinnedNode } from "../parts.ts";
 import { adviseOnLimits } from "./limit-advice.ts";
 
-export { preview, previewApart };
+export { preview, previewIsolated };
 
 /** Fuel for the startup check: enough for a program to load, and used up almost instantly. */
 const STARTUP_CHECK_FUEL = 1_000_000_000;
@@ -37,10 +37,10 @@ export async function runOnProvidersEngine(
   provideNode: () => Promise<string> = providePinnedNode,
 ): Promise<RunResult> {
   try {
-    return await previewApart(pkg, signal, isolated).catch(async (error: unknown) => {
+    return await previewIsolated(pkg, signal, isolated).catch(async (error: unknown) => {
       if (!isQuorateError(error, "ISOLATION_UNAVAILABLE")) throw error;
       const pinnedNode = await provideNode();
-      return previewApart(pkg, signal, (given, options) => isolated(given, { ...options, pinnedNode }));
+      return previewIsolated(pkg, signal, (given, options) => isolated(given, { ...options, pinnedNode }));
     });
   } catch (error) {
     signal.throwIfAborted();

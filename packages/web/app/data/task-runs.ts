@@ -1,6 +1,6 @@
 import type { Hex, Manifest, TaskResult } from "@quorate/core";
-import type { JobWishes, MapTask } from "@quorate/sdk";
-import type { BatchOptions, BatchProgress } from "@quorate/sdk/jobs";
+import type { MapTask } from "@quorate/sdk";
+import type { BatchOptions, BatchProgress, JobOptions } from "@quorate/sdk/jobs";
 import { privateKeyToAddress } from "viem/accounts";
 import { exclusively } from "./db.ts";
 import { readSetting, type Setting, useSetting, writeSetting } from "./settings.ts";
@@ -24,7 +24,7 @@ export type TaskRun = {
   readonly count: number;
   /** Tasks of one job. */
   readonly perJob: number;
-  readonly wishes: JobWishes;
+  readonly wishes: JobOptions;
   /** Whether the total that was shown includes second panels. */
   readonly secondPanel?: boolean | undefined;
   /** Absent until `runBatch` has worked on it. */

@@ -1,5 +1,5 @@
 import { type JobFacts, Outcome, type PlaceRole, roleOfPlace, Verdict } from "@quorate/core";
-import { jobViewOf, type SeatState } from "@quorate/sdk";
+import { buildJobView, type SeatState } from "@quorate/sdk";
 import { type BondFate, getBondFate } from "@quorate/sdk/jobs";
 import { type Address, isAddressEqual } from "viem";
 import type { MarketJob, MarketModel } from "../market/index.ts";
@@ -100,7 +100,7 @@ export function describeSeat(facts: JobFacts, place: number, now: number): SeatE
 }
 
 function getOpenState(facts: JobFacts, place: number, now: number): SeatState {
-  const { panel } = jobViewOf({
+  const { panel } = buildJobView({
     jobId: facts.jobId,
     facts,
     head: { number: 0, timestamp: now },

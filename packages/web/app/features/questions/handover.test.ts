@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { subjectFromSecret, toJson } from "@quorate/proofs";
-import { consentFileOf } from "@quorate/sdk/queries";
+import { toConsentFile } from "@quorate/sdk/queries";
 import { getAddress } from "viem";
 import { toLinkPart } from "../../lib/share.ts";
 import { readCard } from "./card.ts";
@@ -25,6 +25,6 @@ test("a card is read from text and from a link", () => {
 });
 
 test("a consent goes to the asker as text and comes back as it was", () => {
-  const file = consentFileOf({ query: 5n, sealed: "AQID", notAfter: 100 });
+  const file = toConsentFile({ query: 5n, sealed: "AQID", notAfter: 100 });
   assert.deepEqual(readConsentFile(JSON.stringify(file), file.query), file);
 });

@@ -4,7 +4,7 @@ import { decodePackage, encodePackage, type Package, utf8 } from "@quorate/core"
 import { findProgram } from "@quorate/programs";
 import { interpretedBy, loadRuntime } from "@quorate/runtimes";
 import { engines } from "@quorate/sandbox";
-import { packageOfTasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
+import { filesToTasks, packageTasks, rowsToTasks } from "@quorate/sdk/tasks";
 import { buildParts } from "./build-parts.ts";
 import { type DraftFiles, emptyDraft, type RequestDraft } from "./draft.ts";
 import { restoreForm } from "./form-of-package.ts";
@@ -47,10 +47,10 @@ it("a job of many inputs comes back with its program and shared data, and waits 
   const parts = buildPackage({}, { program, data });
   const inputs = ["a.txt", "b.txt"].map((name) => ({ name, bytes: utf8(name) }));
   for (const [each, { tasks }] of [
-    ["files", tasksOfFiles(inputs)],
-    ["lines", tasksOfRows([{ rate: "1" }, { rate: "2" }], ["sales.csv", "{rate}"])],
+    ["files", filesToTasks(inputs)],
+    ["lines", rowsToTasks([{ rate: "1" }, { rate: "2" }], ["sales.csv", "{rate}"])],
   ] as const) {
-    const form = restoreForm(sent(packageOfTasks(parts, tasks)));
+    const form = restoreForm(sent(packageTasks(parts, tasks)));
     assert.deepEqual([form?.draft.each, form?.files], [each, { program, data }]);
   }
 });

@@ -2,7 +2,7 @@ import { isLocalChain } from "@quorate/chain";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { markTypedSeed, parseSeedSource, readDrawSource, TYPED_SEED } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
-import { type DrawProgress, drawSeed, fixedDrawOf } from "@quorate/sdk";
+import { type DrawProgress, drawSeed, toFixedDraw } from "@quorate/sdk";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useSession } from "../../connection/index.ts";
@@ -45,7 +45,7 @@ export function LaterNumber({
       // After a reload, only the same name finds this draw again.
       await stored.flush();
       const { seed, source } = await drawSeed(jobs, {
-        draw: fixedDrawOf(parts, [nameOf("number"), nameOf("source")]),
+        draw: toFixedDraw(parts, [nameOf("number"), nameOf("source")]),
         name: drawName.trim() === "" ? undefined : drawName,
         // The page promises drand, so no block may stand in for it.
         seedFrom: isLocal ? undefined : "beacon",

@@ -1,5 +1,5 @@
 import { engines } from "@quorate/sandbox";
-import { MOST_PER_JOB } from "@quorate/sdk/tasks";
+import { DEFAULT_TASKS_PER_JOB } from "@quorate/sdk/tasks";
 import { type ReactNode, useMemo } from "react";
 import { useTask } from "../../lib/use-task.ts";
 import { Button, ErrorNote } from "../../ui/index.ts";
@@ -40,7 +40,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   const key = useContentKey(parts, tasks);
   const trial = key !== undefined && draft.tried?.key === key ? draft.tried : undefined;
   const tried = trial?.how;
-  const perJob = trial?.plan?.perJob ?? MOST_PER_JOB;
+  const perJob = trial?.plan?.perJob ?? DEFAULT_TASKS_PER_JOB;
 
   const isInDoubt =
     (draft.source === "ready" && (prepared.sheet?.doubts.length ?? 0) > 0) ||

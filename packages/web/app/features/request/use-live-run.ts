@@ -1,6 +1,13 @@
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
-import { fitTasks, readTried, sampleOf, type Tasks, type TriedTask, trialOf } from "@quorate/sdk/tasks";
+import {
+  buildTrialPackage,
+  fitTasks,
+  readTrialResults,
+  sampleTasks,
+  type Tasks,
+  type TriedTask,
+} from "@quorate/sdk/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
 import { run, type TriedRun } from "../../workers/run.ts";
 import type { Parts, Plan } from "./draft.ts";
@@ -60,13 +67,13 @@ export function useLiveRun(
       if (stopper.current === controller) setShown({ parts, tasks, state });
     };
     show({ kind: "loading" });
-    const numbers = tasks && sampleOf(tasks.tasks);
+    const numbers = tasks && sampleTasks(tasks.tasks);
     const some = numbers?.map((number) => tasks?.tasks[number] as MapTask);
     try {
-      const ended = await run(some === undefined ? parts : trialOf(parts, some), signal, () =>
+      const ended = await run(some === undefined ? parts : buildTrialPackage(parts, some), signal, () =>
         show({ kind: "running" }),
       );
-      const tried = numbers !== undefined && ended.kind === "ok" ? readTried(ended, numbers) : undefined;
+      const tried = numbers !== undefined && ended.kind === "ok" ? readTrialResults(ended, numbers) : undefined;
       show({ kind: "done", run: ended, tried });
       if (
         stopper.current !== controller ||

@@ -1,4 +1,4 @@
-import { getJob, type JobRecord, type JobView, jobViewOf } from "@quorate/sdk";
+import { buildJobView, getJob, type JobRecord, type JobView } from "@quorate/sdk";
 import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import { useSession } from "../../../connection/index.ts";
@@ -97,7 +97,7 @@ export function useJobView({ jobId, job }: KnownJob, status: JobView | undefined
   const watched = status?.jobId === jobId ? status : undefined;
   return useMemo(() => {
     if (job === undefined) return watched;
-    return jobViewOf({
+    return buildJobView({
       jobId,
       facts: job.facts,
       head: { number: head?.number ?? job.openedAtBlock, timestamp: now ?? job.facts.openedAt },

@@ -1,4 +1,4 @@
-import { columnsInArguments, rowsOfTable, type Tasks, tasksOfFiles, tasksOfRows } from "@quorate/sdk/tasks";
+import { columnsInArguments, filesToTasks, rowsToTasks, type Tasks, tableToRows } from "@quorate/sdk/tasks";
 import { readCells, selectColumns } from "@quorate/tables";
 import type { DraftFile, Each, RequestDraft } from "../draft.ts";
 import type { Sheet } from "../table/sheet.ts";
@@ -15,12 +15,12 @@ export async function readTasks(
   { column, args }: Pick<RequestDraft, "column" | "args">,
 ): Promise<{ readonly tasks?: Tasks; readonly sheet?: Sheet }> {
   const typed = args === "" ? [] : args.replace(/\n$/, "").split("\n");
-  if (each === "files") return { tasks: tasksOfFiles(files, typed) };
+  if (each === "files") return { tasks: filesToTasks(files, typed) };
   const [{ name, bytes, reading }] = files as readonly [DraftFile];
   const all = column === undefined ? typed : [...typed, `{${column}}`];
   const named = columnsInArguments(all);
   const known = { ...reading, name, expected: { columns: named } };
   const { table, report } = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);
   if (table.doubts.length > 0) return { sheet: table };
-  return { tasks: tasksOfRows(rowsOfTable(name, table), all), sheet: { ...table, report } };
+  return { tasks: rowsToTasks(tableToRows(name, table), all), sheet: { ...table, report } };
 }

@@ -1,4 +1,4 @@
-import { reasonIn, type Tasks, type TriedTask } from "@quorate/sdk/tasks";
+import { findErrorLine, type Tasks, type TriedTask } from "@quorate/sdk/tasks";
 import { type ReactNode, useMemo } from "react";
 import { Note } from "../../../ui/index.ts";
 import styles from "../request.module.css";
@@ -16,7 +16,7 @@ export function TriedTasks({
     () => ({
       rows: tried.map(({ number }) => tasks.rows[number] ?? {}),
       results: tried.map(({ result }) => result),
-      reasons: new Map(tried.map(({ said }, index) => [index, reasonIn(said)])),
+      reasons: new Map(tried.map(({ said }, index) => [index, findErrorLine(said)])),
     }),
     [tasks, tried],
   );

@@ -1,6 +1,6 @@
 import { type Request, roleOfPlace } from "@quorate/core";
 import {
-  historyOf,
+  getProviderHistory,
   type JudgedOffer,
   judgeOffer,
   type OfferJudgement,
@@ -63,7 +63,7 @@ export function getOffersState(input: {
       faults: item.faults,
       onProbation: item.facts.onProbation,
       backing: item.backing,
-      history: historyOf(history, item.offer.provider),
+      history: getProviderHistory(history, item.offer.provider),
       now,
     }),
   }));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { type JobFacts, JobStatus, Outcome, Verdict } from "@quorate/core";
-import { type JobView, jobViewOf } from "@quorate/sdk";
+import { buildJobView, type JobView } from "@quorate/sdk";
 import type { Address, Hex } from "viem";
 import { getLanes, type Lane } from "./lanes.ts";
 
@@ -26,7 +26,7 @@ function view(changes: Partial<JobFacts>, timestamp = 1_010, heard: Partial<JobV
   const empty = { committed: [], declined: [], promotions: [], openings: [], lastCommitAt: 0, lastDeclineAt: 0 };
   const facts = { terms: { ...terms, ...money }, openedAt: 1_000, ...empty, ...changes } as JobFacts;
   const messages = { offers: 0, commitments: [], openings: [], deliveries: [], ...heard };
-  return jobViewOf({ jobId: "0x", facts, head: { number: 1, timestamp }, messages, help: [] });
+  return buildJobView({ jobId: "0x", facts, head: { number: 1, timestamp }, messages, help: [] });
 }
 
 const summarize = (lanes: readonly Lane[]): string[] => lanes.map(({ marks, text }) => `${marks.join(" ")}: ${text}`);
