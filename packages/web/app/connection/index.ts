@@ -9,7 +9,7 @@ export {
 } from "./names.tsx";
 export { type Networks, networkKey, useNetworks } from "./networks.ts";
 export { promptsInWords } from "./prompts.ts";
-export { type FoundPurse, findPurses, newPurse, purseOf } from "./purse.ts";
+export { type FoundPurse, findPurses, getPurseClient, newPurse } from "./purse.ts";
 export { useJobClient, useRequester } from "./requester.ts";
 export { unlockSecret, useSecret } from "./secret.ts";
 export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./session-provider.tsx";

@@ -4,7 +4,7 @@ import type { MarketClient } from "@quorate/sdk";
 import { testAddress } from "@quorate/testkit";
 import { createWalletClient, custom, type Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import { findPurses, newPurse, purseOf } from "./purse.ts";
+import { findPurses, getPurseClient, newPurse } from "./purse.ts";
 
 const token = testAddress(2);
 
@@ -30,7 +30,7 @@ function marketWith(wei: Map<string, bigint>, free: Map<string, bigint>): Market
 it("finds a batch's money with only the wallet, after the browser's data was cleared", async () => {
   const [wei, free] = [new Map<string, bigint>(), new Map<string, bigint>()];
   const client = marketWith(wei, free);
-  const addressOf = (key: Hex): string => purseOf(client, key).wallet?.account?.address ?? "";
+  const addressOf = (key: Hex): string => getPurseClient(client, key).wallet?.account?.address ?? "";
 
   const first = await newPurse(client, []);
   const second = await newPurse(client, [first]);

@@ -13,7 +13,7 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 
 /** The job market for an account whose key this browser made: it signs without asking anybody. */
-export function purseOf(client: MarketClient, key: Hex): MarketClient {
+export function getPurseClient(client: MarketClient, key: Hex): MarketClient {
   const { public: node } = client;
   return {
     ...client,

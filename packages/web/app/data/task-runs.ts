@@ -55,13 +55,13 @@ export type TaskWork = {
 };
 
 /** How many jobs a run has, and how many of them are paid for: these go on without this browser. */
-export function jobsOf({ count, perJob, opened, costs }: TaskRun): { readonly all: number; readonly paid: number } {
+export function countJobs({ count, perJob, opened, costs }: TaskRun): { readonly all: number; readonly paid: number } {
   return { all: Math.ceil(count / perJob), paid: new Set([...opened, ...Object.keys(costs).map(Number)]).size };
 }
 
 /** Whether all results are here, and have been through the sample check. */
 export function isComplete(run: TaskRun): boolean {
-  return Object.keys(run.costs).length === jobsOf(run).all && run.progress?.isFinished !== false;
+  return Object.keys(run.costs).length === countJobs(run).all && run.progress?.isFinished !== false;
 }
 
 /** The account that pays for a batch's jobs on chain. */
@@ -114,7 +114,7 @@ export async function changeRun(
 /** Forgets a run with its results. Its jobs stay in the list of jobs. */
 export async function forgetRun(network: string, run: TaskRun): Promise<void> {
   await changeList(network, (runs) => runs.filter(({ id }) => id !== run.id));
-  for (let job = 0; job < jobsOf(run).all; job++) await writeSetting(getResultsKey(run.id, job), undefined);
+  for (let job = 0; job < countJobs(run).all; job++) await writeSetting(getResultsKey(run.id, job), undefined);
   await writeSetting(getWorkKey(run.id), undefined);
 }
 

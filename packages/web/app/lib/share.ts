@@ -35,7 +35,7 @@ export function readShared(text: string, what: string, longest: number = LONGEST
  *
  * @param fragment - Such as `#/check/…`.
  */
-export function addressOf(fragment: string): string {
+export function toAppUrl(fragment: string): string {
   return new URL(fragment, document.baseURI).href;
 }
 

@@ -20,7 +20,7 @@ export type MarketFigures = {
 };
 
 /** Counts jobs and questions. */
-export function figuresOf({ jobs, questions }: Pick<MarketModel, "jobs" | "questions">): MarketFigures {
+export function countActivity({ jobs, questions }: Pick<MarketModel, "jobs" | "questions">): MarketFigures {
   const all = [...jobs.values()];
   const settled = all.flatMap(({ facts }) => facts.settled ?? []);
   const accepted = settled.filter((end) => getJobOutcome(end) === "result").length;
@@ -50,7 +50,7 @@ export type MoneyFigures = {
 };
 
 /** Adds up the money of one token. */
-export function moneyOf({ jobs, questions }: Pick<MarketModel, "jobs" | "questions">, token: Address): MoneyFigures {
+export function sumMoney({ jobs, questions }: Pick<MarketModel, "jobs" | "questions">, token: Address): MoneyFigures {
   const key = token.toLowerCase();
   let paidForJobs = 0n;
   let paidForAnswers = 0n;
@@ -100,7 +100,7 @@ const buckets: readonly Bucket[] = [
 const MAX_BUCKETS = 36;
 
 /** The finest bucket that divides the span of some events into few enough bars. */
-export function bucketFor(events: readonly { readonly at: number }[]): Bucket {
+export function chooseBucket(events: readonly { readonly at: number }[]): Bucket {
   const from = events.reduce((first, { at }) => Math.min(first, at), Number.POSITIVE_INFINITY);
   const span = events.reduce((longest, { at }) => Math.max(longest, at - from), 0);
   return buckets.find(({ size }) => span / size <= MAX_BUCKETS) ?? (buckets.at(-1) as Bucket);

@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { Verdict } from "@quorate/core";
 import { buildRequest, testAddress, testHash } from "@quorate/testkit";
 import { describeSeat, listSeatedProviders, listSeats } from "../parts/seats.ts";
-import { bucketFor, countBy, figuresOf, jobOutcomes, moneyOf, payments } from "./figures.ts";
+import { chooseBucket, countActivity, countBy, jobOutcomes, payments, sumMoney } from "./figures.ts";
 import { emptyModel, foldLogs } from "./model.ts";
-import { stageOf } from "./stage.ts";
+import { describeStage } from "./stage.ts";
 import { allAligned, BEGIN, jobLog, markets, opened, queryLog, settled } from "./testing.ts";
 
 const { token } = buildRequest();
@@ -17,7 +17,7 @@ test("a job is opened, settled and counted, and folding in two steps gives the s
   const once = foldLogs(emptyModel, logs, markets);
   const twice = foldLogs(foldLogs(emptyModel, logs.slice(0, 1), markets), logs.slice(1), markets);
   assert.deepEqual(twice, once);
-  assert.deepEqual(figuresOf(once).jobs, { opened: 2, open: 1, accepted: 1, inconclusive: 0 });
+  assert.deepEqual(countActivity(once).jobs, { opened: 2, open: 1, accepted: 1, inconclusive: 0 });
   assert.equal(once.jobs.get(job)?.openedIn, testHash(0x7001));
   assert.equal(once.jobs.get(job)?.settledIn, testHash(0x7005));
   assert.equal(once.jobs.get(job)?.events.length, 2);
@@ -31,7 +31,7 @@ test("sums payments, escrow and bonds for one token", () => {
     opened(testHash(3), 7, { token: testAddress(9) }),
   ];
   const model = foldLogs(emptyModel, logs, markets);
-  const money = moneyOf(model, token);
+  const money = sumMoney(model, token);
   assert.equal(money.paidForJobs, 900_000n + 901_000n + 902_000n + 10_000n);
   assert.equal(money.inEscrow, 3n * 902_000n + 10_000n);
   assert.equal(money.inBonds, 3n * 500_000n);
@@ -116,20 +116,20 @@ test("lists a provider's places, and says what became of each bond", () => {
 test("the stage of a job follows the time of the chain", () => {
   const facts = foldLogs(emptyModel, [opened(job, 0)], markets).jobs.get(job)?.facts;
   assert.ok(facts);
-  assert.deepEqual([stageOf(facts, BEGIN).title, stageOf(facts, BEGIN).until], ["Computing", BEGIN + 600]);
-  assert.equal(stageOf(facts, BEGIN + 600).title, "Finishing", "nobody committed, so nothing can be opened");
+  assert.deepEqual([describeStage(facts, BEGIN).title, describeStage(facts, BEGIN).until], ["Computing", BEGIN + 600]);
+  assert.equal(describeStage(facts, BEGIN + 600).title, "Finishing", "nobody committed, so nothing can be opened");
   const committed = { ...facts, committed: [0] };
-  assert.equal(stageOf(committed, BEGIN + 600).title, "Comparing answers");
-  assert.equal(stageOf(committed, BEGIN + 900).title, "Finishing");
+  assert.equal(describeStage(committed, BEGIN + 600).title, "Comparing answers");
+  assert.equal(describeStage(committed, BEGIN + 900).title, "Finishing");
 });
 
 test("picks the smallest bucket that gives few bars, and sums by series", () => {
-  const nameOf = (...times: readonly number[]): string => bucketFor(times.map((at) => ({ at }))).title;
+  const nameOf = (...times: readonly number[]): string => chooseBucket(times.map((at) => ({ at }))).title;
   assert.equal(nameOf(), "minute");
   assert.equal(nameOf(60 * 36, 0), "minute");
   assert.equal(nameOf(0, 5, 86_400), "hour");
   assert.equal(nameOf(0, 86_400 * 365 * 20), "30 days");
-  assert.equal(bucketFor(Array.from({ length: 200_000 }, (_, at) => ({ at }))).title, "6 hours");
+  assert.equal(chooseBucket(Array.from({ length: 200_000 }, (_, at) => ({ at }))).title, "6 hours");
   const events = [
     { at: 61, series: "a" as const, value: 1 },
     { at: 119, series: "a" as const, value: 2 },

@@ -17,7 +17,7 @@ export type JobStage = {
  *
  * @param now - The chain's Unix time in seconds.
  */
-export function stageOf(facts: JobFacts, now: number): JobStage {
+export function describeStage(facts: JobFacts, now: number): JobStage {
   const { status, revealAt, revealDeadline } = statusAt(facts, now);
   switch (status) {
     case JobStatus.Committing:

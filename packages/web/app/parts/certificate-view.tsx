@@ -15,7 +15,7 @@ import { isAddressEqual } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { networkKey, useNames, useSession, useTrustPolicy } from "../connection/index.ts";
 import { locale } from "../lib/locale.ts";
-import { addressOf } from "../lib/share.ts";
+import { toAppUrl } from "../lib/share.ts";
 import { routes } from "../routes.ts";
 import { Badge, Button, Disclosure, ErrorNote, Facts, Moment, Note, Wait } from "../ui/index.ts";
 import { run } from "../workers/run.ts";
@@ -70,7 +70,7 @@ export function CertificateView({ text }: { readonly text: string }): ReactNode 
     <CertificateDocument
       checked={checked}
       networkName={name}
-      link={part !== undefined && part.length <= MAX_QR_LENGTH ? addressOf(routes.certificate(part)) : undefined}
+      link={part !== undefined && part.length <= MAX_QR_LENGTH ? toAppUrl(routes.certificate(part)) : undefined}
       isRunning={query.isFetching}
       onRunAgain={() => setRuns(runs + 1)}
     />

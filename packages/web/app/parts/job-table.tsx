@@ -2,7 +2,7 @@ import { getJobCost, getJobEscrow } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../connection/index.ts";
 import { shortHex } from "../lib/format.ts";
-import { type MarketJob, stageOf, useChainTime } from "../market/index.ts";
+import { describeStage, type MarketJob, useChainTime } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import { Badge, type Column, Countdown, Relative, Table } from "../ui/index.ts";
 import { useJobNames } from "./own-jobs.ts";
@@ -10,7 +10,7 @@ import { useJobNames } from "./own-jobs.ts";
 /** Where a job stands, with the time that is left. */
 export function JobStatusCell({ job }: { readonly job: MarketJob }): ReactNode {
   const now = useChainTime(job.facts.settled === undefined ? "exact" : "calm");
-  const { title, tone, until, waitsFor } = stageOf(job.facts, now ?? job.facts.openedAt);
+  const { title, tone, until, waitsFor } = describeStage(job.facts, now ?? job.facts.openedAt);
   return (
     <div className="stack-tight">
       <div>

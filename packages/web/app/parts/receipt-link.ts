@@ -1,7 +1,7 @@
 // A receipt is too long for a QR code: relays carry it, sealed, and the code has the key to it.
 import { FatalError, type Hex, systemClock, unixSeconds, utf8 } from "@quorate/core";
 import { type CallOptions, handedOver, handOver, handoverSecret, type RelayClient } from "@quorate/wire";
-import { addressOf } from "../lib/share.ts";
+import { toAppUrl } from "../lib/share.ts";
 import { routes } from "../routes.ts";
 
 /** The two phones are beside each other. */
@@ -25,7 +25,7 @@ export async function makeReceiptLink(
   const secret = handoverSecret(utf8(`receipt/${key}`));
   const expiry = unixSeconds(systemClock) + LIFE_S;
   await handOver(relays, secret, { json: { receipt: json } satisfies Handed, expiry }, options);
-  return addressOf(routes.receipt(secret));
+  return toAppUrl(routes.receipt(secret));
 }
 
 /**

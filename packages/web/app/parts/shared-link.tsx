@@ -1,5 +1,5 @@
 import { lazy, type ReactNode, Suspense, useState } from "react";
-import { addressOf } from "../lib/share.ts";
+import { toAppUrl } from "../lib/share.ts";
 import { Button, type ButtonKind, Wait } from "../ui/index.ts";
 import styles from "./shared-link.module.css";
 
@@ -67,7 +67,7 @@ export function SharedLink({
   /** Other ways to share it. */
   readonly children?: ReactNode;
 }): ReactNode {
-  const address = addressOf(fragment);
+  const address = toAppUrl(fragment);
   const [isCodeShown, setCodeShown] = useState(false);
   return (
     <>

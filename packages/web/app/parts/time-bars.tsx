@@ -5,12 +5,12 @@ import { locale } from "../lib/locale.ts";
 import { type Bucket, type Counted, countBy } from "../market/index.ts";
 import { Chart, Legend, type Plot } from "../ui/index.ts";
 
-/** One colour of a chart. */
+/** One color of a chart. */
 export type Series<Name extends string> = {
   readonly id: Name;
   readonly title: string;
   /** Of the tokens, as CSS. */
-  readonly colour: string;
+  readonly color: string;
 };
 
 const HEIGHT = 220;
@@ -67,7 +67,7 @@ export function TimeBars<Name extends string>({
           ticks: Math.min(4, Math.max(1, highest(bars))),
           tickFormat: numbers.format,
         },
-        color: { domain: series.map(({ id }) => id), range: series.map(({ colour }) => colour) },
+        color: { domain: series.map(({ id }) => id), range: series.map(({ color }) => color) },
         marks: [
           plot.rectY(bars, {
             x1: "from",
@@ -89,7 +89,7 @@ export function TimeBars<Name extends string>({
   const shown = series.filter(({ id }) => events.some((event) => event.series === id));
   return (
     <div className="stack-tight">
-      <Legend entries={shown.map(({ title, colour }) => [title, colour] as const)} />
+      <Legend entries={shown.map(({ title, color }) => [title, color] as const)} />
       <Chart summary={summary} caption={`Bars by ${bucket.title}, in your time zone.`} draw={draw} />
     </div>
   );

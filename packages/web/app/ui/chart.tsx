@@ -65,13 +65,13 @@ export function Legend({
   entries,
 }: {
   /** Each has a name and a color from the design tokens. */
-  readonly entries: readonly (readonly [name: string, colour: string])[];
+  readonly entries: readonly (readonly [name: string, color: string])[];
 }): ReactNode {
   return (
     <ul className={styles.legend} aria-label="Chart legend">
-      {entries.map(([name, colour]) => (
+      {entries.map(([name, color]) => (
         <li key={name}>
-          <span className={styles.swatch} style={{ background: colour }} aria-hidden="true" />
+          <span className={styles.swatch} style={{ background: color }} aria-hidden="true" />
           {name}
         </li>
       ))}

@@ -6,7 +6,7 @@ import {
   type ConnectedAccount,
   type FoundPurse,
   findPurses,
-  purseOf,
+  getPurseClient,
   useSession,
 } from "../../connection/index.ts";
 import { useTaskRuns } from "../../data/task-runs.ts";
@@ -33,7 +33,7 @@ export function RunMoney({
     setFound((await findPurses(jobs, tokens)).filter(({ key }) => !known.has(key)));
   };
   const takeBack = async ({ key, token }: FoundPurse): Promise<void> => {
-    const purse = purseOf(jobs, key);
+    const purse = getPurseClient(jobs, key);
     const { maxFeePerGas } = await jobs.public.estimateFeesPerGas();
     const address = purse.wallet?.account?.address ?? account.address;
     await fundAccount(jobs, { account: address, token, amount: 0n, gas: GAS * maxFeePerGas });

@@ -1,7 +1,7 @@
 import { type ReactNode, useMemo } from "react";
 import type { Address } from "viem";
 import { useNames, useSession } from "../../connection/index.ts";
-import { jobsOf, useTaskRuns } from "../../data/task-runs.ts";
+import { countJobs, useTaskRuns } from "../../data/task-runs.ts";
 import { count, formatInteger, shortHex } from "../../lib/format.ts";
 import { useAddressQuery } from "../../lib/location.ts";
 import { useMarket } from "../../market/index.ts";
@@ -201,7 +201,7 @@ function OwnRuns(): ReactNode {
     <Card title="Your programs with many inputs">
       <ul className="stack-tight" aria-label="Your programs with many inputs">
         {runs.map((run) => {
-          const { all, paid } = jobsOf(run);
+          const { all, paid } = countJobs(run);
           return (
             <li key={run.id} className="row-apart">
               <a href={routes.tasks(run.id)}>{run.label}</a>

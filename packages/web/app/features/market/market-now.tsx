@@ -3,12 +3,12 @@ import { type Address, isAddressEqual } from "viem";
 import { AddressName, Amount, useProfiles, useSession, useToken } from "../../connection/index.ts";
 import { count, formatAmount, formatNumber } from "../../lib/format.ts";
 import {
-  bucketFor,
-  figuresOf,
+  chooseBucket,
+  countActivity,
   type JobOutcome,
   jobOutcomes,
-  moneyOf,
   payments,
+  sumMoney,
   useChainTime,
   useMarket,
 } from "../../market/index.ts";
@@ -62,8 +62,8 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
   const { profiles, isLoaded } = useProfiles();
   // Rerenders as heartbeats expire, even if nothing else changes.
   useChainTime("calm");
-  const figures = useMemo(() => figuresOf(model), [model]);
-  const money = useMemo(() => moneyOf(model, token), [model, token]);
+  const figures = useMemo(() => countActivity(model), [model]);
+  const money = useMemo(() => sumMoney(model, token), [model, token]);
   const { jobs, questions } = figures;
   const settled = jobs.accepted + jobs.inconclusive;
   const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000)).length;
@@ -103,13 +103,13 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
 }
 
 const outcomeSeries: readonly Series<JobOutcome>[] = [
-  { id: "accepted", title: "with a result", colour: "var(--chart-1)" },
-  { id: "inconclusive", title: "no result", colour: "var(--chart-2)" },
-  { id: "open", title: "still running", colour: "var(--chart-3)" },
+  { id: "accepted", title: "with a result", color: "var(--chart-1)" },
+  { id: "inconclusive", title: "no result", color: "var(--chart-2)" },
+  { id: "open", title: "still running", color: "var(--chart-3)" },
 ];
 const paymentSeries: readonly Series<"jobs" | "answers">[] = [
-  { id: "jobs", title: "for jobs", colour: "var(--chart-1)" },
-  { id: "answers", title: "for answers", colour: "var(--chart-3)" },
+  { id: "jobs", title: "for jobs", color: "var(--chart-1)" },
+  { id: "answers", title: "for answers", color: "var(--chart-3)" },
 ];
 
 function Charts({ token }: { readonly token: Address }): ReactNode {
@@ -117,10 +117,10 @@ function Charts({ token }: { readonly token: Address }): ReactNode {
   const unit = useToken(token);
   const outcomes = useMemo(() => jobOutcomes(model), [model]);
   const paid = useMemo(() => payments(model, token, unit.decimals), [model, token, unit.decimals]);
-  const bucket = useMemo(() => bucketFor([...outcomes, ...paid]), [outcomes, paid]);
+  const bucket = useMemo(() => chooseBucket([...outcomes, ...paid]), [outcomes, paid]);
   const since = outcomes[0]?.at;
-  const { jobs } = useMemo(() => figuresOf(model), [model]);
-  const money = useMemo(() => moneyOf(model, token), [model, token]);
+  const { jobs } = useMemo(() => countActivity(model), [model]);
+  const money = useMemo(() => sumMoney(model, token), [model, token]);
   return (
     <div className="grid-2">
       <Card isPlain title="Jobs over time">

@@ -1,5 +1,5 @@
 import { type ReactNode, useMemo } from "react";
-import { addressOf } from "../../lib/share.ts";
+import { toAppUrl } from "../../lib/share.ts";
 import { CopyTextButton } from "../../parts/shared-link.tsx";
 import { routes } from "../../routes.ts";
 import { createLink } from "./open-link.ts";
@@ -18,7 +18,7 @@ export function ShareProgram({ stored: { draft, files } }: { readonly stored: St
   return (
     <CopyTextButton
       kind="quiet"
-      text={addressOf(`${routes.request}?${link}`)}
+      text={toAppUrl(`${routes.request}?${link}`)}
       label="Copy a link to this program"
       done="Copied. Your data isn't in it"
     />

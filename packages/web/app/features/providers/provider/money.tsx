@@ -2,7 +2,7 @@ import { type ReactNode, useMemo } from "react";
 import type { Address } from "viem";
 import { Amount, useBalances, useToken } from "../../../connection/index.ts";
 import { count, formatAmount } from "../../../lib/format.ts";
-import { bucketFor, useIsHistoryPartial, useMarket } from "../../../market/index.ts";
+import { chooseBucket, useIsHistoryPartial, useMarket } from "../../../market/index.ts";
 import { getLedger, sumEntries } from "../../../market/ledger.ts";
 import { type Series, TimeBars } from "../../../parts/time-bars.tsx";
 import { TokenChoice, useTokenChoice } from "../../../parts/token-choice.tsx";
@@ -10,9 +10,9 @@ import { useHeldBonds } from "../../../parts/use-held-bonds.ts";
 import { Card, ErrorNote, Stat } from "../../../ui/index.ts";
 
 const incomeSeries: readonly Series<string>[] = [
-  { id: "job", title: "for jobs", colour: "var(--chart-1)" },
-  { id: "question", title: "for answers", colour: "var(--chart-3)" },
-  { id: "fee", title: "for finishing jobs", colour: "var(--chart-5)" },
+  { id: "job", title: "for jobs", color: "var(--chart-1)" },
+  { id: "question", title: "for answers", color: "var(--chart-3)" },
+  { id: "fee", title: "for finishing jobs", color: "var(--chart-5)" },
 ];
 
 /** What a provider earned, including the settlement fees of its agents, and what it has at stake. */
@@ -41,7 +41,7 @@ export function Money({
       })),
     };
   }, [model, provider, agents, token, unit.decimals]);
-  const bucket = useMemo(() => bucketFor(events), [events]);
+  const bucket = useMemo(() => chooseBucket(events), [events]);
   const show = (value: bigint | undefined) => (value === undefined ? "…" : <Amount value={value} token={token} />);
   return (
     <Card isPlain title="Income and bonds">

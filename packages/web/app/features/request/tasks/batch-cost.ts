@@ -1,7 +1,7 @@
 import type { Hex } from "@quorate/core";
 import { type JobRecord, MAX_LABEL } from "@quorate/sdk";
 import { getJobCost } from "@quorate/sdk/jobs";
-import { getPayer, jobsOf, type TaskRun } from "../../../data/task-runs.ts";
+import { countJobs, getPayer, type TaskRun } from "../../../data/task-runs.ts";
 import type { MarketModel } from "../../../market/model.ts";
 
 /** What a batch has cost so far, in base units. */
@@ -42,7 +42,7 @@ export function getBatchCost(
  * Finds the jobs that a batch replaced, by the label that `Requester.map` gave them and by when they were requested.
  */
 function findRequests(run: TaskRun, { runs, requests }: Parameters<typeof getBatchCost>[2]): readonly Hex[] {
-  const { all } = jobsOf(run);
+  const { all } = countJobs(run);
   const others = runs.filter(({ id }) => id !== run.id);
   const taken = new Set(others.flatMap(({ jobs, requested = [] }) => [...Object.values(jobs), ...requested]));
   const twins = others.filter((other) => other.label === run.label && other.createdAt > run.createdAt);

@@ -3,9 +3,9 @@ import { emptyAccount, fundAccount, getFunds, type MarketClient } from "@quorate
 import { type BatchProblem, estimateCost, type JobClient } from "@quorate/sdk/jobs";
 import {
   changeRun,
+  countJobs,
   getResultCache,
   isComplete,
-  jobsOf,
   readRun,
   readWork,
   saveProgress,
@@ -102,13 +102,13 @@ export async function emptyPurse(
 ): Promise<void> {
   await emptyAccount(purse, { token: run.wishes.token, to: run.owner, signal });
   // What is open may still return something.
-  const isEmpty = Object.keys(run.costs).length === jobsOf(run).paid;
+  const isEmpty = Object.keys(run.costs).length === countJobs(run).paid;
   await changeRun(network, run.id, () => ({ purseState: isEmpty ? "empty" : undefined }));
 }
 
 /** The most that a run's unpaid jobs can cost. */
 export function estimateRest(run: TaskRun): ReturnType<typeof estimateCost> {
-  const { all, paid } = jobsOf(run);
+  const { all, paid } = countJobs(run);
   return estimateCost([], { options: run.wishes, secondPanel: run.secondPanel ?? false, jobs: all - paid });
 }
 

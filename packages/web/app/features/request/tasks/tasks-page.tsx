@@ -2,7 +2,13 @@ import { type ReactNode, useMemo } from "react";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
 import { AddressName, Amount, useSession, useTrust } from "../../../connection/index.ts";
-import { forgetRun, isComplete as hasAllResults, jobsOf, type TaskRun, useTaskRuns } from "../../../data/task-runs.ts";
+import {
+  countJobs,
+  forgetRun,
+  isComplete as hasAllResults,
+  type TaskRun,
+  useTaskRuns,
+} from "../../../data/task-runs.ts";
 import { count } from "../../../lib/format.ts";
 import { JobLink } from "../../../parts/job-table.tsx";
 import { useNews } from "../../../parts/use-news.tsx";
@@ -78,7 +84,7 @@ function Checks({ run }: { readonly run: TaskRun }): ReactNode {
     <>
       <p className="soft">
         {isFinished
-          ? `This browser checked ${checked} of ${count(jobsOf(run).all, "job")}.`
+          ? `This browser checked ${checked} of ${count(countJobs(run).all, "job")}.`
           : "These results can still change. This browser checks a random sample once the jobs have ended."}
       </p>
       {dishonest.length === 0 ? undefined : (
@@ -108,7 +114,7 @@ const steps: Readonly<Record<RunStep, string>> = {
 function ProgressCard({ run, running }: { readonly run: TaskRun; readonly running: Running }): ReactNode {
   const { account, networkKey } = useSession();
   const { costs, perJob, wishes } = run;
-  const { all: jobs, paid: opened } = jobsOf(run);
+  const { all: jobs, paid: opened } = countJobs(run);
   const ended = Object.keys(costs).map(Number);
   const done = useMemo(
     () => ended.reduce((sum, number) => sum + Math.min(perJob, run.count - number * perJob), 0),

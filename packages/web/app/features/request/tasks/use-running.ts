@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
-import { purseOf, useJobClient, useSession, useToken, useTrust } from "../../../connection/index.ts";
+import { getPurseClient, useJobClient, useSession, useToken, useTrust } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
-import { isComplete, jobsOf, type TaskRun } from "../../../data/task-runs.ts";
+import { countJobs, isComplete, type TaskRun } from "../../../data/task-runs.ts";
 import { formatAmount } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
 import { emptyPurse, type RunPorts, type RunStep, runTasks } from "./run-tasks.ts";
@@ -32,7 +32,7 @@ export type Running = {
 export function useRunning(run: TaskRun): Running {
   const { id, purse: key, owner, purseState, wishes } = run;
   const { jobs: wallet, networkKey: network, account } = useSession();
-  const purse = useMemo(() => (key === undefined ? undefined : purseOf(wallet, key)), [wallet, key]);
+  const purse = useMemo(() => (key === undefined ? undefined : getPurseClient(wallet, key)), [wallet, key]);
   const client = useJobClient({ hasRandomKeys: true, purse });
   const { policy } = useTrust();
   const { isCurrent } = useMarket("isCurrent");
@@ -80,7 +80,7 @@ export function useRunning(run: TaskRun): Running {
     (mayAsk: boolean, retry: boolean) => work((all) => runTasks(id, { ...all, mayAsk, retry }), first),
     [work, id, first],
   );
-  const { all, paid } = jobsOf(run);
+  const { all, paid } = countJobs(run);
   const isOver = isComplete(run) && (purse === undefined || purseState === "empty");
   // The wallet prompts only after the user pressed a button.
   const isSilent = isFull || account?.isBurner === true || paid === all;
