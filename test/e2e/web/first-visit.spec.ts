@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { publishProgram, signProgram } from "@quorate/sdk";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
-import { workbookOf } from "../../../packages/web/app/parts/workbook.ts";
+import { writeWorkbook } from "../../../packages/web/app/parts/workbook.ts";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { arrive, looks } from "./support/newcomer.ts";
@@ -17,7 +17,7 @@ const ROWS = [
   ["Mühlweg 2", "1.204,25", "B"],
   ["Mühlweg 2", "1.205,00", "B"],
 ];
-const READINGS = Buffer.from(workbookOf(ROWS.map((row) => row.slice(0, 2))));
+const READINGS = Buffer.from(writeWorkbook(ROWS.map((row) => row.slice(0, 2))));
 const WRONG = Buffer.from("meter;reading\nA;5\nA;4\n");
 
 for (const look of looks({ size: "phone", colorScheme: "light" })) {
@@ -78,7 +78,7 @@ test("a program says what's wrong with a table, and a stranger's program runs to
   await drop(page, "wrong.csv", WRONG);
   await page.getByRole("textbox", { name: "Price per unit" }).fill("2");
   await expect(page.getByText("wrong.csv, line 3: A shows less than in wrong.csv, line 2.")).toBeVisible();
-  await drop(page, "Zähler im Mai.xlsx", Buffer.from(workbookOf(ROWS)));
+  await drop(page, "Zähler im Mai.xlsx", Buffer.from(writeWorkbook(ROWS)));
   await expect(page.getByText("Which column is “meter”?")).toBeVisible();
   await page.getByRole("button", { name: "Zähler (A, A)" }).click();
   await expect(page.getByText("Not sent to anybody: Straße.")).toBeVisible();

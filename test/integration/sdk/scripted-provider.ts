@@ -66,7 +66,7 @@ const MESSAGE_LIFETIME_S = 86_400;
 
 /** A provider on an account of the chain, with tokens deposited and an agent of its own. */
 export async function scriptedProvider(
-  chain: Pick<Chain, "client" | "account" | "test" | "mint" | "token" | "domain">,
+  chain: Pick<Chain, "client" | "test" | "mint" | "token" | "domain"> & { account(index: number): LocalAccount },
   relays: RelayClient,
   index: number,
   options: { account?: Address; deposit?: bigint; maxBondPerSeat?: bigint } = {},
