@@ -6,7 +6,7 @@ import { Button, ErrorNote } from "../../ui/index.ts";
 import { buildParts } from "./build-parts.ts";
 import { Advanced } from "./checkout/advanced.tsx";
 import { Checkout } from "./checkout/checkout.tsx";
-import type { Order } from "./checkout/next-step.tsx";
+import type { Order } from "./checkout/order.ts";
 import { getHeadings, isEmptyForm } from "./draft.ts";
 import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";

@@ -10,7 +10,7 @@ import { describeEndings } from "../terms/endings.ts";
 import type { TermsContext } from "../terms/read-terms.ts";
 import type { Terms } from "../terms/use-terms.ts";
 import { KeysChoice } from "./keys-choice.tsx";
-import type { Order } from "./next-step.tsx";
+import type { Order } from "./order.ts";
 import { SecondRoundChoice } from "./second-round-choice.tsx";
 
 /** The options whose defaults suit most jobs. */

@@ -10,7 +10,8 @@ import { switchToken, type TermsContext } from "../terms/read-terms.ts";
 import type { Terms } from "../terms/use-terms.ts";
 import { listWarnings } from "../terms/warnings.ts";
 import styles from "./checkout.module.css";
-import { NextStep, type Order } from "./next-step.tsx";
+import { NextStep } from "./next-step.tsx";
+import type { Order } from "./order.ts";
 import { Price } from "./price.tsx";
 import { Providers } from "./providers.tsx";
 

@@ -1,38 +1,15 @@
-import type { Tasks } from "@quorate/sdk/tasks";
 import type { ReactNode } from "react";
 import { useSecret, useSession, useTrust } from "../../../connection/index.ts";
 import { count, formatAmount } from "../../../lib/format.ts";
-import { type Task, useTask } from "../../../lib/use-task.ts";
+import { useTask } from "../../../lib/use-task.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
 import { Button, Checkbox, ErrorNote, Wait } from "../../../ui/index.ts";
-import type { Parts } from "../draft.ts";
 import { useStartBatch } from "../tasks/use-start-batch.ts";
 import type { Quote } from "../terms/quote.ts";
 import type { Terms } from "../terms/use-terms.ts";
-import type { StoredDraft } from "../use-draft.ts";
-import type { useLiveRun } from "../use-live-run.ts";
-import type { Ready } from "../use-ready.ts";
+import type { Order } from "./order.ts";
 import { listNames } from "./providers.tsx";
 import { useStartJob } from "./use-start-job.ts";
-
-/** What the form hands to the checkout. */
-export type Order = {
-  readonly stored: StoredDraft;
-  /** Undefined while the form is incomplete. */
-  readonly parts: Parts | undefined;
-  readonly ready: Ready | undefined;
-  /** Set if the program runs for many inputs. `seconds` is what one job takes, according to the preview. */
-  readonly batch:
-    | { readonly tasks: Tasks; readonly perJob: number; readonly jobs: number; readonly seconds: number | undefined }
-    | undefined;
-  /** Why it can't be sent yet. */
-  readonly obstacle: string | undefined;
-  readonly live: ReturnType<typeof useLiveRun>;
-  /** Whether exactly this content ran here, or is sent without that. */
-  readonly tried: "ran" | "skipped" | undefined;
-  readonly setSkipped: (isSkipped: boolean) => void;
-  readonly paying: Task;
-};
 
 type Props = { readonly order: Order; readonly terms: Terms; readonly quote: Quote };
 

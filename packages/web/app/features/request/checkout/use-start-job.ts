@@ -8,7 +8,7 @@ import { hasMatchingSeed } from "../fixed-list.ts";
 import { agreedEscrows, forgetUnsent } from "../job/begun.ts";
 import type { Quote } from "../terms/quote.ts";
 import { deleteDraft, saveJobForm } from "../use-draft.ts";
-import type { Order } from "./next-step.tsx";
+import type { Order } from "./order.ts";
 
 type StartJob = (parts: Parts, quote: Quote, isReviewing: boolean) => Promise<void>;
 

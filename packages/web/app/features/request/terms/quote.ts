@@ -1,4 +1,3 @@
-import { shareOf } from "@quorate/core";
 import { type CostEstimate, estimateCost, getPanelCost, type RunTerms } from "@quorate/sdk/jobs";
 import { type Candidate, listPrices } from "../../../parts/supply.ts";
 
@@ -21,10 +20,11 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
   const able = selected.filter(({ needs }) => needs === undefined);
   const estimate = estimateCost(listPrices(able), terms);
   const { options } = estimate;
-  const { seats, spares, shadows, priceCeiling, standbyBps } = options;
+  const { seats, spares, shadows, priceCeiling } = options;
   const size = seats + spares + shadows;
   const bound = getPanelCost(Array<bigint>(size).fill(priceCeiling), options);
   const jobs = BigInt(terms.jobs);
+  const getStandbyFee = (price: bigint): bigint => getPanelCost([price, price], { ...options, seats: 1 }).standby;
   return {
     ...estimate,
     panel: able.slice(0, size).map((candidate, place) => {
@@ -33,7 +33,7 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
       return {
         ...candidate,
         role,
-        price: role === "spare" && price !== undefined ? shareOf(price, standbyBps) : price,
+        price: role === "spare" && price !== undefined ? getStandbyFee(price) : price,
       };
     }),
     reserve: able.slice(size),
