@@ -1,7 +1,7 @@
 import {
   type FetchedDataset,
+  findOffer,
   MAX_QUERY_LABEL,
-  offerFor,
   type QueryClient,
   requestConsent,
   type SubjectCard,
@@ -62,7 +62,7 @@ export function Prepare({
   const [isAsked, setAsked] = useState(false);
   const missing = findMissing(draft, card, dataset, drafted);
   const circuit = drafted?.statement?.kind === "scorecard" ? "scorecard" : "sealed-answer";
-  const offer = dataset === undefined ? undefined : offerFor(dataset, circuit);
+  const offer = dataset === undefined ? undefined : findOffer(dataset, circuit);
   const preparing = useMutation({
     mutationFn: async () => {
       if (card === undefined || dataset === undefined) return;

@@ -1,5 +1,5 @@
 import { type ConsentRequest, type ConsentReview, consentRequestToJson } from "@quorate/proofs";
-import { type ConsentFile, consentFileOf, type SubjectClient } from "@quorate/sdk/queries";
+import { type ConsentFile, type SubjectClient, toConsentFile } from "@quorate/sdk/queries";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { Eye, EyeOff, type LucideIcon } from "lucide-react";
 import type { ReactNode } from "react";
@@ -40,7 +40,7 @@ export function Review({
   });
   const consenting = useMutation({
     mutationFn: async (reviewed: ConsentReview) => {
-      const file = consentFileOf(await subject.consent(request, reviewed));
+      const file = toConsentFile(await subject.consent(request, reviewed));
       await writeSetting(consentSetting(file.query), file);
       onConsent?.(file);
     },

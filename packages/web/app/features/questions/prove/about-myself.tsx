@@ -1,6 +1,6 @@
 import type { Statement } from "@quorate/proofs";
 import {
-  offerFor,
+  findOffer,
   type PreparedQuery,
   type QueryClient,
   requestConsent,
@@ -118,7 +118,7 @@ function Ask({
   const offer =
     dataset.data === undefined
       ? undefined
-      : offerFor(dataset.data, statement.kind === "scorecard" ? "scorecard" : "sealed-answer");
+      : findOffer(dataset.data, statement.kind === "scorecard" ? "scorecard" : "sealed-answer");
   return (
     <Card title="Ask about yourself">
       <div className="stack">

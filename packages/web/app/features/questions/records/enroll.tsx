@@ -1,4 +1,4 @@
-import { readEnrolmentCode, type SubjectClient } from "@quorate/sdk/queries";
+import { parseEnrollmentCode, type SubjectClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { findPapersProblem, noPapers, PapersFields } from "../../../parts/papers-fields.tsx";
@@ -17,7 +17,7 @@ export function Enroll({
   const hasPapers = Object.values(papers).some((text) => text !== "");
   const problem = hasPapers ? findPapersProblem(papers) : undefined;
   const enrolling = useMutation({
-    mutationFn: () => subject.enrol({ code: readEnrolmentCode(code), ...(hasPapers ? { papers } : {}) }),
+    mutationFn: () => subject.enrol({ code: parseEnrollmentCode(code), ...(hasPapers ? { papers } : {}) }),
     onSuccess: onEnrolled,
   });
   return (
