@@ -3,8 +3,7 @@ import { hitLimit, identifyProgram } from "@quorate/sdk";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
-import { formatBytes } from "../../lib/format.ts";
-import { locale } from "../../lib/locale.ts";
+import { formatBytes, formatInteger } from "../../lib/format.ts";
 import { type Headings, summarize } from "../../parts/result.ts";
 import { ResultView } from "../../parts/result-view.tsx";
 import { Badge, Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
@@ -15,8 +14,6 @@ import styles from "./request.module.css";
 import { TriedTasks } from "./tasks/tried-tasks.tsx";
 import { describePreview } from "./try-words.ts";
 import type { useLiveRun } from "./use-live-run.ts";
-
-const wholes = new Intl.NumberFormat(locale);
 
 /** The free run in this browser. */
 export function ResultPane({
@@ -82,7 +79,7 @@ export function ResultPane({
               ) : undefined}
               {state.kind === "idle" && !hasRun && tasks !== undefined && tasks.tasks.length > 3 ? (
                 <p className="soft">
-                  Three of your {wholes.format(tasks.tasks.length)} inputs show what all of them take.
+                  Three of your {formatInteger(tasks.tasks.length)} inputs show what all of them take.
                 </p>
               ) : undefined}
               {cautions.map((words) => (
@@ -171,10 +168,10 @@ function Tried({
           <div className="stack">
             <Facts
               rows={[
-                ["Time here", `${wholes.format(Math.round(ended.usage.elapsedMs))} ms`],
+                ["Time here", `${formatInteger(Math.round(ended.usage.elapsedMs))} ms`],
                 ["Memory", formatBytes(ended.usage.memoryBytes)],
                 ["Output", `${formatBytes(ended.usage.outputBytes)} of ${formatBytes(outputLimit)}`],
-                ["Computing", `${wholes.format(ended.usage.fuel)} steps`],
+                ["Computing", `${formatInteger(ended.usage.fuel)} steps`],
               ]}
             />
             {ended.kind === "ok" ? output : undefined}

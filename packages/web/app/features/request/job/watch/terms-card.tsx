@@ -2,7 +2,7 @@ import { type JobFacts, ZERO_ADDRESS } from "@quorate/core";
 import type { JobView } from "@quorate/sdk";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../../../../connection/index.ts";
-import { formatDuration, shortHex } from "../../../../lib/format.ts";
+import { formatDuration, formatPercent, shortHex } from "../../../../lib/format.ts";
 import { Term } from "../../../../parts/term.tsx";
 import { Card, Facts, Hash, Moment } from "../../../../ui/index.ts";
 
@@ -45,13 +45,13 @@ export function TermsCard({
             <Term key="name" of="no-result-fee">
               No-result fee
             </Term>,
-            `${terms.calloutBps / 100} % of the price`,
+            `${formatPercent(terms.calloutBps / 10_000)} of the price`,
           ],
           [
             <Term key="name" of="spare">
               Standby fee
             </Term>,
-            `${terms.standbyBps / 100} % of the price`,
+            `${formatPercent(terms.standbyBps / 10_000)} of the price`,
           ],
           [
             <Term key="name" of="commitment">
