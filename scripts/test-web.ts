@@ -11,21 +11,29 @@ Tests the web app in Chromium with Playwright, against a local market with real 
 
   --only <pattern>        tests whose name matches
   --screenshots <folder>  writes a picture of every page, in both themes and at both widths
+  --readme                only retakes the README's screenshot
   --full                  has no effect: all tests run by default
 
 Chromium has to be on the PATH, or named by QUORATE_CHROMIUM.`;
 
-const { screenshots, only } = readOptions(USAGE, {
+const { screenshots, only, readme } = readOptions(USAGE, {
   full: { type: "boolean" },
   screenshots: { type: "string" },
   only: { type: "string" },
+  readme: { type: "boolean" },
 });
 const playwright = fileURLToPath(import.meta.resolve("@playwright/test/cli"));
-const filter = only === undefined ? [] : ["--grep", only];
+const pattern = readme ? "five clicks .*: desktop" : only;
+const filter = pattern === undefined ? [] : ["--grep", pattern];
 spawn(process.execPath, [playwright, "test", "--config", "test/e2e/web", ...filter], {
   cwd: root,
   stdio: "inherit",
-  env: { ...process.env, QUORATE_WEB_LOOKS: "all", ...(screenshots && { QUORATE_SCREENSHOTS: resolve(screenshots) }) },
+  env: {
+    ...process.env,
+    QUORATE_WEB_LOOKS: "all",
+    ...(screenshots && { QUORATE_SCREENSHOTS: resolve(screenshots) }),
+    ...(readme && { QUORATE_README_PICTURE: resolve(root, "docs/pictures/web-app.png") }),
+  },
 }).once("close", (code) => {
   process.exitCode = code ?? 1;
 });

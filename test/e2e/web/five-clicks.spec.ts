@@ -71,6 +71,12 @@ for (const size of ["desktop", "phone"] as const) {
     expect(dollars(5_000) - wallet, "what the contract took").toBe(held);
     expect(free, "what came back").toBe(returned);
     expect(dollars(5_000) - wallet - free, "what the job cost").toBe(likely);
+
+    await expect(page.getByText("Ada, Fola and Chloe win.")).toBeInViewport();
+    await expect(page.getByRole("button", { name: "Share" })).toBeInViewport();
+    await expect(page.getByRole("banner")).toContainText("4,717.50");
+    const path = process.env.QUORATE_README_PICTURE;
+    if (path) await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1240 } });
   });
 }
 
