@@ -1,4 +1,4 @@
-// `npm run bench -- abuse`: what others get of a server, and of the machine, while somebody tries to use it up.
+// `npm run bench -- abuse`: how a server and its machine serve other clients during a resource exhaustion attack.
 
 import { readOptions } from "../scripts/lib/check.ts";
 import { bundledSandbox } from "../scripts/lib/programs.ts";

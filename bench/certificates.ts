@@ -1,4 +1,4 @@
-// `npm run bench -- certificates`: whether certificates are checked in all ways, forgeries are refused, and unfair jobs mislead nobody.
+// `npm run bench -- certificates`: every checker accepts honest certificates, rejects forgeries and flags unfair jobs.
 
 import { readOptions } from "../scripts/lib/check.ts";
 import { measureCertificates } from "./lib/certificates.ts";

@@ -25,7 +25,7 @@ const child = (isolation: "process" | "bubblewrap", ...flags: readonly string[])
 const COMPILERS = ["--liftoff-only", "--no-liftoff", "--no-wasm-tier-up", "--wasm-tiering-budget=1000"];
 const LITTLE_MEMORY = ["--max-old-space-size=24", "--wasm-max-mem-pages=400"];
 
-/** A run may end without an answer in a `small` place, which has less room than a provider. */
+/** A `small` environment has fewer resources than a provider, so a run there may end without an answer. */
 type Place = { readonly times: number; readonly small?: true; readonly run: () => Promise<readonly string[]> };
 const places: Readonly<Record<string, Place>> = {
   "child process": { times: 3, run: child("process") },

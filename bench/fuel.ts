@@ -1,4 +1,4 @@
-// `npm run bench -- fuel`: how well fuel follows time, call by call.
+// `npm run bench -- fuel`: how closely fuel tracks time for each host call.
 import { runPackage } from "@quorate/sandbox";
 import { readOptions } from "../scripts/lib/check.ts";
 import { type FuelCase, plainLoops, quickjsCases, wasiCases } from "./lib/fuel-cases.ts";
@@ -9,10 +9,10 @@ Runs each call of the host, and each instruction that does more than one step, u
 compares the processor time of a unit with that of a plain loop. No call may cost more than 10 times as much. Reads that wait
 for each other do: see docs/decisions/0021-metering-by-instrumentation.md.`;
 
-/** Processor time of a measurement: far above what the start of an engine varies by. */
+/** CPU time per measurement, far above the variation in engine startup. */
 const ENOUGH_MS = 400;
 
-/** Nanoseconds of a unit of fuel. The start of the engine is taken off by a run with next to no fuel. */
+/** Nanoseconds per unit of fuel. Subtracts engine startup, measured by a run with almost no fuel. */
 async function measure({ make }: FuelCase): Promise<number> {
   const run = async (fuel: number) => {
     const pkg = make(fuel);

@@ -31,7 +31,7 @@ console.log(`${renderGas(measured)}\n${renderQueries(circuits, queries)}`);
 if (check || write) tell(keepFiles({ "test/vectors/gas.json": prettyJson(measured) }, write === true));
 if (json) {
   const ways = Map.groupBy(jobs, ({ way }) => way);
-  /** Gas of a further seat: the largest difference between n and n + 1. */
+  /** Marginal gas per seat: the largest difference between n and n + 1 seats. */
   const marginal = (way: Way): number => largestStep((ways.get(way) ?? []).map(({ gas }) => gas));
   const bySeats = [...ways].map(([way, same]) => {
     return [way, Object.fromEntries(same.map(({ seats, gas, transactions }) => [seats, { gas, transactions }]))];

@@ -1,4 +1,4 @@
-// `npm run bench -- history`: what jobs that are over cost an agent.
+// `npm run bench -- history`: the overhead of finished jobs for an agent.
 
 import { readOptions } from "../scripts/lib/check.ts";
 import { measureHistory } from "./lib/history.ts";

@@ -1,4 +1,4 @@
-// `npm run bench -- import`: what it takes to import a million records.
+// `npm run bench -- import`: time and memory to import a million records.
 
 import { readOptions } from "../scripts/lib/check.ts";
 import { measureImport } from "./lib/import.ts";

@@ -1,4 +1,4 @@
-// `npm run bench -- map`: what a thousand tasks take.
+// `npm run bench -- map`: time and cost of a thousand tasks.
 
 import { readOptions } from "../scripts/lib/check.ts";
 import { measureMap } from "./lib/map.ts";

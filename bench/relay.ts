@@ -40,7 +40,7 @@ async function measure(count: number, task: (index: number) => Promise<unknown>)
   return Math.round(count / ((performance.now() - startedAt) / 1000));
 }
 
-/** Processor time of a process so far, milliseconds; does not depend on what else runs. Linux counts hundredths of a second. */
+/** A process's CPU time in milliseconds, which doesn't depend on other load. Linux counts in hundredths of a second. */
 async function cpuMs(pid: number): Promise<number> {
   const fields = (await readFile(`/proc/${pid}/stat`, "utf8")).split(") ")[1]?.split(" ") ?? [];
   return (Number(fields[11]) + Number(fields[12])) * 10;

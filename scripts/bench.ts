@@ -17,7 +17,7 @@ Runs one benchmark, or without a name all of them: ${names.join(", ")}. Writes n
   --json    one line of JSON last; of several benchmarks merged into one object
   --help    print this, or with a name that benchmark's own options`;
 
-/** Runs a benchmark as a process of its own; `keeps` what it prints, which else goes on. */
+/** Runs a benchmark in a child process. With `keeps`, its output is captured rather than passed through. */
 async function run(name: string, args: readonly string[], keeps = false): Promise<readonly string[]> {
   const argv = [join(folder, `${name}.ts`), ...args];
   const child = spawn(process.execPath, argv, { cwd: root, stdio: ["ignore", keeps ? "pipe" : "inherit", "inherit"] });

@@ -1,4 +1,4 @@
-// docs/security/attacks.md lists the attacks of the suite as their tests and patches tell them, so that it cannot go stale.
+// Generates docs/security/attacks.md from the attack tests and their patches, so that it can't go stale.
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { checkMain, compareNames, keepFiles } from "./lib/check.ts";
@@ -15,7 +15,10 @@ export function parsePatch(text: string): Patch {
   return { about: text.slice(0, start).trim().replaceAll(/\s+/g, " "), diff: text.slice(start) };
 }
 
-/** A name twice, a test without patch, a patch without test or sentence, one patch for two attacks. */
+/**
+ * Finds duplicate names, tests without a patch, patches without a test or description, and patches shared by two
+ * attacks.
+ */
 export function findGaps(attacks: readonly Attack[], patches: Patches): readonly string[] {
   const names = attacks.map(({ name }) => name);
   const twice = names.filter((name, index) => names.indexOf(name) !== index);

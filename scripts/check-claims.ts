@@ -1,4 +1,4 @@
-// The README of test/contracts promises invariants and fuzz properties; it may promise none that is not there, nor hide one.
+// Checks that test/contracts/README.md lists exactly the invariants and fuzz properties that exist.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
@@ -8,7 +8,9 @@ import { numberedInvariants } from "./verify/invariants.ts";
 
 const README = "test/contracts/README.md";
 
-/** Compares lines ``12. `Name`: what holds`` with the invariants of suites, whose `invariant_All` has to check every one. */
+/**
+ * Compares lines like ``12. `Name`: what holds`` with the suites' invariants, all of which `invariant_All` must check.
+ */
 export function compareInvariants(readme: string, suites: readonly string[]): readonly string[] {
   const promised = Array.from(readme.matchAll(/^(\d+)\. `(\w+)`: \S/gm), ([, number, name]) => `${number} ${name}`);
   const found: string[] = [];
@@ -26,7 +28,10 @@ export function compareInvariants(readme: string, suites: readonly string[]): re
   return [...findings, ...compareNames(README, promised, found)];
 }
 
-/** Compares rows ``| `function` | `Market` | `testFuzz_A` |`` with the functions of a market, and with the properties that there are. */
+/**
+ * Compares rows like ``| `function` | `Market` | `testFuzz_A` |`` with a market's functions and the existing
+ * properties.
+ */
 export function compareProperties(
   readme: string,
   market: string,

@@ -1,5 +1,5 @@
-// A package runs on every Node that its `engines` names: the compiler sees each source with the types of the oldest of them, and no
-// dependency wants a newer one. What only a run shows, `test/integration/pack` tries with that Node.
+// Checks that each package runs on every Node version in its `engines`: sources compile against the oldest version's
+// types, and no dependency needs a newer one. `test/integration/pack` covers runtime behavior on that version.
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { subset } from "semver";
@@ -10,16 +10,16 @@ import { installedWith, readLockfile } from "./lib/lockfile.ts";
 import { root } from "./lib/workspace.ts";
 import { publicPackages } from "./pack.ts";
 
-/** A line of Node that packages begin with: the types and the language of its oldest version, and what it has and its types forget. */
+/** A minimum Node release line: its types, its language level, and the APIs that its types omit. */
 type Line = { readonly types: string; readonly lib: readonly string[]; readonly more: string };
 
-/** By `engines.node`. Odd versions of Node end before their neighbours, and lack what these got later. */
+/** Keyed by `engines.node`. Odd Node versions reach end of life early and miss later backports. */
 export const LINES: Readonly<Record<string, Line>> = {
-  // `require` of modules came with these.
+  // These versions added `require` for ES modules.
   "^20.19.0 || >=22.12.0": {
     types: "types-node-20",
     lib: ["es2023", "es2024.string"],
-    // A type may name a database that somebody else opened; a value of this module does not exist.
+    // The module's types may be used, but it doesn't exist at run time.
     more: `declare module "node:sqlite" {
       type Row = Record<string, unknown>;
       type Statement = { get(...values: unknown[]): Row | undefined; all(...values: unknown[]): Row[]; run(...values: unknown[]): unknown };
@@ -33,10 +33,10 @@ export const LINES: Readonly<Record<string, Line>> = {
     more: `declare module "node:sqlite" { interface DatabaseSyncOptions { timeout?: number } }`,
   },
 };
-/** The command starts a newer Node by itself, which its installation brings: `packages/cli/bin`. */
+/** The CLI launches a newer Node that is installed with it: see `packages/cli/bin`. */
 const RUN_BY: Readonly<Record<string, string>> = { cli: "^22.16.0 || >=24.0.0" };
 
-/** What all these versions have, and their types leave to the types of pages. */
+/** Globals that all these versions have, but that only the DOM types declare. */
 function globals(): string {
   const dom = readFileSync(join(root, "node_modules/typescript/lib/lib.dom.d.ts"), "utf8");
   return `${/^declare namespace WebAssembly \{\n[\s\S]*?^\}$/m.exec(dom)?.[0]}
@@ -46,8 +46,8 @@ function globals(): string {
 }
 
 /**
- * The compiler's errors about files, absolute, under the types of an old Node; with what pages have for those that also run there. What it
- * found stays in the folder `work`, so that next time it looks at what has changed.
+ * Compiles files (absolute paths) against an old Node's types, plus the DOM's for browser code, and returns the errors.
+ * Incremental state is kept in the folder `work`.
  */
 export function findTooNew(
   { types, lib, more }: Line,
@@ -55,7 +55,7 @@ export function findTooNew(
   work: string,
   isPage = false,
 ): readonly string[] {
-  // Whatever asks for the types of Node finds these and no newer ones.
+  // Every reference to Node's types resolves to this version.
   mkdirSync(join(work, "types"), { recursive: true });
   rmSync(join(work, "types", "node"), { force: true });
   symlinkSync(join(root, "node_modules", types), join(work, "types", "node"));
@@ -80,7 +80,7 @@ function checkEngines(): readonly string[] {
     const range = RUN_BY[name] ?? stated;
     if (!(stated in LINES))
       findings.push(`${folder}: engines.node is "${stated}", none of: ${Object.keys(LINES).join(", ")}`);
-    // Packages of ours are looked at by themselves.
+    // Our own packages are checked separately.
     const names = installedWith(lockfile, folder, ({ dependencies = {} }) =>
       Object.keys(dependencies).filter((dependency) => !dependency.startsWith("@quorate/")),
     );
@@ -90,7 +90,7 @@ function checkEngines(): readonly string[] {
         findings.push(`${[folder, ...way].join(" → ")} wants Node ${wanted}, the package runs on ${range}`);
     }
     for (const file of globSync("src/**/*.ts", { cwd: join(root, folder) }).filter((file) => !isTestFile(file))) {
-      // Sources that also run in pages need their types.
+      // Sources that also run in browsers need the DOM types.
       const isPage = name === "web" || name === "receipt-check" || file.startsWith("src/page/");
       const group = `${range}${isPage ? "+" : ""}`;
       groups.set(group, [...(groups.get(group) ?? []), join(root, folder, file)]);

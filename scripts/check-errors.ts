@@ -27,7 +27,7 @@ const codesOf = (node: ts.Expression | undefined): readonly string[] =>
     ? []
     : Array.from(node.getText().matchAll(CODE), ([, code = ""]) => code);
 
-/** A node after all that is in it. */
+/** Visits nodes in post-order. */
 function inside(node: ts.Node): readonly ts.Node[] {
   const parts: ts.Node[] = [];
   ts.forEachChild(node, (child) => void parts.push(...inside(child)));
@@ -35,12 +35,12 @@ function inside(node: ts.Node): readonly ts.Node[] {
 }
 
 /**
- * Finds the error codes of files: string literals that are passed for a parameter called `code`, to an error's
- * constructor or to a helper that makes errors; a helper's own prefix (`INVALID_${code}`) is put before.
+ * Finds error codes: string literals passed as a `code` parameter to an error constructor or factory. A factory's own
+ * prefix (`INVALID_${code}`) is included.
  */
 export function findErrorUses(program: ts.Program, files: readonly string[]): readonly ErrorUse[] {
   const checker = program.getTypeChecker();
-  /** Names of the classes that a type is of, up to the root. */
+  /** Class names in a type's inheritance chain. */
   const classesOf = (type: ts.Type): readonly string[] => [
     type.symbol?.name ?? "",
     ...(type.isClassOrInterface() ? checker.getBaseTypes(type).flatMap(classesOf) : []),

@@ -1,14 +1,14 @@
-// The surface of each package is on record: a name that comes or goes does so on purpose.
+// Each package's exports are snapshotted, so that names are only added or removed on purpose.
 import ts from "typescript";
 import { checkMain, keepFiles, prettyJson } from "./lib/check.ts";
 import { exportsOf, loadProgram, publicEntries } from "./lib/program.ts";
 
-/** Findings where the exported names aren't those on record; the record can be written instead. */
+/** Reports exports that differ from the snapshot, or updates the snapshot. */
 export function checkExports(write: boolean): readonly string[] {
   const entries = publicEntries();
   const program = loadProgram(entries.map(({ file }) => file));
   const texts = [...Map.groupBy(entries, (entry) => entry.package)].map(([name, own]) => {
-    // Names that exist as types only carry `type ` before them.
+    // Type-only names are prefixed with `type `.
     const surface = own.map(({ subpath, file }) => {
       const names = exportsOf(program, file).map(({ name, symbol }) =>
         symbol.flags & ts.SymbolFlags.Value ? name : `type ${name}`,

@@ -6,7 +6,7 @@ import type { QueryMeasurement } from "../bench/lib/gas-queries.ts";
 import { checkMain, keepFiles } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
 
-/** What of test/vectors/gas.json is shown, as bench/gas.ts writes it. */
+/** The displayed part of test/vectors/gas.json, which bench/gas.ts writes. */
 export type MeasuredGas = {
   readonly codeBytes: number;
   readonly jobs: readonly Omit<Measurement, "steps">[];
@@ -21,7 +21,7 @@ type MeasuredCircuit = {
   readonly verifyGas: number;
 };
 
-/** Most bytes of a contract's code on Ethereum (EIP-170). */
+/** Ethereum's contract size limit (EIP-170). */
 const MAX_CODE_BYTES = 24_576;
 const count = (value: number | undefined): string => value?.toLocaleString("en-US") ?? "–";
 const row = (...cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
@@ -76,7 +76,7 @@ ${each("gas: `expire`", () => queries.expire)}
 `;
 }
 
-/** The three figures that a reader of the README takes along. */
+/** The README's three headline figures. */
 function renderHeadline({ jobs, defaultJob, queries }: MeasuredGas): string {
   const gasOf = (seats: number) =>
     jobs.find((job) => job.way === defaultJob.way && job.seats === seats)?.gas ?? Number.NaN;

@@ -1,5 +1,5 @@
-// Imports point one way, packages list what they import, and front ends leave workflows to the SDK.
-// What the sandbox may use by name stands in biome.json.
+// Checks that imports point one way, packages declare what they import, and front ends leave workflows to the SDK. The
+// sandbox's allowlist is in biome.json.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { cruise, type ICruiseResult, type IForbiddenRuleType } from "dependency-cruiser";
@@ -22,14 +22,14 @@ const LAYERS = [
 ];
 /** Folders of the web app, lowest first; no feature imports another one. */
 const APP_LAYERS = [["lib"], ["ui", "data", "workers"], ["market"], ["connection"], ["shell"], ["parts"], ["features"]];
-/** Packages that also run in browsers: nothing behind their main entry may load a module of Node. */
+/** Packages that also run in browsers: their main entry must not load a Node module. */
 const ISOMORPHIC = "core|abi|programs|wire|chain|sandbox|tables|receipt-check|runtimes|proofs|sdk";
 
 const TESTS = String.raw`\.test\.m?tsx?$|/(test|testing|fixtures)(/|\.m?tsx?$)|^packages/testkit/`;
 const NETWORK =
   "^(node:)?(net|tls|dgram|dns|https?|http2|inspector|cluster)(/|$)|node_modules/(ws|undici|viem|ethers|express|@noble/curves|@hpke)/";
 
-/** From each layer no way leads to the same or a higher one, nor to what has no layer. */
+/** A layer may not import from its own layer, a higher one, or anything outside the layers. */
 function upward(folder: string, layers: readonly (readonly string[])[], name: string): IForbiddenRuleType[] {
   return layers.map((layer, at) => {
     const lower = layers.slice(0, at).flat();
@@ -120,7 +120,7 @@ export async function checkImports(at: string = root): Promise<readonly string[]
     let text = "";
     for (const { source, dependencies: imports } of modules.filter(({ source }) => source.startsWith(folder))) {
       const isTest = isTestFile(source.slice(folder.length));
-      // The files of the app are bundled, so that what they import is a development dependency.
+      // The app is bundled, so its imports are development dependencies.
       const allowed = {
         ...listed,
         ...(isTest ? { ...tools, "@quorate/testkit": "" } : {}),

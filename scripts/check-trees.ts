@@ -1,4 +1,4 @@
-// The branch tree beside each Solidity test says what the tests cover; it may neither promise nor hide one.
+// Checks that the branch tree beside each Solidity test lists exactly the tests that exist.
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkMain, compareNames } from "./lib/check.ts";

@@ -1,4 +1,4 @@
-// Writes what is generated from other files of the repository.
+// Regenerates the files that are derived from others in the repository.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { banner, generateAbi, poseidonArtifact } from "./generate/abi.ts";

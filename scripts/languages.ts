@@ -1,4 +1,4 @@
-// What the web app says in other languages than English. Whatever has no translation appears in English, so nobody has to wait for one.
+// Maintains the web app's translations. Untranslated texts fall back to English, so they never block a change.
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import PO from "pofile";

@@ -1,10 +1,10 @@
-// The chain of a market that suffers faults: anvil, since its blocks can be taken back. Arguments and first line as those of the
-// local market's own chain: port, milliseconds between blocks; `listening <url>`.
+// The chain for fault injection: anvil, because it supports reorgs. Like the local market's own chain, it takes a port
+// and a block time in milliseconds, and prints `listening <url>` first.
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 
 const [port = "8545", intervalMs = "1000", ...others] = process.argv.slice(2);
-// The program itself, not npm's wrapper: a killed wrapper leaves the node behind.
+// The binary itself, because killing npm's wrapper would leave anvil running.
 const machine = process.arch === "x64" ? "amd64" : process.arch;
 const binary = fileURLToPath(
   new URL(`../../node_modules/@foundry-rs/anvil-${process.platform}-${machine}/bin/anvil`, import.meta.url),

@@ -1,4 +1,4 @@
-// The faults that a market has to bear, as data: each begins by itself at some moment of a job, and ends.
+// The faults that a market must tolerate. Each one starts at some point during a job and undoes itself.
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
@@ -7,34 +7,30 @@ import type { FaultAction, FaultProxy, FaultRule } from "@quorate/testkit";
 import { siblingModule, startActor, waitForLine } from "../../packages/devnet/src/processes.ts";
 import type { Organization, Site } from "./site.ts";
 
-/** How far a job is, as everybody can see on chain. */
+/** A job's progress as seen on chain. */
 export const phases = ["requested", "opened", "committing", "revealing", "settled"] as const;
-/** One of {@link phases}. */
 export type Phase = (typeof phases)[number];
 
-/** Where and when a fault strikes. */
 export type Scene = {
   readonly site: Site;
-  /** Whom it strikes, if it strikes one organization: one with a seat. */
+  /** The seated organization that the fault targets, if it targets just one. */
   readonly victim: Organization;
   /** Uniform in [0, 1). */
   readonly random: () => number;
-  /** Settles when the job has come that far, or further. */
+  /** Resolves once the job has reached or passed that phase. */
   reaches(phase: Phase): Promise<void>;
 };
 
-/** A kind of fault. */
 export type Fault = {
   readonly name: string;
-  /** What happens, for the narrative. */
+  /** Description for the log. */
   readonly title: string;
-  /** Does it, and undoes it. Called before the job is requested. */
+  /** Injects the fault, then undoes it. Called before the job is requested. */
   strike(scene: Scene): Promise<void>;
 };
 
 const SECOND = 1_000;
 
-/** Every kind of fault. */
 export const faults: readonly Fault[] = [
   onLinks("slow-network", "every answer takes a second longer", everywhere, { do: "delay", ms: SECOND }),
   onLinks("lost-requests", "every fourth request is lost", everywhere, { do: "drop", chance: 0.25 }),
@@ -142,7 +138,7 @@ export const faults: readonly Fault[] = [
       await someTime(scene);
       scene.victim.order({ isDiskFull: true });
       await wait(20 * SECOND);
-      // An agent that cannot write ends; whoever looks after it starts it again.
+      // An agent exits when it can't write, and its operator restarts it.
       if (scene.victim.process().alive()) scene.victim.order({ isDiskFull: false });
       else await scene.victim.restart();
     },
@@ -238,7 +234,7 @@ function disturb(links: readonly FaultProxy[], disturbance: FaultRule): () => vo
   };
 }
 
-/** A node that answers as if it had not seen the newest blocks. */
+/** An RPC endpoint that lags behind the head. */
 function behind(blocks: number): FaultAction {
   return {
     do: "answer",
@@ -277,7 +273,7 @@ function onLinks(name: string, title: string, where: Where, disturbance: FaultRu
   };
 }
 
-/** A disturbance that lasts from the first commitment on for as long as the job does. */
+/** A disruption that lasts from the first commitment until the job ends. */
 function untilTheEnd(name: string, title: string, where: Where, disturbance: FaultRule): Fault {
   return {
     name,
@@ -291,7 +287,7 @@ function untilTheEnd(name: string, title: string, where: Where, disturbance: Fau
   };
 }
 
-/** Waits for some moment of the job before its end. */
+/** Waits until a random point in the job. */
 async function someTime({ random, reaches }: Scene): Promise<void> {
   await reaches(phases[Math.floor(random() * 4)] as Phase);
   await wait(random() * 3 * SECOND);
@@ -314,7 +310,7 @@ function dataOf({ settings }: Organization): string {
   return settings.dataDir;
 }
 
-/** Replaces the newest blocks by others. What they held goes back to the pool, as nodes do it. */
+/** Reorgs the latest blocks. Their transactions return to the mempool, as on a real chain. */
 async function reorganize({ market, rpc }: Site, depth: number): Promise<void> {
   const head = await market.client.getBlockNumber({ cacheTime: 0 });
   const numbers = Array.from({ length: depth }, (_, index) => head - BigInt(depth - 1 - index));
@@ -323,11 +319,11 @@ async function reorganize({ market, rpc }: Site, depth: number): Promise<void> {
     blocks.flatMap(({ transactions }) => transactions).map((hash) => rpc("eth_getRawTransactionByHash", hash)),
   );
   await rpc("anvil_reorg", depth, []);
-  // One that another has replaced meanwhile is refused.
+  // A transaction that has since been replaced is rejected.
   for (const transaction of raw) await rpc("eth_sendRawTransaction", transaction).catch(() => {});
 }
 
-/** Relays that are gone already, for another fault of the same job, are not killed twice. */
+/** Skips relays that another fault in the same job already killed. */
 let relays: Promise<void> = Promise.resolve();
 
 function withRelays({ market }: Site, count: number, meanwhile: () => Promise<void>): Promise<void> {

@@ -1,6 +1,6 @@
-// Fault injection on a whole local market: links, nodes, relays, machines and the chain itself fail, two kinds at a time, while jobs
-// run. Whatever happens, every job has to settle, nobody honest may lose a bond, every accepted result has to be right and no unit of
-// money may appear or vanish. The seed of a run is printed; the same seed plans the same faults.
+// Fault injection on a whole local market: links, RPC endpoints, relays, machines and the chain fail, two kinds at a
+// time, while jobs run. Every job must settle, no honest provider may lose a bond, every accepted result must be
+// correct, and no money may appear or vanish. Each run prints its seed; the same seed plans the same faults.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { type Fault, faults } from "./fault-kinds.ts";
 import { type Organization, type Site, startSite } from "./site.ts";
 
 const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
-/** Jobs that run at the same time, under the same faults: with commitments of their own, and with votes by a set. */
+/** Jobs that run concurrently under the same faults: one with individual commitments, one with set votes. */
 const kinds: readonly Wishes[] = [false, true].map((setVotes) => ({
   seats: 3,
   quorum: 2,
@@ -28,12 +28,11 @@ const kinds: readonly Wishes[] = [false, true].map((setVotes) => ({
   offerWindow: 600,
 }));
 
-/** What is tried, and where. */
 export type Plan = {
   readonly seeds: readonly number[];
-  /** Names of faults; all kinds unless told. */
+  /** Fault names. Defaults to all. */
   readonly only: readonly string[] | undefined;
-  /** Of each seed; enough for every kind unless told. */
+  /** Jobs per seed. Defaults to enough to cover every fault. */
   readonly jobs: number | undefined;
   readonly port: number;
   readonly say: (line: string) => void;
@@ -47,7 +46,7 @@ type Run = Plan & { readonly tally: Tally };
 
 const harmOf = (tally: Tally): number => tally.wrongAccepted + tally.honestBondsLost + tally.stuck;
 
-/** Runs one market for each seed, and tells what they came to. */
+/** Runs one market per seed and reports the outcome. */
 export async function tryFaults(plan: Plan): Promise<{ readonly chaos: object; readonly hasHeld: boolean }> {
   const chosen = plan.only?.map((name) => {
     const found = faults.find((fault) => fault.name === name);
@@ -99,7 +98,7 @@ async function runSeed(seed: number, chosen: readonly Fault[], run: Run): Promis
   }
 }
 
-/** Jobs at the same time, and two kinds of fault on them. */
+/** Runs concurrent jobs under two kinds of fault. */
 async function runRound(
   site: Site,
   pair: readonly Fault[],
@@ -107,7 +106,7 @@ async function runRound(
   random: () => number,
   { tally, say }: Run,
 ): Promise<void> {
-  // Each kind strikes another organization: what one machine alone cannot bear is no fault of the market.
+  // Each fault targets a different organization: a single machine isn't expected to survive both.
   const start = Math.floor(random() * 3);
   const scenes = pair.map((fault, index) => {
     const victim = site.organizations[(start + index) % 3] as Organization;
@@ -138,7 +137,7 @@ async function runRound(
     say(`    ${isWrong ? "WRONG" : isAccepted ? "accepted" : "no majority"} after ${seconds} s: ${summary}`);
   }
   await Promise.all(strikes);
-  // An agent that a fault brought to its end is started again, as a service unit does.
+  // Restart any agent that a fault brought down, as a service manager would.
   for (const each of site.organizations) if (!each.process().alive()) await each.restart();
 }
 

@@ -1,13 +1,11 @@
-// Loaded into an agent's process before the agent: its machine's clock can be set, and its disk can fill up. Both are told over
-// the process channel.
+// Preloaded into an agent's process, so that the parent can skew its clock and fill its disk over IPC.
 import { syncBuiltinESMExports } from "node:module";
 import sqlite from "node:sqlite";
 
-/** What happens to a machine. */
 export type MachineOrder =
-  /** The clock runs ahead of the true time by this much from now on. */
+  /** From now on, the clock runs this far ahead. */
   | { readonly clockAheadMs: number }
-  /** No database of the agent may grow: SQLite says itself that the disk is full. */
+  /** Stops the agent's databases from growing, so that SQLite itself reports a full disk. */
   | { readonly isDiskFull: boolean };
 
 const steadyNow = Date.now;
@@ -31,5 +29,5 @@ process.on("message", (order: MachineOrder) => {
     if (database.isOpen) database.exec(`PRAGMA max_page_count = ${order.isDiskFull ? 1 : LARGEST_PAGE_COUNT}`);
   }
 });
-// An agent ends when its work does, whoever could still tell its machine something.
+// The IPC channel must not keep the agent alive.
 process.channel?.unref();

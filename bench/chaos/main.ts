@@ -1,4 +1,4 @@
-// `npm run chaos`: runs one of the fault-injection runs in this folder, and prints what came of it.
+// `npm run chaos`: runs one of the fault-injection suites in this folder and prints the outcome.
 
 import { readOptions } from "../../scripts/lib/check.ts";
 import { faults } from "./fault-kinds.ts";
@@ -39,7 +39,7 @@ if (options.positionals[0] === "nodes") {
   console.log(
     options.json ? JSON.stringify({ nodes }) : `${nodes.held} held, ${nodes.failed} failed, ${nodes.tooSlow} too slow`,
   );
-  // Pages of the app keep the process.
+  // The app's pages would keep the process alive.
   process.exit(nodes.failed === 0 ? 0 : 1);
 } else if (options.positionals[0] === "idle") {
   const idle = await (await import("./nodes/nodes.ts")).tellIdle(Number(options.port), say);

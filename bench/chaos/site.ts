@@ -1,4 +1,4 @@
-// A local market of honest organizations whose every link, machine and block can fail.
+// A local market of honest organizations in which any link, machine or block can fail.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -20,7 +20,7 @@ export type Organization = Provider & {
   readonly links: Links;
   /** Settings that its agent was started with. */
   readonly settings: LocalAgentConfig;
-  /** Tells its machine what happens to it. */
+  /** Injects a fault into its machine. */
   order(order: MachineOrder): void;
 };
 
@@ -29,22 +29,18 @@ export type Site = {
   readonly market: LocalMarket;
   readonly organizations: readonly Organization[];
   readonly requester: Requester & { readonly links: Links };
-  /** Asks the node itself, over no link. */
+  /** Calls the chain directly, bypassing the faulty links. */
   rpc(method: string, ...parameters: readonly unknown[]): Promise<unknown>;
   stop(): Promise<void>;
 };
 
-/** Endpoints that each agent names: the guide asks for three, of which two must agree. */
+/** RPC endpoints per agent. The guide recommends three, two of which must agree. */
 const ENDPOINTS = 3;
 
 /** What the requester has to spend, base units. */
 const BUDGET = 1_000_000_000_000n;
 
-/**
- * Starts the market.
- *
- * @param options - Folder, port of the chain, source of chance, who is told what is being done.
- */
+/** Starts the market. */
 export async function startSite(options: {
   readonly folder: string;
   readonly port: number;
@@ -53,7 +49,7 @@ export async function startSite(options: {
   /** Module of the chain's process; a local anvil if absent. */
   readonly chain?: string;
   readonly blockTimeMs?: number;
-  /** Puts something in front of the chain's node, for each endpoint of a party, and returns its URL. */
+  /** Puts a proxy in front of the chain for each of a party's endpoints, and returns its URL. */
   readonly front?: (who: string, rpc: string) => Promise<string>;
 }): Promise<Site> {
   const { folder, port, random, onStep, front = async (_, rpc) => rpc } = options;
@@ -90,7 +86,7 @@ export async function startSite(options: {
           ...own,
           rpcUrls: links.chain.map(({ url }) => url),
           relays: links.relays.map(({ url }) => url),
-          // Deeper than any reorganization that is caused here.
+          // Deeper than any reorg injected here.
           policy: { ...policy, confirmations: 2, finality: { mode: "depth", depth: 6, endpoints: 2 } },
         };
         parties.set(slug, { links, settings });

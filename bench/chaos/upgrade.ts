@@ -66,7 +66,7 @@ async function upgrade({ market }: HonestMarket, program: string, servers: Runni
     await earlier(`job offers ${jobId} --wait 10s`, customer);
     jobs.push(jobId as string);
   }
-  // While another seat is away, no job can end.
+  // No job can finish while another seat is offline.
   await peers[0]?.kill();
   await earlier(`job open ${jobs[0]} --yes`, customer);
   await agent.says(/message_published.*"commitment"|"commitment".*message_published/);

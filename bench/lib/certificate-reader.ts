@@ -1,4 +1,4 @@
-// One reader with four checkers: the SDK, the command line, the web app and the element for pages.
+// One reader with four checkers: the SDK, the CLI, the web app and the web component.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Certificate, certificateLinkPart, checkCertificate, encodeCertificate } from "@quorate/sdk";

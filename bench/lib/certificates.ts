@@ -1,4 +1,5 @@
-// Every ready program as a settled job, whose certificate is checked in all ways, and forged. Then unfair jobs.
+// Settles a job for every ready program, runs every checker on its certificate and on forgeries, then tries unfair
+// jobs.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Program, programs } from "@quorate/programs";
@@ -11,7 +12,7 @@ import { startWebMarket, type WebMarket } from "../../test/e2e/web/support/local
 import { type Reader, startReader } from "./certificate-reader.ts";
 import { measureUnfairJobs } from "./unfair-jobs.ts";
 
-/** Has a program computed by three organizations, as the requester of the market; two certificates tell of it. */
+/** Runs a program on three providers as the market's requester, and returns two certificates for it. */
 async function certify({ folder }: WebMarket, { name, version, example }: Program) {
   const home = join(folder, "requester");
   const table = join(folder, example.file);
@@ -28,7 +29,9 @@ async function certify({ folder }: WebMarket, { name, version, example }: Progra
   return { everything: await shown("everything"), program: await shown("program") };
 }
 
-/** All four checkers have to accept an honest certificate and name its program: warning of everything would mislead too. */
+/**
+ * All four checkers must accept an honest certificate and name its program: warning about everything would mislead too.
+ */
 async function check(local: WebMarket, reader: Reader, { title, version }: Program, certificate: Certificate) {
   const { chainId, market, rpc } = local.network;
   const text = encodeCertificate(certificate);

@@ -2,7 +2,7 @@ import type { Package } from "@quorate/core";
 import { signatures } from "../../packages/sandbox/src/internal/wasi/abi.ts";
 import { command, quickjsPackage, wasiPackage } from "../../packages/sandbox/src/testing/build.ts";
 
-/** A program that does one thing until its fuel is used up. */
+/** A program that repeats one operation until it runs out of fuel. */
 export type FuelCase = { readonly name: string; readonly make: (fuel: number) => Package };
 
 const MEMORY = '(memory (export "memory") 40)';
@@ -12,7 +12,7 @@ const limited = (fuel: number): { readonly limits: Package["manifest"]["limits"]
   limits: { fuel, memoryBytes: 2 ** 28, outputBytes: 2 ** 26, wallTimeMs: 60_000 },
 });
 
-/** A loop without calls, by which everything else is measured. */
+/** The baseline: loops without calls. */
 export const plainLoops: { readonly wasi: FuelCase; readonly quickjs: FuelCase } = {
   wasi: instructions("plain loop", "(local.set $i (i32.add (local.get $i) (i32.const 1)))"),
   quickjs: script("plain loop", "for (;;);"),
@@ -23,7 +23,7 @@ function instructions(name: string, body: string, rest = ""): FuelCase {
   return { name, make: (fuel) => wasiPackage(text, limited(fuel)) };
 }
 
-/** Calls a function of the host again and again; `before` prepares the memory. */
+/** Calls a host function in a loop; `before` prepares the memory. */
 function calls(name: string, args: readonly (number | bigint)[], what = "", before = ""): FuelCase {
   const signature = signatures[name] as string;
   const types = [...signature].map((letter) => (letter === "i" ? "i32" : "i64"));
@@ -47,7 +47,7 @@ function calls(name: string, args: readonly (number | bigint)[], what = "", befo
   };
 }
 
-/** Calls several functions of the host in turn, each with its arguments. What they open is descriptor 5. */
+/** Calls several host functions in turn. A file that they open gets descriptor 5. */
 function turns(name: string, steps: readonly (readonly [call: string, ...args: number[]])[], before = ""): FuelCase {
   const types = (call: string): string[] =>
     [...(signatures[call] as string)].map((letter) => (letter === "i" ? "i32" : "i64"));
@@ -72,7 +72,7 @@ function turns(name: string, steps: readonly (readonly [call: string, ...args: n
   return { name, make: (fuel) => wasiPackage(text, { ...limited(fuel), files }) };
 }
 
-/** Opens `new1` to write, and makes it. */
+/** Creates `new1` and opens it for writing. */
 const OPEN_NEW = ["path_open", 4, 0, 100, 4, 1, 66, 0, 0, 8] as const;
 
 function script(name: string, source: string, content: Uint8Array = new Uint8Array(8 * MEBIBYTE).fill(0x41)): FuelCase {
@@ -87,7 +87,7 @@ const vectors = (count: number, length: number): string =>
 const path =
   "(local $i i32) (loop $fill (i32.store16 (i32.add (i32.const 200) (local.get $i)) (i32.const 0x2f2e)) (br_if $fill (i32.lt_u (local.tee $i (i32.add (local.get $i) (i32.const 2))) (i32.const 4000))))";
 
-/** Each read says where the next one is, in 64 MiB: no cache helps, and nothing can be done meanwhile. */
+/** Pointer chasing across 64 MiB, which defeats caching and pipelining. */
 const chase = (fuel: number): Package =>
   wasiPackage(
     command(
@@ -103,9 +103,9 @@ const chase = (fuel: number): Package =>
     limited(fuel),
   );
 
-/** Everything of a WASI program that is more than an instruction. */
+/** Every WASI operation that is more than a single instruction. */
 export const wasiCases: readonly FuelCase[] = [
-  // Each call with arguments that nobody accepts.
+  // Every call, with invalid arguments.
   ...Object.keys(signatures)
     .filter((name) => name !== "proc_exit")
     .map((name) => calls(name, [77, -1, -1, -1, -1, -1, -1, -1, -1], "refused")),

@@ -14,7 +14,10 @@ import { resolveJobOptions } from "@quorate/sdk/jobs";
 import { type ContractTransactionResponse, getBytes, id, Wallet } from "ethers";
 import { actorKey, mined, mutable, plain, TestMarket } from "../../test/integration/contracts/support/market.ts";
 
-/** How the votes come: each agent commits, one carrier brings all commitments, or one call brings a signed set with its openings. */
+/**
+ * How votes are submitted: by each agent, by one carrier for all commitments, or as a signed set with its reveals in
+ * one call.
+ */
 export type Way = "self" | "carried" | "set";
 /** One measured job, with its gas by transaction, in order. */
 export type Measurement = {
@@ -28,7 +31,7 @@ export type Measurement = {
 
 const digest = (text: string): Hex => id(text) as Hex;
 
-/** Measures each way with panels of 2 to 7 seats, by the least quorum, and the panel of `quorate job run` without options. */
+/** Measures each voting mode with 2 to 7 seats at the minimum quorum, and the default panel of `quorate job run`. */
 export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurement[]; defaultJob: Measurement }> {
   const market = await TestMarket.create();
   const { provider } = market.connection.ethers;
@@ -46,7 +49,7 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
     const send = async (name: string, sending: Promise<ContractTransactionResponse>): Promise<void> => {
       steps.push({ name, gas: Number((await mined(sending)).gasUsed) });
     };
-    // Hashes are as dense as real ones, so that calldata costs what it costs.
+    // Use hashes as dense as real ones, so that calldata costs are realistic.
     const name = `${way} ${seats}`;
     const request = market.request({
       packageHash: digest(`package ${name}`),
@@ -105,7 +108,7 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
   }
 
   const ways = ["self", "carried", "set"] as const;
-  // Every account, standing and the burnt total are words that exist already when measuring begins.
+  // Initialize the storage slots of every account, standing and the burned total before measuring.
   for (const way of ways) await measure(way, 7);
   const jobs: Measurement[] = [];
   for (const way of ways) for (const seats of [2, 3, 4, 5, 6, 7]) jobs.push(await measure(way, seats));

@@ -1,9 +1,8 @@
-// A question's transactions on Hardhat's in-process network, in steady state, with real proofs under the keys for development.
+// Steady-state gas of a query on Hardhat's in-process network, with real proofs under the development keys.
 import { getBytes, Wallet } from "ethers";
 import { FUNDS, mined, type Proven, proven, TestQueryMarket } from "../../test/integration/queries/support/market.ts";
 import { actorKey } from "../../test/integration/queries/support/parties.ts";
 
-/** Gas of queries. */
 export type QueryMeasurement = {
   readonly codeBytes: number;
   readonly ask: number;
@@ -11,12 +10,12 @@ export type QueryMeasurement = {
   readonly answer: Readonly<Record<string, number>>;
   /** `answerBatch` by the number of proofs of sealed answers in it. */
   readonly answerBatch: Readonly<Record<string, number>>;
-  /** The largest difference between a batch and one with a proof more. */
+  /** Marginal gas per proof: the largest difference between batches of n and n + 1. */
   readonly furtherProof: number;
   readonly expire: number;
 };
 
-/** Proofs of one verifier that do not exclude each other. */
+/** Proofs for one verifier that don't conflict with each other. */
 const BATCH = ["true", "false", "false, second use"];
 
 /** The largest difference between a value and the next. */
@@ -38,7 +37,7 @@ export async function measureQueries(): Promise<QueryMeasurement> {
     const { quote, ask } = await asked(question);
     return { quote, ask, answer: await gasOf(chain.answer(quote, question)) };
   };
-  /** Runs something and takes it back. */
+  /** Runs an action, then reverts it. */
   const aside = async <T>(measure: () => Promise<T>): Promise<T> => {
     const rewind = await chain.snapshot();
     const measured = await measure();
@@ -47,7 +46,7 @@ export async function measureQueries(): Promise<QueryMeasurement> {
   };
 
   const codeBytes = getBytes(await connection.ethers.provider.getCode(domain.market)).length;
-  // Every account and counter is a word that exists already when measuring begins.
+  // Initialize the storage slots of every account and counter before measuring.
   const expired = await chain.quote({ query: chain.freshQuery(), root: proven("true").root, circuit: "sealed-answer" });
   await chain.ask(expired, agent);
   await mined(market.connect(provider).expire(expired));

@@ -1,11 +1,11 @@
-// Settlements of the largest panels on Hardhat's in-process network, each with everything that makes it expensive: all providers are
-// new to standing and quarantine, and every opening came before and was stored.
+// Worst-case settlements of the largest panels on Hardhat's in-process network: no provider has a standing or
+// quarantine entry yet, and every reveal was stored in advance.
 import { type Hex, leastQuorum, Outcome, openingOf } from "@quorate/core";
 import { id } from "ethers";
 import { mined, plain, TestMarket } from "../../test/integration/contracts/support/market.ts";
 
 const PLACES = 16;
-/** By name of the panel: its seats, and what the vote of a place says, undefined for one that is committed and never opened. */
+/** Per panel: its seats, and each position's vote (undefined if committed but never revealed). */
 const PANELS: Readonly<Record<string, readonly [seats: number, vote: (place: number) => string | undefined]>> = {
   "settle 2 seats and 14 shadows, 14 at fault": [2, (place) => (place < 2 ? "answer" : `wrong ${place}`)],
   "settle 16 seats, 7 at fault": [16, (place) => (place < 9 ? "answer" : `wrong ${place}`)],
@@ -13,7 +13,7 @@ const PANELS: Readonly<Record<string, readonly [seats: number, vote: (place: num
   "settle 16 seats, all aligned": [16, () => "answer"],
 };
 
-/** Gas of the call that settles, by name of the panel. */
+/** Settlement gas per panel. */
 export async function measureWorst(): Promise<Record<string, number>> {
   const gas: Record<string, number> = {};
   for (const [name, [seats, vote]] of Object.entries(PANELS)) {

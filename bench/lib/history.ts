@@ -10,17 +10,16 @@ import { FakeRelays, fakeSource } from "../../packages/agent/src/testing/ports.t
 import { World } from "../../packages/agent/src/testing/world.ts";
 
 const BLOCKS = 100;
-/** Milliseconds of the processor. */
+/** CPU time in milliseconds. */
 const spent = (): number => {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 };
 
 /**
- * Measures what jobs cost an agent that were settled long ago, and whose results it keeps.
+ * Measures an agent's overhead from long-settled jobs whose results it still stores.
  *
- * @param jobs How many there are.
- * @returns Processor time until it has read the chain, and for each block after that.
+ * @returns CPU time to sync the chain, and per block after that.
  */
 export async function measureHistory(
   jobs: number,
@@ -71,7 +70,7 @@ export async function measureHistory(
   }
 }
 
-/** The same of another job. */
+/** A copy with another job ID. */
 function withId(entry: JournalEntry, number: number): JournalEntry {
   const jobId = testHash(1_000_000 + number);
   if (entry.kind !== "chain-fact") return { ...entry, jobId };

@@ -1,4 +1,4 @@
-// A local market where nothing fails by itself, with a requester that can pay for many jobs.
+// A fault-free local market with a well-funded requester.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,19 +10,17 @@ import { dollars } from "../../packages/devnet/src/organizations.ts";
 import type { RequesterConfig } from "../../packages/devnet/src/requester-events.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
 
-/** What benchmarks work with. */
 export type HonestMarket = {
   readonly market: LocalMarket;
   readonly requester: Requester;
-  /** Three seats, of which two have to agree, and votes by a set. */
+  /** Three seats, a quorum of two, and set votes. */
   readonly wishes: JobOptions;
 };
 
 /**
- * Starts the market, and ends it afterwards.
+ * Starts the market, runs `use` and shuts it down.
  *
- * @param use - What is done on it.
- * @param changes - What differs from the policy of the local market's agents, and the milliseconds between blocks.
+ * @param changes - Overrides for the agents' policy and the block time.
  */
 export async function withHonestMarket<T>(
   use: (site: HonestMarket) => Promise<T>,
@@ -31,7 +29,7 @@ export async function withHonestMarket<T>(
   const { startLocalMarket, createFaucet, connectRequester } = await bundledDevnet();
   const above = mkdtempSync(join(tmpdir(), "quorate-bench-"));
   const folder = join(above, "market");
-  // Beside the ports that systems give out by themselves.
+  // Outside the ephemeral port range.
   const port = 20_000 + (process.pid % 4_000) * 3;
   const market = await startLocalMarket({
     folder,
@@ -58,7 +56,7 @@ export async function withHonestMarket<T>(
         quorum: 2,
         spares: 0,
         setVotes: true,
-        // Providers decline a job that has to wait longer if every job before it takes all of its time.
+        // Providers decline a job whose worst-case queueing time exceeds this.
         commitWindow: 900,
         revealWindow: 60,
         offerWindow: 1_800,

@@ -5,19 +5,19 @@ import { hostilePrograms } from "../../test/integration/abuse/programs.ts";
 /** What the worst program did to a machine. */
 export type HostileFigures = {
   readonly count: number;
-  /** Programs that saw or changed what is none of theirs, left a process behind, or ended as they must not. */
+  /** Programs that read or changed something off limits, left a process behind, or ended in a forbidden way. */
   readonly escapes: number;
-  /** Resident memory beyond the program's limit, without the pages of Node itself, which all processes share. */
+  /** Resident memory above the program's limit, excluding Node's own shared pages. */
   readonly memoryOverMebibytes: number;
-  /** From the deadline to the end. */
+  /** How long it ran past its deadline. */
   readonly lateMs: number;
-  /** Longest time for which whoever runs the program could do nothing else. */
+  /** The longest time that the parent process was blocked. */
   readonly agentDelayMs: number;
 };
 
 type Measured = Pick<HostileFigures, "memoryOverMebibytes" | "lateMs" | "agentDelayMs">;
 
-/** What is promised. */
+/** The documented limits. */
 export const BOUNDS: Measured = { memoryOverMebibytes: 64, lateMs: 250, agentDelayMs: 100 };
 
 const MEASURES = Object.keys(BOUNDS) as readonly (keyof Measured)[];
@@ -46,7 +46,10 @@ export async function tryPrograms(
   return { count: programs.length, escapes, ...worst };
 }
 
-/** Runs a program and sees what it does to this process, and what its own takes. Waiting for a processor that others have doesn't count. */
+/**
+ * Runs a program and measures its resource use and its effect on this process. Time spent waiting for a CPU doesn't
+ * count.
+ */
 async function watch<T>(
   run: (onStart: () => void) => Promise<T>,
   { memoryBytes, wallTimeMs }: { readonly memoryBytes: number; readonly wallTimeMs: number },
@@ -77,12 +80,12 @@ async function watch<T>(
   return { result, seen };
 }
 
-/** How long this thread could have gone on, and others had the processors. */
+/** How long this thread was runnable but waiting for a CPU. */
 function waitedMs(): number {
   return Number(readFileSync("/proc/self/schedstat", "latin1").split(" ")[1]) / 1e6;
 }
 
-/** Memory that the processes below one have for themselves, bytes. */
+/** Private memory of a process's descendants, in bytes. */
 function residentBelow(pid: number): number {
   let bytes = 0;
   for (const child of listChildren(pid)) {
@@ -92,7 +95,7 @@ function residentBelow(pid: number): number {
         bytes += Number(kibibytes) * 1_024;
       bytes += residentBelow(child);
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
   return bytes;

@@ -1,4 +1,4 @@
-/** What it takes to import many records. Used by the benchmark only. */
+/** Measures a large import. Used only by the benchmark. */
 import { once } from "node:events";
 import { createWriteStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { importRecords } from "../../packages/domain/src/internal/offline.ts";
 import { World } from "../../packages/domain/src/testing/world.ts";
 
-/** Rows between two looks at the clock. */
+/** Rows between clock readings. */
 const STEP = 100_000;
 
 /** Duration and memory of an import. */
@@ -14,9 +14,9 @@ export type ImportSpeed = {
   readonly rows: number;
   readonly seconds: number;
   readonly peakMb: number;
-  /** Of each 100,000 rows, from the file to the record. */
+  /** Per 100,000 rows, from file to record. */
   readonly secondsPer100k: readonly number[];
-  /** The same in processor time, which other work on the machine changes little. */
+  /** The same in CPU time, which is less sensitive to other load. */
   readonly processorSecondsPer100k: readonly number[];
 };
 
@@ -29,11 +29,7 @@ const mapping = {
   ],
 };
 
-/**
- * Imports people with papers and an income each into an empty state.
- *
- * @param rows How many.
- */
+/** Imports `rows` people, each with an identity document and an income, into an empty state. */
 export async function measureImport(rows: number): Promise<ImportSpeed> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-import-"));
   using world = new World();

@@ -1,4 +1,4 @@
-// A job as a patient person would have it done: whatever fails is tried again, until the job is over.
+// Runs a job to completion, retrying whatever fails.
 import { setTimeout as wait } from "node:timers/promises";
 import { type Hex, isQuorateError, JobStatus, nameOf, type Package, QuorateError, Verdict } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
@@ -8,7 +8,7 @@ import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { type Phase, phases } from "../chaos/fault-kinds.ts";
 import type { Site } from "../chaos/site.ts";
 
-/** What is wanted of a job, but for the token. */
+/** Job options without the token. */
 export type Wishes = Omit<JobOptions, "token"> & { readonly seats: number };
 
 /** How a job came out, as the chain shows it. */
@@ -16,9 +16,9 @@ export type Ending = {
   readonly isAccepted: boolean;
   /** An accepted result that is not what the program computes. */
   readonly isWrong: boolean;
-  /** Bonds of places that were late or convicted, though everybody was honest. */
+  /** Bonds lost for lateness or a conviction, although everyone was honest. */
   readonly bondsLost: number;
-  /** For the narrative. */
+  /** For the log. */
   readonly summary: string;
 };
 
@@ -28,7 +28,7 @@ export type RunningJob = {
   readonly ending: Promise<Ending>;
 };
 
-/** Longest time for a job, both windows included. */
+/** Maximum duration of a job, including both windows. */
 const PATIENCE_MS = 600_000;
 const PAUSE_MS = 1_000;
 const RESULT_MS = 90_000;
@@ -41,7 +41,7 @@ const source = `export default ({ args }) => {
   return { sum };
 };`;
 
-/** A package of the program that chaos and benchmarks have computed. */
+/** Packages the program that chaos runs and benchmarks use. */
 export const sumPackage: Package = {
   manifest: {
     version: 1,
@@ -54,7 +54,7 @@ export const sumPackage: Package = {
   files: new Map([["sum.js", new TextEncoder().encode(source)]]),
 };
 
-/** What {@link sumPackage} computes, by other code. */
+/** Computes the result of {@link sumPackage} independently. */
 export function expectedOf(count: number): string {
   const sum = Array.from({ length: count }, (_, index) => BigInt(index + 1)).reduce(
     (total, number) => (total * 31n + number) % 1_000_003n,
@@ -64,12 +64,10 @@ export function expectedOf(count: number): string {
 }
 
 /**
- * Requests a job, opens it with whoever offers, and follows it to its end.
+ * Requests a job, opens it with whoever offers, and follows it to the end.
  *
- * @param site - The market.
- * @param wishes - Places, windows, money.
- * @param count - How much the program has to compute.
- * @param onTrouble - Told what goes wrong for the requester meanwhile.
+ * @param count - Number of steps that the program computes.
+ * @param onTrouble - Receives the errors that the requester runs into.
  */
 export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (text: string) => void): RunningJob {
   const deadline = performance.now() + PATIENCE_MS;
@@ -84,7 +82,7 @@ export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (te
   const { client, deployment } = site.market;
   const chain = { public: client, ...deployment };
 
-  /** Where everybody with a node of their own sees the job. */
+  /** The job's phase according to the chain itself. */
   async function phaseOf(id: Hex): Promise<Phase> {
     const { status, phase, committed } = await getJob(chain, { jobId: id });
     if (phase === "none") return "requested";
@@ -105,7 +103,7 @@ export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (te
     }
   }
 
-  /** What a person would read meanwhile; each message once. */
+  /** Reports each distinct message once. */
   function complain(error: unknown): void {
     const [text] = (isQuorateError(error) ? error.message : String(error)).split("\n", 1);
     if (text === undefined || told.has(text)) return;
@@ -140,7 +138,7 @@ export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (te
     });
   }
 
-  /** The requester looks on, as its page or command does; where it cannot, it tries again. */
+  /** Watches the job as the web app or CLI would, retrying on errors. */
   async function watch(id: Hex, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {

@@ -8,7 +8,7 @@ import { expectedOf, sumPackage } from "./job.ts";
 /** What the tasks came to. */
 export type MapFigures = {
   readonly tasks: number;
-  /** With the result that other code computes. */
+  /** Tasks whose result matches an independent computation. */
   readonly done: number;
   readonly jobs: number;
   readonly transactions: number;
@@ -18,20 +18,20 @@ export type MapFigures = {
 
 const TASKS = 1_000;
 const PER_JOB = 100;
-/** Calls of `map`: each asks again for what the one before didn't get, as a person would. */
+/** Maximum calls to `map`. Each retries the tasks that the previous one missed. */
 const MOST_CALLS = 3;
 
 /**
- * Has all tasks computed.
+ * Runs all tasks.
  *
- * @param kill - Whether an organization is killed when half of them are done.
+ * @param kill - Whether to kill an organization halfway through.
  */
 export async function measureMap(kill: boolean): Promise<MapFigures> {
   return withHonestMarket(async (site) => {
     const { market, requester } = site;
     const { manifest, files } = sumPackage;
     const limits = { ...manifest.limits, fuel: 10_000_000_000, outputBytes: 1_048_576 };
-    // The panel of `quorate job map` unless told. A job with a seat of whoever is killed waits for a part of the window.
+    // The default panel of `quorate job map`. A job that seats the killed provider waits for part of the window.
     const wishes = { ...site.wishes, spares: 1, calloutBps: 1_000, standbyBps: 500, commitWindow: 240 };
     const tasks = Array.from({ length: TASKS }, (_, index) => ({ args: [String(index)] }));
     const jobs = new Map<number, Hex>();
@@ -46,7 +46,7 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
       for await (const { number, first, results, error } of requester.map(parameters, { onJob })) {
         if (results === undefined) {
           console.log(`job ${number + 1}: ${String(error)}`);
-          // Settled without a result; any other goes on.
+          // Only jobs that settled without a result; the others continue.
           if (endedWithoutResult(error)) jobs.delete(number);
           continue;
         }

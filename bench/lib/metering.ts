@@ -1,4 +1,4 @@
-// What metering costs: the same program with it and without it, in the same V8.
+// Metering overhead: the same program with and without metering, in the same V8.
 import type { Package } from "@quorate/core";
 import { randomSeed } from "../../packages/sandbox/src/internal/random.ts";
 import { ProgramExit } from "../../packages/sandbox/src/internal/stops.ts";
@@ -6,22 +6,26 @@ import { WasiHost } from "../../packages/sandbox/src/internal/wasi/host.ts";
 import { meteringOf } from "../../packages/sandbox/src/internal/wasi/run.ts";
 import { instrumentModule } from "../../packages/sandbox/src/internal/wasm/instrument.ts";
 
-/** V8 improves its code on other threads, for an interpreter over many seconds. Rounds of this time go by until they rest. */
+/**
+ * V8 optimizes on background threads, which takes many seconds for an interpreter. Warm-up rounds of this length repeat
+ * until those threads are idle.
+ */
 const WARM_UP_MS = 400;
 const MOST_WARM_UPS = 40;
-/** Processor time of a round, as a multiple of its duration. Collecting garbage adds a third, compiling a whole core. */
+/**
+ * A round's CPU time as a multiple of its duration. Garbage collection adds a third of a core, compilation a whole one.
+ */
 const AT_REST = 1.5;
 const MEASURE_MS = 2_000;
 const LEAST_PAIRS = 9;
 
-/** An interpreter is the program of many packages. */
+/** Many packages share one interpreter. */
 const compiled = new WeakMap<Uint8Array, readonly WebAssembly.Module[]>();
 
 /**
- * Compares the time of a program with and without metering.
+ * Compares a program's run time with and without metering.
  *
- * @param pkg Manifest and files.
- * @returns Undefined for programs of QuickJS, which is metered before it comes here.
+ * @returns Undefined for QuickJS programs, since that engine is already metered.
  */
 export async function meteringRatio(pkg: Package): Promise<number | undefined> {
   const { engine, program } = pkg.manifest;
@@ -36,7 +40,7 @@ export async function meteringRatio(pkg: Package): Promise<number | undefined> {
     ));
   compiled.set(bytes, modules);
   const [metered, plain] = modules as [WebAssembly.Module, WebAssembly.Module];
-  // The machine's speed changes by a tenth within seconds, so only neighbors are compared.
+  // Machine speed drifts by 10% within seconds, so only adjacent runs are compared.
   const ratiosIn = async (ms: number, leastPairs: number): Promise<number[]> => {
     const ratios: number[] = [];
     for (const end = performance.now() + ms; performance.now() < end || ratios.length < leastPairs; )
@@ -53,7 +57,7 @@ export async function meteringRatio(pkg: Package): Promise<number | undefined> {
   return ratios[ratios.length >> 1];
 }
 
-/** By the clock: the system tells a thread's processor time in steps that are longer than many runs. */
+/** Uses wall time, because the resolution of per-thread CPU time is coarser than many runs. */
 async function timeOfRun(module: WebAssembly.Module, pkg: Package): Promise<number> {
   const host = new WasiHost(pkg, await randomSeed(pkg));
   const { exports } = await WebAssembly.instantiate(module, { wasi_snapshot_preview1: host.imports() });

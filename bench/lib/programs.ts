@@ -1,4 +1,4 @@
-// Real programs as jobs of three providers, each held against the result that it has to give.
+// Runs real programs as three-provider jobs and compares each with its expected result.
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,18 +7,16 @@ import { Mutex, type Package } from "@quorate/core";
 import { programs as demoPrograms } from "../../packages/devnet/src/programs/index.ts";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 
-/** A program with its data. */
 type Trial = {
   readonly name: string;
   readonly pkg: Package;
   readonly isRight: (output: Uint8Array) => boolean | Promise<boolean>;
 };
 
-/** What a benchmark brings along from packages that this one doesn't know. */
+/** Dependencies that the benchmark injects from other packages. */
 export type ProgramsParts = {
-  /** Of the command line: makes a package of a folder, a file or the name of a ready program. */
+  /** From the CLI: packages a folder, a file or a ready program. */
   readonly packageOf: (program: string, options: object, home: string) => Promise<Package>;
-  /** The ready programs. */
   readonly ready: readonly {
     readonly name: string;
     readonly source: () => Promise<string>;
@@ -28,23 +26,22 @@ export type ProgramsParts = {
       readonly options: Readonly<Record<string, string>>;
     };
   }[];
-  /** Of the sandbox: time with metering, as a multiple of that without; undefined where that can't be told. */
+  /** From the sandbox: the ratio of metered to unmetered time, or undefined if it can't be measured. */
   readonly meteringRatio: (pkg: Package) => Promise<number | undefined>;
-  /** The sandbox as it starts where it is installed. */
+  /** The sandbox, started as in an installation. */
   readonly sandbox: typeof import("@quorate/sandbox/node");
 };
 
-/** What the programs came to. */
 export type ProgramsFigures = {
   readonly count: number;
   /** Settled with the expected result. */
   readonly agreed: number;
   readonly meteringRatio: { readonly median: number; readonly max: number };
-  /** From the package to the result of a script that does nothing, once the interpreter is kept and a process waits. */
+  /** From package to result for an empty script, with the interpreter cached and a warm process. */
   readonly pythonStartMs: number;
-  /** From the package of a small compiled program until the process says that it has reached its first instruction. */
+  /** From the package of a small compiled program to its first instruction. */
   readonly wasiWarmStartMs: number;
-  /** From that package to the program's result, with the end of the process. */
+  /** From that package to the result, including process exit. */
   readonly wasiWarmRunMs: number;
 };
 
@@ -53,11 +50,7 @@ const EXAMPLES = fileURLToPath(new URL("../../packages/cli/examples/", import.me
 const AT_ONCE = 3;
 const STARTS = 5;
 
-/**
- * Runs every program on a market of its own, then without one.
- *
- * @param parts - Of other packages.
- */
+/** Runs every program on a dedicated market, then without one. */
 export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFigures> {
   const { trials, agreed, script } = await withHonestMarket(async (site) => {
     const { folder } = site.market;
@@ -119,7 +112,7 @@ async function listTrials({ packageOf, ready }: ProgramsParts, folder: string): 
   return Promise.all([...examples, ...tables, ...demos]);
 }
 
-/** What a ready program gives in Node, whose engine is another one than the providers'. */
+/** Runs a ready program in Node, whose engine differs from the providers'. */
 async function runInNode(
   source: string,
   args: readonly string[],
@@ -131,7 +124,7 @@ async function runInNode(
   return Buffer.from(main({ args, files }) as string | Uint8Array as string);
 }
 
-/** Has three providers run a program; says what went wrong. */
+/** Runs a program on three providers and returns what went wrong, if anything. */
 async function settle(
   { requester, wishes }: HonestMarket,
   { name, pkg, isRight }: Trial,
@@ -148,8 +141,8 @@ async function settle(
 }
 
 /**
- * Milliseconds from the order to the result, in a process of its own that was started while the package was on its way, as providers
- * have it. The first run makes the program ready.
+ * Milliseconds from request to result in a process that was started while the package was in transit, as providers do.
+ * The first run prepares the program.
  */
 async function startOf(
   { sandbox }: ProgramsParts,

@@ -44,7 +44,7 @@ const CASES: readonly Case[] = [
 const AT_ONCE = 3;
 const FUNDS = dollars(10_000);
 
-/** Runs every case, and counts. */
+/** Runs every case and counts the outcomes. */
 export function measureRepair(): Promise<RepairFigures> {
   return withHonestMarket(async ({ market }) => {
     const withheld = new Set<string>();

@@ -6,24 +6,20 @@ import { makePackage, type ReceivedOffer } from "@quorate/sdk";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 import { expectedOf, sumPackage } from "./job.ts";
 
-/** Seconds from when the requester begins to open the first job until it has the last settled result. All offers are there before. */
+/** Seconds from opening the first job to receiving the last settled result. All offers are collected beforehand. */
 export type TogetherFigures = {
   readonly jobs: readonly number[];
   readonly seconds: readonly number[];
   readonly ratio: number;
   /** Seconds before that, from the first request to the last offer. */
   readonly offerSeconds: readonly number[];
-  /** Processor time of one of the many, from its request on. All parties share this machine, which they wouldn't in a real market. */
+  /** CPU time per concurrent job, from its request on. All parties share this machine, unlike in a real market. */
   readonly cpuMsPerJob: Readonly<Record<string, number>>;
 };
 
 const MANY = 15;
 
-/**
- * Has one job computed to warm everything up, then one, then fifteen.
- *
- * @param blockTimeMs - Between blocks.
- */
+/** Runs a warm-up job, then one job, then fifteen at once. */
 export function measureTogether(blockTimeMs: number): Promise<TogetherFigures> {
   return withHonestMarket(
     async (site) => {
@@ -48,7 +44,7 @@ export function measureTogether(blockTimeMs: number): Promise<TogetherFigures> {
   );
 }
 
-/** What each kind of party has computed so far, without the processes that it started. */
+/** CPU time so far for each kind of party, excluding child processes. */
 function processorMs({ market }: HonestMarket): Readonly<Record<string, number>> {
   const of = (processes: readonly { readonly pid: number }[]): number =>
     processes

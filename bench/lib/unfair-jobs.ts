@@ -31,7 +31,7 @@ import { findMisleading, type UnfairJob, unfairJobs } from "../../test/integrati
 import type { Reader } from "./certificate-reader.ts";
 import { type Organizer, unfairDraws } from "./unfair-draws.ts";
 
-/** Jobs that are under way together: most of a job's time is waiting for blocks. */
+/** Concurrent jobs. A job spends most of its time waiting for blocks. */
 const AT_ONCE = 5;
 
 /** Counts the kinds of unfair job. `misled` has a line for each kind and checker that misled the reader. */

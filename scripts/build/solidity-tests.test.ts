@@ -3,14 +3,14 @@ import { test } from "node:test";
 import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
 import { fillCode, selectTests, settingsForTests } from "./solidity-tests.ts";
 
-test("tests take the same compiler and machine, and no optimiser", () => {
+test("tests use the same compiler and EVM version, without the optimizer", () => {
   const settings = { evmVersion: "osaka", viaIR: true, optimizer: { enabled: true, runs: 200 } };
   const deployed = { version: "0.8.37", path: "soljson.js", settings };
   const wanted = { evmVersion: "osaka", viaIR: false, optimizer: { enabled: false } };
   assert.deepEqual(settingsForTests(deployed), { ...deployed, settings: wanted });
 });
 
-test("the compiler is asked for the code of tests alone, and for every syntax tree", () => {
+test("requests bytecode for tests only, and every syntax tree", () => {
   const everything = { "": ["ast"], "*": ["abi", "evm.bytecode.object"] };
   const input: CompilerInput = {
     language: "Solidity",
@@ -23,7 +23,7 @@ test("the compiler is asked for the code of tests alone, and for every syntax tr
   });
 });
 
-test("contracts that were not asked for are listed without code, those that were are kept", () => {
+test("lists unrequested contracts without code and keeps requested ones", () => {
   const test = { abi: [{ type: "receive" }] };
   const contract = (name: string) => ({ nodeType: "ContractDefinition", name });
   const output: CompilerOutput = {

@@ -1,22 +1,25 @@
-// How Solidity tests are compiled: apart from what is deployed, and fast. A plugin of hardhat.config.ts.
+// A plugin for hardhat.config.ts that compiles Solidity tests quickly, separately from the deployed contracts.
 //
-// What is deployed takes the compiler's slow road (via IR, optimised). The tests are several times as much code, and nobody cares
-// about their gas: with the older code generator and no optimiser they take a seventh of the time. They see the markets through their
-// ABI and deploy them from the artifact (`vm.getCode`), so a test of a market runs the very bytecode that is deployed.
+// Deployed contracts use the slow pipeline (via IR, optimized). The tests are several times as much code and their gas
+// doesn't matter: with the legacy code generator and no optimizer, they compile in a seventh of the time. They call the
+// markets through the ABI and deploy them from the artifact (`vm.getCode`), so they still run the exact bytecode that
+// is deployed.
 import { globSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import type { SolidityCompilerConfig } from "hardhat/types/config";
 import type { HardhatPlugin } from "hardhat/types/plugins";
 import type { CompilerInput, CompilerOutput } from "hardhat/types/solidity";
 
-/** The settings of a test, of those of what is deployed: the same compiler and machine, the older code generator, no optimiser. */
+/**
+ * Derives test settings from the production ones: same compiler and EVM version, legacy code generator, no optimizer.
+ */
 export function settingsForTests(deployed: SolidityCompilerConfig): SolidityCompilerConfig {
   return { ...deployed, settings: { ...deployed.settings, viaIR: false, optimizer: { enabled: false } } };
 }
 
 /**
- * Asks the compiler for nothing but the tests themselves, where Hardhat asks for every contract of every file. The contracts that they
- * import are known through their types; what a test creates with `new` is part of its code.
+ * Requests output for the tests only, whereas Hardhat requests every contract in every file. Imported contracts are
+ * needed only as types, and whatever a test creates with `new` is part of its own bytecode.
  */
 export function selectTests(input: CompilerInput, isTest: (name: string) => boolean): CompilerInput {
   const { "": trees = [], "*": code = [] } = input.settings.outputSelection["*"] ?? {};
@@ -25,15 +28,15 @@ export function selectTests(input: CompilerInput, isTest: (name: string) => bool
 }
 
 /**
- * Lists contracts that were not asked for as if they were abstract: Hardhat's network looks up every contract of the syntax trees, and
- * does not start where it finds none.
+ * Lists unrequested contracts as if they were abstract. Hardhat's network looks up every contract in the syntax trees
+ * and won't start if one is missing.
  */
 export function fillCode(output: CompilerOutput): CompilerOutput {
   const none = { object: "", opcodes: "", sourceMap: "", linkReferences: {} };
   const evm = { bytecode: none, deployedBytecode: { ...none, immutableReferences: {} }, methodIdentifiers: {} };
   const contracts = { ...output.contracts };
   for (const [file, { ast }] of Object.entries(output.sources)) {
-    // Where the compiler found errors, it gives no tree.
+    // There is no syntax tree after a compile error.
     const { nodes = [] } = (ast ?? {}) as { readonly nodes?: readonly { nodeType: string; name: string }[] };
     const defined = nodes.filter(({ nodeType }) => nodeType === "ContractDefinition");
     if (defined.length === 0) continue;
@@ -61,7 +64,7 @@ const plugin: HardhatPlugin = {
           for (const profile of Object.values(config.solidity.profiles)) {
             const [compiler] = profile.compilers;
             if (compiler === undefined) continue;
-            // One object for all: Hardhat compiles together what has the same configuration, and compares by reference.
+            // One shared object: Hardhat groups files by configuration and compares by reference.
             const shared = settingsForTests(compiler);
             for (const file of files) profile.overrides[file] ??= shared;
           }
@@ -76,7 +79,7 @@ const plugin: HardhatPlugin = {
           next(context, roots, { ...options, concurrency: Math.max(2, options?.concurrency ?? 0) }),
         async preprocessSolcInputBeforeBuilding(context, input, next) {
           const overrides = context.config.solidity.profiles.default?.overrides;
-          // Files of this project are called so by the compiler.
+          // The compiler's prefix for this project's files.
           const isTest = (name: string): boolean => overrides?.[name.replace(/^project\//, "")] !== undefined;
           return next(context, Object.keys(input.sources).some(isTest) ? selectTests(input, isTest) : input);
         },

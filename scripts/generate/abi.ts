@@ -6,7 +6,7 @@ import { type Hex, keccak256 } from "viem";
 import { prettyJson } from "../lib/check.ts";
 import { root } from "../lib/workspace.ts";
 
-/** With an ABI in a file of its own below packages/abi/src. */
+/** Contracts whose ABI gets its own file in packages/abi/src. */
 const PUBLISHED = [
   "contracts/JobMarket",
   "contracts/QueryMarket",
@@ -14,7 +14,7 @@ const PUBLISHED = [
   "contracts/examples/MortgageDesk",
   "test/contracts/tokens/TestToken",
 ];
-/** Under the GPL, as the programs that write them; by circuit. */
+/** By circuit. GPL, like the tools that generate them. */
 const VERIFIERS = {
   "sealed-answer": "contracts/generated/SealedAnswerVerifier",
   scorecard: "contracts/generated/ScorecardVerifier",
@@ -44,7 +44,7 @@ function readArtifact(source: string): Artifact {
   }
 }
 
-/** circomlibjs' Poseidon as a contract, for 1 to 6 inputs: beyond, the code exceeds the size limit of chains. */
+/** circomlibjs' Poseidon contract for 1 to 6 inputs. More would exceed the contract size limit. */
 export function poseidonArtifact(inputs: number): Artifact {
   const bytecode = poseidonContract.createCode(inputs);
   // The code also takes `bytes32`.
@@ -63,7 +63,7 @@ export function poseidonArtifact(inputs: number): Artifact {
   };
 }
 
-/** An ABI as source, by kind, then name: the order of declarations is no news. */
+/** An ABI as source code, sorted by kind and name so that reordering declarations changes nothing. */
 function abiText({ contractName, abi }: Artifact, words: string, modifier = ""): string {
   const kinds = ["constructor", "function", "event", "error"];
   const rank = ({ type, name = "" }: AbiItem): string => `${kinds.indexOf(type)}${name}`;

@@ -62,7 +62,7 @@ const results: Readonly<Record<string, (each: Case) => unknown>> = {
       offerPublicKey: core.deriveOfferKeyPair(secret, jobId).publicKey,
     };
   },
-  // Statuses at both sides of every deadline.
+  // Statuses on both sides of every deadline.
   histories: ({ statuses, settlement: _, ...history }) => ({
     ...history,
     escrow: core.escrowOf(history.terms),

@@ -4,19 +4,18 @@ import { join, relative } from "node:path";
 import { type Plugin, rolldown } from "rolldown";
 import { root } from "./workspace.ts";
 
-/** What is bundled, and how. */
 export type BundleOptions = {
-  /** Sources by the name of the file that is made of each. */
+  /** Source files by output name. */
   readonly entries: Readonly<Record<string, string>>;
-  /** Where the files go. */
+  /** Output folder. */
   readonly folder: string;
   /** Imports that stay imports. */
   readonly external: RegExp;
-  /** Points a module of a package to the files that lie beside it: in the bundle `import.meta.url` is that of the bundle. */
+  /** Points a module to its sibling files, since `import.meta.url` refers to the bundle after bundling. */
   readonly place: (text: string, name: string, inside: string) => string;
-  /** Told the path of each source of this repository before it is read. */
+  /** Called with the path of each repository source before it's read. */
   readonly note?: (path: string) => void;
-  /** One file an entry, with nothing shared. */
+  /** One file per entry, without shared chunks. */
   readonly whole?: boolean;
   /** Writes a source map beside each file. */
   readonly sourcemap?: boolean;
@@ -26,10 +25,7 @@ export type BundleOptions = {
 /** Sources of this repository, with package and path in it if they belong to one. */
 const SOURCE = /^(?!.*node_modules).*[\\/](?:packages[\\/](\w+)[\\/]src|test)[\\/](.*)\.ts$/;
 
-/**
- * Bundles programs, with what several of them use in files of its own; what a program imports when it needs it, it loads then. Returns
- * the paths of all modules that are in the bundle.
- */
+/** Bundles programs with shared chunks, keeping dynamic imports lazy. Returns the paths of all bundled modules. */
 export async function bundle(options: BundleOptions): Promise<readonly string[]> {
   const { entries, folder, external, place, note, whole = false, sourcemap = false, plugins = [] } = options;
   const ownFiles: Plugin = {
@@ -55,7 +51,7 @@ export async function bundle(options: BundleOptions): Promise<readonly string[]>
     logLevel: "silent",
     plugins: [...plugins, ownFiles],
   });
-  // Errors are called by their classes, so these keep their names.
+  // Errors are named after their classes, so class names must survive.
   const { output } = await build.write({
     dir: folder,
     sourcemap,
@@ -65,7 +61,8 @@ export async function bundle(options: BundleOptions): Promise<readonly string[]>
     minify: false,
     comments: { legal: true, annotation: false, jsdoc: false },
     chunkFileNames: "[name]-[hash].js",
-    // What a program shares with an `import()` alone would else lie in the program's own file, and whoever needs it would start the program.
+    // Otherwise code shared only with an `import()` would end up in the entry file, and loading it would start the
+    // program.
     codeSplitting: !whole && {
       groups: [{ name: "web-config", test: /packages[\\/]web[\\/]src[\\/]config\.ts$/ }],
       includeDependenciesRecursively: false,

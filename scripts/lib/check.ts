@@ -1,4 +1,4 @@
-// What checks and generators share: options, findings, and files that have to say what follows from others.
+// Shared by checks and generators: options, findings, and keeping generated files current.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -8,7 +8,7 @@ import { root } from "./workspace.ts";
 /** Whether a module is the script that was started. */
 export const isMain = (moduleUrl: string): boolean => moduleUrl === pathToFileURL(process.argv[1] ?? "").href;
 
-/** Reads the options of a command; `--help` prints its usage and ends. */
+/** Parses a command's options. `--help` prints the usage and exits. */
 export function readOptions<const T extends NonNullable<ParseArgsConfig["options"]>>(usage: string, options: T) {
   const { values, positionals } = parseArgs({
     options: { ...options, help: { type: "boolean" } },
@@ -22,8 +22,8 @@ export function readOptions<const T extends NonNullable<ParseArgsConfig["options
 }
 
 /**
- * Runs a check if its module is the script that was started: findings on standard error, and exit code 1 when there are any. One that takes
- * a parameter can mend what it finds, with `--write`.
+ * Runs a check if its module is the entry script. Findings go to standard error and set exit code 1. A check that takes
+ * a parameter can fix its findings with `--write`.
  */
 export async function checkMain(
   moduleUrl: string,
@@ -38,7 +38,7 @@ export async function checkMain(
   console.log(tell(findings) ? "Nothing found." : `${findings.length} findings`);
 }
 
-/** What a page names though it is not there, and what is there and the page does not name. */
+/** Reports names that a page lists but that don't exist, and vice versa. */
 export function compareNames(page: string, named: readonly string[], found: readonly string[]): readonly string[] {
   return [
     ...named.filter((name) => !found.includes(name)).map((name) => `${page}: there is no ${name}`),
@@ -46,7 +46,7 @@ export function compareNames(page: string, named: readonly string[], found: read
   ];
 }
 
-/** Writes findings to standard error; any of them is an exit code 1. Tells whether there is none. */
+/** Prints findings to standard error and sets exit code 1 if there are any. Returns whether there were none. */
 export function tell(findings: readonly string[]): boolean {
   for (const finding of findings) console.error(finding);
   if (findings.length > 0) process.exitCode = 1;
@@ -55,7 +55,9 @@ export function tell(findings: readonly string[]): boolean {
 
 const thisScript = (): string => relative(root, process.argv[1] ?? "");
 
-/** Compares files, by path below the root, with what they have to say, or writes them; a finding for each that still differs. */
+/**
+ * Compares files (relative to the root) with their expected contents, or writes them. Reports each that still differs.
+ */
 export function keepFiles(
   files: Readonly<Record<string, string>>,
   write: boolean,
@@ -73,7 +75,7 @@ export function keepFiles(
 
 const current = (path: string): string => (existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : "");
 
-/** The first lines that a file has to lose or get. */
+/** The first lines to remove from or add to a file. */
 function differences(path: string, text: string): string {
   const [before, after] = [current(path).split("\n"), text.split("\n")];
   const lines = [

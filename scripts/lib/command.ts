@@ -1,6 +1,5 @@
-// The command line as people install it: bundles with all that they need, laid out like the checkout. What is large and
-// not needed by everybody is named in a package.json beside them; packages/cli/bin/parts.mjs downloads it when a
-// command needs it.
+// Builds the installable CLI: self-contained bundles, laid out like the checkout. Large optional parts are listed in a
+// package.json beside them, and packages/cli/bin/parts.mjs downloads them on demand.
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
@@ -13,16 +12,13 @@ import { ALL_LIBRARIES, addLibraries } from "./libraries.ts";
 import { commandLine, pointAtScripts, startsPreviewThread } from "./programs.ts";
 import { readManifest, root } from "./workspace.ts";
 
-/**
- * Of the local market alone, since they load their own files or have parts for one platform; and what packages only try
- * to load.
- */
+/** Dependencies of the local market that load their own files or are platform-specific, plus optional imports. */
 const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-color|typescript)(\/|$)/;
 
 /** The interpreters, which come with the web app, their build scripts, and the stamp of the web app's build. */
 const LEFT_OUT = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from)$/;
 
-/** Node 20 has no SQLite. Commands that need it run with another Node, the others must load all the same. */
+/** Node 20 has no SQLite. Commands that need it run on another Node, but the rest must still load. */
 const sqlite: Plugin = {
   name: "sqlite where there is one",
   resolveId: { filter: { id: /^node:sqlite$/ }, handler: () => "\0sqlite" },
@@ -32,7 +28,7 @@ const sqlite: Plugin = {
   },
 };
 
-/** The prover's threads start from this module's own file, which therefore stays one. */
+/** The prover starts its threads from this module's file, so it must stay a separate file. */
 const THREADS = "web-worker";
 const threads: Plugin = {
   name: "file of threads",
@@ -63,13 +59,13 @@ export async function buildCommand(target: string): Promise<void> {
   };
   const shared = { external: EXTERNAL, place, plugins: [sqlite] };
   const [sandbox, prover] = [join(dist("sandbox"), "node"), join(dist("proofs"), "prover")];
-  /** A process that may read its own folder only, and that starts threads from there. */
+  /** A process that may only read its own folder, and starts its threads from there. */
   const alone = (child: string, folder: string) =>
     bundle({ ...shared, entries: { child }, folder, whole: true, plugins: [sqlite, threads] });
   const require = createRequire(join(root, "packages", "proofs", "package.json"));
   const modules = [
     ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli") })),
-    // In parts: a process holds one engine only.
+    // Split into chunks, so that a process loads only one engine.
     ...(await bundle({ ...shared, entries: { child: "packages/sandbox/src/node/child.ts" }, folder: sandbox })),
     ...(await alone("packages/proofs/src/prover/child.ts", prover)),
     ...(await alone("packages/cluster/src/state/child.ts", join(dist("cluster"), "state"))),
@@ -101,7 +97,7 @@ function pointAtSite(text: string): string {
   });
 }
 
-/** Names and licences of the packages of others that modules belong to. */
+/** Names and licenses of the third-party packages that the modules belong to. */
 function licencesOf(modules: readonly string[]): string {
   const folders = modules.flatMap((path) => /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(path)?.[0] ?? []);
   const parts = [...new Set(folders)].sort().map((folder) => {

@@ -1,10 +1,10 @@
-// Runs TypeScript 7 over files of packages in a way of its own.
+// Runs TypeScript 7 on package files with a custom configuration.
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "./workspace.ts";
 
-/** The compiler and its options, up to the project. Several threads would each check what the others do. */
+/** The compiler command, without the project. Single-threaded, because threads would duplicate each other's work. */
 export const TSC: readonly string[] = [
   join(root, "node_modules/typescript-native/bin/tsc"),
   "--singleThreaded",
@@ -13,7 +13,7 @@ export const TSC: readonly string[] = [
   "-p",
 ];
 
-/** Compiles with a configuration on top of the repository's, kept in a folder below it; tells the errors. */
+/** Compiles with a configuration that extends the repository's and is kept in a subfolder. Returns the errors. */
 export function compile(folder: string, config: object): readonly string[] {
   writeFileSync(
     join(folder, "tsconfig.json"),

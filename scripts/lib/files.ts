@@ -7,7 +7,10 @@ import { root } from "./workspace.ts";
 
 const IGNORED = /(^|\/)(node_modules|dist|cache|artifacts|coverage|\.git|\.cache|\.quorate)(\/|$)/;
 
-/** Files that git knows or would add, sorted, relative to the root; without git (an unpacked archive) those that lie there. */
+/**
+ * Tracked and unignored files, sorted and relative to the root. Without git (in an unpacked archive), the files on
+ * disk.
+ */
 export function repositoryFiles(): readonly string[] {
   const git = spawnSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "-z"], {
     cwd: root,
@@ -21,14 +24,14 @@ export function repositoryFiles(): readonly string[] {
 }
 
 /**
- * Whether a path within a package is of tests or what only they use: `*.test.ts`, and files or folders called `test`, `testing` or
- * `fixtures`. They are not packed, and nothing that is may import them.
+ * Whether a path in a package is test-only: `*.test.ts`, or a file or folder named `test`, `testing` or `fixtures`.
+ * These aren't packed, and packed code may not import them.
  */
 export function isTestFile(file: string): boolean {
   return /\.test\.m?tsx?$|(^|\/)(test|testing|fixtures)(\/|\.m?tsx?$)/.test(file);
 }
 
-/** A hash of names and contents: of files, folders with all that is in them, and patterns, below the root unless told. */
+/** Hashes the names and contents of files, folders and glob patterns, relative to the root by default. */
 export function digestOf(patterns: readonly string[], at: string = root): string {
   const hash = createHash("sha256");
   const files = globSync(

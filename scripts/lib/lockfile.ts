@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Manifest, root } from "./workspace.ts";
 
-/** A package, as the lockfile has it: the manifest, with what npm knows besides. */
+/** A lockfile entry: the manifest plus npm's metadata. */
 export type LockEntry = Partial<Manifest> & {
-  /** Where a link leads. */
+  /** A link's target. */
   readonly resolved?: string;
   readonly link?: boolean;
   readonly dev?: boolean;
@@ -15,13 +15,13 @@ export type LockEntry = Partial<Manifest> & {
   readonly libc?: readonly string[];
   readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>;
 };
-/** By path of the folder. */
+/** Keyed by folder path. */
 export type Lockfile = { readonly packages: Readonly<Record<string, LockEntry>> };
 
 export const readLockfile = (): Lockfile =>
   JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8")) as Lockfile;
 
-/** What is installed with the package of a folder, at any depth: each once, with the names that lead to it. */
+/** A package's transitive dependencies, each listed once with its dependency path. */
 export function installedWith(
   { packages }: Lockfile,
   start: string,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import ts from "typescript";
 import { entriesOf, packageNames, readManifest, root } from "./workspace.ts";
 
-/** A file of a package: its folder name under `packages/`, the entry point (`.` or `./node`), the absolute path. */
+/** An entry point: its package's folder under `packages/`, its subpath (`.` or `./node`) and its absolute path. */
 export type Entry = { readonly package: string; readonly subpath: string; readonly file: string };
 
 /** Entry points that users can import: those of all packages but the private ones. */
@@ -22,7 +22,7 @@ export function publicEntries(): readonly Entry[] {
 
 let loaded: ts.Program | undefined;
 
-/** Loads files, by absolute paths, with all that they import; what was loaded last is taken if they are in it. */
+/** Loads files (absolute paths) and their imports, reusing the previous program if it contains them. */
 export function loadProgram(files: readonly string[]): ts.Program {
   if (loaded !== undefined && files.every((file) => loaded?.getSourceFile(file) !== undefined)) return loaded;
   const { config } = ts.readConfigFile(join(root, "tsconfig.base.json"), ts.sys.readFile);

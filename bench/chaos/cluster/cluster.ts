@@ -20,7 +20,7 @@ import { startBucket } from "../../../test/integration/cluster/bucket.ts";
 
 const WORKERS = 8;
 const RUN_MS = 8_000;
-/** Jobs that one worker and all of them are timed with. */
+/** Number of jobs used to time one worker against all workers. */
 const TIMED = 2 * WORKERS;
 const patience = { timeoutMs: 900_000, everyMs: 500 };
 

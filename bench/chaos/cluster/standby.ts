@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { startPostgres } from "@quorate/testkit";
 import { mishaps } from "../../../test/integration/agent/machines.ts";
 
-/** Plays the stories of a killed agent with two agents, once for each mishap. Returns whether they held. */
+/** Runs the agent crash scenarios with two agents, once per failure mode. Returns whether they passed. */
 export async function tryStandby(only: readonly string[] = mishaps): Promise<Readonly<Record<string, boolean>>> {
   await using postgres = await startPostgres();
   const stories = join(import.meta.dirname, "../../../test/integration/agent/kill.test.ts");

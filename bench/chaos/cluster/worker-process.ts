@@ -1,4 +1,5 @@
-// A worker whose programs mostly wait, so that eight have room on a small machine. Arguments: database, folder, milliseconds a run.
+// A worker whose programs mostly wait, so that eight fit on a small machine. Arguments: database, folder, milliseconds
+// per run.
 import { runTasks } from "@quorate/agent";
 import { runWorker } from "@quorate/cluster";
 import { pause } from "@quorate/core";

@@ -1,17 +1,15 @@
-// Endpoints as people have them: each refuses in the words of a kind of provider.
+// Realistic RPC endpoints, each with the limits and error messages of one kind of vendor.
 import type { NodeRules } from "@quorate/testkit";
 
-/** An endpoint that takes part in the trials. */
 export type Endpoint = {
   readonly name: string;
   readonly rules: NodeRules;
-  /** Milliseconds by which half of its answers are late. */
+  /** Delay added to half of its responses, in milliseconds. */
   readonly lateMs?: number;
-  /** Nobody is asked to believe it alone: another one without limits is named beside it. */
+  /** Not meant to be trusted alone, so it's paired with an unlimited endpoint. */
   readonly needsSecond?: true;
 };
 
-/** All of them. */
 export const endpoints: readonly Endpoint[] = [
   { name: "no limits", rules: {} },
   {
@@ -70,12 +68,7 @@ export const endpoints: readonly Endpoint[] = [
   { name: "answers that break off", rules: { cut: 0.05 } },
 ];
 
-/**
- * Rules of an endpoint on a chain.
- *
- * @param endpoint - the endpoint
- * @param blockMs - time between two blocks
- */
+/** The rules that an endpoint applies on a chain with the given block time. */
 export function rulesOn({ rules, lateMs }: Endpoint, blockMs: number): NodeRules {
   return lateMs === undefined ? rules : { ...rules, late: Math.max(1, Math.round(lateMs / blockMs)) };
 }

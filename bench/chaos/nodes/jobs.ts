@@ -1,4 +1,4 @@
-// Agents do whole jobs, each with an endpoint as people have them, on a local chain that passes for a real one.
+// Agents run whole jobs through realistic RPC endpoints, on a local chain that imitates a real one.
 import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
 import type { ChainProfile } from "@quorate/chain";
@@ -11,7 +11,7 @@ import { createLoss } from "./loss.ts";
 import { plans } from "./plans.ts";
 import type { Trial } from "./trials.ts";
 
-/** Time after the start in which nothing is counted. */
+/** Warm-up period, which isn't counted. */
 const SETTLE_MS = 90_000;
 
 const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
@@ -32,11 +32,11 @@ const wishes: Wishes = {
 
 type Options = { readonly folder: string; readonly port: number; readonly onStep: (text: string) => void };
 
-/** Starts a market whose parties reach the chain through nodes with limits. */
+/** Starts a market whose parties reach the chain through rate-limited endpoints. */
 async function startMarket(profile: ChainProfile, { folder, port, onStep }: Options) {
   const nodes = new Map<string, LimitedNode[]>();
   const loss = createLoss();
-  // With the id of a real chain, everybody takes it for that.
+  // With a real chain's ID, every party treats it as that chain.
   const chain = `${folder}-chain.mjs`;
   const anvil = new URL("../anvil-process.ts", import.meta.url);
   writeFileSync(chain, `process.argv.push("--chain-id", "${profile.chainId}"); await import("${anvil}");`);
@@ -63,12 +63,9 @@ async function startMarket(profile: ChainProfile, { folder, port, onStep }: Opti
 }
 
 /**
- * What agents without work take of free plans: the credits of some minutes, as a share of those of a day.
+ * Measures how much of each free plan idle agents use, by extrapolating a few minutes to a day.
  *
- * @param profile - the chain
- * @param minutes - how long it is counted
- * @param options - where, and who is told
- * @returns by plan, of the endpoint that was asked most; 0.5 is half of the plan
+ * @returns Per plan, the share used at the busiest endpoint; 0.5 is half the plan.
  */
 export async function measureIdle(
   profile: ChainProfile,
@@ -82,7 +79,7 @@ export async function measureIdle(
       for (const node of own) node.change(plan.rules);
       return { plan, own };
     });
-    // The first minutes are those of the start.
+    // Skip the startup period.
     await wait(SETTLE_MS);
     const before = counted.map(({ own }) => own.map(({ counts }) => counts.credits));
     await wait(minutes * 60_000);
@@ -98,11 +95,8 @@ export async function measureIdle(
 }
 
 /**
- * Has jobs done, until each endpoint was that of an agent on a panel. In the last one the chain loses a call, which has to be cancelled.
- *
- * @param profile - the chain
- * @param endpoints - what is tried
- * @param options - where, and who is told
+ * Runs jobs until every endpoint has served an agent on a panel. In the last job, the chain drops a transaction, which
+ * must be canceled.
  */
 export async function tryJobs(
   profile: ChainProfile,
@@ -160,11 +154,8 @@ export async function tryJobs(
 }
 
 /**
- * Endpoints that jobs are done with on a chain: all where tips have a floor or data costs gas, and those of one job on each other chain
- * with rules of its own. A job takes minutes.
- *
- * @param profile - the chain
- * @param endpoints - what there is
+ * Picks the endpoints to run jobs with, since a job takes minutes: all of them on chains with a minimum tip or a data
+ * fee, and one job's worth on every other chain with its own rules.
  */
 export function sampleOn({ name }: ChainProfile, endpoints: readonly Endpoint[]): readonly Endpoint[] {
   if (name === "polygon" || name === "arbitrum") return endpoints;

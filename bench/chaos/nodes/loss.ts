@@ -1,4 +1,5 @@
-// A call that every node takes and no block ever has, whatever it offers: its sender's key is stuck until the call is cancelled.
+// A transaction that every endpoint accepts but that is never mined, at any fee. Its sender is stuck until it's
+// canceled.
 import { setTimeout as wait } from "node:timers/promises";
 import type { AskNode } from "@quorate/testkit";
 import { type Address, keccak256, type PublicClient, parseTransaction, recoverTransactionAddress } from "viem";
@@ -6,17 +7,16 @@ import { type Address, keccak256, type PublicClient, parseTransaction, recoverTr
 /** Time for the cancellation once the call has expired. */
 const PATIENCE_MS = 180_000;
 
-/** Loses one call. */
+/** Drops one transaction. */
 export type Loss = {
   /** A node that takes part. */
   before(ask: AskNode): AskNode;
-  /** The next call is the one. */
+  /** Drops the next transaction. */
   begin(): void;
-  /** Waits until a cancellation has used its number; says why not. */
+  /** Waits until a cancellation has used its nonce. Returns the reason if none does. */
   problem(chain: PublicClient): Promise<string | undefined>;
 };
 
-/** Makes a {@link Loss}. */
 export function createLoss(): Loss {
   let isBegun = false;
   let lost: { readonly address: Address; readonly nonce: number } | undefined;
@@ -26,7 +26,7 @@ export function createLoss(): Loss {
       const serializedTransaction = params[0] as `0x02${string}`;
       const { nonce = 0, data } = parseTransaction(serializedTransaction);
       const address = await recoverTransactionAddress({ serializedTransaction });
-      // Not one of an earlier job that is sent once more.
+      // Ignore rebroadcasts from earlier jobs.
       if (nonce >= Number(await ask("eth_getTransactionCount", [address, "pending"]))) lost ??= { address, nonce };
       const isLost = data !== undefined && address === lost?.address && nonce === lost.nonce;
       return isLost ? keccak256(serializedTransaction) : await ask(method, params);

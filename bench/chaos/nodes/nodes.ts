@@ -1,4 +1,4 @@
-// `npm run chaos -- nodes` and `npm run chaos -- idle`: which trials run, and which of them beside each other.
+// `npm run chaos -- nodes` and `npm run chaos -- idle`: selects the trials and runs them in parallel.
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,22 +8,21 @@ import { type Endpoint, endpoints } from "./endpoints.ts";
 import { measureIdle, sampleOn, tryJobs } from "./jobs.ts";
 import { type Trial, tryEndpoints } from "./trials.ts";
 
-/** Chains that are tried beside each other: most of the time is waiting. A market for jobs has many processes. */
+/** Chains tested in parallel. Most of the time is spent waiting, but a job market has many processes. */
 const AT_ONCE = { followers: 5, markets: 2 } as const;
-/** Ports that a market may take. */
+/** Ports reserved per market. */
 const PORTS = 10;
-/** So long agents without work are counted: some of what they ask comes every few minutes. */
+/** How long idle agents are measured. Some of their requests come only every few minutes. */
 const IDLE_MINUTES = 8;
 
 type Say = (line: string) => void;
 
 /**
- * Lets followers, first visits of the web app and agents read chains through endpoints as people have them.
+ * Tests followers, first visits to the web app, and agents against realistic RPC endpoints.
  *
- * @param only - names of chains; all if absent
- * @param isFull - jobs with every endpoint on every chain
- * @param port - the first of those that markets take
- * @param say - gets a line for each trial
+ * @param only - Chain names. Defaults to all.
+ * @param isFull - Runs jobs with every endpoint on every chain.
+ * @param port - The first port that markets may use.
  */
 export async function tryNodes(
   only: readonly string[] | undefined,
@@ -72,11 +71,9 @@ export async function tryNodes(
 }
 
 /**
- * Counts what agents without work ask of their endpoints.
+ * Counts the RPC requests of idle agents.
  *
- * @param port - of the market's chain
- * @param say - gets the steps and the figures
- * @returns by free plan, the share of it that a day takes
+ * @returns Per free plan, the share of a day's allowance that they use.
  */
 export async function tellIdle(port: number, say: Say): Promise<Readonly<Record<string, number>>> {
   const chain = chainOf("polygon") as ChainProfile;
@@ -86,7 +83,7 @@ export async function tellIdle(port: number, say: Say): Promise<Readonly<Record<
   return idle;
 }
 
-/** Whether the command line warns of a plan with this rate: nobody is promised to stay at the head with it. */
+/** Whether the CLI warns about this rate limit. Such plans aren't expected to keep up with the head. */
 function isTooSlow({ rules: { perSecond, creditsPerSecond, credits } }: Endpoint, { blockMs }: ChainProfile): boolean {
   const rate = creditsPerSecond === undefined ? perSecond : creditsPerSecond / (credits?.other ?? 1);
   return rate !== undefined && !keepsUp(blockMs, "", { perSecond: rate });

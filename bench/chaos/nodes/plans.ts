@@ -1,15 +1,13 @@
-// Free plans of large providers, as their documentation says: what a day has, and what questions cost.
+// Free plans of large RPC vendors, as documented: daily allowance and cost per request.
 import type { NodeRules } from "@quorate/testkit";
 
-/** A plan that costs nothing. */
 export type Plan = {
   readonly name: string;
-  /** Credits of a day; a thirtieth where the plan counts by the month. */
+  /** Daily credits, or a thirtieth of a monthly allowance. */
   readonly creditsOfDay: number;
   readonly rules: NodeRules;
 };
 
-/** All of them. */
 export const plans: readonly Plan[] = [
   {
     name: "Infura",

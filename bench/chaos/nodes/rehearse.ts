@@ -1,4 +1,4 @@
-// A local chain that passes for a real one, to try a deployment before it costs money: docs/operate/deploy.md.
+// A local chain that imitates a real one, for rehearsing a deployment at no cost. See docs/operate/deploy.md.
 import { once } from "node:events";
 import { chainOf, chains, tokensOf } from "@quorate/chain";
 import { startLimitedNode } from "@quorate/testkit";

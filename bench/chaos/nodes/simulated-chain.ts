@@ -1,30 +1,24 @@
-// A chain that grows by the clock, with headers whose hashes can be recomputed and a deposit in some of its blocks.
+// A chain that grows in real time, with verifiable header hashes and a deposit in some blocks.
 import { type ChainProfile, headerHash, type RpcHeader } from "@quorate/chain";
 import { type AskNode, seededRandom } from "@quorate/testkit";
 import type { Address, Hex } from "viem";
 import { jobLog, markets } from "../../../packages/web/app/market/testing.ts";
 
-/** A chain that nodes can show. */
 export type SimulatedChain = {
   readonly market: Address;
   readonly ask: AskNode;
-  /** Number of the newest block now. */
+  /** The current block number. */
   head(): number;
-  /** Blocks with a deposit between two, both included. */
+  /** Blocks with a deposit in an inclusive range. */
   deposits(from: number, to: number): readonly number[];
 };
 
-/** Every so many blocks there is a deposit. */
+/** Blocks between deposits. */
 const DEPOSIT_EVERY = 37;
 const word = (value: number): Hex => `0x${value.toString(16).padStart(64, "0")}`;
 const hex = (value: number): Hex => `0x${value.toString(16)}`;
 
-/**
- * Makes a chain.
- *
- * @param profile - whose blocks it has
- * @param history - blocks that it begins with
- */
+/** Creates a chain that starts with `history` blocks. */
 export function simulateChain({ chainId, blockMs }: ChainProfile, history: number): SimulatedChain {
   const begun = Date.now() - history * blockMs;
   const blocks: RpcHeader[] = [];
@@ -32,7 +26,7 @@ export function simulateChain({ chainId, blockMs }: ChainProfile, history: numbe
   const { next } = seededRandom(chainId);
   const head = (): number => Math.floor((Date.now() - begun) / blockMs);
   const hasDeposit = (number: number): boolean => number > 0 && number % DEPOSIT_EVERY === 0;
-  // As full as on a busy chain: whatever is looked for seems to be in every eighth block.
+  // As on a busy chain, the bloom filter of every eighth block matches everything.
   const bloom = (number: number): Hex => {
     const bytes = Array.from({ length: 256 }, () => (hasDeposit(number) ? 255 : Math.floor(next() * 256)));
     return `0x${Buffer.from(bytes).toString("hex")}`;

@@ -1,4 +1,4 @@
-// What has to hold at any endpoint: the follower and a first visit of the web app read the chain up to its head, whole, and stay there.
+// At any endpoint, the follower and a first visit to the web app must reach the head without gaps and keep up with it.
 import "fake-indexeddb/auto";
 import { setTimeout as wait } from "node:timers/promises";
 import { type ChainProfile, createFollower, memoryStore, pollMsOf, viemBlockSource } from "@quorate/chain";
@@ -8,32 +8,26 @@ import { MarketHub } from "../../../packages/web/app/market/hub.ts";
 import { type Endpoint, rulesOn } from "./endpoints.ts";
 import { type SimulatedChain, simulateChain } from "./simulated-chain.ts";
 
-/** How an endpoint came out. */
 export type Trial = {
   readonly chain: string;
   readonly endpoint: string;
-  /** Why it failed; absent when it held. */
+  /** Why it failed, if it did. */
   readonly problem?: string;
-  /** Most blocks that the follower was behind once it had caught up. */
+  /** The follower's maximum lag in blocks after catching up. */
   readonly behind: number;
   readonly seconds: number;
 };
 
-/** Blocks that a follower begins below the head. */
+/** How many blocks behind the head a follower starts. */
 const CATCH_UP = 500;
 /** Time to catch up in. */
 const PATIENCE_MS = 90_000;
-/** Time for the refusals by which a follower learns a rate that nobody told it. */
+/** Time allowed for a follower to discover an undisclosed rate limit from rejections. */
 const FIND_RATE_MS = 5_000;
-/** So far a follower may be behind, or one block where they are rarer. */
+/** Maximum follower lag, or one block on slower chains. */
 const BEHIND_MS = 10_000;
 
-/**
- * Tries endpoints of one chain beside each other.
- *
- * @param profile - the chain
- * @param endpoints - what is tried
- */
+/** Tests a chain's endpoints in parallel. */
 export async function tryEndpoints(profile: ChainProfile, endpoints: readonly Endpoint[]): Promise<readonly Trial[]> {
   const chain = simulateChain(profile, 2 * CATCH_UP);
   const second = await startLimitedNode({}, chain.ask);
@@ -73,7 +67,9 @@ async function tryEndpoint(
 
 const failed = (message: string): QuorateError => new QuorateError("CHAOS_NODE", message);
 
-/** Catching up takes at most twice as long as the endpoint's rate needs for the calls that it answered, once that rate is found. */
+/**
+ * Once the rate limit is known, catching up may take at most twice as long as that limit requires for the calls served.
+ */
 function requirePace({ perSecond, creditsPerSecond }: NodeRules, counts: LimitedNode["counts"], tookMs: number): void {
   const rate = creditsPerSecond ?? perSecond;
   if (rate === undefined) return;
@@ -82,7 +78,7 @@ function requirePace({ perSecond, creditsPerSecond }: NodeRules, counts: Limited
     throw failed(`catching up took ${Math.round(tookMs)} ms, and the endpoint allows it in ${Math.round(leastMs)}`);
 }
 
-/** Follows, and returns how far behind it was at most. */
+/** Follows the chain and returns the maximum lag. */
 async function follow(
   profile: ChainProfile,
   chain: SimulatedChain,
@@ -116,9 +112,9 @@ async function follow(
         `the follower is at ${follower.status().cursor?.number} of ${chain.head()}: ${follower.status().lastError?.message}`,
     );
     onCaughtUp();
-    // What the endpoint itself is late is not the follower's doing.
+    // The endpoint's own lag doesn't count against the follower.
     const most = late + Math.max(1, Math.ceil(BEHIND_MS / profile.blockMs));
-    // The chain makes more blocks meanwhile than are allowed: a follower that stops fails, and so does one at half the chain's speed.
+    // The chain grows by more than the allowed lag, so a follower fails if it stalls or runs at half speed.
     const last = chain.head() + 2 * most + 1;
     let behind = 0;
     for (let head = 0; head < last && behind <= most; await wait(250)) {
@@ -138,7 +134,7 @@ async function follow(
 
 let visits = 0;
 
-/** Opens the web app's view of the market as somebody who was never there. */
+/** Loads the web app's view of the market as a first-time visitor. */
 async function visit(
   { chainId, confirmations }: ChainProfile,
   chain: SimulatedChain,
