@@ -1,8 +1,8 @@
 import type { Client, ClientConfig, Pool, PoolConfig } from "pg";
 
 /**
- * Connects to PostgreSQL with the TLS modes of `psql`, from the URL's `sslmode`. `prefer`, the default, encrypts if the server
- * can. `require` encrypts and believes any certificate, `verify-full` checks it.
+ * Connects to PostgreSQL with the TLS modes of `psql`, from the URL's `sslmode`. `prefer`, the default, encrypts if the
+ * server can. `require` encrypts and believes any certificate, `verify-full` checks it.
  *
  * A connection that breaks between two queries throws nothing: the next query tells.
  *

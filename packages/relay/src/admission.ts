@@ -34,9 +34,9 @@ const OWN_PLACES = 2;
 const ROOM_FOR_EXPECTED = 1.5;
 
 /**
- * The quotas. Nothing that was accepted is ever put out for something newer: whoever floods a pool runs into its own share of it and
- * leaves the rest to others. Room is kept for senders who are expected: the operator knows them, a profile names them, or they take
- * part in the job.
+ * The quotas. Nothing that was accepted is ever put out for something newer: whoever floods a pool runs into its own
+ * share of it and leaves the rest to others. Room is kept for senders who are expected: the operator knows them, a
+ * profile names them, or they take part in the job.
  *
  * @param db Database with the tables of `schema.ts`.
  * @param limits What the relay grants.

@@ -17,7 +17,8 @@ const unlessMissing = (error: NodeJS.ErrnoException): undefined => {
 };
 
 /**
- * Blocks as files. One is written to a temporary file, flushed, renamed, and its folder flushed: what was acknowledged is whole.
+ * Blocks as files. One is written to a temporary file, flushed, renamed, and its folder flushed: what was acknowledged
+ * is whole.
  *
  * @param dir Folder of the blocks.
  */

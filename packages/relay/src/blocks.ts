@@ -10,7 +10,9 @@ import type { Storage } from "./storage.ts";
 /** Blocks of a relay. */
 export type BlockStore = {
   /**
-   * Stores a block. Resolves once bytes and record are on disk. An upload of a block that is there makes it live longer.
+   * Stores a block. Resolves once bytes and record are on disk. An upload of a block that is there makes it live
+   * longer.
+   *
    * @returns True when it was not there before
    * @throws QuorateError `BLOCK_MISMATCH`, `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
    */

@@ -6,7 +6,9 @@ import { isDiskFull, type Logger } from "@quorate/core";
 /** Expired things that are removed of each sort before others have a turn. */
 const STEP = 1_000;
 
-/** Kept free on the disk, unless it is small: what has ended cannot be removed without writing to the database first. */
+/**
+ * Kept free on the disk, unless it is small: what has ended cannot be removed without writing to the database first.
+ */
 const RESERVE_BYTES = 8 * 1024 ** 2;
 /** Most of a small disk that is kept free. */
 const RESERVE_SHARE = 1 / 16;
@@ -29,7 +31,6 @@ export type Collector = {
  * Opens what needs room on the disk: on a full one, the room of the reserve.
  *
  * @param reserve Path of the file that holds room.
- * @param open Opens it.
  */
 export function openWithReserve<T>(reserve: string, open: () => T): T {
   try {

@@ -43,8 +43,8 @@ export type StartRelayOptions = RelayConfigInput & {
  * Starts a relay: opens or makes its folder, clears what a kill left behind, and listens.
  *
  * @param options Settings as in {@link RelayConfigInput}, clock and logger.
- * @throws FatalError `RELAY_CONFIG_INVALID`; `PORT_IN_USE` or `CANNOT_LISTEN`; `ALREADY_RUNNING` when another relay uses
- * the folder
+ * @throws FatalError `RELAY_CONFIG_INVALID`; `PORT_IN_USE` or `CANNOT_LISTEN`; `ALREADY_RUNNING` when another relay
+ *   uses the folder
  */
 export async function startRelay(options: StartRelayOptions): Promise<RunningRelay> {
   const { clock = systemClock, logger = silentLogger, middleware = (next) => next, ...input } = options;

@@ -1,6 +1,7 @@
 /**
- * Tables of a relay. `usage` counts live things by key and is kept by triggers, so that it can never differ from what it
- * counts: `t` totals, `s` by sender, `i` by source, `p` by topic and kind; for messages of strangers (0) and trusted senders (1).
+ * Tables of a relay. `usage` counts live things by key and is kept by triggers, so that it can never differ from what
+ * it counts: `t` totals, `s` by sender, `i` by source, `p` by topic and kind; for messages of strangers (0) and trusted
+ * senders (1).
  */
 export const migrations: readonly string[] = [
   `

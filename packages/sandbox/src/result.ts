@@ -1,6 +1,9 @@
 import type { FailureCause, ReportCode } from "@quorate/core";
 
-/** What a run used. Everything but `elapsedMs` and `peakMemoryBytes` of the process is counted by the engine and equal on every host. */
+/**
+ * What a run used. Everything but `elapsedMs` and `peakMemoryBytes` of the process is counted by the engine and equal
+ * on every host.
+ */
 export type Usage = {
   /** Instructions and host work counted by the engine, in units of fuel. */
   readonly fuel: number;

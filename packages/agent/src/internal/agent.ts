@@ -102,7 +102,10 @@ export type AgentStatus = {
   readonly lastBlockAt?: number;
   /** True when the follower is at the head of the chain. */
   readonly caughtUp: boolean;
-  /** Jobs of the last hour, by the chain's time, in which this provider has a place, and whose offer or vote was not made with this folder. */
+  /**
+   * Jobs of the last hour, by the chain's time, in which this provider has a place, and whose offer or vote was not
+   * made with this folder.
+   */
   readonly foreignJobs: number;
   /** Why no block becomes final; absent while all is well. */
   readonly standstill?: string;
@@ -141,7 +144,10 @@ const BONDS_LOOK_MS = 600_000;
 const FINALITY_POLL_MS = 1_000;
 /** The same without a job while all is well: nothing waits, but an endpoint that is away is better known before. */
 const IDLE_FINALITY_POLL_MS = 20_000;
-/** A job may take seconds: how long it tells of another copy of the folder, by the chain's time. None of them rests before. */
+/**
+ * A job may take seconds: how long it tells of another copy of the folder, by the chain's time. None of them rests
+ * before.
+ */
 const FOREIGN_S = REST_AFTER_S;
 /** Between looks at two jobs at rest, milliseconds. */
 const RESTING_PAUSE_MS = 200;
@@ -183,7 +189,9 @@ class ProviderAgent implements Agent {
   readonly #seats = { taken: 0, declined: 0 };
   /** Local time at which a request was last worth a look, milliseconds since the epoch. */
   #stirredAt = 0;
-  /** Whether the market may hold bonds of this provider: jobs are open then, also such that this folder doesn't know. */
+  /**
+   * Whether the market may hold bonds of this provider: jobs are open then, also such that this folder doesn't know.
+   */
   #hasBondsLocked = true;
 
   constructor(ports: AgentPorts) {
@@ -574,7 +582,9 @@ class ProviderAgent implements Agent {
     }
   }
 
-  /** Settled jobs are many and ask rarely: one after the other instead of a connection each, and the older the rarer. */
+  /**
+   * Settled jobs are many and ask rarely: one after the other instead of a connection each, and the older the rarer.
+   */
   async #watchRedeliveries(relays: RelayClient, signal: AbortSignal): Promise<void> {
     let lookedAt: ReadonlyMap<Hex, number> = new Map();
     while (!signal.aborted) {
@@ -625,7 +635,10 @@ class ProviderAgent implements Agent {
     return found;
   }
 
-  /** What speaks against a request even if everybody were rich and nothing were promised yet: costs no look at the chain. */
+  /**
+   * What speaks against a request even if everybody were rich and nothing were promised yet: costs no look at the
+   * chain.
+   */
   #judgePolicy(request: Request, requirements: Requirements): RequestJudgement["reasons"] | undefined {
     const { policy, provider, sandbox } = this.#ports;
     const judgement = judgeRequest(policy, request, requirements, {

@@ -104,8 +104,8 @@ const LONGEST_PAUSE_MS = 10_000;
 
 /**
  * Gets the answer of a place: unwraps the key, fetches and opens the package, runs it. Whatever prevents a computed
- * answer becomes a report with its code; only an abort makes it throw. Without the key of this place it waits for that: another
- * computer with a copy of this state may have made the offer, and its answer is paid.
+ * answer becomes a report with its code; only an abort makes it throw. Without the key of this place it waits for that:
+ * another computer with a copy of this state may have made the offer, and its answer is paid.
  *
  * @param input Job, own place, key, ports.
  * @throws The signal's reason.

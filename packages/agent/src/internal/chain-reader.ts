@@ -11,7 +11,9 @@ export type ChainReader = {
   locked?(token: Address, owner: Address): Promise<bigint>;
   /** Balance of an account in the token itself, base units. */
   tokenBalance(token: Address, owner: Address): Promise<bigint>;
-  /** What a provider allowed an agent for a token, as of a block, else the newest; `validUntil` is zero when nothing. */
+  /**
+   * What a provider allowed an agent for a token, as of a block, else the newest; `validUntil` is zero when nothing.
+   */
   authorization(provider: Address, agent: Address, token: Address, block?: number): Promise<Authorization>;
   /** Whether a job was ever opened, so that its request can't be opened again. It wasn't when absent. */
   wasOpened?(jobId: Hex): Promise<boolean>;
@@ -31,15 +33,18 @@ export type ChainReader = {
 /** Limits that a provider set for an agent. */
 export type Authorization = { readonly maxBond: bigint; readonly minCommitWindow: number; readonly validUntil: number };
 
-/** How long an answer about an authorization is used again: every message of a job asks for one. A slow node would be as late. */
+/**
+ * How long an answer about an authorization is used again: every message of a job asks for one. A slow node would be as
+ * late.
+ */
 const RECENT_MS = 500;
 
 /** `QuarantineState.Returnable` of `contracts/types/Standing.sol`. */
 const RETURNABLE = 2;
 
 /**
- * Reads what enough nodes say alike. Only the price of gas, which differs from node to node and has its cap in the outbox, comes from
- * the first that answers.
+ * Reads what enough nodes say alike. Only the price of gas, which differs from node to node and has its cap in the
+ * outbox, comes from the first that answers.
  *
  * @param clients One per endpoint, preferred first.
  * @param domain Market.

@@ -81,7 +81,10 @@ export function canDecline(view: View): boolean {
   return activeWindow(facts, own) !== undefined || roleOfPlace(facts.terms, own) === "spare";
 }
 
-/** Whether the panel was judged, and is not one to decline: a reorganisation can bring another one to a vote that is fixed. */
+/**
+ * Whether the panel was judged, and is not one to decline: a reorganisation can bring another one to a vote that is
+ * fixed.
+ */
 export function isPanelAccepted(view: View): boolean {
   return view.job.panel !== undefined && !(canDecline(view) && view.now < declineDeadline(view.facts, view.own));
 }
@@ -106,8 +109,8 @@ export function ownCommitment(view: View): Effect[] {
 }
 
 /**
- * When a place stops waiting for a carrier: at half of what remained when its vote was fixed. A shadow doesn't wait, because
- * nobody waits for it; nor does a vote that came late.
+ * When a place stops waiting for a carrier: at half of what remained when its vote was fixed. A shadow doesn't wait,
+ * because nobody waits for it; nor does a vote that came late.
  */
 function ownCommitTime(
   { terms, own }: View,
@@ -188,8 +191,8 @@ function availableCommitment(
 }
 
 /**
- * Whether a mined call of this agent has carried a place's commitment without effect: its agent's authorization has ended, say.
- * Carrying it again would burn gas at that place's will.
+ * Whether a mined call of this agent has carried a place's commitment without effect: its agent's authorization has
+ * ended, say. Carrying it again would burn gas at that place's will.
  */
 function isSpent({ job }: View, place: number): boolean {
   const last = job.transactions["carry-commitments"];

@@ -91,9 +91,10 @@ function at(job: JobState, block: Horizons["final"]): View["final"] {
 }
 
 /**
- * The newest horizon that shows the end of committing, of those that are good enough by now. Who never opens loses its bond for certain,
- * and who opens too early may be copied: so an opening waits for finality during half of the reveal window, then for the depth alone, and
- * in the last quarter for confirmations. It never leaves while an endpoint shows another chain as final.
+ * The newest horizon that shows the end of committing, of those that are good enough by now. Who never opens loses its
+ * bond for certain, and who opens too early may be copied: so an opening waits for finality during half of the reveal
+ * window, then for the depth alone, and in the last quarter for confirmations. It never leaves while an endpoint shows
+ * another chain as final.
  */
 function groundOf(job: JobState, horizons: Horizons, { revealAt }: StatusView, revealWindow: number): View["ground"] {
   const { head, confirmed, deep, final } = horizons;

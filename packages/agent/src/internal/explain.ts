@@ -57,7 +57,9 @@ const outcomeWords: Readonly<Record<number, string>> = {
   [Outcome.Report]: "a report",
 };
 
-/** The contract also accepts a failure or a report that providers agree on, and nobody should take that for a result. */
+/**
+ * The contract also accepts a failure or a report that providers agree on, and nobody should take that for a result.
+ */
 const endingWords: Readonly<Record<number, string>> = {
   [Outcome.Ok]: "The job is accepted",
   [Outcome.Failed]: "The job has no result: providers agreed that the program failed",
@@ -67,7 +69,6 @@ const endingWords: Readonly<Record<number, string>> = {
 /**
  * Tells what happened in a job and why it was paid or not.
  *
- * @param provider This provider.
  * @param entries The job's journal, in order.
  * @param format How amounts are written; in base units unless told.
  */

@@ -31,9 +31,15 @@ export type HorizonKeeper = {
 const KEPT = 8192;
 /** Longest wait for one answer about finality, milliseconds. */
 const ANSWER_MS = 10_000;
-/** Seconds of the chain that finality may be behind the policy's depth. Chains that finalize do it for many blocks at once, some rarely. */
+/**
+ * Seconds of the chain that finality may be behind the policy's depth. Chains that finalize do it for many blocks at
+ * once, some rarely.
+ */
 const LAG_S = { depth: 60, finalized: 3_600 } as const;
-/** Answers, or failures, in a row after which finality that is behind stands still: after a pause it needs some to catch up. */
+/**
+ * Answers, or failures, in a row after which finality that is behind stands still: after a pause it needs some to catch
+ * up.
+ */
 const PATIENCE = 10;
 
 /**

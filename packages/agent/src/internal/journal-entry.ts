@@ -68,7 +68,9 @@ export type JournalEntry =
   | EntryOf<"commitment-published", object>
   /** At least one relay has the commitment for a set. */
   | EntryOf<"set-commitment-published", object>
-  /** The vote guard holds the set of commitments that the agent votes by; `commitments` by place, zero for no member. */
+  /**
+   * The vote guard holds the set of commitments that the agent votes by; `commitments` by place, zero for no member.
+   */
   | EntryOf<"set-fixed", { readonly commitments: readonly Hex[] }>
   /** At least one relay has the signature over the set. */
   | EntryOf<"set-signature-published", object>

@@ -13,7 +13,8 @@ export type Reason = {
 export type PanelJudgement = { readonly stays: boolean; readonly reasons: readonly Reason[] };
 
 /**
- * Other providers that a policy knows. With `no-veto`, one for each seat of the quorum but its own is the least that a panel needs.
+ * Other providers that a policy knows. With `no-veto`, one for each seat of the quorum but its own is the least that a
+ * panel needs.
  *
  * @param policy Policy of the provider.
  * @param own Account of the provider.

@@ -23,13 +23,19 @@ export type RequestFacts = {
   readonly provider: Address;
   /** Free balance of the provider in the request's token, base units. */
   readonly free: bigint;
-  /** Bonds of the live offers that count, in the same token, base units: those to this requester and to requesters that the policy names. */
+  /**
+   * Bonds of the live offers that count, in the same token, base units: those to this requester and to requesters that
+   * the policy names.
+   */
   readonly promised: bigint;
   /** Number of live offers that count, in all tokens. */
   readonly liveOffers: number;
   /** Number of all live offers, also to strangers; `liveOffers` when absent. */
   readonly allOffers?: number;
-  /** Those of them that the same requester has: their number, and their bonds in the same token, base units; none when absent. */
+  /**
+   * Those of them that the same requester has: their number, and their bonds in the same token, base units; none when
+   * absent.
+   */
   readonly toRequester?: { readonly count: number; readonly promised: bigint };
   /** Whether the chain has seen this job open: nobody can open it again. It hasn't when absent. */
   readonly wasOpened?: boolean;
@@ -53,7 +59,9 @@ export type RequestFacts = {
   readonly packageBytes?: number;
 };
 
-/** Result of judging a request. `reasons` holds what speaks against it, or, if it takes it, one line with the figures. */
+/**
+ * Result of judging a request. `reasons` holds what speaks against it, or, if it takes it, one line with the figures.
+ */
 export type RequestJudgement =
   | {
       readonly takes: true;
@@ -73,7 +81,6 @@ const roleBits = { seat: Role.Seat, spare: Role.Spare, shadow: Role.Shadow } as 
 /**
  * The most that `open` can escrow for a request: every place at the price ceiling.
  *
- * @param request The request.
  * @returns Base units.
  */
 export function escrowBound(request: Request): bigint {
@@ -87,7 +94,8 @@ export function escrowBound(request: Request): bigint {
  *
  * @param policy Gas of a job, and the reserve.
  * @param jobs Jobs that are open or may be opened.
- * @param callbackGas Gas of their callbacks together: whoever settles pays for the callback, and each job may be the one.
+ * @param callbackGas Gas of their callbacks together: whoever settles pays for the callback, and each job may be the
+ *   one.
  * @param gasPrice Wei.
  * @returns Wei.
  */
@@ -142,7 +150,8 @@ export function judgeRequest(
     against("JOB_ALREADY_OPENED", "the job was opened before, and its request can't be opened again");
   const { toRequester = { count: 0, promised: 0n } } = facts;
   const isKnownRequester = policy.requesters.allow.includes(requester);
-  // Requests cost nothing. Whoever opens none of them must not hold the whole balance, and many such leave room for who is new.
+  // Requests cost nothing. Whoever opens none of them must not hold the whole balance, and many such leave room for who
+  // is new.
   const allOffers = facts.allOffers ?? facts.liveOffers;
   const holdsTooMuch =
     2 * toRequester.count >= policy.maxLiveOffers ||

@@ -63,8 +63,10 @@ export type Seen = { readonly request: Request; readonly requirements: Requireme
 
 /**
  * @param input `judgePolicy` gives the reasons that no fact of the chain can remove, before anybody is asked for facts;
- *   `judge` collects facts and applies the policy, and is told whether the requester has asked for nothing since; `offer` fixes the offer durably; `isKnown` tells whether the agent
- *   has done what it can for the job: offered lately, or seen it opened; `endingOffers` names requests whose offer is nearly over; `now` is chain time; `tick` resolves when there is reason to look at refused ones again.
+ *   `judge` collects facts and applies the policy, and is told whether the requester has asked for nothing since;
+ *   `offer` fixes the offer durably; `isKnown` tells whether the agent has done what it can for the job: offered
+ *   lately, or seen it opened; `endingOffers` names requests whose offer is nearly over; `now` is chain time; `tick`
+ *   resolves when there is reason to look at refused ones again.
  */
 export function createOfferDesk(input: {
   readonly domain: MarketDomain;

@@ -35,7 +35,6 @@ export type KnownJob = {
  *
  * @param dataDir Folder of the agent.
  * @param provider Account that the agent works for.
- * @param jobId Job.
  * @param format How amounts are written; in base units unless told.
  * @returns Undefined when the journal does not know the job.
  * @throws FatalError `JOURNAL_MISSING` when no agent ever ran on the folder.
@@ -138,8 +137,8 @@ function withJournal<R>(dataDir: string, read: (db: DatabaseSync) => R): R {
 }
 
 /**
- * What an agent with this configuration would do with a request, asked of chain and relays once, without the agent. What it has
- * offered and computes now is read from its journal.
+ * What an agent with this configuration would do with a request, asked of chain and relays once, without the agent.
+ * What it has offered and computes now is read from its journal.
  *
  * @param config Configuration, as `runAgent` takes it.
  * @param account Address of the agent's key, or the provider's own.

@@ -24,8 +24,8 @@ export type OwnSandbox = {
 const RETRY_MS = 60_000;
 
 /**
- * Runs every program in a process of its own, once a trial has shown that this works. When it stops working, trials begin
- * again.
+ * Runs every program in a process of its own, once a trial has shown that this works. When it stops working, trials
+ * begin again.
  *
  * @param options Mode, ceilings of a run, signal that ends the trials; another trial, run and pause, for tests.
  */

@@ -26,9 +26,9 @@ export type PeerPorts = {
 };
 
 /**
- * Turns a message from a relay into a message of the reducer, if it proves itself: a commitment or a set by a signature that
- * the market would accept, a commitment for a set by its sender, an opening by the commitment on chain or in the set that this agent signed. Everything else is
- * dropped; relays and senders are strangers.
+ * Turns a message from a relay into a message of the reducer, if it proves itself: a commitment or a set by a signature
+ * that the market would accept, a commitment for a set by its sender, an opening by the commitment on chain or in the
+ * set that this agent signed. Everything else is dropped; relays and senders are strangers.
  *
  * @param envelope Envelope of the job's topic, its own signature checked by the relay client.
  * @param facts Facts of the job at the newest block.
@@ -72,7 +72,8 @@ export async function checkPeerMessage(
         signature,
       );
       if (signer === undefined) return undefined;
-      // The market takes an agent that was in force after the opening, whatever came of it since. No reorganisation may change that.
+      // The market takes an agent that was in force after the opening, whatever came of it since. No reorganisation may
+      // change that.
       if (!(await mayAct(signer, provider, facts, facts.openedAt, ports))) return undefined;
       const block = ports.confirmedBlock;
       if (block === undefined || !(await mayAct(signer, provider, facts, facts.openedAt, ports, block))) return "later";

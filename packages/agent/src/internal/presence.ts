@@ -26,7 +26,8 @@ const RETRY_MS = 15_000;
 const PROFILE_LIFETIME_S = 30 * 86_400;
 
 /**
- * Shows the provider on relays: its profile, and a sign of life with its terms again and again. Nothing depends on it but being found.
+ * Shows the provider on relays: its profile, and a sign of life with its terms again and again. Nothing depends on it
+ * but being found.
  *
  * @param input Profile or what to sign, ports.
  * @param signal Ends it.

@@ -184,8 +184,8 @@ const OFFER_GRACE_S = 300;
 /** Reads the messages of a job for as long as it is wanted. */
 export async function followMessages(ports: PerformPorts, jobId: Hex, signal: AbortSignal): Promise<void> {
   const { relays, logger } = ports;
-  // Messages that may prove themselves later: openings that came before their commitments were seen, agents that are not
-  // confirmed. Few, and tried again with every message and block.
+  // Messages that may prove themselves later: openings that came before their commitments were seen, agents that are
+  // not confirmed. Few, and tried again with every message and block.
   let early: Envelope[] = [];
   const take = async (envelope: Envelope): Promise<boolean> => {
     const { jobs, horizons } = ports.state();

@@ -2,7 +2,8 @@
 const REDELIVERY_PAUSE_MS: readonly [shortest: number, longest: number] = [5_000, 60_000];
 
 /**
- * Pause between two looks at one job's topic for a request to send its result again: who lost a result asks soon, as a rule.
+ * Pause between two looks at one job's topic for a request to send its result again: who lost a result asks soon, as a
+ * rule.
  *
  * @param ageS Time since the settlement, seconds of the chain.
  * @returns A twentieth of it within bounds, milliseconds.

@@ -229,8 +229,9 @@ function insertFact(chain: readonly ChainFact[], fact: ChainFact): readonly Chai
 }
 
 /**
- * Facts go with their blocks; what the agent did itself stays true, above all its vote. When the opening itself is gone,
- * the job may come back with another panel: that one is judged anew, and messages that name a place are published anew.
+ * Facts go with their blocks; what the agent did itself stays true, above all its vote. When the opening itself is
+ * gone, the job may come back with another panel: that one is judged anew, and messages that name a place are published
+ * anew.
  */
 function rollBack(job: JobState, toBlock: number): JobState {
   const chain = job.chain.filter(({ block }) => block.number <= toBlock);

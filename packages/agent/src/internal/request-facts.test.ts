@@ -56,7 +56,8 @@ test("offers count for the same requester and for those whom the policy names, u
     offerTo(buildRequest({ nonce: 1n, bond: 30n })),
     offerTo(buildRequest({ nonce: 2n, bond: 40n }), 1_000),
     offerTo(buildRequest({ nonce: 3n, bond: 50n, requester: testAddress(9) })),
-    // The chain shows it open: what is locked in it is not in the free balance any more, and without a place nothing is.
+    // The chain shows it open: what is locked in it is not in the free balance any more, and without a place nothing
+    // is.
     { ...offerTo(buildRequest({ nonce: 4n, bond: 60n })), chain: openedElsewhere() },
   ];
   const state = { horizons: { head: block, final: block }, jobs: new Map(jobs.map((job) => [job.jobId, job])) };

@@ -42,7 +42,8 @@ export function liveOffers(
 }
 
 /**
- * Whether an offer is nearly over and its request is not: offers are short, and the next one comes before the last one ends.
+ * Whether an offer is nearly over and its request is not: offers are short, and the next one comes before the last one
+ * ends.
  *
  * @param job Job that was offered for.
  * @param now Timestamp of the newest block, unix s.

@@ -5,8 +5,8 @@ import { type AgentState, factsOf, type JobState, type ReducerSettings } from ".
 export const REST_AFTER_S = 3_600;
 
 /**
- * Jobs for which nothing is left to do but to keep the result: they leave memory until somebody asks for it, or its time is over. So an
- * agent costs the same however many jobs it has behind it.
+ * Jobs for which nothing is left to do but to keep the result: they leave memory until somebody asks for it, or its
+ * time is over. So an agent costs the same however many jobs it has behind it.
  *
  * @param state The agent's state.
  * @param settings How long results are kept.
@@ -27,7 +27,8 @@ export function jobsToRest({ jobs, horizons }: AgentState, settings: ReducerSett
 }
 
 /**
- * Whether a job waits for blocks to become final. Once its settlement is, it doesn't until it's time to rest or to be closed.
+ * Whether a job waits for blocks to become final. Once its settlement is, it doesn't until it's time to rest or to be
+ * closed.
  *
  * @param state The agent's state.
  * @param settings How long results are kept.

@@ -7,7 +7,6 @@ export type Duty = "commitments" | "promotion" | "openings" | "settlement" | "se
 /**
  * Order in which places take a duty of a job. Everybody computes the same one, nobody chooses it.
  *
- * @param jobId Job.
  * @param duty What is to be carried.
  * @param places Places that may take it.
  * @returns The places, first in turn first.

@@ -28,11 +28,14 @@ export type RunAgentPorts = {
   /** The agent's key, or the provider's own; instead of `config.keystore`. */
   readonly account?: KeyAccount;
   /**
-   * By default every program runs in a process of its own, isolated as `config.isolation` says. The agent tries that at its
-   * start, and offers nothing where it does not work.
+   * By default every program runs in a process of its own, isolated as `config.isolation` says. The agent tries that at
+   * its start, and offers nothing where it does not work.
    */
   readonly sandbox?: SandboxPort;
-  /** Whether `checkHost` has just shown that programs run on this machine, so that the agent needn't try that at its start. Default false. */
+  /**
+   * Whether `checkHost` has just shown that programs run on this machine, so that the agent needn't try that at its
+   * start. Default false.
+   */
   readonly isHostTried?: boolean;
   readonly logger?: Logger;
   readonly clock?: Clock;
@@ -190,7 +193,9 @@ async function accountOf({ keystore }: AgentConfig): Promise<KeyAccount> {
   throw configError("It has no key. Name its keystore file and passphrase.");
 }
 
-/** An agent can never withdraw, and never speaks for its provider: a policy that wants it needs the provider's own key. */
+/**
+ * An agent can never withdraw, and never speaks for its provider: a policy that wants it needs the provider's own key.
+ */
 function checkKey({ policy, provider, profile }: ReadConfig, account: KeyAccount): void {
   if (account.address.toLowerCase() === provider.toLowerCase()) return;
   if (policy.treasury.sweep.length > 0)

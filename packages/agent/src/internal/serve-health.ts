@@ -11,7 +11,10 @@ import { registerAgentMetrics } from "./metrics.ts";
 import type { OwnSandbox } from "./own-sandbox.ts";
 import type { ReadConfig } from "./read-config.ts";
 
-/** Longest time without a new block before the agent says that it is not ready, milliseconds. Without work it looks every 3 minutes. */
+/**
+ * Longest time without a new block before the agent says that it is not ready, milliseconds. Without work it looks
+ * every 3 minutes.
+ */
 const STALE_MS = 300_000;
 /** An agent that has read no block for so long is told where to look, milliseconds. */
 const QUIET_MS = 120_000;
@@ -20,8 +23,8 @@ const QUIET_MS = 120_000;
  * Serves health, readiness and metrics of an agent until aborted.
  *
  * @param config Where, if anywhere, and the policy.
- * @param agent The agent.
- * @param ports Chain, relays (a client with short timeouts), the account that pays for gas, what keeps programs from running, logger, clock.
+ * @param ports Chain, relays (a client with short timeouts), the account that pays for gas, what keeps programs from
+ *   running, logger, clock.
  * @param signal Ends it, also while it starts.
  */
 export async function serveHealth(
@@ -131,7 +134,10 @@ export async function serveHealth(
   return { healthUrl: server.url };
 }
 
-/** Names why the chain could not be read: the reason lies inside an error of viem, for example that too few nodes answer. */
+/**
+ * Names why the chain could not be read: the reason lies inside an error of viem, for example that too few nodes
+ * answer.
+ */
 function naming<T>(reading: Promise<T>): Promise<T> {
   return reading.catch((error: unknown) => {
     throw quorateErrorIn(error) ?? error;

@@ -29,8 +29,8 @@ export function isSameSet(a: readonly Hex[], b: readonly Hex[]): boolean {
 }
 
 /**
- * Until when a set is signed and openings are shown under it: the rest of the window is left to bring the set to the chain,
- * or else the commitments themselves.
+ * Until when a set is signed and openings are shown under it: the rest of the window is left to bring the set to the
+ * chain, or else the commitments themselves.
  *
  * @param facts Facts of the job.
  * @returns Unix s.
@@ -51,10 +51,12 @@ export function mayAgreeOnSet(view: View): boolean {
 }
 
 /**
- * Whether a seat votes the usual way, and this agent has signed no set. Waiting for that seat's signature would cost half of the
- * window. Without this agent's signature no set is complete and no opening is shown, so its commitment has nothing to protect.
+ * Whether a seat votes the usual way, and this agent has signed no set. Waiting for that seat's signature would cost
+ * half of the window. Without this agent's signature no set is complete and no opening is shown, so its commitment has
+ * nothing to protect.
  *
- * This must never turn false again while the commitment is being published: nothing that the seat sends later undoes it.
+ * This must never turn false again while the commitment is being published: nothing that the seat sends later undoes
+ * it.
  */
 function isSetBypassed({ job, confirmed, own, terms }: View): boolean {
   if (job.set !== undefined || job.peers.sets[own] !== undefined) return false;
@@ -64,9 +66,9 @@ function isSetBypassed({ job, confirmed, own, terms }: View): boolean {
 }
 
 /**
- * Until when the agent neither gives out a signed commitment nor commits on chain. Who has all signatures of a set and the
- * openings could else carry all commitments with another one of its own, and open them, in one transaction before the set. As
- * long as one seat has not committed, revealing does not begin: each seat protects its own opening.
+ * Until when the agent neither gives out a signed commitment nor commits on chain. Who has all signatures of a set and
+ * the openings could else carry all commitments with another one of its own, and open them, in one transaction before
+ * the set. As long as one seat has not committed, revealing does not begin: each seat protects its own opening.
  *
  * @param view The job.
  * @returns Unix s; zero when nothing holds it back.
@@ -85,8 +87,8 @@ function shownAt({ job, own }: View): number | undefined {
 }
 
 /**
- * Whether the opening may be shown to those who signed the set: no shadow that is no member can commit to a copy, and the commitment of a
- * seat is in no hands but its own.
+ * Whether the opening may be shown to those who signed the set: no shadow that is no member can commit to a copy, and
+ * the commitment of a seat is in no hands but its own.
  */
 function mayShow(view: View, set: readonly Hex[]): boolean {
   const { job, facts, own, terms } = view;
@@ -118,16 +120,16 @@ export function holdsSet(view: View): boolean {
 }
 
 /**
- * Whether a signature of this agent over a set for the present panel may be in others' hands. They can place that set after the agent
- * has declined, which burns its bond.
+ * Whether a signature of this agent over a set for the present panel may be in others' hands. They can place that set
+ * after the agent has declined, which burns its bond.
  */
 export function mayHaveSignedSet({ job, own, terms }: View): boolean {
   return job.peers.sets[own] !== undefined || (job.set !== undefined && job.set.termsHash === hashTerms(terms));
 }
 
 /**
- * Whether signing a set is safe, whenever the others place it. A set doesn't restart the reveal window, so it must not be able to give
- * this place a commitment after revealing has begun. Revealing waits for a seat, but not for a shadow.
+ * Whether signing a set is safe, whenever the others place it. A set doesn't restart the reveal window, so it must not
+ * be able to give this place a commitment after revealing has begun. Revealing waits for a seat, but not for a shadow.
  */
 function mayJoinSet({ job, facts, confirmed, own, terms }: View, commitment: Hex): boolean {
   // A reorg can still bring a decline that seemed too late, and a member that declined loses its bond.
@@ -220,7 +222,10 @@ function bringSet(
   });
 }
 
-/** The set that this agent would sign now: the one that it signed before, one that a member proposes, or its own proposal. */
+/**
+ * The set that this agent would sign now: the one that it signed before, one that a member proposes, or its own
+ * proposal.
+ */
 function setToSign(view: View, commitment: Hex): readonly Hex[] | undefined {
   const { job, facts, own, terms, settings } = view;
   if (!mayAgreeOnSet(view) || facts.declined.includes(own)) return undefined;
@@ -242,7 +247,8 @@ function setToSign(view: View, commitment: Hex): readonly Hex[] | undefined {
   // An older backup of this agent may not know what it signed; relays do.
   const [signed] = job.peers.sets[own] ?? [];
   if (signed !== undefined) return isSound(signed) ? signed.commitments : undefined;
-  // Once that commitment is confirmed, the set is bypassed. A signature now would bind this agent to half a window of waiting.
+  // Once that commitment is confirmed, the set is bypassed. A signature now would bind this agent to half a window of
+  // waiting.
   if (seats.some((seat) => facts.committed.includes(seat))) return undefined;
   const order = dutyOrder(job.jobId, "set", seats);
   const proposals = Object.values(job.peers.sets)

@@ -10,8 +10,8 @@ export type SharedBlocks = (cid: string, fetch: () => Promise<Uint8Array>) => Pr
 const MOST_BYTES = 2 ** 30;
 
 /**
- * Keeps public blocks in a folder, and puts out those that no job has named for longest. A disk that is full or broken costs time, never
- * a job: what can't be kept is asked for again.
+ * Keeps public blocks in a folder, and puts out those that no job has named for longest. A disk that is full or broken
+ * costs time, never a job: what can't be kept is asked for again.
  *
  * @param folder Made when missing.
  * @param mostBytes Of all blocks together.

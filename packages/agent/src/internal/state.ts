@@ -28,7 +28,10 @@ export type Horizons = {
   readonly head: BlockRef;
   /** Newest block with the policy's confirmations; absent while the chain is shorter. */
   readonly confirmed?: BlockRef;
-  /** Newest block with the policy's depth of finality; absent while the chain is shorter, or an endpoint shows another one as final. */
+  /**
+   * Newest block with the policy's depth of finality; absent while the chain is shorter, or an endpoint shows another
+   * one as final.
+   */
   readonly deep?: BlockRef;
   /** Newest block that is final by the policy on as many endpoints as it asks. */
   readonly final?: BlockRef;
@@ -57,7 +60,10 @@ export type TransactionRecord = {
 export type SetRecord = {
   /** By place, zero for places that are no members. */
   readonly commitments: readonly Hex[];
-  /** Hash of the terms that it is signed for: those on chain when it was fixed. Absent if a reorg had just removed the job. */
+  /**
+   * Hash of the terms that it is signed for: those on chain when it was fixed. Absent if a reorg had just removed the
+   * job.
+   */
   readonly termsHash?: Hex;
   readonly at: number;
 };
@@ -126,11 +132,7 @@ export const emptyState: AgentState = { jobs: new Map() };
 /** Nothing from relays. */
 export const noPeers: PeerMessages = { commitments: {}, setCommitments: {}, sets: {}, openings: {} };
 
-/**
- * State of a job before its first entry.
- *
- * @param jobId Job.
- */
+/** State of a job before its first entry. */
 export function emptyJob(jobId: Hex): JobState {
   return { jobId, chain: [], transactions: {}, redeliveries: 0, peers: noPeers };
 }
@@ -140,7 +142,6 @@ const folds = new WeakMap<readonly ChainFact[], Map<number, JobFacts | undefined
 /**
  * Facts of a job on the chain up to a block.
  *
- * @param job Job.
  * @param upTo Number of the last block that counts; everything when absent.
  * @returns Undefined when the job was not open then.
  */

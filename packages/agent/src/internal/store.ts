@@ -81,7 +81,8 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
     "INSERT INTO result VALUES (?, ?) ON CONFLICT (job_id) DO UPDATE SET bytes = excluded.bytes",
   );
   const removeResult = db.prepare("DELETE FROM result WHERE job_id = ?");
-  // What was deleted must not live on in the log; where somebody reads the database just now, the next entry tries again.
+  // What was deleted must not live on in the log; where somebody reads the database just now, the next entry tries
+  // again.
   let isLogged = false;
   const forget = (): void =>
     afterCommit(db, () => {

@@ -77,8 +77,8 @@ export function transact(
 }
 
 /**
- * How long a carrier waits for shadows once it has every weighted commitment, seconds. The chain does not wait for them: a
- * shadow that needs a moment longer than the seats could never show that it agrees.
+ * How long a carrier waits for shadows once it has every weighted commitment, seconds. The chain does not wait for
+ * them: a shadow that needs a moment longer than the seats could never show that it agrees.
  *
  * @param view The job.
  * @param known Commitments by place.

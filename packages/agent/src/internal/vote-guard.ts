@@ -18,7 +18,9 @@ export type Answer = {
   readonly resultHash: Hex;
 };
 
-/** A vote that is durable. Only a {@link VoteGuard} makes one, and everything that signs or opens a vote asks for one. */
+/**
+ * A vote that is durable. Only a {@link VoteGuard} makes one, and everything that signs or opens a vote asks for one.
+ */
 export type FixedVote = Vote & { readonly outcome: Outcome; readonly commitment: Hex };
 
 /** A set of commitments that is durable. Only a {@link VoteGuard} makes one, and signing one asks for it. */
@@ -33,7 +35,6 @@ export type VoteGuard = {
   /**
    * Makes an answer the vote of a job, for ever. Durable when it returns. The same answer again returns the same vote.
    *
-   * @param jobId Job.
    * @param answer Outcome and result hash.
    * @param seen Commitments of this provider for this job that the chain or a relay shows: what an older backup of this
    *   file may have forgotten.
@@ -41,13 +42,14 @@ export type VoteGuard = {
    */
   fix(jobId: Hex, answer: Answer, seen?: readonly Hex[]): FixedVote;
   /**
-   * Makes a set of commitments the one that the fixed vote is given by, for ever. Durable when it returns. The same set again
-   * returns the same.
+   * Makes a set of commitments the one that the fixed vote is given by, for ever. Durable when it returns. The same set
+   * again returns the same.
    *
    * @param jobId Job whose vote is fixed.
    * @param commitments By place, zero for places that are no members; that of the fixed vote once.
    * @param seen Sets of this job that relays show with a signature of this provider.
-   * @throws FatalError `SET_CONFLICT` when another set was fixed or seen before, `SET_MALFORMED` for a set without the vote.
+   * @throws FatalError `SET_CONFLICT` when another set was fixed or seen before, `SET_MALFORMED` for a set without the
+   *   vote.
    */
   fixSet(jobId: Hex, commitments: readonly Hex[], seen?: readonly (readonly Hex[])[]): FixedSet;
   /** The set of this job, or undefined when none was fixed. */
@@ -57,7 +59,6 @@ export type VoteGuard = {
   /**
    * Whether one of these commitments is that of an answer, under any salt that this agent gives.
    *
-   * @param jobId Job.
    * @param answer Outcome and result hash.
    * @param seen Commitments of this provider that the chain or a relay shows.
    */
@@ -102,12 +103,12 @@ export function assertFixed(vote: FixedVote): void {
  *
  * It owns its database, apart from all other state, so that restoring that state from a backup, or losing it, cannot
  * make the agent vote again: the next attempt meets the vote that is here. If this file itself is older than a vote
- * that already left, `seen` catches it: the salt follows from the agent's secret, the job id and the provider, so the same
- * answer has the same commitment, and any other answer differs from what was seen and is refused.
+ * that already left, `seen` catches it: the salt follows from the agent's secret, the job id and the provider, so the
+ * same answer has the same commitment, and any other answer differs from what was seen and is refused.
  *
  * @param db Database of its own, opened with WAL and `synchronous=FULL`.
- * @param input `saltOf` derives 32 bytes from the agent's secret and the job id (`deriveSalt`); `provider` and `domain` are
- *   bound into salt and commitment.
+ * @param input `saltOf` derives 32 bytes from the agent's secret and the job id (`deriveSalt`); `provider` and `domain`
+ *   are bound into salt and commitment.
  */
 export function createVoteGuard(
   db: DatabaseSync,
@@ -157,7 +158,9 @@ export function createVoteGuard(
     return vote;
   };
 
-  /** The vote that an answer makes: as it is made now, then as earlier versions made it, whose votes may be open still. */
+  /**
+   * The vote that an answer makes: as it is made now, then as earlier versions made it, whose votes may be open still.
+   */
   const votesOf = (jobId: Hex, answer: Answer): readonly [FixedVote, FixedVote] => {
     const voteWith = (salt: Hex): FixedVote => {
       const vote = { jobId: key(jobId), provider: input.provider, ...answer, salt };

@@ -58,7 +58,9 @@ export async function answer(
   fixVote(ports, jobId, computed, effect.seen);
 }
 
-/** Result first, then the vote, then the journal: a crash in between finds the vote in the guard and goes on with it. */
+/**
+ * Result first, then the vote, then the journal: a crash in between finds the vote in the guard and goes on with it.
+ */
 export function fixVote(ports: PerformPorts, jobId: Hex, computed: ComputedAnswer, seen: readonly Hex[]): void {
   const { guard, store, logger } = ports;
   const before = guard.get(jobId);
@@ -84,8 +86,8 @@ export function fixVote(ports: PerformPorts, jobId: Hex, computed: ComputedAnswe
 /** The fixed vote; nothing signs, sends or opens a vote without it. */
 export function fixedVote({ guard, state }: PerformPorts, jobId: Hex): FixedVote {
   const journaled = state().jobs.get(jobId)?.vote;
-  // The guard's file may have been lost, or be older than the journal. Salts follow from the secret: what the journal says
-  // is the very same vote again, or is refused.
+  // The guard's file may have been lost, or be older than the journal. Salts follow from the secret: what the journal
+  // says is the very same vote again, or is refused.
   const vote =
     guard.get(jobId) ??
     (journaled === undefined

@@ -1,4 +1,5 @@
-// Both ends of a run on another machine. The worker gets one package's key and the relays' addresses, and nothing else of the agent.
+// Both ends of a run on another machine. The worker gets one package's key and the relays' addresses, and nothing else
+// of the agent.
 import { join } from "node:path";
 import type { Tasks, Workers } from "@quorate/cluster";
 import {
@@ -59,7 +60,10 @@ export type RunTasksOptions = {
   /** Most that one program gets; 256 MiB at least. */
   readonly memoryBytes: number;
   readonly logger: Logger;
-  /** Called when programs can't run here, at the start or later. The worker should end then, so that others get its tasks. */
+  /**
+   * Called when programs can't run here, at the start or later. The worker should end then, so that others get its
+   * tasks.
+   */
   readonly onBroken: (problem: string) => void;
   /** Instead of a process for each program. */
   readonly sandbox?: SandboxPort;

@@ -25,7 +25,8 @@ export type Workers = {
    *
    * @param input Plain data. Only the worker that takes the task can read it.
    * @param options `queueMs` limits each wait for a free worker.
-   * @throws The signal's reason; a `TimeoutError` after `queueMs`; `TASK_FAILED` when several workers in a row didn't finish it.
+   * @throws The signal's reason; a `TimeoutError` after `queueMs`; `TASK_FAILED` when several workers in a row didn't
+   *   finish it.
    */
   run(
     kind: string,

@@ -85,7 +85,10 @@ export class Board {
     return (await asked.catch((error: unknown) => Promise.reject(databaseError(this.#options.url, error)))).rows;
   }
 
-  /** Shows that this process is alive, and removes those that aren't. An asker gets more time: all its tasks would start over. */
+  /**
+   * Shows that this process is alive, and removes those that aren't. An asker gets more time: all its tasks would start
+   * over.
+   */
   async beat({ name, kinds, slots }: Offer): Promise<void> {
     await this.query(
       `INSERT INTO quorate_work.member VALUES ($1, $2, $3, $4, now() + make_interval(secs => $5))

@@ -3,7 +3,10 @@ import { generateEncryptionKeyPair, type Hex, pause, untilAborted } from "@quora
 import { databaseError } from "../url.ts";
 import { Board, NOTIFY, type Outcome, QUEUE, type QueueOptions, seal, unseal } from "./board.ts";
 
-/** What a worker does, by kind of task. Plain data goes in and comes out. The signal aborts when nobody waits for it any more. */
+/**
+ * What a worker does, by kind of task. Plain data goes in and comes out. The signal aborts when nobody waits for it any
+ * more.
+ */
 export type Tasks = Readonly<Record<string, (input: never, signal: AbortSignal) => Promise<unknown>>>;
 
 /** Settings of {@link runWorker}. */
@@ -101,8 +104,9 @@ async function perform(
 }
 
 /**
- * Removes what broke between the queue and the board: tasks without an output whose job has ended, or was taken by a worker that
- * died before it said so. Their askers write them again. Jobs of dead workers go too, which the queue would keep for good.
+ * Removes what broke between the queue and the board: tasks without an output whose job has ended, or was taken by a
+ * worker that died before it said so. Their askers write them again. Jobs of dead workers go too, which the queue would
+ * keep for good.
  */
 async function sweep(board: Board): Promise<void> {
   await board.query(

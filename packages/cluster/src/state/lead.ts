@@ -62,7 +62,8 @@ export function openFolder(path: string): StateFolder {
 }
 
 /**
- * Runs a service on a folder. Where the data is in PostgreSQL, it stands by until it leads, and again whenever it has lost the lead.
+ * Runs a service on a folder. Where the data is in PostgreSQL, it stands by until it leads, and again whenever it has
+ * lost the lead.
  *
  * @param path Folder with the database files.
  * @param options What ends it, and who is told when it begins to stand by.

@@ -10,8 +10,9 @@ const LOCKS = 0x51756f72;
 type Folder = { readonly lock: number; readonly takenBy: string | null; readonly isBehind: boolean };
 
 /**
- * One process among those that share a folder's data. It leads while its session holds an advisory lock. It writes through that same
- * session, and only to stores that name it as their leader: a write after the lock is gone fails either way.
+ * One process among those that share a folder's data. It leads while its session holds an advisory lock. It writes
+ * through that same session, and only to stores that name it as their leader: a write after the lock is gone fails
+ * either way.
  */
 export class Member {
   readonly session: Session;
@@ -80,7 +81,8 @@ export class Member {
         { docsPath },
       );
     if (folder.isBehind && !evenIfBehind) throw behind();
-    // The server doesn't notice a client that is frozen or cut off, so its session is ended here, by the server's clock.
+    // The server doesn't notice a client that is frozen or cut off, so its session is ended here, by the server's
+    // clock.
     this.session.query(
       `SELECT pg_terminate_backend(pid, 2000) FROM pg_locks JOIN pg_stat_activity USING (pid)
        WHERE locktype = 'advisory' AND datname = current_database() AND (classid, objid, objsubid) = ($1, $2, 2)

@@ -1,5 +1,5 @@
-// Moves a folder's data to PostgreSQL and back. Until `database.json` says that a move has ended, nobody uses the folder, and every step
-// can be done again.
+// Moves a folder's data to PostgreSQL and back. Until `database.json` says that a move has ended, nobody uses the
+// folder, and every step can be done again.
 import { hash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -56,7 +56,8 @@ const AT_ONCE = 4;
  * @param destination Database, name, bucket.
  * @param signal Stops it half-way.
  * @returns Undefined when it was there already.
- * @throws `ALREADY_RUNNING`, `DATABASE_UNREACHABLE`, `DATABASE_REFUSED`, `BUCKET_REFUSED`, `MOVE_CONFLICT`, `MOVE_DIFFERS`.
+ * @throws `ALREADY_RUNNING`, `DATABASE_UNREACHABLE`, `DATABASE_REFUSED`, `BUCKET_REFUSED`, `MOVE_CONFLICT`,
+ *   `MOVE_DIFFERS`.
  */
 export async function moveToPostgres(
   holdings: Holdings,
@@ -104,12 +105,15 @@ export async function moveToPostgres(
 }
 
 /**
- * Moves data back into its folder and deletes it in PostgreSQL. Other copies of the folder refuse to start from then on.
+ * Moves data back into its folder and deletes it in PostgreSQL. Other copies of the folder refuse to start from then
+ * on.
  *
  * @param holdings Of a service that runs on no machine.
- * @param options With `force`, the working copy counts where PostgreSQL is gone or behind, and blobs may be lost. `signal` stops it half-way.
+ * @param options With `force`, the working copy counts where PostgreSQL is gone or behind, and blobs may be lost.
+ *   `signal` stops it half-way.
  * @returns Undefined when it was there already.
- * @throws `ALREADY_RUNNING`, `STATE_MOVED`; without `force` also `DATABASE_UNREACHABLE`, `DATABASE_BEHIND`, `BLOCKS_MISSING`.
+ * @throws `ALREADY_RUNNING`, `STATE_MOVED`; without `force` also `DATABASE_UNREACHABLE`, `DATABASE_BEHIND`,
+ *   `BLOCKS_MISSING`.
  */
 export async function moveToSqlite(holdings: Holdings, options: WayBack = {}): Promise<Moved | undefined> {
   const { folder, blobs } = holdings;

@@ -7,8 +7,8 @@ import type { Failure, Notice, Question, Reply, ThreadSettings } from "./message
 const PATIENCE_MS = 10_000;
 
 /**
- * One connection to PostgreSQL, whose queries block like those of SQLite. The first failure ends it for good, and its locks with it:
- * whoever doesn't know what became of a write must not go on.
+ * One connection to PostgreSQL, whose queries block like those of SQLite. The first failure ends it for good, and its
+ * locks with it: whoever doesn't know what became of a write must not go on.
  */
 export class Session {
   /** Stamps its commits. */

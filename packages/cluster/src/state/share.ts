@@ -9,7 +9,9 @@ import { WorkingCopy } from "./working-copy.ts";
 
 /** A database that other processes write to as well. */
 export type SharedDatabase = {
-  /** Its transactions see what all others have committed. They throw `DATABASE_UNREACHABLE` while PostgreSQL is away. */
+  /**
+   * Its transactions see what all others have committed. They throw `DATABASE_UNREACHABLE` while PostgreSQL is away.
+   */
   readonly db: StateDatabase;
   /** Resolves once queries see what others had committed before the call, or at once while PostgreSQL is away. */
   refresh(): Promise<void>;

@@ -9,8 +9,8 @@ const isSame = (a: Position, b: Position | undefined): boolean => a.version === 
 const ONLY_PRAGMAS = /^(\s*PRAGMA\s(?!\s*user_version\s*=)[^;]*(;\s*|$))+$/i;
 
 /**
- * A SQLite file that follows a store in PostgreSQL. Queries run here. A transaction commits there first, with the rows that it
- * changed, and fails if it can't: so nothing that a process has acted on is unknown to the next.
+ * A SQLite file that follows a store in PostgreSQL. Queries run here. A transaction commits there first, with the rows
+ * that it changed, and fails if it can't: so nothing that a process has acted on is unknown to the next.
  *
  * A store with a leader has one writer. Without one, writers take turns, and each catches up before it begins.
  */

@@ -40,7 +40,8 @@ export function moveAfter(
   // Somebody else answered or expired it; the event tells.
   if (cause === "QuestionNotPending") return "wait";
   if (phase === "expiring") return "send-later";
-  // Whatever a node says, there is time until the deadline: it may lie, and the others be silent. Giving up early saves no bond.
+  // Whatever a node says, there is time until the deadline: it may lie, and the others be silent. Giving up early saves
+  // no bond.
   if (cause === "EXPIRED" || isLate) return "give-up";
   if (cause === "NullifierUsed") return "turn-use";
   return cause === "ProofRefused" ? "prove" : "send-later";

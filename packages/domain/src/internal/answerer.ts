@@ -84,7 +84,9 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
     return leftMs <= 0 || leftMs > LONGEST_PAUSE_MS;
   };
 
-  /** After `ask` there is no other way out: the price goes back and the bond is burnt, now rather than at the deadline. */
+  /**
+   * After `ask` there is no other way out: the price goes back and the bond is burnt, now rather than at the deadline.
+   */
   const giveUp = (question: StoredQuestion, reason: string | undefined): void => {
     logger.error("question_given_up", { id: question.quoteId, reason });
     const key = `expire/${question.id}/${question.failures}`;
@@ -144,7 +146,8 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
     if (body === undefined) throw refusal("QUESTION_ERASED", "The question is not stored any more.");
     for (;;) {
       const built = build(question, body, indexFor(question, body));
-      // A node that lies or is silent must not cost the bond: unless most say that it is used, the transaction will show it.
+      // A node that lies or is silent must not cost the bond: unless most say that it is used, the transaction will
+      // show it.
       const found = await reader.nullifier(provider, built.signals[1]).catch(() => "unsure" as const);
       if (found !== "used") return built;
       logger.warn("nullifier_used", { id: question.quoteId });

@@ -1,7 +1,9 @@
 import type { ChainProfile } from "@quorate/chain";
 import type { Clock } from "@quorate/core";
 
-/** How much of a real chain a data provider reads: nothing from before it joined, and little while nothing is at stake. */
+/**
+ * How much of a real chain a data provider reads: nothing from before it joined, and little while nothing is at stake.
+ */
 export type Attention = {
   /** Whether final blocks are enough now, and rare polls. */
   isCalm(): boolean;

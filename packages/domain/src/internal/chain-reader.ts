@@ -26,8 +26,8 @@ export type Authorization = {
 };
 
 /**
- * What several nodes say of a nullifier. `used`: more than half of all nodes know it, so that it can be kept; `free`: most of those
- * that answer do not know it; `unsure`: neither.
+ * What several nodes say of a nullifier. `used`: more than half of all nodes know it, so that it can be kept; `free`:
+ * most of those that answer do not know it; `unsure`: neither.
  */
 export type NullifierState = "used" | "free" | "unsure";
 
@@ -42,7 +42,10 @@ export type Belief = {
   readonly roots: readonly { readonly dataset: Hex; readonly root: bigint; readonly publishedAt: number }[];
 };
 
-/** What the agent reads from its nodes beside events. Every one is asked, so that one that lies is outvoted by two others. */
+/**
+ * What the agent reads from its nodes beside events. Every one is asked, so that one that lies is outvoted by two
+ * others.
+ */
 export type ChainReader = {
   dataset(dataset: Hex): Promise<ChainDataset>;
   /** Whether every node that answers shows all of this at the end of a block. */
@@ -167,9 +170,10 @@ function ascending(a: bigint, b: bigint): number {
 }
 
 /**
- * Makes what asks all nodes at once: answers in the order of the nodes, at least one. One that is slower than the others is waited
- * for once, and then only when it has answered again. (`agreeing` of the package for chains has no answer while nodes contradict each
- * other. Here a bond may be at stake meanwhile, and each question has an answer that is safe.)
+ * Makes what asks all nodes at once: answers in the order of the nodes, at least one. One that is slower than the
+ * others is waited for once, and then only when it has answered again. (`agreeing` of the package for chains has no
+ * answer while nodes contradict each other. Here a bond may be at stake meanwhile, and each question has an answer that
+ * is safe.)
  */
 function createPoll(
   clients: readonly PublicClient[],

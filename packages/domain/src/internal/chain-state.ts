@@ -8,8 +8,8 @@ import type { Questions } from "./questions.ts";
 import type { State } from "./state.ts";
 
 /**
- * What the final chain says. Events wait in the database until their block is final: an answer that was sent for a question
- * which a reorganisation takes back would have been given for nothing.
+ * What the final chain says. Events wait in the database until their block is final: an answer that was sent for a
+ * question which a reorganisation takes back would have been given for nothing.
  */
 export type ChainState = {
   /** Takes a step of the follower; call in its transaction. */
@@ -85,7 +85,8 @@ export function createChainState(ports: {
         const question = questions.byQuoteId(event.id);
         if (question === undefined || question.phase === "answered" || question.phase === "expired") return;
         const phase = event.name === "QuestionAnswered" ? "answered" : "expired";
-        // Its nullifier may have been seen in a transaction that came too late: an index goes back only if there was none.
+        // Its nullifier may have been seen in a transaction that came too late: an index goes back only if there was
+        // none.
         questions.end(question, phase, at, phase === "expired" && question.proof === undefined);
         logger.info("question_ended", { id: event.id, phase });
         return;

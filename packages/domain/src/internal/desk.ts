@@ -104,8 +104,8 @@ const DAY_S = 86_400;
 const SUBJECT_KEY_LIFE_S = 600;
 
 /**
- * Makes the desk at which askers get keys and quotes. Whether it quotes depends on consent, policy and the existence of a
- * proof; never on the answer.
+ * Makes the desk at which askers get keys and quotes. Whether it quotes depends on consent, policy and the existence of
+ * a proof; never on the answer.
  *
  * @param ports State, signer, chain.
  */

@@ -119,7 +119,9 @@ export type DomainStatus = {
   readonly caughtUp: boolean;
   /** Timestamp of the newest block, unix s. */
   readonly headTime: number;
-  /** Window in which a question can be answered in time: finality, the slowest proof so far and the reserve, seconds. */
+  /**
+   * Window in which a question can be answered in time: finality, the slowest proof so far and the reserve, seconds.
+   */
   readonly leastWindowS: number;
   /** Local time of the last successful poll, ms since the epoch. */
   readonly lastPollAt?: number | undefined;
@@ -253,7 +255,9 @@ class DomainAgent implements Domain {
     });
   }
 
-  /** A question is answered when it is final. How long that takes, the chain shows by the age of its newest final block. */
+  /**
+   * A question is answered when it is final. How long that takes, the chain shows by the age of its newest final block.
+   */
   #leastWindowS(): number {
     const { answer, finality } = this.#ports.config;
     const finalityS =
@@ -443,8 +447,8 @@ class DomainAgent implements Domain {
   }
 
   /**
-   * Whether the market's views show that nothing up to a final block concerns this state, in fewer questions than its logs would take.
-   * Whatever is quoted or published while they are read can only come in a later block.
+   * Whether the market's views show that nothing up to a final block concerns this state, in fewer questions than its
+   * logs would take. Whatever is quoted or published while they are read can only come in a later block.
    */
   async #mayLeaveOut(block: number, logRange: number): Promise<boolean> {
     const { config, identity, reader, logger } = this.#ports;
@@ -515,8 +519,8 @@ class DomainAgent implements Domain {
         this.#publications.sendAgain(dataset.id, this.#sendRoot(dataset));
       } else if (this.#records.pending(dataset.id) > 0) this.publish(dataset);
       else if (last !== undefined && this.#isUnknown(last, dataset) && !this.#reclaimed.has(dataset.id)) {
-        // After a restored backup the chain has a root that this state does not know: nobody could ask. Once only: another agent that
-        // publishes for the dataset would answer in kind.
+        // After a restored backup the chain has a root that this state does not know: nobody could ask. Once only:
+        // another agent that publishes for the dataset would answer in kind.
         this.#reclaimed.add(dataset.id);
         logger.warn("root_reclaimed", { name: dataset.definition.name });
         this.#publications.sendAgain(dataset.id, this.#sendRoot(dataset));

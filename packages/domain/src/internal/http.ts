@@ -151,8 +151,8 @@ export function createDomainApp(ports: HttpPorts): Express {
 }
 
 /**
- * Refusals leave at multiples of a fixed time after the request came. How long it took to find the reason is the reason's
- * secret: a record that does not exist is found faster than one that has ended.
+ * Refusals leave at multiples of a fixed time after the request came. How long it took to find the reason is the
+ * reason's secret: a record that does not exist is found faster than one that has ended.
  */
 function createRefusals(quantumMs: number): { wait(arrivedAt: number): Promise<void> } {
   return {
@@ -238,7 +238,6 @@ function errorHandler(logger: Logger): ErrorRequestHandler {
 /**
  * Serves an app.
  *
- * @param app The app.
  * @param config Address and limits.
  * @throws FatalError `PORT_IN_USE`, `CANNOT_LISTEN`.
  */

@@ -38,8 +38,8 @@ import { accountOf, clientsOf, createDomainOutbox, type RunDomainPorts } from ".
 import type { State } from "./state.ts";
 
 /**
- * A state, and the key that opens it. While the agent runs, it does what is asked itself: importing, registering, reading the
- * audit log and the summary. Everything else needs it stopped.
+ * A state, and the key that opens it. While the agent runs, it does what is asked itself: importing, registering,
+ * reading the audit log and the summary. Everything else needs it stopped.
  */
 export type StateAccess = {
   /** Folder of the state. */
@@ -81,8 +81,8 @@ export type InitDomainOptions = StateAccess &
   };
 
 /**
- * Makes the state of a domain provider with a dataset, or adds a dataset to it. The provider registers the dataset on chain
- * by its definition's hash.
+ * Makes the state of a domain provider with a dataset, or adds a dataset to it. The provider registers the dataset on
+ * chain by its definition's hash.
  *
  * @param options State, identity, definition.
  * @throws FatalError `DATASET_INVALID`, `DOMAIN_MISMATCH`, `ALREADY_RUNNING`, `STATE_KEY_WRONG`.
@@ -167,8 +167,8 @@ export type RegisterSubjectOptions = StateAccess & {
 const WEEK_S = 7 * 86_400;
 
 /**
- * Registers a subject and gives out the code with which it enrols. Called again it gives another code, with which a subject
- * that lost its key enrols anew; its budgets go on where they are.
+ * Registers a subject and gives out the code with which it enrols. Called again it gives another code, with which a
+ * subject that lost its key enrols anew; its budgets go on where they are.
  *
  * @param options State, subject.
  * @throws FatalError `PAPERS_DIFFER`, `PAPERS_INVALID`, `SUBJECT_SIMILAR`, `ALREADY_RUNNING`.
@@ -180,7 +180,8 @@ export async function registerSubject(options: RegisterSubjectOptions): Promise<
 }
 
 /**
- * Gives somebody the right reference after it was mistyped. Their records, key and code stay, and nothing changes for them.
+ * Gives somebody the right reference after it was mistyped. Their records, key and code stay, and nothing changes for
+ * them.
  *
  * @param options State, reference, and what it should be.
  * @throws FatalError `SUBJECT_UNKNOWN`, `SUBJECT_SIMILAR`, `SUBJECT_MISSING`, `ALREADY_RUNNING`.
@@ -226,8 +227,8 @@ export type PublishedRoot = {
 };
 
 /**
- * Publishes a root for every dataset that changed, and waits until they are mined. For a provider whose agent does not run;
- * a running agent publishes by itself.
+ * Publishes a root for every dataset that changed, and waits until they are mined. For a provider whose agent does not
+ * run; a running agent publishes by itself.
  *
  * @param input Configuration of the agent.
  * @param signal Ends the wait; what was handed over is sent by the next start.

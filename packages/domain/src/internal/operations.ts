@@ -24,7 +24,6 @@ export type ImportOrder = ImportSettings & {
 /**
  * Imports records into an open state.
  *
- * @param state State.
  * @param order What and how.
  * @param signal Ends it; nothing is imported then.
  * @param lull Of the agent that holds the state: a large import waits for it.
@@ -65,14 +64,15 @@ export type RegisteredSubject = {
   readonly person: bigint;
   /** False when records or an earlier call had named the subject. */
   readonly isNew: boolean;
-  /** Whether the person's key goes on after papers were corrected: no code is needed, and the person accepts the change. */
+  /**
+   * Whether the person's key goes on after papers were corrected: no code is needed, and the person accepts the change.
+   */
   readonly isEnrolled: boolean;
 };
 
 /**
  * Registers a subject in an open state.
  *
- * @param state State.
  * @param order Who.
  */
 export function registerIn(state: State, order: RegisterOrder): RegisteredSubject {
@@ -101,7 +101,6 @@ export type RenameOrder = { readonly reference: string; readonly to: string };
 /**
  * Gives somebody in an open state the right reference. Their records, key and code stay.
  *
- * @param state State.
  * @param order Who, and how they're called.
  * @throws FatalError `SUBJECT_UNKNOWN`, `SUBJECT_SIMILAR` if the right one is somebody's.
  */
@@ -146,7 +145,6 @@ export type AuditLogEntry = Omit<AuditEntry, "subjectId"> & { readonly reference
 /**
  * Reads the audit log of an open state.
  *
- * @param state State.
  * @param order Which entries.
  */
 export function auditOf(state: State, { reference, since, limit }: AuditOrder): readonly AuditLogEntry[] {
@@ -173,20 +171,18 @@ export type StateSummary = {
   readonly subjects: number;
   readonly enrolled: number;
   /**
-   * References of subjects who have one nullifier key, from a state of an earlier version. They share the answers of their records;
-   * each but one needs another code, and a new key.
+   * References of subjects who have one nullifier key, from a state of an earlier version. They share the answers of
+   * their records; each but one needs another code, and a new key.
    */
   readonly sharing: readonly (readonly string[])[];
-  /** References of people who had enrolled, and whose papers are those of somebody else since: each needs a new code. */
+  /**
+   * References of people who had enrolled, and whose papers are those of somebody else since: each needs a new code.
+   */
   readonly toEnrol: readonly string[];
   readonly questions: Readonly<Record<QuestionPhase, number>>;
 };
 
-/**
- * Tells what an open state holds.
- *
- * @param state State.
- */
+/** Tells what an open state holds. */
 export function summaryOf(state: State): StateSummary {
   const records = createRecords(state);
   const subjects = createSubjects(state);

@@ -33,7 +33,8 @@ export type Pledges = {
   /** Asks the chain what there is. */
   look(token: Address): Promise<Means>;
   /**
-   * Refuses one more quote when bond or gas are not there for all of them together. Nobody else may quote until it is stored.
+   * Refuses one more quote when bond or gas are not there for all of them together. Nobody else may quote until it is
+   * stored.
    *
    * @throws FatalError `BOND_SHORT`, `BOND_LIMIT`, `GAS_SHORT`, `GAS_PRICE_HIGH`.
    */

@@ -23,7 +23,8 @@ export function signDomainProfile(
 }
 
 /**
- * Refuses a profile that clients would not believe. Time is not looked at: an agent whose profile expired goes on by its plain name.
+ * Refuses a profile that clients would not believe. Time is not looked at: an agent whose profile expired goes on by
+ * its plain name.
  *
  * @param config Configuration of the agent.
  * @throws FatalError `DOMAIN_CONFIG`.

@@ -28,7 +28,6 @@ export type SendRoot = (outboxKey: string, root: bigint) => void;
  * Root of a dataset that is current by the final chain; builds no tree.
  *
  * @param db Database.
- * @param datasetId Dataset.
  */
 export function currentRootOf(db: State["db"], datasetId: number): bigint | undefined {
   const row = db

@@ -9,8 +9,9 @@ import type { State } from "./state.ts";
 import { createUses, type Use, type Uses } from "./uses.ts";
 
 /**
- * Where a question stands at the agent. `quoted`: it may be asked; `asked`: it was, finally; `proven`: proof and transaction
- * are stored; `expiring`: it cannot be answered, the transaction that gives it up is stored; the others are over.
+ * Where a question stands at the agent. `quoted`: it may be asked; `asked`: it was, finally; `proven`: proof and
+ * transaction are stored; `expiring`: it cannot be answered, the transaction that gives it up is stored; the others are
+ * over.
  */
 export type QuestionPhase = "quoted" | "asked" | "proven" | "expiring" | "answered" | "expired" | "lapsed";
 
@@ -144,7 +145,10 @@ export type Questions = {
   failed(question: StoredQuestion, retryAt: number): void;
   /** Ends a question: erases key, question and proof; gives the index back if it was never shown to anybody. */
   end(question: StoredQuestion, phase: "answered" | "expired" | "lapsed", at: number, giveBack: boolean): void;
-  /** A question that was refused though its consent is good. However often that is for one reason, it is one entry: first and last time. */
+  /**
+   * A question that was refused though its consent is good. However often that is for one reason, it is one entry:
+   * first and last time.
+   */
   refused(entry: Omit<AuditEntry, "outcome">): void;
   audit(filter: {
     readonly subjectId?: number;

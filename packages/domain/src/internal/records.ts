@@ -147,8 +147,9 @@ export function createRecords({ db, vault }: State): Records {
     placed: number(row.placed),
   });
   /**
-   * Places for new records, drawn at random from all that are free. A subject sees the leaves beside its own change: were they given in
-   * the order of the import, it would know whose they are. A fifth of all places is kept free, so that a single record has a choice too.
+   * Places for new records, drawn at random from all that are free. A subject sees the leaves beside its own change:
+   * were they given in the order of the import, it would know whose they are. A fifth of all places is kept free, so
+   * that a single record has a choice too.
    */
   const drawPlaces = (datasetId: number, count: number): number[] => {
     const size = selectSize.get(datasetId)?.size as number;

@@ -48,7 +48,9 @@ export type RunDomainPorts = {
   readonly clock?: Clock | undefined;
   /** Called when another agent leads, and this one is ready to take over. */
   readonly onStandby?: (() => void) | undefined;
-  /** Called when the agent follows the chain's head and answers requests: once, and again whenever it takes the lead. */
+  /**
+   * Called when the agent follows the chain's head and answers requests: once, and again whenever it takes the lead.
+   */
   readonly onReady?:
     | ((info: { readonly url: string; readonly healthUrl?: string; readonly domain: Domain }) => void)
     | undefined;
@@ -61,11 +63,15 @@ export function clientsOf({ rpcUrls, rpcLimits: limits }: DomainConfig): readonl
   return rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
 }
 
-/** Longest time without a successful look at the chain before the agent says that it is not ready, milliseconds. Without work it may look every 2 minutes. */
+/**
+ * Longest time without a successful look at the chain before the agent says that it is not ready, milliseconds. Without
+ * work it may look every 2 minutes.
+ */
 const STALE_MS = 300_000;
 
 /**
- * Runs a domain provider's agent until aborted. Where its data is in PostgreSQL, it stands by while another agent leads.
+ * Runs a domain provider's agent until aborted. Where its data is in PostgreSQL, it stands by while another agent
+ * leads.
  *
  * @param input Configuration, checked by `domainConfigSchema`.
  * @param signal Ends it; whatever was under way goes on at the next start.

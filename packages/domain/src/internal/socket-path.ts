@@ -8,7 +8,8 @@ const MAX_PATH_BYTES = 100;
 export type SocketPath = { readonly path: string; release(): void };
 
 /**
- * Reaches a Unix socket with a long path through a temporary link to its folder. The socket stays in that folder, with its permissions.
+ * Reaches a Unix socket with a long path through a temporary link to its folder. The socket stays in that folder, with
+ * its permissions.
  *
  * @param path Where the socket is, or will be.
  */

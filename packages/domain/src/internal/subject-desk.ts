@@ -83,8 +83,8 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
     if (claim === "bound" || found.isUsed)
       return refused("KEY_TAKEN", "This key is already linked to other records of yours. Enroll with a different key.");
     if (claim === "foreign") {
-      // Only its subject and this provider know a nullifier key. Whoever tries another's learns nothing: neither this code nor the
-      // next words tell whether there is such a subject.
+      // Only its subject and this provider know a nullifier key. Whoever tries another's learns nothing: neither this
+      // code nor the next words tell whether there is such a subject.
       subjects.dropCode(code);
       logger.error("nullifier_key_foreign", { subject: subject.id });
       return refusal(

@@ -25,7 +25,10 @@ export type StoredSubject = {
   readonly papers?: Papers | undefined;
   /** Present since the subject enrolled. */
   readonly keys?: SubjectKeys | undefined;
-  /** Whoever had enrolled before somebody else's papers took the place of theirs: if that was a mistake, their key goes on. */
+  /**
+   * Whoever had enrolled before somebody else's papers took the place of theirs: if that was a mistake, their key goes
+   * on.
+   */
   readonly former?: Former | undefined;
 };
 
@@ -46,8 +49,8 @@ export type EnrolmentCode = {
 };
 
 /**
- * Whose the keys of an enrolment are. `free`: nobody else ever brought them; `bound`: whoever enrols has shown to hold them, and
- * they belong to other records; `foreign`: the nullifier key is another subject's.
+ * Whose the keys of an enrolment are. `free`: nobody else ever brought them; `bound`: whoever enrols has shown to hold
+ * them, and they belong to other records; `foreign`: the nullifier key is another subject's.
  */
 export type KeyClaim = "free" | "bound" | "foreign";
 
@@ -57,7 +60,10 @@ export type Upserted = {
   readonly isNew: boolean;
   /** Other papers took the place of earlier ones: the subject's records need new leaves. */
   readonly hasNewPapers: boolean;
-  /** More than one part of the papers is another one, so that keys and codes of the subject are void: it needs a new code. */
+  /**
+   * More than one part of the papers is another one, so that keys and codes of the subject are void: it needs a new
+   * code.
+   */
   readonly isCutOff: boolean;
   /** Parts of the papers that are others now; all of them where the state has none to compare with. */
   readonly changes: readonly PapersPart[];
@@ -71,11 +77,12 @@ export type Subjects = {
   byKey(publicKey: PublicKey): StoredSubject | undefined;
   byId(id: number): StoredSubject;
   /**
-   * Adds a subject, or finds it. Papers of the same person that are written in another way change nothing, unless they are respelled.
-   * Where one part is another one, as in a renewed passport or after a marriage, the other two tell that it is the same person.
+   * Adds a subject, or finds it. Papers of the same person that are written in another way change nothing, unless they
+   * are respelled. Where one part is another one, as in a renewed passport or after a marriage, the other two tell that
+   * it is the same person.
    *
-   * @throws FatalError `PAPERS_DIFFER` for other papers than before, unless they are corrected, and for those of somebody else where
-   *   the correction is for the same person only; `PAPERS_INVALID`.
+   * @throws FatalError `PAPERS_DIFFER` for other papers than before, unless they are corrected, and for those of
+   *   somebody else where the correction is for the same person only; `PAPERS_INVALID`.
    */
   upsert(
     reference: string,

@@ -7,7 +7,8 @@ import type { State } from "./state.ts";
 import { keyTags, nearTagOf, type StoredSubject } from "./subjects.ts";
 
 /**
- * Fills in what a migration of the schema cannot, because it follows from what is encrypted. Does nothing to a state that has it.
+ * Fills in what a migration of the schema cannot, because it follows from what is encrypted. Does nothing to a state
+ * that has it.
  *
  * @param state Just opened.
  */
@@ -22,7 +23,8 @@ export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
   );
   const setQuote = db.prepare("UPDATE question SET expiry = ?, token = ?, bond = ? WHERE id = ?");
   const selectIndex = db.prepare("SELECT i FROM use WHERE question_id = ?");
-  // Two questions of a state from before may have reserved one nullifier: the first has it, the other looks for another one.
+  // Two questions of a state from before may have reserved one nullifier: the first has it, the other looks for another
+  // one.
   const setNullifier = db.prepare("UPDATE OR IGNORE use SET nullifier = ? WHERE question_id = ?");
   const { keyTag, nkTag } = keyTags(vault);
 

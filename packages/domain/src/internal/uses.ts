@@ -35,8 +35,8 @@ export type Uses = {
   /** Index that is reserved for a question. */
   of(questionId: number): number | undefined;
   /**
-   * Reserves the next free use in turn instead of that of a question, because a node refused its nullifier. The node may be wrong, so
-   * the old one goes back.
+   * Reserves the next free use in turn instead of that of a question, because a node refused its nullifier. The node
+   * may be wrong, so the old one goes back.
    */
   turn(questionId: number, budget: Budget): void;
   /** The chain has the nullifier of an index: it stays taken, by nobody's question. */

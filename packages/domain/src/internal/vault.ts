@@ -67,8 +67,8 @@ function openBytes(key: KeyObject | Uint8Array, context: string, sealed: Uint8Ar
 }
 
 /**
- * Opens the vault of a database, or makes it. The key of the data is random and lies in the database, wrapped under a key
- * that follows from the account: who has the database alone reads nothing.
+ * Opens the vault of a database, or makes it. The key of the data is random and lies in the database, wrapped under a
+ * key that follows from the account: who has the database alone reads nothing.
  *
  * @param db Database with a table `meta (name, value)`.
  * @param account The agent's key.

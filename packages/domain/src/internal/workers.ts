@@ -1,4 +1,5 @@
-// Both ends of a proof on another machine. The worker reads the one record that it proves something about, and keeps nothing.
+// Both ends of a proof on another machine. The worker reads the one record that it proves something about, and keeps
+// nothing.
 import type { Tasks, Workers } from "@quorate/cluster";
 import type { Logger } from "@quorate/core";
 import type { ProverPort } from "./answerer.ts";

@@ -1,6 +1,6 @@
 /**
- * An agent that dies at a step. Arguments: folder, step ("" for none). Goes on from wherever an earlier one died: a quote, the
- * question, its answer; prints what the chain says in the end. Used by tests only.
+ * An agent that dies at a step. Arguments: folder, step ("" for none). Goes on from wherever an earlier one died: a
+ * quote, the question, its answer; prints what the chain says in the end. Used by tests only.
  */
 import { World } from "./world.ts";
 

@@ -73,8 +73,8 @@ function speedOf({ req, bytesBefore, startedAt }: Upload): number {
 }
 
 /**
- * Uploads sit in memory until they are checked: so many at once, the rest is told to come back. Who has none takes the place of the
- * slowest, so that nobody keeps places by sending drop by drop.
+ * Uploads sit in memory until they are checked: so many at once, the rest is told to come back. Who has none takes the
+ * place of the slowest, so that nobody keeps places by sending drop by drop.
  */
 function uploadSlots({ config, sourceOf }: RelayContext): RequestHandler {
   const { concurrentUploads: most, sourceShare } = config.limits;

@@ -124,7 +124,9 @@ const eventsOf = once<StoredPage>(({ messages, cursor }) => {
   return messages.map((one) => `id: ${epoch}-${one.seq}\nevent: message\ndata: ${itemOf(one)}\n\n`).join("");
 });
 
-/** Server-sent events (WHATWG HTML, section 9.2). Reads page after page, so that a slow reader costs one page of memory. */
+/**
+ * Server-sent events (WHATWG HTML, section 9.2). Reads page after page, so that a slow reader costs one page of memory.
+ */
 async function eventStream(req: Request, res: Response, context: RelayContext): Promise<void> {
   const topic = topicOf(req);
   let cursor = cursorOf(req.get("last-event-id") ?? req.query.after);

@@ -9,7 +9,8 @@ export type Entry = { readonly name: string; readonly content: Uint8Array };
 const encoder = new TextEncoder();
 
 /**
- * Writes a tar archive (POSIX ustar) that says nothing of its files but names and contents: equal files give equal bytes.
+ * Writes a tar archive (POSIX ustar) that says nothing of its files but names and contents: equal files give equal
+ * bytes.
  *
  * @param entries In their order. A name of more than 100 bytes stands before its file, as POSIX says (pax).
  */

@@ -3,7 +3,10 @@ const PIECE = 65_536;
 /** Smallest piece, bytes. */
 const SMALLEST = 4_096;
 
-/** Bytes of a file: those that it came with until they change, then in pieces, so that the host takes little more than the file has. */
+/**
+ * Bytes of a file: those that it came with until they change, then in pieces, so that the host takes little more than
+ * the file has.
+ */
 export class FileContent {
   #length: number;
   #pieces: Uint8Array[];

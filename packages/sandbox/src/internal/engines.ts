@@ -49,21 +49,23 @@ export function newestEngine(name: Engine["name"]): Engine {
 const BARE: readonly string[] = [...EARLIER, "1.1.0", "0.32.0+3"];
 
 /**
- * Tells whether an engine's programs have less than those of later versions: they can only read files, JavaScript has the
- * language alone, without what pages and Node add to it, and WebAssembly counts its fuel more slowly.
+ * Tells whether an engine's programs have less than those of later versions: they can only read files, JavaScript has
+ * the language alone, without what pages and Node add to it, and WebAssembly counts its fuel more slowly.
  */
 export function isBare({ version }: Engine): boolean {
   return BARE.includes(version);
 }
 
-/** Tells whether an engine's JavaScript sorts texts as a dictionary does, and has more of `Intl` than numbers and dates. */
+/**
+ * Tells whether an engine's JavaScript sorts texts as a dictionary does, and has more of `Intl` than numbers and dates.
+ */
 export function hasLanguages(engine: Engine): boolean {
   return !isBare(engine) && engine.version !== "0.32.0+4";
 }
 
 /**
- * Tells whether an engine runs JavaScript that goes as deep as Node's. Its `Math.random` is the interpreter's own, which is as fast as other
- * calls, and doesn't depend on the limits.
+ * Tells whether an engine runs JavaScript that goes as deep as Node's. Its `Math.random` is the interpreter's own,
+ * which is as fast as other calls, and doesn't depend on the limits.
  */
 export function isLikeNode(engine: Engine): boolean {
   return engine.name === "quickjs" && hasLanguages(engine) && engine.version !== "0.32.0+5";
@@ -72,13 +74,16 @@ export function isLikeNode(engine: Engine): boolean {
 /** Versions in which `/data` always means the package's root, which hides a file or folder named `data`. */
 const HIDES_DATA: readonly string[] = [...BARE, "1.2.0", "0.32.0+4", "0.32.0+5", "0.32.0+6"];
 
-/** Tells whether `out` is listed once it has entries, and `/dev/null` works in a package that has its own folder `dev`. */
+/**
+ * Tells whether `out` is listed once it has entries, and `/dev/null` works in a package that has its own folder `dev`.
+ */
 export function hasOrdinaryFolders({ version }: Engine): boolean {
   return !HIDES_DATA.includes(version);
 }
 
 /**
- * Tells whether `/data` is the package's own file or folder of that name. Otherwise it's an alias for the package's root.
+ * Tells whether `/data` is the package's own file or folder of that name. Otherwise it's an alias for the package's
+ * root.
  *
  * @param names Of the files that the program can read.
  */

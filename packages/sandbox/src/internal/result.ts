@@ -30,8 +30,8 @@ export function comesBack(name: string): boolean {
 }
 
 /**
- * What a program gives back: its standard output, or an archive where it wrote files too. The output is `stdout` there, if there is any,
- * and each file lies below `files/`.
+ * What a program gives back: its standard output, or an archive where it wrote files too. The output is `stdout` there,
+ * if there is any, and each file lies below `files/`.
  *
  * @param output Everything on standard output.
  * @param files In their order.

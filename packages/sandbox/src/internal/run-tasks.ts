@@ -9,8 +9,9 @@ type Run = (input: EngineInput) => Promise<EngineResult>;
  *
  * @param input Manifest with tasks, and files.
  * @param run Runs one.
- * @returns A tar archive (POSIX ustar): what task 1 wrote is the file `1`; a failure is `1.failed`, as JSON with its cause and exit code.
- * What only this host can't do ends them all: other hosts may get further, so it can't be part of an answer.
+ * @returns A tar archive (POSIX ustar): what task 1 wrote is the file `1`; a failure is `1.failed`, as JSON with its
+ *   cause and exit code. What only this host can't do ends them all: other hosts may get further, so it can't be part
+ *   of an answer.
  */
 export async function runTasks(input: EngineInput, run: Run): Promise<EngineResult> {
   const { tasks = [], ...rest } = input.manifest;

@@ -25,7 +25,9 @@ async function warmUp(name: string | undefined, version = ""): Promise<void> {
   }
 }
 
-/** Has the program ready that the parent has opened. The parent checks meanwhile whether it is whole, and uses no other. */
+/**
+ * Has the program ready that the parent has opened. The parent checks meanwhile whether it is whole, and uses no other.
+ */
 async function loadKept(): Promise<Omit<MeteredProgram, "sha256"> | undefined> {
   try {
     const program = readKept();

@@ -193,7 +193,8 @@ export function commandFor(
     "ulimit -f 0",
     limit("-S -s", STACK_KIB, `stack of ${STACK_KIB} KiB (ulimit -H -s)`),
     limit("-t", limits.cpuSeconds, `${limits.cpuSeconds} s of processor time (ulimit -H -t)`),
-    // macOS refuses any limit below the address space that a process starts with, which is hundreds of GiB. V8's limits remain.
+    // macOS refuses any limit below the address space that a process starts with, which is hundreds of GiB. V8's limits
+    // remain.
     ...(process.platform === "darwin" ? [] : [limit("-d", dataKib, `${dataKib} KiB of memory (ulimit -H -d)`)]),
     ...(setting.length === 0 ? [] : [`export ${setting.join("=")}`]),
     'exec "$@"',

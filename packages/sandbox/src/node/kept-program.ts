@@ -13,7 +13,10 @@ export const KEPT_DESCRIPTOR = 3;
 /** Most buffers that the system fills in one call. */
 const MOST_BUFFERS = 1_024;
 
-/** Reads a program that an earlier run left. The contents of its memory go there from the file, without a stop on the way. */
+/**
+ * Reads a program that an earlier run left. The contents of its memory go there from the file, without a stop on the
+ * way.
+ */
 export function readKept(): Omit<MeteredProgram, "sha256"> {
   const take = (at: number, length: number): Uint8Array => {
     const bytes = new Uint8Array(length);

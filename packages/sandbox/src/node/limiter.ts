@@ -14,7 +14,8 @@ export type Limiter = {
 };
 
 /**
- * Starts what sets the limits of another process, and has it wait for them: starting anything takes a parent 50 ms for each GiB that it has.
+ * Starts what sets the limits of another process, and has it wait for them: starting anything takes a parent 50 ms for
+ * each GiB that it has.
  *
  * @returns Undefined where the tool isn't installed.
  */

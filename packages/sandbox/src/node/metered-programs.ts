@@ -21,7 +21,10 @@ export type SharedProgram = {
 export type KeptProgram = {
   readonly path: string;
   readonly descriptor: number;
-  /** SHA-256 of the program that the file says to have, in hex, if it is whole. Closes it: a process that reads it has been started before. */
+  /**
+   * SHA-256 of the program that the file says to have, in hex, if it is whole. Closes it: a process that reads it has
+   * been started before.
+   */
   check(): Promise<string | undefined>;
 };
 
@@ -31,12 +34,14 @@ const MOST_FILES = 16;
 const SLICE_BYTES = 2 ** 19;
 
 /**
- * Tells which program of a package is kept with its metering, which takes most of the time that an interpreter needs to start.
+ * Tells which program of a package is kept with its metering, which takes most of the time that an interpreter needs to
+ * start.
  *
  * @param folder Of the user who runs programs here: whoever writes to it decides what they compute. Made when missing.
  * @param pkg Manifest and files.
- * @returns Undefined for programs that come with their package, since hardly anybody runs them twice; for those that name their functions,
- * as people need the names where it traps, and metering leaves them out; and for those that read themselves.
+ * @returns Undefined for programs that come with their package, since hardly anybody runs them twice; for those that
+ *   name their functions, as people need the names where it traps, and metering leaves them out; and for those that
+ *   read themselves.
  */
 export function findShared(folder: string, { manifest, files }: Package): SharedProgram | undefined {
   const { engine, program, shared = {}, tasks = [] } = manifest;

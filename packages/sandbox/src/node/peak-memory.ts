@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 /**
  * Largest resident set that a process or one below it has had.
  *
- * The process cannot say this itself: what `getrusage` gives begins with the size of the parent that it was forked from.
+ * The process cannot say this itself: what `getrusage` gives begins with the size of the parent that it was forked
+ * from.
  *
  * @param pid Process that is still alive.
  * @returns Bytes; undefined where the system has no `/proc`.

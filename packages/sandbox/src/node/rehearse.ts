@@ -24,8 +24,8 @@ const BODY = [
 const EMPTY_BODY = [0x00, 0x0b];
 
 /**
- * Runs a program that does nothing, so that V8 has compiled the engine before a package comes: a small program would take
- * most of its time for that.
+ * Runs a program that does nothing, so that V8 has compiled the engine before a package comes: a small program would
+ * take most of its time for that.
  */
 export function rehearse(): Promise<EngineResult> {
   const engine = newestEngine("wasi-p1");

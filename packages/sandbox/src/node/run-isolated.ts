@@ -40,9 +40,15 @@ export type IsolatedRunOptions = {
   readonly limits?: Partial<HostLimits>;
   /** Folder where shared programs, such as interpreters, are kept ready to start. Only this user may write to it. */
   readonly keep?: string;
-  /** Binary of the pinned Node version, if it's installed elsewhere than beside this package. The caller vouches for its version. */
+  /**
+   * Binary of the pinned Node version, if it's installed elsewhere than beside this package. The caller vouches for its
+   * version.
+   */
   readonly pinnedNode?: string;
-  /** A process that has waited for this package, with the same isolation. One that doesn't fit is ended, and another one started. */
+  /**
+   * A process that has waited for this package, with the same isolation. One that doesn't fit is ended, and another one
+   * started.
+   */
   readonly started?: StartedProcess | undefined;
   /** Hears when the process is ready and the program's own time begins. */
   readonly onStart?: () => void;
@@ -61,14 +67,14 @@ const NO_FURTHER_DESCRIPTORS = 0;
 /**
  * Runs a package in a process of its own and ends that process on every overrun.
  *
- * What the engine counts is a computed answer; what only this host observes, wall time, the end of its memory, a process
- * that dies, is a report. A process that ends before it is given the package has seen nothing of the program: this host
- * can run none then, and the call throws.
+ * What the engine counts is a computed answer; what only this host observes, wall time, the end of its memory, a
+ * process that dies, is a report. A process that ends before it is given the package has seen nothing of the program:
+ * this host can run none then, and the call throws.
  *
  * @param pkg Package, or its encoding from anywhere.
  * @param options Mode, signal, ceilings.
  * @throws FatalError `PACKAGE_MALFORMED` for bytes that are no package; `ISOLATION_UNAVAILABLE` naming what is missing;
- * the signal's reason.
+ *   the signal's reason.
  */
 export async function runIsolated(pkg: Package | Uint8Array, options: IsolatedRunOptions): Promise<RunResult> {
   try {
@@ -83,8 +89,8 @@ export async function runIsolated(pkg: Package | Uint8Array, options: IsolatedRu
  * over.
  *
  * @param entryFor Script and arguments of the child, by engine.
- * @param mayKeep Whether a shared program that isn't kept yet is metered by a process of its own first: what that takes of memory and time
- * isn't the program's.
+ * @param mayKeep Whether a shared program that isn't kept yet is metered by a process of its own first: what that takes
+ *   of memory and time isn't the program's.
  */
 export async function runInChild(
   pkg: Package | Uint8Array,
@@ -177,7 +183,9 @@ export async function runInChild(
 
 /** What a process loses before it gets its package. */
 type TakenRights = {
-  /** With `process`, the right to open any further descriptor and to start anything; namespaces keep that away already. */
+  /**
+   * With `process`, the right to open any further descriptor and to start anything; namespaces keep that away already.
+   */
   readonly isolation: Isolation;
   /** Writable memory beyond this. */
   readonly dataBytes: number | undefined;
@@ -293,7 +301,8 @@ class ChildRun {
 
   #take(rest: Uint8Array): void {
     this.#received += rest.length;
-    // A flood is cut off here, whatever the engine inside thinks of its limits. No program starts before the first frame.
+    // A flood is cut off here, whatever the engine inside thinks of its limits. No program starts before the first
+    // frame.
     const most = this.#awaitsMetered ? MAX_METERED_BYTES : this.#pkg.manifest.limits.outputBytes;
     if (this.#received > most + MAX_HEADER_BYTES + PREFIX_BYTES) {
       this.#end({ kind: "died", detail: "it answered with more than it may" });

@@ -10,22 +10,26 @@ export type Child = ChildProcessByStdio<Writable, Readable, Readable>;
 /** Longest time for the engine to load, before the program's own time begins. */
 export const START_TIMEOUT_MS = 20_000;
 /**
- * Writable memory beside what the job states. Node maps 567 MiB before any program, of which it touches 45 MiB; the rest
- * is for the heap and the compiler.
+ * Writable memory beside what the job states. Node maps 567 MiB before any program, of which it touches 45 MiB; the
+ * rest is for the heap and the compiler.
  */
 const BASE_DATA_BYTES = 2 ** 30;
-/** Compiling takes more of it for a large program, up to as much again: 30 MiB of arithmetic need over 20 times their size. */
+/**
+ * Compiling takes more of it for a large program, up to as much again: 30 MiB of arithmetic need over 20 times their
+ * size.
+ */
 const DATA_PER_PROGRAM_BYTE = 32;
 /** JavaScript heap of the engine, MiB. */
 const HEAP_MEBIBYTES = 256;
 /**
- * Stack of each engine, KiB. JavaScript ends its own recursion earlier, and its memory limit pays for a part (`roomOf`). WebAssembly can
- * use all of it on top of its memory.
+ * Stack of each engine, KiB. JavaScript ends its own recursion earlier, and its memory limit pays for a part
+ * (`roomOf`). WebAssembly can use all of it on top of its memory.
  */
 export const ENGINE_STACK_KIB: Readonly<Record<Engine["name"], number>> = { quickjs: 62_000, "wasi-p1": 32_768 };
 
 /**
- * What decides how deep a program gets. JavaScript's own limit comes first only as long as the frames of its parser keep their size.
+ * What decides how deep a program gets. JavaScript's own limit comes first only as long as the frames of its parser
+ * keep their size.
  *
  * @param engine Its name.
  */
@@ -38,7 +42,6 @@ export function stackOf(engine: Engine["name"]): Pick<ProcessLimits, "stackKib" 
  *
  * @param manifest Its engine and limits.
  * @param packageBytes All files.
- * @param programBytes The program.
  */
 export function processLimits(
   { engine, limits }: Pick<Manifest, "engine" | "limits">,

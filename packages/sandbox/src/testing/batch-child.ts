@@ -1,4 +1,7 @@
-/** Runs one program after the other as the child that runs one does: packages on standard input, results on standard output. */
+/**
+ * Runs one program after the other as the child that runs one does: packages on standard input, results on standard
+ * output.
+ */
 import { writeSync } from "node:fs";
 import { decodeInput, encodeResult, frameLength } from "../internal/frames.ts";
 import { runEngine } from "../internal/run-engine.ts";

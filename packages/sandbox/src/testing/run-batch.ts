@@ -10,8 +10,8 @@ import { stackOf } from "../node/start-process.ts";
 const child = fileURLToPath(new URL("./batch-child.ts", import.meta.url));
 
 /**
- * Runs packages one after the other in a fresh process for each engine, started like the one that runs a single package. A process that
- * dies takes its package with it, which is a report, and another one goes on with the rest.
+ * Runs packages one after the other in a fresh process for each engine, started like the one that runs a single
+ * package. A process that dies takes its package with it, which is a report, and another one goes on with the rest.
  *
  * @param packages What to run.
  * @param isolation Mode.

@@ -44,7 +44,10 @@ async function sha256(file: string): Promise<string> {
   return hash.digest("hex");
 }
 
-/** By its first bytes: services name their files as they like, and a database that is copied while it is written is damaged. */
+/**
+ * By its first bytes: services name their files as they like, and a database that is copied while it is written is
+ * damaged.
+ */
 async function isDatabase(path: string): Promise<boolean> {
   const handle = await open(path, "r");
   try {
@@ -55,7 +58,10 @@ async function isDatabase(path: string): Promise<boolean> {
   }
 }
 
-/** Syncs a copy, and gives it the owner's permissions of the original. Windows only syncs a file that's open for writing. */
+/**
+ * Syncs a copy, and gives it the owner's permissions of the original. Windows only syncs a file that's open for
+ * writing.
+ */
 async function finishCopy(original: string, copy: string): Promise<void> {
   await chmod(copy, 0o600);
   const handle = await open(copy, "r+");
@@ -94,8 +100,8 @@ async function locked<R>(directory: string, work: () => Promise<R>): Promise<R> 
 }
 
 /**
- * Copies a state directory: databases through SQLite's backup, so that what is still in the write-ahead log comes along;
- * all else byte by byte, with its mode.
+ * Copies a state directory: databases through SQLite's backup, so that what is still in the write-ahead log comes
+ * along; all else byte by byte, with its mode.
  *
  * @param directory State directory of a service that does not run.
  * @param target New directory; appears complete or not at all.
@@ -145,8 +151,8 @@ async function copyDatabase(from: string, to: string): Promise<void> {
 }
 
 /**
- * Brings a backup back. The outbox finds out from the chain what happened since; votes fixed since the backup are not in
- * it, so a service must not act on jobs that were open at the time of the backup before it has read the chain.
+ * Brings a backup back. The outbox finds out from the chain what happened since; votes fixed since the backup are not
+ * in it, so a service must not act on jobs that were open at the time of the backup before it has read the chain.
  *
  * @param source Directory that {@link backupState} made.
  * @param directory State directory; must not exist, or be empty.

@@ -8,7 +8,10 @@ import { emptyLog } from "./empty-log.ts";
 
 /** Settings of {@link openDatabase}. */
 export type OpenDatabaseOptions = {
-  /** SQL scripts; number `i` brings the schema from `user_version` i to i + 1, each in a transaction. Never changed, only added to. */
+  /**
+   * SQL scripts; number `i` brings the schema from `user_version` i to i + 1, each in a transaction. Never changed,
+   * only added to.
+   */
   readonly migrations?: readonly string[];
   /** Opens for reading beside a running process; takes no lock and changes nothing. */
   readonly readOnly?: boolean;
@@ -54,7 +57,8 @@ export function lockState(path: string): DatabaseSync {
  *
  * @param path File; its directory is made if need be.
  * @param options Migrations; read-only.
- * @throws `ALREADY_RUNNING`; `STATE_NOT_WRITABLE`; `STATE_NEWER` when a newer version of the program wrote it; `STATE_CORRUPT`.
+ * @throws `ALREADY_RUNNING`; `STATE_NOT_WRITABLE`; `STATE_NEWER` when a newer version of the program wrote it;
+ *   `STATE_CORRUPT`.
  */
 export function openDatabase(path: string, options: OpenDatabaseOptions = {}): StateDatabase {
   if (options.readOnly === true) return new StateDatabase(path, undefined, true);

@@ -2,7 +2,10 @@ import type { Address } from "@quorate/core";
 import { formatEther } from "viem";
 import type { Metrics } from "./metrics.ts";
 
-/** Notes what a service that signs has left. A figure appears once it was read, so that no alert takes an unknown one for zero. */
+/**
+ * Notes what a service that signs has left. A figure appears once it was read, so that no alert takes an unknown one
+ * for zero.
+ */
 export type FundGauges = {
   /** Gas money of its key, and what the next job or answer needs, wei. */
   gas(balance: bigint, needed: bigint): void;

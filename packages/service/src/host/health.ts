@@ -53,7 +53,8 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
   const stopped = new AbortController();
 
   async function check(name: string, run: () => CheckResult | Promise<CheckResult>): Promise<[string, CheckResult]> {
-    // Whoever watches a service reads this, and URLs of nodes have keys in them: what no log may say is not said here either.
+    // Whoever watches a service reads this, and URLs of nodes have keys in them: what no log may say is not said here
+    // either.
     try {
       return [name, redact(await withTimeout(checkTimeoutMs, stopped.signal, async () => await run())) as CheckResult];
     } catch (error) {
@@ -128,7 +129,9 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
   };
 }
 
-/** A page in the operator's browser can have its own name lead here; it then sends that name, which is one with a dot. */
+/**
+ * A page in the operator's browser can have its own name lead here; it then sends that name, which is one with a dot.
+ */
 function isOwnName(header = ""): boolean {
   const name = header.replace(/:\d+$/, "");
   return !name.includes(".") || isIP(name) !== 0 || name.endsWith(".localhost");

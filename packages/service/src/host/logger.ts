@@ -41,8 +41,8 @@ export function createLogger(options: LoggerOptions = {}): Logger {
 }
 
 /**
- * Makes a logger for what strangers bring about: each sort of info is written so often a minute at most, and the next one says how
- * many were left out.
+ * Makes a logger for what strangers bring about: each sort of info is written so often a minute at most, and the next
+ * one says how many were left out.
  *
  * @param logger Where to.
  * @param most Of one sort in a minute.

@@ -20,8 +20,8 @@ export type Metrics = {
 /**
  * Makes a registry of its own, so that two services in one process do not mix.
  *
- * @param options Prefix of all names, `quorate_` by default; with `defaults` also memory, CPU and event loop of the process,
- *   from the first reading on: to watch the event loop, Node wakes up 100 times a second.
+ * @param options Prefix of all names, `quorate_` by default; with `defaults` also memory, CPU and event loop of the
+ *   process, from the first reading on: to watch the event loop, Node wakes up 100 times a second.
  */
 export function createMetrics(options: { readonly prefix?: string; readonly defaults?: boolean } = {}): Metrics {
   const prefix = options.prefix ?? "quorate_";

@@ -32,8 +32,8 @@ function withoutUrls(text: string): string {
 }
 
 /**
- * Makes a value fit for a log: secrets by field name replaced, credentials in URLs cut, bigint as decimal text, bytes as
- * their length, errors with code and causes, no cycles.
+ * Makes a value fit for a log: secrets by field name replaced, credentials in URLs cut, bigint as decimal text, bytes
+ * as their length, errors with code and causes, no cycles.
  *
  * @param value Anything.
  */

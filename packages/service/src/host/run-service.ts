@@ -18,7 +18,8 @@ export type RunServiceOptions = {
 export const serviceExitCodes = { ok: 0, failed: 1, forced: 130 } as const;
 
 /**
- * Runs a service until it ends or the process is asked to. The first signal aborts; a second one, or the deadline, forces.
+ * Runs a service until it ends or the process is asked to. The first signal aborts; a second one, or the deadline,
+ * forces.
  *
  * @param main Works until its signal is aborted, cleans up, returns.
  * @param options Deadline, signals, children.

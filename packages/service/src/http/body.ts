@@ -13,7 +13,6 @@ export type BodyLimits = {
  * Reads the body of a request. Of one that is too large no more is read than shows it.
  *
  * @param request Request whose body nobody has read.
- * @param response Its response.
  * @param limits Size and types.
  * @throws FatalError `PAYLOAD_TOO_LARGE`, `UNSUPPORTED_MEDIA_TYPE`, `MALFORMED_URL` when it was cut
  */

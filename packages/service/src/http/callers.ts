@@ -14,7 +14,8 @@ export type Call = IncomingMessage & {
 export type Middleware = (request: Call, response: ServerResponse, next: () => void) => void;
 
 /**
- * The network by which a caller counts: an IPv4 address, or an IPv6 /48, of which a site or a customer of a host has one.
+ * The network by which a caller counts: an IPv4 address, or an IPv6 /48, of which a site or a customer of a host has
+ * one.
  *
  * @param address What the connection or `X-Forwarded-For` says. Some proxies write the port behind it.
  * @returns `0.0.0.0` for whatever is no address, so that all of it counts together.

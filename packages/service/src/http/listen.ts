@@ -27,7 +27,10 @@ export type ListeningServer = {
 /** How long open requests may still take when a server closes, milliseconds. */
 const CLOSE_MS = 5_000;
 
-/** How much of a body is still read after the answer, and for how long: a connection that is cut at once takes the answer along. */
+/**
+ * How much of a body is still read after the answer, and for how long: a connection that is cut at once takes the
+ * answer along.
+ */
 const LINGER = { bytes: 1024 ** 2, steps: 20, stepMs: 50 };
 
 /** Ends the connection of a request that was answered before its body was read, unless the rest comes soon. */
@@ -44,7 +47,8 @@ function cutUnread(request: IncomingMessage): void {
 }
 
 /**
- * Serves requests on the open internet: callers that send or read drop by drop are cut, and no few of them take every connection.
+ * Serves requests on the open internet: callers that send or read drop by drop are cut, and no few of them take every
+ * connection.
  *
  * @param listener Answers requests.
  * @param options Address and limits.

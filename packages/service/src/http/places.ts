@@ -7,8 +7,8 @@ export type Shared = {
 };
 
 /**
- * Whether a source may take more of what callers share. The more the others hold, the smaller is its share, by the square: a few
- * sources never take up everything, and whoever has nothing gets something while anything is left.
+ * Whether a source may take more of what callers share. The more the others hold, the smaller is its share, by the
+ * square: a few sources never take up everything, and whoever has nothing gets something while anything is left.
  *
  * @param shared How much there is.
  * @param taken What all sources hold.

@@ -27,8 +27,9 @@ function publicKeyOf(privateKey: Hex): Hex | undefined {
 }
 
 /**
- * An account with the same signatures as viem's, made by libsecp256k1. That takes constant time, and viem spends a tenth of a second on a
- * table before its first one. Viem does whatever is rare, and everything where a bundle has left the library's file behind.
+ * An account with the same signatures as viem's, made by libsecp256k1. That takes constant time, and viem spends a
+ * tenth of a second on a table before its first one. Viem does whatever is rare, and everything where a bundle has left
+ * the library's file behind.
  *
  * @param privateKey 32 bytes.
  */

@@ -2,7 +2,8 @@ import { FatalError } from "@quorate/core";
 import { writeFileAtomic } from "@quorate/core/node";
 
 /**
- * Writes a file that only its owner may read, in place of what is there: after a crash the old text or the new one is there.
+ * Writes a file that only its owner may read, in place of what is there: after a crash the old text or the new one is
+ * there.
  *
  * @param path Target.
  * @param content Text.

@@ -48,7 +48,6 @@ export async function createKeystore(
  * Opens a key file.
  *
  * @param file Web3 Secret Storage file of any tool.
- * @param passphrase Its passphrase.
  * @throws `KEYSTORE_MISSING`, `KEYSTORE_OPEN_TO_OTHERS`, `KEYSTORE_INVALID`, `PASSPHRASE_WRONG`.
  */
 export async function loadKeystore(file: string, passphrase: string): Promise<KeyAccount> {

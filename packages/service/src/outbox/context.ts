@@ -21,7 +21,9 @@ export class OutboxContext {
   readonly doubts: Map<number, number> = new Map();
   /** Items whose newest transaction is refused for its fee. */
   readonly underpriced: Set<number> = new Set();
-  /** Lowest priority fee that nodes of the chain take, wei per unit of gas: what is known of it, or what a refusal said. */
+  /**
+   * Lowest priority fee that nodes of the chain take, wei per unit of gas: what is known of it, or what a refusal said.
+   */
   leastTip: bigint;
   /** Since when the lowest open nonce is next in line; bumping counts from there. */
   front: { readonly nonce: number; readonly since: number } | undefined;

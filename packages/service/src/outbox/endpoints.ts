@@ -33,7 +33,8 @@ export type Answer<T> =
 const MAX_REST_MS = 30_000;
 
 /**
- * Whether a pause is over. A time that lies further ahead than the pause is long was noted before the clock was set back.
+ * Whether a pause is over. A time that lies further ahead than the pause is long was noted before the clock was set
+ * back.
  *
  * @param since Milliseconds since the epoch.
  * @param pauseMs Length of the pause.

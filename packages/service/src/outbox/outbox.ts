@@ -120,7 +120,8 @@ async function onePass(context: OutboxContext, signal: AbortSignal): Promise<voi
   const pass = await look(context, signal);
   await healGap(context, pass);
   await plan(context, pass);
-  // Each has a number of its own: where a node is slow, one after the other would take minutes. All end before the next pass begins.
+  // Each has a number of its own: where a node is slow, one after the other would take minutes. All end before the next
+  // pass begins.
   const numbered = store.open().filter(({ nonce }) => nonce !== undefined);
   const done = await Promise.allSettled(numbered.sort(byUrgency).map((item) => follow(context, item, pass)));
   for (const outcome of done) if (outcome.status === "rejected") throw outcome.reason;

@@ -53,8 +53,9 @@ export async function plan(context: OutboxContext, pass: Pass): Promise<void> {
 }
 
 /**
- * Closes a gap below the open numbers. A reorganisation deeper than the confirmations can take back transactions that were final here;
- * later nonces would wait for ever. The stored ones are sent again; a nonce that nobody here ever signed is used up by a transfer of nothing.
+ * Closes a gap below the open numbers. A reorganisation deeper than the confirmations can take back transactions that
+ * were final here; later nonces would wait for ever. The stored ones are sent again; a nonce that nobody here ever
+ * signed is used up by a transfer of nothing.
  *
  * @param context Of the outbox.
  * @param pass What the chain says.

@@ -71,8 +71,9 @@ async function feesOf(
   // Each signature offered more than the one before.
   const previous = earlier.at(-1);
   pass.priorityFee ??= suggestedPriority(context, pass);
-  // Nodes replace a transaction by one that offers more. Calls leave room for that below the cap; where one of an earlier version left
-  // none, the transfer that cancels it passes the cap by as much, or its nonce would be blocked for good.
+  // Nodes replace a transaction by one that offers more. Calls leave room for that below the cap; where one of an
+  // earlier version left none, the transfer that cancels it passes the cap by as much, or its nonce would be blocked
+  // for good.
   const room = (maxFeeCap * 4n) / 5n;
   const isBlocked = kind === "cancel" && previous !== undefined && previous.maxFee > room;
   const cap = kind === "call" ? room : isBlocked ? maxFeeCap + maxFeeCap / 4n : maxFeeCap;

@@ -57,8 +57,8 @@ export async function findGasLimit(context: OutboxContext, item: StoredItem, pas
 const PLAIN_GAS = 21_000n;
 
 /**
- * Gas limit of a transfer of nothing. Some chains charge for data too, at a price that moves: there it is twice the estimate, since what is
- * not used is not paid.
+ * Gas limit of a transfer of nothing. Some chains charge for data too, at a price that moves: there it is twice the
+ * estimate, since what is not used is not paid.
  *
  * @param context Of the outbox.
  * @param pass What the chain says.

@@ -65,7 +65,10 @@ export type ItemChange = {
 
 type Row = Record<string, string | number | null>;
 
-/** The outbox's tables, for one key on one chain. All methods are synchronous and durable on return or with the outer transaction. */
+/**
+ * The outbox's tables, for one key on one chain. All methods are synchronous and durable on return or with the outer
+ * transaction.
+ */
 export type OutboxStore = {
   add(intent: Intent): { item: StoredItem; created: boolean };
   byKey(key: string): StoredItem | undefined;

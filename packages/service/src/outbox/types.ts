@@ -88,7 +88,10 @@ export type OutboxResult = {
 export type OutboxPolicy = {
   /** Highest fee per gas that is ever signed, in wei. */
   readonly maxFeeCap: bigint;
-  /** Highest priority fee per gas of a first signature, in wei; by default what is usual on the chain, 2 gwei where that isn't known. */
+  /**
+   * Highest priority fee per gas of a first signature, in wei; by default what is usual on the chain, 2 gwei where that
+   * isn't known.
+   */
   readonly maxPriorityFee?: bigint;
   /** Blocks that must follow the including block; 12 by default. */
   readonly confirmations?: number;

@@ -19,8 +19,8 @@ export type FileSendingStore = {
 };
 
 /**
- * Lets several processes of one machine send with the same account: they take turns, and each knows what the others have under way. The
- * turn is a lock of the operating system, so it ends with its process, however that dies.
+ * Lets several processes of one machine send with the same account: they take turns, and each knows what the others
+ * have under way. The turn is a lock of the operating system, so it ends with its process, however that dies.
  *
  * @param folder Folder of the notes; made when it is first used.
  */

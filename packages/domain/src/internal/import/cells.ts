@@ -25,7 +25,6 @@ export function rowError(code: string, message: string): FatalError {
 /**
  * Text of a cell.
  *
- * @param row Row.
  * @param column Its name.
  * @returns Undefined for one that is empty.
  */
@@ -44,7 +43,6 @@ export function textIn(row: Row, column: string): string | undefined {
 /**
  * A number or name that a spreadsheet hasn't shortened: two people would become one.
  *
- * @param row Row.
  * @param column Its name.
  * @param code Rule that a shortened one breaks.
  */
@@ -63,7 +61,6 @@ const WITH_EXPONENT = /^([+-]?\d)(?:[.,](\d+))?E([+-]?\d{1,2})$/i;
 /**
  * What the number in a cell can mean.
  *
- * @param row Row.
  * @param column Its name.
  * @param mark Decimal mark of the file, if it was said.
  * @returns Undefined for an empty cell.
@@ -85,7 +82,6 @@ export function numberIn(row: Row, column: string, mark: "." | "," | undefined):
 /**
  * Encoded value of a cell, in any notation with one reading.
  *
- * @param row Row.
  * @param from Its column, and how often it counts.
  * @param attribute What it is.
  * @param mark Decimal mark of the file, if it was said.
@@ -145,7 +141,6 @@ export function multiplied(decimal: string, times = 1): string {
 /**
  * A whole number of a cell; not a number for anything else.
  *
- * @param row Row.
  * @param column Its name.
  */
 export function wholeIn(row: Row, column: string): number {
@@ -155,7 +150,10 @@ export function wholeIn(row: Row, column: string): number {
     : Number.NaN;
 }
 
-/** The days or moments that a date can mean, as the table writes them: `YYYY-MM-DD`, with a time and a zone if there are some. */
+/**
+ * The days or moments that a date can mean, as the table writes them: `YYYY-MM-DD`, with a time and a zone if there are
+ * some.
+ */
 export function datesIn(text: string, known: DateOrder | undefined): readonly string[] {
   // Eight digits are a day here.
   if (/^\d{8}$/.test(text)) return dayReadings(text);
@@ -168,7 +166,6 @@ export function datesIn(text: string, known: DateOrder | undefined): readonly st
 /**
  * The day of a birth, which has no hour.
  *
- * @param row Row.
  * @param column Its name.
  * @param said Order of dates and time zone, if they were said.
  * @returns `YYYY-MM-DD`; empty for an empty cell.

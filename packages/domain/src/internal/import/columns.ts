@@ -74,11 +74,7 @@ export function createColumnCheck(
   };
 }
 
-/**
- * Columns that a mapping names.
- *
- * @param mapping Mapping.
- */
+/** Columns that a mapping names. */
 export function columnsOf({ subject, papers, records }: ImportMapping): NamedColumns {
   const named = (items: readonly unknown[]): readonly string[] =>
     items.flatMap((item) => {

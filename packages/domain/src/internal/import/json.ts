@@ -157,7 +157,10 @@ async function findList(text: OpenText, subject: string | undefined): Promise<st
   return list;
 }
 
-/** Puts objects together. The parser tells numbers from texts, what it makes of them does not. And it would hold an object of any size. */
+/**
+ * Puts objects together. The parser tells numbers from texts, what it makes of them does not. And it would hold an
+ * object of any size.
+ */
 function objectsOf(list: string | undefined, mustBeAlone: boolean, remarks: string[]): () => Step {
   return (() => {
     const take = streamValues(OPTIONS) as (token: Token) => unknown;

@@ -7,7 +7,8 @@ import { differingParts, type StoredSubject, type Subjects } from "../subjects.t
 export type Lookalike = { readonly reference: string; readonly by: "reference" | "papers" };
 
 /**
- * Finds people of a state who come again under another reference: a spreadsheet dropped zeros, or somebody mistyped a digit.
+ * Finds people of a state who come again under another reference: a spreadsheet dropped zeros, or somebody mistyped a
+ * digit.
  *
  * @param subjects Of the state.
  * @param last Highest number of a subject that was known before the import.

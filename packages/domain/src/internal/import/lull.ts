@@ -5,7 +5,9 @@ import type { Domain } from "../domain.ts";
 import { createQuestions } from "../questions.ts";
 import type { State } from "../state.ts";
 
-/** A time without open questions, for work during which the agent can do nothing else: a missed deadline costs a bond. */
+/**
+ * A time without open questions, for work during which the agent can do nothing else: a missed deadline costs a bond.
+ */
 export type Lull = {
   /** Stops new quotes, waits until no question is open, does the work and publishes what it changed. */
   during<T>(work: () => T, signal: AbortSignal): Promise<T>;
@@ -20,7 +22,6 @@ const LOOK_MS = 250;
  * Makes lulls for a running agent, one at a time.
  *
  * @param domain Agent.
- * @param state Its state.
  * @param logger Told when work has to wait.
  */
 export function createLull(domain: Pick<Domain, "question" | "publishDue">, state: State, logger: Logger): Lull {
@@ -37,7 +38,8 @@ export function createLull(domain: Pick<Domain, "question" | "publishDue">, stat
         if (open() > 0) logger.info("import_waits", { questions: open() });
         while (open() > 0) await setTimeout(LOOK_MS, undefined, { signal }).catch(() => signal.throwIfAborted());
         const result = work();
-        // Building the tree takes long as well. If it fails, the work is done all the same, and the next round publishes.
+        // Building the tree takes long as well. If it fails, the work is done all the same, and the next round
+        // publishes.
         try {
           domain.publishDue();
         } catch (error) {

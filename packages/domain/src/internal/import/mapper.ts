@@ -33,7 +33,6 @@ export type RowMapper = (row: Row) => MappedRow | { readonly problems: readonly 
 /**
  * Prepares a mapping for a dataset.
  *
- * @param mapping Mapping.
  * @param definition Of the dataset.
  * @throws FatalError `MAPPING_INVALID` when it names what the dataset does not define, or defines otherwise.
  */

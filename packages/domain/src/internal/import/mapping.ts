@@ -10,8 +10,8 @@ export type FromColumns = { readonly columns: readonly string[] };
 /** Takes a number from a column. */
 export type FromValue = FromColumn & {
   /**
-   * How often it counts: 12 for a month's pay that becomes a year's, 1000 for thousands, 0.01 for cents, 1 for what is right as it is
-   * though the column's name says otherwise.
+   * How often it counts: 12 for a month's pay that becomes a year's, 1000 for thousands, 0.01 for cents, 1 for what is
+   * right as it is though the column's name says otherwise.
    */
   readonly times?: number | undefined;
 };
@@ -29,11 +29,17 @@ export type RecordMapping = {
 /** Which columns become which records. */
 export type ImportMapping = {
   readonly version: 1;
-  /** Decimal mark of values that are text. Without it, a value such as `1.234` is refused, since it can mean two numbers. */
+  /**
+   * Decimal mark of values that are text. Without it, a value such as `1.234` is refused, since it can mean two
+   * numbers.
+   */
   readonly decimal?: "." | "," | undefined;
   /** What comes first in dates where both can: `dmy` the day, `mdy` the month. */
   readonly dates?: "dmy" | "mdy" | undefined;
-  /** What first and last days mean that a column writes with a time and a zone. Without it, those that look like days are refused. */
+  /**
+   * What first and last days mean that a column writes with a time and a zone. Without it, those that look like days
+   * are refused.
+   */
   readonly timestamps?: TimestampReading | undefined;
   /** Zone of days that the source converted to UTC, such as `Europe/Berlin`. */
   readonly timeZone?: string | undefined;

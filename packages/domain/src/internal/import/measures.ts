@@ -3,7 +3,10 @@ import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs";
 import { isCurrency } from "@quorate/tables";
 import type { ImportMapping } from "./mapping.ts";
 
-/** Words by which a name says what its numbers are, in the languages of most offices. What is said first isn't looked for again. */
+/**
+ * Words by which a name says what its numbers are, in the languages of most offices. What is said first isn't looked
+ * for again.
+ */
 const WORDS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   period: {
     year: /\b(?:twelve|12|zwolf) (?:months?|monate)\b|year|annual|annum|annuel|anual|annuo|\bp ?a\b|jahr|jaar|\bansal\b/g,
@@ -74,8 +77,8 @@ const TIMES: Readonly<Record<string, number>> = {
 };
 
 /**
- * Refuses a column whose numbers are of something else than what they would become: a month's pay, the net one, thousands. A mapping
- * that says how often they count has answered that.
+ * Refuses a column whose numbers are of something else than what they would become: a month's pay, the net one,
+ * thousands. A mapping that says how often they count has answered that.
  *
  * @param mapping Which columns become which records.
  * @param definition Of the dataset.
@@ -120,7 +123,10 @@ export function refuseOtherMeasures(
   }
 }
 
-/** What is wrong with a column, as the end of a sentence that begins with it, and how often its numbers count if that's known. */
+/**
+ * What is wrong with a column, as the end of a sentence that begins with it, and how often its numbers count if that's
+ * known.
+ */
 function otherMeasure(
   column: string,
   titles: readonly string[],
@@ -172,11 +178,7 @@ export function periodIn(text: string): string | undefined {
   return saidIn(text).period[0];
 }
 
-/**
- * The times that an attribute's values are for, as its definition says.
- *
- * @param attribute Attribute.
- */
+/** The times that an attribute's values are for, as its definition says. */
 export function periodsOf({ name, description }: AttributeDefinition): readonly string[] {
   return saidIn(`${name} ${description}`).period;
 }

@@ -386,7 +386,8 @@ describe("a file of an office", () => {
       await within(async (world) => {
         await assert.rejects(take(world, bytes, how), ({ message }: Error) => {
           assert.match(message, words);
-          // Below the names of the columns all is somebody's; short texts stand in any message, as do an example of a date and the name of the column.
+          // Below the names of the columns all is somebody's; short texts stand in any message, as do an example of a
+          // date and the name of the column.
           const cells = String(bytes)
             .split("\n")
             .slice(1)

@@ -19,7 +19,10 @@ type Names = {
 /** A system whose exports are known. */
 export type Preset = "datev" | "sap" | "adp" | "workday" | "spreadsheet";
 
-/** What each of them calls its columns, by public descriptions. Reports of ADP and Workday have those that their owners chose: these are usual. */
+/**
+ * What each of them calls its columns, by public descriptions. Reports of ADP and Workday have those that their owners
+ * chose: these are usual.
+ */
 export const presets: Readonly<Record<Preset, Names>> = {
   datev: {
     subject: ["Personalnummer", "Personal-Nr.", "Pers-Nr.", "Personal-Nummer", "Pers-Nummer", "PNR"],
@@ -146,7 +149,8 @@ export function isSynonym(one: string, other: string): boolean {
 const MOST_NAMES = 20;
 
 /**
- * Names columns in a message. In a file without names the first line is somebody's, so only what a system calls a column is repeated.
+ * Names columns in a message. In a file without names the first line is somebody's, so only what a system calls a
+ * column is repeated.
  *
  * @param columns Of the source.
  * @param areNames Whether they're names for sure, as in a database.
@@ -165,9 +169,10 @@ export function listColumns(columns: readonly string[], areNames: boolean): stri
  * Makes a mapping for a table of a known system.
  *
  * @param columns Names of its columns.
- * @param input Attribute of the dataset; days for which records are valid if no column says so; the system, found out unless told; how
- *   often numbers count.
- * @throws FatalError `MAPPING_INVALID` if a column that every mapping needs isn't among them, or nobody can tell what its numbers are.
+ * @param input Attribute of the dataset; days for which records are valid if no column says so; the system, found out
+ *   unless told; how often numbers count.
+ * @throws FatalError `MAPPING_INVALID` if a column that every mapping needs isn't among them, or nobody can tell what
+ *   its numbers are.
  */
 export function proposeMapping(
   columns: readonly string[],
@@ -176,7 +181,10 @@ export function proposeMapping(
     readonly validFrom: string;
     readonly validUntil: string;
     readonly preset?: Preset | undefined;
-    /** How often each number counts, such as 12 for a month's pay. Needed where the column's name doesn't say that it's a year's. */
+    /**
+     * How often each number counts, such as 12 for a month's pay. Needed where the column's name doesn't say that it's
+     * a year's.
+     */
     readonly times?: number | undefined;
   },
 ): { readonly preset: Preset; readonly mapping: ImportMapping } {

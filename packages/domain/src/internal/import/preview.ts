@@ -64,7 +64,6 @@ export type ColumnSummary = {
 /**
  * Names of the columns of a source.
  *
- * @param source Source.
  * @throws FatalError `SOURCE_UNREADABLE`
  */
 export async function readColumns(source: ImportSource): Promise<readonly string[]> {
@@ -83,7 +82,6 @@ export async function readColumns(source: ImportSource): Promise<readonly string
 /**
  * What a file leaves open before any mapping is held against it, such as its encoding or its sheet.
  *
- * @param source Source.
  * @throws FatalError `SOURCE_UNREADABLE`
  */
 export async function readDoubts(source: ImportSource): Promise<readonly Doubt[]> {
@@ -99,8 +97,8 @@ const DIGITS = 18;
  *
  * @param input Source and mapping; the dataset's definition, to hold the columns against it.
  * @param signal Ends it.
- * @throws FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`; the message holds no value. A doubt about single lines, hidden rows or
- * timestamps is refused once no other is left: {@link inspectRecords} lets you ask instead.
+ * @throws FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`; the message holds no value. A doubt about single lines,
+ *   hidden rows or timestamps is refused once no other is left: {@link inspectRecords} lets you ask instead.
  */
 export async function previewRecords(input: PreviewInput, signal?: AbortSignal): Promise<ImportPreview> {
   const seen = await inspectRecords(input, signal);

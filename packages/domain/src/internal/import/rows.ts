@@ -99,8 +99,6 @@ async function* readPostgres({ url, query }: Extract<ImportSource, { format: "po
 /**
  * Does something with a source, and says in words that hold nothing of a row why it can't be read.
  *
- * @param source Source.
- * @param work With it.
  * @throws FatalError `SOURCE_UNREADABLE`
  */
 export async function readable<T>(source: ImportSource, work: () => Promise<T>): Promise<T> {

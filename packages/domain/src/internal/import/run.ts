@@ -32,13 +32,22 @@ export type ImportReport = {
   readonly unchanged: number;
   /** People whose papers were replaced, and the parts that are others now; if there are any. */
   readonly newPapers?: readonly { readonly reference: string; readonly parts: readonly PapersPart[] }[];
-  /** References of people who had enrolled, or had a code, and whose papers are those of somebody else now, if there are any: each needs a new code. */
+  /**
+   * References of people who had enrolled, or had a code, and whose papers are those of somebody else now, if there are
+   * any: each needs a new code.
+   */
   readonly toEnrol?: readonly string[];
-  /** New people who look like somebody known before, by a reference such as `E1` beside `E-1` or by their papers, and were said to be new; if there are any. */
+  /**
+   * New people who look like somebody known before, by a reference such as `E1` beside `E-1` or by their papers, and
+   * were said to be new; if there are any.
+   */
   readonly similar?: readonly { readonly reference: string; readonly known: string }[];
   /** Lines of the file that are no rows, such as titles and totals, and why. */
   readonly leftOut?: readonly LeftOut[];
-  /** What the office should look at, such as a total that isn't the sum of the rows; if there is anything. They hold no value. */
+  /**
+   * What the office should look at, such as a total that isn't the sum of the rows; if there is anything. They hold no
+   * value.
+   */
   readonly notes?: readonly string[];
 };
 
@@ -60,8 +69,8 @@ export class ImportError extends FatalError {
 }
 
 /**
- * What is done when a record overlaps one that is there, or papers are other ones than before: `add` refuses, `correct` ends the
- * earlier record and takes the new papers.
+ * What is done when a record overlaps one that is there, or papers are other ones than before: `add` refuses, `correct`
+ * ends the earlier record and takes the new papers.
  */
 export type ImportMode = "add" | "correct";
 
@@ -74,7 +83,10 @@ export type ImportSettings = {
   readonly mode?: ImportMode | undefined;
   /** Tells what the import would do, and changes nothing. */
   readonly isTrial?: boolean | undefined;
-  /** Adds up the rows of one person about the same attribute where their times overlap, as for two contracts. They are refused by default. */
+  /**
+   * Adds up the rows of one person about the same attribute where their times overlap, as for two contracts. They are
+   * refused by default.
+   */
   readonly addUp?: boolean | undefined;
   /** References of people who are the same ones, though most of their papers are others now. */
   readonly newPapers?: readonly string[] | undefined;
@@ -127,8 +139,8 @@ const FEW_PEOPLE = 100_000;
 const ANY_LEAF = 1n;
 
 /**
- * Imports records, all or nothing: rows are read and checked one after the other into a staging table, encrypted, and taken
- * over by one transaction when every one of them is good.
+ * Imports records, all or nothing: rows are read and checked one after the other into a staging table, encrypted, and
+ * taken over by one transaction when every one of them is good.
  *
  * @param input State, dataset, source, mapping, settings.
  * @param signal Ends it; nothing is imported then.
@@ -414,7 +426,10 @@ function lastOf(db: State["db"]): { readonly lastPerson: number; readonly lastRe
   return { lastPerson: last("subject"), lastRecord: last("record") };
 }
 
-/** Values of an attribute as one for each stretch of time in which the same ones count; undefined where they can't be added. */
+/**
+ * Values of an attribute as one for each stretch of time in which the same ones count; undefined where they can't be
+ * added.
+ */
 function sumsOf({ attributes }: DatasetDefinition, bodies: readonly RecordBody[]): readonly RecordBody[] | undefined {
   const attribute = attributes.find((candidate) => attributeOf(candidate) === bodies[0]?.topic);
   if (attribute === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** Clean files, written again as people, Windows and spreadsheets save them: the same people, or a message that names the cause. */
+/**
+ * Clean files, written again as people, Windows and spreadsheets save them: the same people, or a message that names
+ * the cause.
+ */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

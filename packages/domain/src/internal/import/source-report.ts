@@ -3,7 +3,10 @@ import type { NamedColumns } from "./columns.ts";
 import type { Row } from "./row.ts";
 import type { ImportSource } from "./source.ts";
 
-/** What was read of a source: every line is the heading, one of `rows`, blank, or in `leftOut`. It holds no value of a row. */
+/**
+ * What was read of a source: every line is the heading, one of `rows`, blank, or in `leftOut`. It holds no value of a
+ * row.
+ */
 export type SourceReport = Omit<TableReport, "format" | "headerLine"> & {
   readonly format: TableReport["format"] | ImportSource["format"];
   /** Absent for JSON and databases. */

@@ -41,18 +41,16 @@ export async function* readTableRows(source: TableSource, watcher: TableWatcher)
   watcher.onLeftOut?.(table.leftOut);
 }
 
-/** What a mapping says of the files that it's for. It decides what a file leaves open, and nothing else: next month's may differ. */
+/**
+ * What a mapping says of the files that it's for. It decides what a file leaves open, and nothing else: next month's
+ * may differ.
+ */
 export type Habits = Pick<ImportMapping, "encoding" | "delimiter" | "sheet" | "dates"> & {
   /** Columns that it names, the subject's first. */
   readonly columns?: readonly string[];
 };
 
-/**
- * Adds what a mapping says of its files to a source.
- *
- * @param source Source.
- * @param mapping Mapping.
- */
+/** Adds what a mapping says of its files to a source. */
 export function withHabits(source: ImportSource, mapping: ImportMapping): ImportSource {
   const { encoding, delimiter, sheet, dates, header, list } = mapping;
   const { needed, values } = columnsOf(mapping);
@@ -160,7 +158,6 @@ function namesOf({ names }: OpenTable): readonly string[] {
 /**
  * Learns from all cells how numbers and dates are written.
  *
- * @param table Table.
  * @param said What is known.
  */
 export async function lookThrough(

@@ -13,7 +13,10 @@ import {
   type TimestampReading,
 } from "./timestamps.ts";
 
-/** Something that can mean two things, and the option or member of the mapping that decides. `timeZone` has no list of readings. */
+/**
+ * Something that can mean two things, and the option or member of the mapping that decides. `timeZone` has no list of
+ * readings.
+ */
 export type ImportDoubt = Omit<TableDoubt, "option"> & {
   readonly option: TableDoubt["option"] | "timestamps" | "timeZone";
 };

@@ -1,9 +1,15 @@
-/** Which day a date with a time and a zone means. Records count days in UTC, so an hour's difference can add or drop a day. */
+/**
+ * Which day a date with a time and a zone means. Records count days in UTC, so an hour's difference can add or drop a
+ * day.
+ */
 
 /** The ways to read a timestamp. */
 export const TIMESTAMP_READINGS = ["days", "days-exclusive", "exact"] as const;
 
-/** `days`: the whole day that it names. `days-exclusive`: the same, but an end at midnight is the first day that doesn't count. `exact`: that second. */
+/**
+ * `days`: the whole day that it names. `days-exclusive`: the same, but an end at midnight is the first day that doesn't
+ * count. `exact`: that second.
+ */
 export type TimestampReading = (typeof TIMESTAMP_READINGS)[number];
 
 /** What a mapping says about timestamps. */
@@ -25,7 +31,10 @@ export type Timestamp = {
 const DAY_S = 86_400;
 const MIDNIGHT = "00:00:00";
 const LAST_MINUTE = /^23:59:/;
-/** Midnight, or the minute or second before it, of some zone in UTC. Noon is left out: it's how people write a time that suits all zones. */
+/**
+ * Midnight, or the minute or second before it, of some zone in UTC. Noon is left out: it's how people write a time that
+ * suits all zones.
+ */
 const CONVERTED = /^(?!12:00)\d\d:(?:[03]0:00|[25]9:(?:00|59))$/;
 
 /** Reads what `datesIn` writes; undefined if it has no time or no zone. */

@@ -9,8 +9,8 @@ import type { Row } from "./row.ts";
 type Judge = (cell: string) => boolean | undefined;
 
 /**
- * Notices a column that a mapping leaves out although it says what the amounts are: one in yen is none in euros, and an hour's pay none
- * of a year.
+ * Notices a column that a mapping leaves out although it says what the amounts are: one in yen is none in euros, and an
+ * hour's pay none of a year.
  *
  * @param definition Of the dataset.
  * @param mapping Which columns become which records.

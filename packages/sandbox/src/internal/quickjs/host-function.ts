@@ -292,7 +292,9 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   }
 }
 
-/** Status of a program that ends by itself. What is no number of 32 bits counts as a failure, not as what is left of it. */
+/**
+ * Status of a program that ends by itself. What is no number of 32 bits counts as a failure, not as what is left of it.
+ */
 function exitCodeOf(code: number): number {
   return code === code >>> 0 || code === (code | 0) ? code >>> 0 : 1;
 }

@@ -20,8 +20,8 @@ export type ReasonKeeper = {
 /**
  * Keeps the errors with which promises were rejected and that nothing has caught yet.
  *
- * Errors are told apart, not promises: a module that throws rejects a promise of the interpreter's own, which nobody can
- * handle, beside the one that the program imports it by.
+ * Errors are told apart, not promises: a module that throws rejects a promise of the interpreter's own, which nobody
+ * can handle, beside the one that the program imports it by.
  */
 export class RejectionTracker {
   readonly #table: WebAssembly.Table;

@@ -11,13 +11,17 @@ import { QUICKJS_INITIAL_PAGES } from "./module.ts";
 const STACK_BYTES = 1_440 * 1_024;
 const BARE_STACK_BYTES = 256 * 1_024;
 
-/** Memory that a byte of more stack costs. The parser takes 25 bytes of the process's stack for it, and the rest is a margin. */
+/**
+ * Memory that a byte of more stack costs. The parser takes 25 bytes of the process's stack for it, and the rest is a
+ * margin.
+ */
 const MEMORY_PER_STACK_BYTE = 39;
 /** Of a program's memory limit, an eighth of what the interpreter leaves pays for more stack, up to this. */
 const MOST_FOR_STACK = 30 * 2 ** 20;
 
 /**
- * Shares a JavaScript program's memory limit out. More stack is taken from it, so that a process needs no more than before.
+ * Shares a JavaScript program's memory limit out. More stack is taken from it, so that a process needs no more than
+ * before.
  *
  * @param manifest Engine and limits; the memory is at least what the interpreter needs.
  */

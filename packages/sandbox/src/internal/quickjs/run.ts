@@ -19,7 +19,10 @@ import { preludeOf } from "./prelude.ts";
 import { roomOf } from "./room.ts";
 import { readSource } from "./source.ts";
 
-/** Where QuickJS keeps the state of `Math.random`, counted from its context. No function sets it; a test holds this number. */
+/**
+ * Where QuickJS keeps the state of `Math.random`, counted from its context. No function sets it; a test holds this
+ * number.
+ */
 const RANDOM_STATE_OFFSET = 224;
 
 /** Exit codes that the engine itself gives. */

@@ -2,7 +2,8 @@
  * Reads a file as source text.
  *
  * @param bytes Content of the file.
- * @returns The text's bytes without a byte order mark; undefined if it is empty, no UTF-8, or holds NUL and could not cross into the interpreter.
+ * @returns The text's bytes without a byte order mark; undefined if it is empty, no UTF-8, or holds NUL and could not
+ *   cross into the interpreter.
  */
 export function readSource(bytes: Uint8Array): Uint8Array | undefined {
   if (bytes.length === 0 || bytes.includes(0) || !isUtf8(bytes)) return undefined;

@@ -110,8 +110,8 @@ export function list(directory: Directory): Listing {
 }
 
 /**
- * Outcome of looking a path up: the node with its place, unless it is the folder where the path starts; or an error number, with the place
- * if only the last part is missing.
+ * Outcome of looking a path up: the node with its place, unless it is the folder where the path starts; or an error
+ * number, with the place if only the last part is missing.
  */
 export type Lookup =
   | { readonly node: Node; readonly place: Place | undefined }

@@ -34,8 +34,8 @@ const CLOCK_STEP_NS = 1_000n;
 const CLOCKS = 4;
 
 /**
- * Folders that a program finds open. The C library sends every path that starts with `data` to the first, even a relative one, and
- * interpreters have this list in their memory snapshots, so it can't change.
+ * Folders that a program finds open. The C library sends every path that starts with `data` to the first, even a
+ * relative one, and interpreters have this list in their memory snapshots, so it can't change.
  */
 const PREOPENED = ["/data", "/"].map((name) => new TextEncoder().encode(name));
 const DATA = new TextEncoder().encode("data");
@@ -74,8 +74,8 @@ const CHANGING_RIGHTS =
 const INHERITED_RIGHTS = DIRECTORY_RIGHTS | FILE_RIGHTS | Right.FdWrite;
 
 /**
- * Fuel of the host's work, beside a unit for each 8 bytes that it copies, like the engine's bulk instructions. The bench
- * `fuel` holds each call to the time that a plain loop takes for the same fuel.
+ * Fuel of the host's work, beside a unit for each 8 bytes that it copies, like the engine's bulk instructions. The
+ * bench `fuel` holds each call to the time that a plain loop takes for the same fuel.
  */
 const Price = {
   call: 2_000,
@@ -120,9 +120,10 @@ function unsigned(value: number): number {
 }
 
 /**
- * Serves WASI preview 1 to one program from memory alone: standard input and files can be read, files written within the
- * program's memory, standard output is collected up to its limit, standard error kept for diagnosis. Clock and random bytes depend on
- * nothing but the package and the calls made so far. There is no way from here to the host's files, clock, network.
+ * Serves WASI preview 1 to one program from memory alone: standard input and files can be read, files written within
+ * the program's memory, standard output is collected up to its limit, standard error kept for diagnosis. Clock and
+ * random bytes depend on nothing but the package and the calls made so far. There is no way from here to the host's
+ * files, clock, network.
  */
 export class WasiHost {
   readonly output: OutputBuffer;

@@ -53,7 +53,10 @@ export async function runWasi(input: EngineInput): Promise<EngineResult> {
   return execute(input, module, await randomSeed(input));
 }
 
-/** The tasks of a package share their program. An engine's version doesn't differ within a package, nor for the same bytes. */
+/**
+ * The tasks of a package share their program. An engine's version doesn't differ within a package, nor for the same
+ * bytes.
+ */
 const compiled = new WeakMap<Uint8Array, { readonly memoryBytes: number; readonly module: WebAssembly.Module }>();
 
 /** Meters and compiles a program; the result of the run where that can't be done. */

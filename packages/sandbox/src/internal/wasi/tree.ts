@@ -65,7 +65,10 @@ export class FileTree {
     this.#port = port;
   }
 
-  /** Makes a file by which programs reach a stream, such as `/dev/null`; it isn't listed in a package's own folder `dev`. */
+  /**
+   * Makes a file by which programs reach a stream, such as `/dev/null`; it isn't listed in a package's own folder
+   * `dev`.
+   */
   makeDevice(name: string): File {
     const made = makeFile(this.#nextInode);
     this.#nextInode += 1n;

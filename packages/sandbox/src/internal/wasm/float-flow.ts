@@ -9,8 +9,9 @@ const SELECT: readonly number[] = [0x1b, 0x1c];
 const SEEN = 0;
 
 /**
- * Follows the results of arithmetic through the locals of a function. Values that are copied into each other form a group. A group that
- * only ever goes into arithmetic and comparisons, as the sum of a loop does, needs no canonical NaN: any NaN gives the same there.
+ * Follows the results of arithmetic through the locals of a function. Values that are copied into each other form a
+ * group. A group that only ever goes into arithmetic and comparisons, as the sum of a loop does, needs no canonical
+ * NaN: any NaN gives the same there.
  */
 export class FloatFlow {
   /** For each group the one that it has joined, or itself. */

@@ -30,13 +30,14 @@ export type InstrumentPolicy = {
   /** Accepts an imported memory and a start function, exports the first table: for the engine's own modules only. */
   readonly trusted?: boolean;
   /**
-   * Does as earlier engines: charges the marks of blocks, of which an interpreter passes hundreds at a step, and does not
-   * limit branches.
+   * Does as earlier engines: charges the marks of blocks, of which an interpreter passes hundreds at a step, and does
+   * not limit branches.
    */
   readonly isEarlier?: boolean;
   /**
-   * Lets each function count in a local of its own, which takes half of the time that counting takes. The counts are the same, but for what
-   * a trap finds: not yet what the function spent since its last call or jump out. Floats are followed through locals too.
+   * Lets each function count in a local of its own, which takes half of the time that counting takes. The counts are
+   * the same, but for what a trap finds: not yet what the function spent since its last call or jump out. Floats are
+   * followed through locals too.
    */
   readonly inLocals?: boolean;
 };

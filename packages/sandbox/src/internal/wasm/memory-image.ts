@@ -13,11 +13,12 @@ const I32_CONST = 0x41;
 const END = 0x0b;
 
 /**
- * Takes the contents of its memory out of a module. For an interpreter that starts from a snapshot they are most of it, and compilers copy
- * and hash every byte that they are given.
+ * Takes the contents of its memory out of a module. For an interpreter that starts from a snapshot they are most of it,
+ * and compilers copy and hash every byte that they are given.
  *
  * @param module With metering, so that it is well-formed as far as sections go.
- * @returns The module as it was, and nothing beside it, where a part may not fit its memory: how that ends is up to the compiler.
+ * @returns The module as it was, and nothing beside it, where a part may not fit its memory: how that ends is up to the
+ *   compiler.
  */
 export function takeMemoryOut(module: Uint8Array): ModuleWithImage {
   const unchanged = { code: module, memory: [] };

@@ -4,8 +4,8 @@ import { ByteReader } from "./bytes.ts";
 const FUNCTIONS = 1;
 
 /**
- * Names that the compiler left in a module for its functions, by their index. A module without them, or with damaged ones,
- * has none.
+ * Names that the compiler left in a module for its functions, by their index. A module without them, or with damaged
+ * ones, has none.
  *
  * @param module Module as it was built.
  */

@@ -44,13 +44,13 @@ const OTHER = -1;
 const UNSEEN = 0;
 
 /**
- * Follows the results of arithmetic through a straight run of code. Those that only go into further arithmetic or comparisons may keep
- * their bits: any NaN gives the same there.
+ * Follows the results of arithmetic through a straight run of code. Those that only go into further arithmetic or
+ * comparisons may keep their bits: any NaN gives the same there.
  */
 export class ArithmeticResults {
   /**
-   * Where each one's instruction ends, negative for 32 bits. One function can have millions of them: objects would take twenty times the
-   * size of its code.
+   * Where each one's instruction ends, negative for 32 bits. One function can have millions of them: objects would take
+   * twenty times the size of its code.
    */
   #results: number[] = [];
   /** What was pushed since the first of them, as indexes of results. */
