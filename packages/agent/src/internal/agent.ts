@@ -45,19 +45,19 @@ import { createAgentStore } from "./store.ts";
 import { createTreasury } from "./treasury.ts";
 import { createVoteGuard } from "./vote-guard.ts";
 
-/** Everything outside an agent. */
+/** The agent's dependencies and settings. */
 export type AgentPorts = {
-  /** Account that holds bond and standing. */
+  /** The account that holds the bonds and the standing. */
   readonly provider: Address;
   readonly domain: MarketDomain;
   readonly policy: Policy;
   /** The agent's key, or the provider's own. */
   readonly signer: EnvelopeSigner;
-  /** 32 bytes that only this agent knows; salts and offer keys follow from it. */
+  /** A 32-byte secret from which salts and offer keys are derived. */
   readonly secret: Uint8Array;
   /** Journal, outbox and the follower's cursor. */
   readonly db: DatabaseSync;
-  /** The vote guard's own file. */
+  /** A separate database for the vote guard. */
   readonly votesDb: DatabaseSync;
   /** One per RPC endpoint, preferred first. */
   readonly sources: readonly BlockSource[];
@@ -67,98 +67,91 @@ export type AgentPorts = {
   readonly relays: RelayClient;
   readonly outbox: AgentOutbox;
   readonly sandbox: SandboxPort;
-  /** With them, the agent offers what they can bear, and `policy.maxConcurrentJobs` doesn't count. */
+  /** If set, workers run the programs. Their capacity replaces `policy.maxConcurrentJobs`. */
   readonly workers?: WorkersPort | undefined;
-  /** Keeps public files that several jobs name; without it relays are asked each time. */
+  /** Caches public files that jobs share. Without it, they are downloaded for each job. */
   readonly sharedBlocks?: SharedBlocks;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The chain's times. While nothing is at stake there, it is asked rarely; always at the same pace when absent. */
+  /** The chain's timing. If set, the agent polls less often while it's idle. */
   readonly chain?: ChainProfile;
-  /** Time between polls of the chain, milliseconds; 1000 by default. */
+  /** Time between polls of the chain, in milliseconds. 1000 by default. */
   readonly pollIntervalMs?: number;
-  /** Called once, when the agent has read the chain up to its head. */
+  /** Called once, when the agent has caught up with the chain. */
   readonly onCaughtUp?: () => void;
 };
 
-/** Where an agent stands. */
+/** A snapshot of what the agent is doing. */
 export type AgentStatus = {
   /** Jobs by phase. */
   readonly jobs: Readonly<Record<JobPhase, number>>;
-  /** Lines of the journal. */
+  /** Number of journal entries. */
   readonly entries: number;
-  /** Effects that run or wait to be tried again. */
+  /** Effects that are running or waiting for a retry. */
   readonly effects: readonly { readonly key: string; readonly type: string; readonly failures: number }[];
-  /** Failures of effects since the start, by code. */
+  /** Effect failures since startup, by error code. */
   readonly failures: Readonly<Record<string, number>>;
-  /** Paid to this provider in jobs that settled since the start, base units by token. */
+  /** Income from jobs settled since startup, in base units by token. */
   readonly income: Readonly<Record<Address, bigint>>;
-  /** Places in opened jobs that it has decided on since the start. */
+  /** Seats accepted and declined since startup. */
   readonly seats?: { readonly taken: number; readonly declined: number };
   /** Newest block that the agent has acted on. */
   readonly head?: { readonly number: number; readonly timestamp: number };
   readonly final?: { readonly number: number; readonly timestamp: number };
-  /** Local time at which that block arrived, milliseconds since the epoch. */
+  /** When that block arrived, in local milliseconds since the epoch. */
   readonly lastBlockAt?: number;
   /** True when the follower is at the head of the chain. */
   readonly caughtUp: boolean;
   /**
-   * Jobs of the last hour, by the chain's time, in which this provider has a place, and whose offer or vote was not
-   * made with this folder.
+   * Jobs in the last hour of chain time that include this provider, but whose offer or vote came from another data
+   * folder.
    */
   readonly foreignJobs: number;
-  /** Why no block becomes final; absent while all is well. */
+  /** Why finality has stalled, if it has. */
   readonly standstill?: string;
 };
 
-/** Phase of a job, for people and metrics. */
+/** A job's phase, as shown in status output and metrics. */
 export type JobPhase = "offered" | "committing" | "revealing" | "settleable" | "settled";
 
 /** The provider's agent. */
 export type Agent = {
-  /** Works until aborted. Throws what waiting cannot cure. */
+  /** Runs until aborted. Only throws errors that a retry can't fix. */
   run(signal: AbortSignal): Promise<void>;
-  /** What happened in a job, from the journal; undefined when it does not know the job. */
+  /** Explains a job from the journal. Returns undefined for an unknown job. */
   explain(jobId: Hex): Explanation | undefined;
   /** What the agent would do with a request now, and why. */
   wouldTake(request: Request, requirements: Requirements, signal: AbortSignal): Promise<WouldTake>;
   status(): AgentStatus;
 };
 
-/** Pause between looks at whether the chain was read, milliseconds. */
+/** How often to check whether the woken follower has caught up. */
 const FRESH_LOOK_MS = 100;
-/** Local pause between looks at refused requests whose reason may pass, milliseconds. */
+/** How often to reconsider requests that were rejected for a temporary reason. */
 const RECONSIDER_MS = 5_000;
-/** Time between polls while nothing is at stake, milliseconds; longer where one question covers few blocks. */
+/** Poll interval while idle. It's longer for endpoints with a small log range. */
 const CALM_POLL_MS = { usual: 60_000, dear: 180_000 } as const;
-/** Blocks of one question for logs below which it is dear to follow every block. */
+/** An endpoint that returns fewer blocks per log query than this is expensive to follow. */
 const DEAR_RANGE = 100;
-/** Questions for logs that a poll is worth while nothing is at stake. */
+/** Maximum number of log queries per idle poll. */
 const CALM_QUESTIONS = 8;
-/** How far back requests on chain are looked for by an agent that joins or was away, milliseconds. */
+/** How far back a new or returning agent looks for on-chain requests. */
 const LOOK_BACK_MS = 600_000;
-/** Time after which the agent is calm again when it has looked at a request, milliseconds. */
+/** How long the agent stays active after evaluating a request. */
 const STIRRED_MS = 60_000;
-/** Time between looks at bonds that stay locked though this folder has no work, milliseconds. */
+/** How often to recheck bonds that are still locked although this data folder has no work. */
 const BONDS_LOOK_MS = 600_000;
 const FINALITY_POLL_MS = 1_000;
-/** The same without a job while all is well: nothing waits, but an endpoint that is away is better known before. */
+/** Finality is polled while idle too, so that an outage is noticed before it matters. */
 const IDLE_FINALITY_POLL_MS = 20_000;
-/**
- * A job may take seconds: how long it tells of another copy of the folder, by the chain's time. None of them rests
- * before.
- */
+/** How long a job from another copy of the data folder is reported, in chain time. Jobs aren't archived before that. */
 const FOREIGN_S = REST_AFTER_S;
-/** Between looks at two jobs at rest, milliseconds. */
+/** Delay between checks of two archived jobs. */
 const RESTING_PAUSE_MS = 200;
 /** More than any balance. */
 const UNBOUNDED: bigint = 2n ** 256n;
 
-/**
- * Makes an agent. It does nothing before `run`; nothing but `run` changes its state.
- *
- * @param ports Everything outside.
- */
+/** Creates an agent. It does nothing until `run` is called, and only `run` changes its state. */
 export function createAgent(ports: AgentPorts): Agent {
   return new ProviderAgent(ports);
 }
@@ -175,23 +168,21 @@ class ProviderAgent implements Agent {
   #runner: EffectRunner<Effect> | undefined;
   #queue: Message[] = [];
   #isDraining = false;
-  /** Resolves when the chain was read up to its head for the first time. */
+  /** Resolves when the agent first catches up with the chain. */
   readonly #caughtUp: PromiseWithResolvers<void> = Promise.withResolvers();
   #isCaughtUp = false;
   #standstill: string | undefined;
-  /** Jobs that another copy of the folder offered for or voted in, and when they were last open. */
+  /** Jobs that another copy of the data folder offered for or voted in, and when each was last open. */
   readonly #foreign: Map<Hex, number> = new Map();
   readonly #income: Record<Address, bigint> = {};
-  /** A job that is opened leaves room for the next offer. */
+  /** Fires when a job opens, which frees capacity for another offer. */
   readonly #opened = new Pulse();
-  /** One for each endpoint that is asked about finality. */
+  /** One per endpoint that is polled for finality. */
   readonly #newBlocks: Set<Pulse> = new Set();
   readonly #seats = { taken: 0, declined: 0 };
-  /** Local time at which a request was last worth a look, milliseconds since the epoch. */
+  /** When a request was last evaluated, in local milliseconds since the epoch. */
   #stirredAt = 0;
-  /**
-   * Whether the market may hold bonds of this provider: jobs are open then, also such that this folder doesn't know.
-   */
+  /** Whether this provider may have bonds locked, which means open jobs, possibly unknown to this data folder. */
   #hasBondsLocked = true;
 
   constructor(ports: AgentPorts) {
@@ -297,7 +288,7 @@ class ProviderAgent implements Agent {
       logger,
       signal,
     });
-    // Where there is work, it is more urgent, and the chain is read from where the agent was.
+    // Pending work is more urgent, and the follower then resumes from its cursor anyway.
     if (this.#ports.chain !== undefined && !this.#hasWork()) await this.#lookForBonds(signal);
     const treasury = createTreasury({ ...this.#ports, state: () => this.#state });
     logger.info("agent_started", {
@@ -310,7 +301,7 @@ class ProviderAgent implements Agent {
     const tasks = [
       this.#follower.run(signal),
       outbox.run(signal),
-      // A request can only be judged at a time that is known: an offer made at old time would be born expired.
+      // Wait for the current chain time: an offer based on a stale time would already be expired.
       caughtUp.then(() => this.#desk.run(signal)),
       this.#seeRequests(relays, signal),
       ...sources.map((source) => caughtUp.then(() => this.#followFinality(source, signal))),
@@ -320,7 +311,7 @@ class ProviderAgent implements Agent {
       treasury.run(signal),
     ];
     try {
-      // Any of them ends by itself only with an error that waiting cannot cure.
+      // A task only ends on its own with a fatal error.
       await Promise.race([...tasks, untilAborted(signal)]);
     } finally {
       stop.abort(new Error("the agent is stopping"));
@@ -330,7 +321,7 @@ class ProviderAgent implements Agent {
     }
   }
 
-  /** Few questions: an agent that joins begins near the head, and one without work asks rarely. */
+  /** Follower options that save RPC calls: a new agent starts near the head, and an idle one polls rarely. */
   #sparsely({ blockMs, depth }: ChainProfile): Partial<Parameters<typeof createFollower>[0]> {
     const { sources, policy } = this.#ports;
     const range = (): number => Math.min(...sources.map((source) => source.logRange?.() ?? Number.POSITIVE_INFINITY));
@@ -338,7 +329,7 @@ class ProviderAgent implements Agent {
       sparse: true,
       tipBlocks: Math.max(policy.finality.depth, policy.confirmations, depth),
       isCalm: () => this.#isCalm(),
-      // Some limits are known only once a question was refused.
+      // Some limits are only known after the endpoint has rejected a query.
       calmPollIntervalMs: () => (range() < DEAR_RANGE ? CALM_POLL_MS.dear : CALM_POLL_MS.usual),
       readFrom: (head, logRange) => {
         if (!this.#hasWork() && !this.#hasBondsLocked)
@@ -349,7 +340,7 @@ class ProviderAgent implements Agent {
     };
   }
 
-  /** Whether a missed event could cost anything: an offer that stands, a job under way, a transaction. */
+  /** Whether missing an event could cost money, because of a live offer, an active job or a pending transaction. */
   #hasWork(): boolean {
     const now = this.#state.horizons?.head.timestamp ?? 0;
     if (this.#ports.outbox.pending().length > 0) return true;
@@ -365,7 +356,7 @@ class ProviderAgent implements Agent {
     return this.#isCaughtUp && sinceStirred > STIRRED_MS && !this.#hasWork();
   }
 
-  /** Reads the chain up to its head before something is decided by its time. */
+  /** Catches up with the chain before a decision that depends on chain time. */
   async #stir(signal: AbortSignal): Promise<void> {
     const wasCalm = this.#ports.chain !== undefined && this.#isCalm();
     const { clock } = this.#ports;
@@ -379,7 +370,7 @@ class ProviderAgent implements Agent {
     for (const end = clock.now() + STIRRED_MS; !isFresh() && clock.now() < end; ) await pause(FRESH_LOOK_MS, signal);
   }
 
-  /** Work may lock bonds. Once it's over, blocks are left out again when the market says that none is locked. */
+  /** Work may lock bonds. Afterward, blocks are only skipped again once the market reports none locked. */
   async #watchBonds(signal: AbortSignal): Promise<void> {
     const { clock, pollIntervalMs = FINALITY_POLL_MS } = this.#ports;
     let lookedAt = Number.NEGATIVE_INFINITY;
@@ -408,13 +399,13 @@ class ProviderAgent implements Agent {
     }
   }
 
-  /** Makes an entry durable, with the chain's time, and reduces it. */
+  /** Timestamps an entry with chain time, persists it and applies it. */
   #record(entry: Unstamped, also?: () => void): void {
     const stamped = { ...entry, at: this.#state.horizons?.head.timestamp ?? 0 } as JournalEntry;
     this.#store.together(() => {
       also?.();
       this.#store.append([stamped]);
-      // Effects may record again at once: never inside this transaction.
+      // Effects may record another entry right away, which must not happen inside this transaction.
       afterCommit(this.#ports.db, () => {
         if (stamped.kind === "keys-deleted") this.#countIncome(stamped.jobId);
         if (stamped.kind === "panel-judged") this.#seats[stamped.stays ? "taken" : "declined"] += 1;
@@ -432,7 +423,7 @@ class ProviderAgent implements Agent {
     this.#income[token] = (this.#income[token] ?? 0n) + (facts.settled?.results[place]?.paid ?? 0n);
   }
 
-  /** Reduces messages one after the other, also when reducing one brings the next. */
+  /** Applies messages in order, including any that are dispatched along the way. */
   #dispatch(...messages: readonly Message[]): void {
     this.#queue.push(...messages);
     if (this.#isDraining) return;
@@ -448,7 +439,7 @@ class ProviderAgent implements Agent {
     }
   }
 
-  /** Runs inside the follower's transaction: entries and cursor become durable together. */
+  /** Runs inside the follower's transaction, so that entries and cursor are committed together. */
   #takeBatch(batch: Batch): void {
     const { rollback, blocks } = batch;
     const at = batch.blocks.at(-1)?.timestamp ?? this.#state.horizons?.head.timestamp ?? 0;
@@ -495,7 +486,7 @@ class ProviderAgent implements Agent {
       if (entries.some((entry) => entry.kind === "chain-fact" && entry.fact.event.eventName === "JobOpened"))
         this.#opened.fire();
       for (const request of announced) this.#desk.seeAnnounced(request);
-      // While the chain is being read up, its newest block is yet unknown: nothing is decided by old time.
+      // The head is unknown while catching up, and decisions must not use a stale time.
       if (!batch.caughtUp) return;
       this.#showHorizons();
       if (blocks.length > 0) for (const pulse of this.#newBlocks) pulse.fire();
@@ -516,7 +507,7 @@ class ProviderAgent implements Agent {
   #showHorizons(): void {
     const horizons = this.#horizons?.current();
     if (horizons === undefined) return;
-    // Before anything is decided by these blocks: a job that is over may be closed at once.
+    // This comes first, because the dispatch may close a finished job immediately.
     this.#noteForeign(horizons.head.timestamp);
     this.#dispatch({ type: "chain", horizons });
     this.#restAndWake(horizons.head.timestamp);
@@ -528,7 +519,7 @@ class ProviderAgent implements Agent {
       this.#store.rest(rested);
       this.#dispatch({ type: "rested", jobIds: rested.keys() });
     }
-    // Their results are kept no longer: they come back to be closed.
+    // Jobs past their retention period are restored so that they can be closed.
     for (const jobId of this.#store.resting(now - this.#settings.retentionSeconds)) this.#wake(jobId);
   }
 
@@ -561,7 +552,7 @@ class ProviderAgent implements Agent {
         if (moved === true) this.#showHorizons();
         this.#tellStandstill();
       }
-      // Finality moves with blocks. The timeout is for an endpoint that lags, and outlasts the follower's jitter.
+      // Finality advances with new blocks. The timeout covers a lagging endpoint and exceeds the follower's jitter.
       if (isPressing) await newBlock.wait(signal, pollIntervalMs * 1.25);
       else await pause(pollIntervalMs, signal).catch(() => {});
     }
@@ -583,7 +574,7 @@ class ProviderAgent implements Agent {
   }
 
   /**
-   * Settled jobs are many and ask rarely: one after the other instead of a connection each, and the older the rarer.
+   * Polls settled jobs for redelivery requests. These are rare, so jobs are polled in turn, and older ones less often.
    */
   async #watchRedeliveries(relays: RelayClient, signal: AbortSignal): Promise<void> {
     let lookedAt: ReadonlyMap<Hex, number> = new Map();
@@ -604,7 +595,7 @@ class ProviderAgent implements Agent {
     }
   }
 
-  /** Jobs at rest may be thousands: whoever asks for an old result waits a little longer, and no relay is flooded. */
+  /** Polls archived jobs slowly. There may be thousands, and relays must not be flooded. */
   async #watchResting(relays: RelayClient, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       for (const jobId of this.#store.resting(Number.MAX_SAFE_INTEGER)) {
@@ -618,7 +609,7 @@ class ProviderAgent implements Agent {
     }
   }
 
-  /** What asks for the result of a job again, and wasn't served yet. */
+  /** Fetches a job's redelivery requests that haven't been served yet. */
   async #redeliveriesOf(job: JobState, relays: RelayClient, signal: AbortSignal): Promise<readonly Message[]> {
     const facts = factsOf(job);
     const found: Message[] = [];
@@ -635,10 +626,7 @@ class ProviderAgent implements Agent {
     return found;
   }
 
-  /**
-   * What speaks against a request even if everybody were rich and nothing were promised yet: costs no look at the
-   * chain.
-   */
+  /** Finds reasons to reject a request even with unlimited funds and no other offers. Makes no RPC calls. */
   #judgePolicy(request: Request, requirements: Requirements): RequestJudgement["reasons"] | undefined {
     const { policy, provider, sandbox } = this.#ports;
     const judgement = judgeRequest(policy, request, requirements, {
@@ -672,7 +660,7 @@ class ProviderAgent implements Agent {
         "CHAIN_NOT_READ",
         "The agent is still catching up with the chain. Try again in a moment.",
       );
-    // A new job would have to open on what is less than final.
+    // Without finality, a new job's vote would have to be revealed on blocks that can still be reorged.
     if (this.#standstill !== undefined)
       return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: this.#standstill }] };
     const slots = this.#ports.workers?.slots(requirements);
@@ -697,7 +685,7 @@ class ProviderAgent implements Agent {
     return judgeRequest(policy, request, requirements, facts);
   }
 
-  /** Whether a request gets no offer now. */
+  /** Whether the request needs no new offer right now. */
   #isDone(jobId: Hex): boolean {
     if (!this.#store.knows(jobId)) return false;
     const job = this.#state.jobs.get(jobId);
@@ -718,7 +706,7 @@ class ProviderAgent implements Agent {
     });
   }
 
-  /** Seed and terms are durable before anything is signed with them. */
+  /** Persists the seed and the terms before anything is signed with them. */
   #offer(
     jobId: Hex,
     request: Request,

@@ -18,24 +18,24 @@ import {
 } from "./files.ts";
 import { FileTree, type TreePort } from "./tree.ts";
 
-/** What the host needs of the running instance. */
+/** What the host needs from the running instance. */
 export type HostPort = TreePort & {
-  /** The program's memory; another object after each growth. */
+  /** The program's memory. The buffer is replaced whenever memory grows. */
   memory(): ArrayBuffer;
 };
 
-/** A function of the host as the program imports it. */
+/** A host function as the program imports it. */
 type HostFunction = (...args: never[]) => number;
 
-/** First moment of the program's clock: 2000-01-01T00:00:00Z, in nanoseconds. */
+/** The virtual clock starts at 2000-01-01T00:00:00Z. */
 const CLOCK_START_NS = 946_684_800_000_000_000n;
-/** Each look at the clock moves it, so that programs which wait for time to pass go on. */
+/** Each read advances the clock, so that busy-waiting programs make progress. */
 const CLOCK_STEP_NS = 1_000n;
 const CLOCKS = 4;
 
 /**
- * Folders that a program finds open. The C library sends every path that starts with `data` to the first, even a
- * relative one, and interpreters have this list in their memory snapshots, so it can't change.
+ * Preopened directories. libc resolves every path that starts with `data`, even a relative one, against the first.
+ * Interpreters have this list in their memory snapshots, so it can't change.
  */
 const PREOPENED = ["/data", "/"].map((name) => new TextEncoder().encode(name));
 const DATA = new TextEncoder().encode("data");
@@ -68,22 +68,22 @@ const CHANGING_RIGHTS =
   Right.PathRemoveDirectory |
   Right.PathUnlinkFile;
 /**
- * Rights that a folder passes on to what is opened in it. Writing is among them even where nothing can be written: C's
- * library asks for no right that it does not find here, and would open the file for reading when told to write.
+ * Rights that files inherit from a directory. It includes writing even on read-only engines: libc only requests rights
+ * listed here, and would otherwise silently open the file for reading.
  */
 const INHERITED_RIGHTS = DIRECTORY_RIGHTS | FILE_RIGHTS | Right.FdWrite;
 
 /**
- * Fuel of the host's work, beside a unit for each 8 bytes that it copies, like the engine's bulk instructions. The
- * bench `fuel` holds each call to the time that a plain loop takes for the same fuel.
+ * Fuel cost of host calls. Copying also costs one unit per 8 bytes, like bulk memory instructions. The `fuel` benchmark
+ * compares each call's time with a plain loop that uses the same fuel.
  */
 const Price = {
   call: 2_000,
-  /** A buffer of a scatter or gather list, an argument, a variable. */
+  /** Per I/O vector, argument or environment variable. */
   item: 200,
-  /** An entry of a folder. */
+  /** Per directory entry. */
   entry: 1_000,
-  /** A byte of a path, which may be a part of its own. */
+  /** Per path byte, since each may be a separate segment. */
   pathByte: 32,
   subscription: 1_000,
   randomByte: 16,
@@ -103,9 +103,9 @@ type Descriptor =
   | {
       readonly kind: "directory";
       readonly node: Directory;
-      /** Name under which the program finds it open. */
+      /** The name of a preopened directory. */
       readonly preopened?: Uint8Array;
-      /** Entries as they were when the program began to read them: it may remove some meanwhile. */
+      /** A snapshot of the entries, since the program may remove some while it reads them. */
       listing?: Listing;
     }
   | { readonly kind: "output"; readonly write: (bytes: Uint8Array) => void };
@@ -120,10 +120,9 @@ function unsigned(value: number): number {
 }
 
 /**
- * Serves WASI preview 1 to one program from memory alone: standard input and files can be read, files written within
- * the program's memory, standard output is collected up to its limit, standard error kept for diagnosis. Clock and
- * random bytes depend on nothing but the package and the calls made so far. There is no way from here to the host's
- * files, clock, network.
+ * An in-memory implementation of WASI preview 1 for one program. The program can read stdin and its files, and write
+ * files within its memory limit. Stdout is collected up to a limit, and stderr is kept for diagnostics. The clock and
+ * random bytes depend only on the package and earlier calls. The real file system, clock and network are unreachable.
  */
 export class WasiHost {
   readonly output: OutputBuffer;
@@ -132,7 +131,7 @@ export class WasiHost {
   readonly #environment: readonly Uint8Array[];
   readonly #random: DeterministicRandom;
   readonly #descriptors = new Map<number, Descriptor>();
-  /** What a program gets that opens one of these files to write. */
+  /** Descriptors for device files that are opened for writing. */
   readonly #devices = new Map<Node, Descriptor>();
   #noneFreeBelow = FIRST_FREE_DESCRIPTOR;
   #now = CLOCK_START_NS;
@@ -141,13 +140,9 @@ export class WasiHost {
   readonly #canWrite: boolean;
   readonly #hasOwnDataPath: boolean;
   readonly #tree: FileTree;
-  /** What went wrong in the host itself; the run is a report then, whatever the program made of it. */
+  /** An internal host error. If set, the run ends in a report, however the program reacted. */
   failure: unknown;
 
-  /**
-   * @param input Manifest and files.
-   * @param seed Of the random bytes.
-   */
   constructor({ manifest, files }: EngineInput, seed: Uint8Array) {
     this.#isEarlier = isEarlier(manifest.engine);
     this.#canWrite = !isBare(manifest.engine);
@@ -187,17 +182,17 @@ export class WasiHost {
     }
   }
 
-  /** Connects the instance; before that no call can be served. */
+  /** Attaches the instance. No call works before that. */
   connect(port: HostPort): void {
     this.#port = port;
   }
 
-  /** Files that come back beside the output; undefined if a path is too long. */
+  /** The files to return with the output, or undefined if a path is too long. */
   written(): readonly WrittenFile[] | undefined {
     return this.#canWrite ? this.#tree.written() : [];
   }
 
-  /** All functions of preview 1; those that this host cannot serve say so. */
+  /** All preview 1 functions. Unsupported ones return an error number. */
   imports(): Record<string, (...args: never[]) => number | undefined> {
     const socket = (fd: number): number => this.#require(fd, Errno.NotSocket);
     const served: Record<string, HostFunction> = {
@@ -220,7 +215,7 @@ export class WasiHost {
         this.#tree.resize(this.#writable(fd).node, Number(BigInt.asUintN(64, size)));
         return Errno.Success;
       },
-      // Times are fixed: setting them has no effect, so that programs which copy them go on.
+      // Timestamps are constant. Setting them is a no-op, so that programs that copy them keep working.
       fd_filestat_set_times: (fd: number) => this.#require(fd, this.#canWrite ? Errno.Success : Errno.NotCapable),
       fd_pread: (fd: number, vectors: number, count: number, offset: bigint, result: number) =>
         this.#readAt(fd, vectors, count, BigInt.asUintN(64, offset), result),
@@ -306,7 +301,7 @@ export class WasiHost {
     this.#port?.charge(Math.ceil(bytes / 8));
   }
 
-  /** The bytes of the program that a pointer and a length name. */
+  /** A bounds-checked slice of the program's memory. */
   #bytes(pointer: number, length: number): Uint8Array {
     const memory = this.#port?.memory();
     const start = unsigned(pointer);
@@ -350,7 +345,7 @@ export class WasiHost {
     return descriptor;
   }
 
-  /** Ends a call that changes something where nothing can be changed. */
+  /** Fails the call if the file system is read-only. */
   #refuseReadOnly(fd: number): void {
     this.#directory(fd);
     if (!this.#canWrite) fail(Errno.ReadOnlyFileSystem);
@@ -414,7 +409,7 @@ export class WasiHost {
     return Errno.Success;
   }
 
-  /** The lowest number that is free. */
+  /** Returns the lowest unused descriptor number. */
   #freeDescriptor(): number {
     while (this.#descriptors.has(this.#noneFreeBelow)) this.#noneFreeBelow += 1;
     return this.#noneFreeBelow < MAX_DESCRIPTORS ? this.#noneFreeBelow : fail(Errno.TooManyFiles);
@@ -468,7 +463,7 @@ export class WasiHost {
     return Errno.Success;
   }
 
-  /** The buffers of a scatter or gather list; all are checked before the first is used. */
+  /** Reads an I/O vector list. All buffers are validated before any is used. */
   #vectors(pointer: number, count: number): Uint8Array[] {
     const length = unsigned(count);
     if (length > MAX_IO_VECTORS) fail(Errno.Invalid);
@@ -527,7 +522,7 @@ export class WasiHost {
     });
   }
 
-  /** Hands the buffers of a gather list on, and tells the program how many bytes that were. */
+  /** Passes the I/O vectors to `write`, and stores the byte count for the program. */
   #writeVectors(
     pointer: number,
     count: number,
@@ -593,7 +588,7 @@ export class WasiHost {
     return Errno.Success;
   }
 
-  /** Entries in the order of their names, `.` and `..` first; the cookie is the index of the next one. */
+  /** Lists entries by name, with `.` and `..` first. The cookie is the index of the next entry. */
   #readDirectory(fd: number, buffer: number, length: number, cookie: bigint, result: number): number {
     const directory = this.#directory(fd);
     const target = this.#bytes(buffer, length);
@@ -613,7 +608,7 @@ export class WasiHost {
       fields.setUint32(16, name.length, true);
       fields.setUint8(20, entry.node.kind === "directory" ? FileType.Directory : FileType.RegularFile);
       record.set(name, 24);
-      // A record that does not fit is cut: a full buffer tells the program to ask again with a larger one.
+      // A record that doesn't fit is truncated. The full buffer tells the program to retry with a larger one.
       const part = record.subarray(0, target.length - used);
       target.set(part, used);
       used += part.length;
@@ -638,7 +633,7 @@ export class WasiHost {
     return "node" in found ? this.#fileStatus(found.node, result) : found.errno;
   }
 
-  /** What lies at a path, and where; the folder of the descriptor itself has no place. */
+  /** Looks up a path that must exist. The descriptor's own directory has no `place`. */
   #existing(fd: number, path: number, length: number): Extract<Lookup, { node: Node }> {
     const found = this.#lookUp(fd, path, length);
     return "node" in found ? found : fail(found.errno);
@@ -675,7 +670,7 @@ export class WasiHost {
   }
 
   #readLink(fd: number, path: number, length: number): number {
-    // There are no links: what exists is no link.
+    // Links aren't supported, so an existing path is never one.
     const found = this.#lookUp(fd, path, length);
     return "node" in found ? Errno.Invalid : found.errno;
   }
@@ -723,10 +718,7 @@ export class WasiHost {
     return Errno.Success;
   }
 
-  /**
-   * Everything subscribed is ready at once. A timer moves the program's clock to its end in place of waiting; files
-   * and streams are always ready.
-   */
+  /** Never blocks. Files and streams are always ready, and a timer advances the virtual clock instead of waiting. */
   #poll(subscriptions: number, events: number, count: number, result: number): number {
     const length = unsigned(count);
     if (length === 0 || length > MAX_SUBSCRIPTIONS) return Errno.Invalid;
@@ -737,7 +729,7 @@ export class WasiHost {
     // Subscriptions and events may overlap in memory: read all before the first is written.
     const parsed = Array.from({ length }, (_, index) => this.#subscription(source, index * 48));
     const streams = parsed.filter(({ kind }) => kind !== "clock");
-    // A timer beside a stream that is ready never fires.
+    // If a stream is ready, no timer fires.
     const fired = streams.length > 0 ? streams : parsed.toSorted(byTime).slice(0, 1);
     const [first] = fired;
     if (first?.kind === "clock" && first.time > this.#now) this.#now = first.time;
@@ -786,12 +778,12 @@ export class WasiHost {
   }
 }
 
-/** Equal times keep their order, in every engine's sort. */
+/** The sort is stable in every engine, so equal times keep their order. */
 function byTime(a: PollEvent, b: PollEvent): number {
   return a.time < b.time ? -1 : a.time > b.time ? 1 : 0;
 }
 
-/** What a stream that takes bytes is said to take at once. */
+/** The write capacity that output streams report. */
 const PIPE_BYTES = 65_536;
 
 type PollEvent = {
@@ -800,6 +792,6 @@ type PollEvent = {
   readonly type: number;
   readonly errno: number;
   readonly available: bigint;
-  /** On the scale of the real-time clock, nanoseconds. */
+  /** Real-time clock value in nanoseconds. */
   readonly time: bigint;
 };
