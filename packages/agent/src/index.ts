@@ -1,5 +1,7 @@
 export { longestLock, type Prices, priceOf, type TokenTerms as TokenPolicy } from "@quorate/core";
-export { type Agent, type AgentPorts, type AgentStatus, createAgent, type JobPhase } from "./internal/agent.ts";
+export { type Agent, createAgent } from "./internal/agent.ts";
+export type { AgentPorts } from "./internal/agent-ports.ts";
+export type { AgentStatus, JobPhase } from "./internal/agent-status.ts";
 export type { AnswerPhase, SandboxPort, WorkersPort } from "./internal/answer.ts";
 export { type Authorization, type ChainReader, createChainReader } from "./internal/chain-reader.ts";
 export { reportTime } from "./internal/committing.ts";

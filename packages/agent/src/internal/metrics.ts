@@ -1,5 +1,5 @@
 import type { Metrics } from "@quorate/service";
-import type { AgentStatus } from "./agent.ts";
+import type { AgentStatus } from "./agent-status.ts";
 
 /**
  * Registers the agent's metrics; all are read from its status when somebody collects them.

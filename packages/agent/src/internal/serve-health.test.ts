@@ -5,7 +5,7 @@ import { testAddress } from "@quorate/testkit";
 import type { RelayState } from "@quorate/wire";
 import { BaseError } from "viem";
 import { buildPolicy, fakeReader } from "../testing/ports.ts";
-import type { AgentStatus } from "./agent.ts";
+import type { AgentStatus } from "./agent-status.ts";
 import type { ChainReader } from "./chain-reader.ts";
 import { serveHealth } from "./serve-health.ts";
 

@@ -1,0 +1,141 @@
+import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
+import { backlog } from "./accepting.ts";
+import type { AgentPorts } from "./agent-ports.ts";
+import { judgeRequest, type RequestJudgement } from "./judge-request.ts";
+import type { Seen } from "./offer-desk.ts";
+import { offerKeyPair } from "./offer-key.ts";
+import type { Unstamped } from "./perform-ports.ts";
+import { collectRequestFacts, isEnding } from "./request-facts.ts";
+import type { AgentState } from "./state.ts";
+import type { AgentStore } from "./store.ts";
+
+/** More than any balance. */
+const UNBOUNDED: bigint = 2n ** 256n;
+
+/** What an {@link OfferMaker} needs from the running agent. */
+export type OfferHost = {
+  getState(): AgentState;
+  /** Why finality has stalled, if it has. */
+  getStandstill(): string | undefined;
+  /** Catches up with the chain if the agent was idle. */
+  wakeUp(signal: AbortSignal): Promise<void>;
+  record(entry: Unstamped): void;
+};
+
+/** Evaluates a request against the policy and the agent's state, and records the offer. */
+export class OfferMaker {
+  readonly #ports: AgentPorts;
+  readonly #store: AgentStore;
+  readonly #host: OfferHost;
+
+  constructor(ports: AgentPorts, store: AgentStore, host: OfferHost) {
+    this.#ports = ports;
+    this.#store = store;
+    this.#host = host;
+  }
+
+  /** Finds reasons to reject a request even with unlimited funds and no other offers. Makes no RPC calls. */
+  judgePolicy(request: Request, requirements: Requirements): RequestJudgement["reasons"] | undefined {
+    const { policy, provider, sandbox } = this.#ports;
+    const judgement = judgeRequest(policy, request, requirements, {
+      now: this.#host.getState().horizons?.head.timestamp ?? 0,
+      provider,
+      free: UNBOUNDED,
+      promised: 0n,
+      liveOffers: 0,
+      requesterFunds: UNBOUNDED,
+      onProbation: false,
+      gasBalance: UNBOUNDED,
+      gasPrice: 0n,
+      openJobs: 0,
+      callbackGas: 0,
+      engineSupported: sandbox.supports(requirements),
+      packageBytes: 0,
+    });
+    return judgement.takes ? undefined : judgement.reasons;
+  }
+
+  async judge(
+    request: Request,
+    requirements: Requirements,
+    signal: AbortSignal,
+    isNewest: boolean,
+  ): Promise<RequestJudgement> {
+    const { provider, domain, reader, relays, sandbox, signer, policy } = this.#ports;
+    await this.#host.wakeUp(signal);
+    const state = this.#host.getState();
+    const standstill = this.#host.getStandstill();
+    if (state.horizons === undefined)
+      throw new RetryableError(
+        "CHAIN_NOT_READ",
+        "The agent is still catching up with the chain. Try again in a moment.",
+      );
+    // Without finality, a new job's vote would have to be revealed on blocks that can still be reorged.
+    if (standstill !== undefined)
+      return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: standstill }] };
+    const slots = this.#ports.workers?.slots(requirements);
+    const busy = slots === undefined ? undefined : backlog(state.jobs.values(), slots, { ...request, requirements });
+    if (busy !== undefined) return { takes: false, reasons: [{ code: "WORKERS_BUSY", message: busy }] };
+    const facts = await collectRequestFacts({
+      request,
+      requirements,
+      state,
+      now: state.horizons.head.timestamp,
+      provider,
+      account: signer.address,
+      domain,
+      reader,
+      relays,
+      sandbox,
+      known: policy.requesters.allow,
+      isNewest,
+      signal,
+    });
+    return judgeRequest(policy, request, requirements, facts);
+  }
+
+  /** Whether the request needs no new offer right now. */
+  isDone(jobId: Hex): boolean {
+    if (!this.#store.knows(jobId)) return false;
+    const job = this.#host.getState().jobs.get(jobId);
+    if (job === undefined) {
+      const last = this.#store.entriesOf(jobId).at(-1);
+      return last?.kind !== "job-closed" || last.why !== "offer-expired";
+    }
+    return !isEnding(job, this.#host.getState().horizons?.head.timestamp ?? 0);
+  }
+
+  listExpiringOffers(): readonly Seen[] {
+    const now = this.#host.getState().horizons?.head.timestamp ?? 0;
+    return [...this.#host.getState().jobs.values()].flatMap((job) => {
+      const { request, requirements } = job;
+      return request !== undefined && requirements !== undefined && isEnding(job, now)
+        ? [{ request, requirements }]
+        : [];
+    });
+  }
+
+  /** Persists the seed and the terms before anything is signed with them. */
+  offer(
+    jobId: Hex,
+    request: Request,
+    requirements: Requirements,
+    judgement: Extract<RequestJudgement, { takes: true }>,
+  ): void {
+    const { secret, logger } = this.#ports;
+    const { price, roles, expiry } = judgement;
+    this.#store.together(() => {
+      this.#store.saveSeed(jobId, crypto.getRandomValues(new Uint8Array(32)));
+      const seed = this.#store.seedOf(jobId) as Uint8Array;
+      const encryptionKey = offerKeyPair(secret, seed, jobId).publicKey;
+      this.#host.record({
+        kind: "offer-fixed",
+        jobId,
+        request,
+        requirements,
+        offer: { price, encryptionKey, roles, expiry },
+      });
+    });
+    logger.info("offer_fixed", { jobId, price, roles, expiry });
+  }
+}
