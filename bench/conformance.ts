@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { conformancePackages } from "../packages/sandbox/src/testing/conformance.ts";
-import { answerOf, runBatch } from "../packages/sandbox/src/testing/run-batch.ts";
+import { runBatch, summarizeResult } from "../packages/sandbox/src/testing/run-batch.ts";
 import { keepFiles, prettyJson, readOptions } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
 import { runInPage } from "../test/e2e/web/support/run-in-page.ts";
@@ -20,7 +20,7 @@ const RECORD = "test/vectors/answers.json";
 const names = [...conformancePackages.keys()];
 const packages = [...conformancePackages.values()].map((make) => make());
 const child = (isolation: "process" | "bubblewrap", ...flags: readonly string[]) => {
-  return async () => (await runBatch(packages, isolation, flags)).map(answerOf);
+  return async () => (await runBatch(packages, isolation, flags)).map(summarizeResult);
 };
 const COMPILERS = ["--liftoff-only", "--no-liftoff", "--no-wasm-tier-up", "--wasm-tiering-budget=1000"];
 const LITTLE_MEMORY = ["--max-old-space-size=24", "--wasm-max-mem-pages=400"];

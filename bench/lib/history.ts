@@ -5,7 +5,7 @@ import { openDatabase } from "@quorate/service";
 import { testHash, until } from "@quorate/testkit";
 import type { JournalEntry } from "../../packages/agent/src/internal/journal-entry.ts";
 import { createAgentStore } from "../../packages/agent/src/internal/store.ts";
-import { agentOf, settledJob, subscribing } from "../../packages/agent/src/testing/agent.ts";
+import { createTestAgent, settledJob, subscribeTo } from "../../packages/agent/src/testing/agent.ts";
 import { FakeRelays, fakeSource } from "../../packages/agent/src/testing/ports.ts";
 import { World } from "../../packages/agent/src/testing/world.ts";
 
@@ -34,11 +34,11 @@ export async function measureHistory(
     let height = 5_000;
     const start = async (): Promise<{ readonly head: () => number; readonly stop: () => Promise<void> }> => {
       const end = new AbortController();
-      const agent = agentOf({
+      const agent = createTestAgent({
         provider: world.settings.provider,
         db,
         sources: [fakeSource(() => height), fakeSource(() => height)],
-        relays: { ...new FakeRelays().client(), subscribe: subscribing(end.signal) },
+        relays: { ...new FakeRelays().client(), subscribe: subscribeTo(end.signal) },
         pollIntervalMs: 20,
       });
       const running = agent.run(end.signal);

@@ -3,7 +3,7 @@ import type { Package } from "@quorate/core";
 import { randomSeed } from "../../packages/sandbox/src/internal/random.ts";
 import { ProgramExit } from "../../packages/sandbox/src/internal/stops.ts";
 import { WasiHost } from "../../packages/sandbox/src/internal/wasi/host.ts";
-import { meteringOf } from "../../packages/sandbox/src/internal/wasi/run.ts";
+import { getMeteringPolicy } from "../../packages/sandbox/src/internal/wasi/run.ts";
 import { instrumentModule } from "../../packages/sandbox/src/internal/wasm/instrument.ts";
 
 /**
@@ -34,7 +34,7 @@ export async function meteringRatio(pkg: Package): Promise<number | undefined> {
   const modules =
     compiled.get(bytes) ??
     (await Promise.all(
-      [instrumentModule(bytes, meteringOf(pkg.manifest)).bytes, bytes].map((each) =>
+      [instrumentModule(bytes, getMeteringPolicy(pkg.manifest)).bytes, bytes].map((each) =>
         WebAssembly.compile(each as Uint8Array<ArrayBuffer>),
       ),
     ));

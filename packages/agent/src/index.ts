@@ -1,4 +1,5 @@
 export { longestLock, type Prices, priceOf, type TokenTerms as TokenPolicy } from "@quorate/core";
+export { agentHoldings, factsOf, gasMoneyOfDay, placeOf, pricesOf, readOutlook, stepOf, turnOf } from "./deprecated.ts";
 export { type Agent, createAgent } from "./internal/agent.ts";
 export type { AgentPorts } from "./internal/agent-ports.ts";
 export type { AgentStatus, JobPhase } from "./internal/agent-status.ts";
@@ -12,7 +13,7 @@ export type { Effect, MarketCall } from "./internal/effect.ts";
 export { wantedEffects } from "./internal/effects.ts";
 export { examplePolicy } from "./internal/example-policy.ts";
 export { type Explanation, explainJob } from "./internal/explain.ts";
-export { gasMoneyOfDay } from "./internal/gas-outlook.ts";
+export { estimateDailyGasCost } from "./internal/gas-outlook.ts";
 export {
   type ChainFact,
   type CloseReason,
@@ -22,10 +23,10 @@ export {
   encodeEntry,
   type FactEventName,
   factEvents,
+  getJournalStep,
   type JournalEntry,
   journalSteps,
   type OfferRecord,
-  stepOf,
   type TransactionDuty,
 } from "./internal/journal-entry.ts";
 export type { Reason } from "./internal/judge-panel.ts";
@@ -43,13 +44,13 @@ export {
   listKnownJobs,
   readEarnings,
   readExplanation,
-  readOutlook,
+  readPendingCalls,
 } from "./internal/offline.ts";
 export { type Policy, policySchema } from "./internal/policy.ts";
-export { pricesOf } from "./internal/presence.ts";
+export { getProfilePrices } from "./internal/presence.ts";
 export { applyMessage, type Message, reduce } from "./internal/reduce.ts";
-export { type Duty, dutyOrder, turnOf } from "./internal/rotation.ts";
-export { agentHoldings, type RunAgentPorts, runAgent } from "./internal/run-agent.ts";
+export { type Duty, dutyOrder, getTurnTime } from "./internal/rotation.ts";
+export { getAgentStorage, type RunAgentPorts, runAgent } from "./internal/run-agent.ts";
 export type {
   AgentState,
   BlockRef,
@@ -62,7 +63,7 @@ export type {
   TransactionRecord,
   VoteRecord,
 } from "./internal/state.ts";
-export { emptyState, factsOf, placeOf } from "./internal/state.ts";
+export { emptyState, findPlace, getJobFacts } from "./internal/state.ts";
 export { MAX_ATTEMPTS } from "./internal/view.ts";
 export {
   type Answer,

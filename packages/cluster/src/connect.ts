@@ -12,7 +12,7 @@ import type { Client, ClientConfig, Pool, PoolConfig } from "pg";
  */
 export async function connectPostgres(url: string, options: ClientConfig = {}): Promise<Client> {
   const { Client } = await import("pg");
-  return await firstThatWorks(
+  return await connectToFirst(
     url,
     (config) => new Client({ ...config, ...options }),
     (client) => client.connect(),
@@ -29,11 +29,11 @@ export async function openPool(url: string, options: PoolConfig = {}): Promise<P
   const { Pool } = await import("pg");
   const make = (config: ClientConfig): Pool =>
     new Pool({ ...config, query_timeout: 30_000, ...options }).on("connect", (client) => client.on("error", () => {}));
-  return await firstThatWorks(url, make, (pool) => pool.query("SELECT 1"));
+  return await connectToFirst(url, make, (pool) => pool.query("SELECT 1"));
 }
 
 /** What each mode of `psql` tries, in this order. `no-verify` is the client's own name for `require`. */
-const TRIES: ReadonlyMap<string, readonly string[]> = new Map([
+const SSL_ATTEMPTS: ReadonlyMap<string, readonly string[]> = new Map([
   ["disable", ["disable"]],
   ["allow", ["disable", "require"]],
   ["prefer", ["require", "disable"]],
@@ -44,13 +44,13 @@ const TRIES: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** The URL once for each way of connecting that its mode allows. */
-async function urlsOf(url: string): Promise<readonly string[]> {
+async function listConnectionUrls(url: string): Promise<readonly string[]> {
   const { Client } = await import("pg");
   const { searchParams: given, hostname } = new URL(url);
   // Whoever asks for TLS in another way, such as a certificate or PGSSLMODE, must not end up without it or its check.
   if (!given.has("sslmode") && (given.has("ssl") || new Client({ connectionString: url }).ssl)) return [url];
   const mode = given.getAll("sslmode").at(-1) || "prefer";
-  const tries = TRIES.get(mode);
+  const tries = SSL_ATTEMPTS.get(mode);
   if (tries === undefined)
     throw new Error("sslmode isn't valid. Use disable, allow, prefer, require, verify-ca or verify-full");
   const isSocket = /^(\/|%2f)/i.test(given.get("host") ?? hostname);
@@ -60,13 +60,13 @@ async function urlsOf(url: string): Promise<readonly string[]> {
   );
 }
 
-async function firstThatWorks<T extends { on(event: "error", listener: () => void): unknown; end(): Promise<void> }>(
+async function connectToFirst<T extends { on(event: "error", listener: () => void): unknown; end(): Promise<void> }>(
   url: string,
   make: (config: ClientConfig) => T,
   attempt: (made: T) => Promise<unknown>,
 ): Promise<T> {
   let failure: unknown;
-  for (const connectionString of await urlsOf(url)) {
+  for (const connectionString of await listConnectionUrls(url)) {
     const made = make({ connectionTimeoutMillis: 15_000, keepAlive: true, connectionString });
     made.on("error", () => {});
     try {

@@ -1,4 +1,5 @@
 export { connectPostgres } from "./connect.ts";
+export type { Holdings } from "./deprecated.ts";
 export { connectWorkers, listWorkers, type WorkerState, type Workers } from "./queue/asker.ts";
 export type { QueueOptions } from "./queue/board.ts";
 export { describeWorkers, watchWorkers } from "./queue/health.ts";
@@ -6,6 +7,6 @@ export { runWorker, type Tasks, type WorkerOptions } from "./queue/worker.ts";
 export { type Blobs, openBlobs, type SharedBlobs } from "./state/blobs.ts";
 export { openFolder, type StateFolder, whileLeading } from "./state/lead.ts";
 export { type Bucket, type Link, readLink } from "./state/link.ts";
-export { type Destination, type Holdings, type Moved, moveToPostgres, moveToSqlite } from "./state/move.ts";
+export { type Destination, type Moved, moveToPostgres, moveToSqlite, type StorageLayout } from "./state/move.ts";
 export { type SharedDatabase, shareDatabase } from "./state/share.ts";
 export { databaseError, databaseName, postgresSetting } from "./url.ts";

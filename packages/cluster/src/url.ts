@@ -22,7 +22,7 @@ export function databaseName(url: string): string {
 }
 
 /** What waiting doesn't cure, by PostgreSQL's code or the client's words, and what does. */
-const REFUSALS: readonly (readonly [RegExp, string])[] = [
+const FATAL_ERRORS: readonly (readonly [RegExp, string])[] = [
   [/^28|SASL/, "Check the user and the password."],
   [/^3D/, "Check its name, or make it with createdb."],
   [/^42501/, "The user has to own the database."],
@@ -38,7 +38,7 @@ const REFUSALS: readonly (readonly [RegExp, string])[] = [
 export function databaseError(url: string, cause: unknown): QuorateError {
   const { code = "", message } = cause as { readonly code?: string; readonly message?: string };
   const [name, why] = [databaseName(url), /^SASL/.test(message ?? "") ? "it wants a password" : message || code];
-  const [, advice] = REFUSALS.find(([sign]) => sign.test(`${code} ${message}`)) ?? [];
+  const [, advice] = FATAL_ERRORS.find(([sign]) => sign.test(`${code} ${message}`)) ?? [];
   if (advice !== undefined)
     return new FatalError("DATABASE_REFUSED", `PostgreSQL at ${name} refused: ${why}. ${advice}`, { docsPath });
   const hint =

@@ -1,3 +1,4 @@
+export { domainHoldings } from "./deprecated.ts";
 export type { AnswerStep, ProverPort } from "./internal/answerer.ts";
 export type { ChainDataset } from "./internal/chain-reader.ts";
 export {
@@ -9,7 +10,7 @@ export {
   parseDomainConfig,
 } from "./internal/config.ts";
 export type { Dataset, Identity } from "./internal/context.ts";
-export { domainHoldings } from "./internal/context.ts";
+export { getDomainStorage } from "./internal/context.ts";
 export type { Domain, DomainStatus, DomainStep } from "./internal/domain.ts";
 export type { RowProblem } from "./internal/import/mapper.ts";
 export { type ImportMapping, importMappingSchema } from "./internal/import/mapping.ts";

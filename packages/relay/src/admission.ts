@@ -28,10 +28,10 @@ export type Candidate = {
 };
 
 /** Messages of a kind for which whoever takes part in a job has room in its topic, however full that is. */
-const OWN_PLACES = 2;
+const RESERVED_MESSAGES = 2;
 
 /** Strangers fill the limits at most; senders who are expected find half as much again. */
-const ROOM_FOR_EXPECTED = 1.5;
+const EXPECTED_SENDER_HEADROOM = 1.5;
 
 /**
  * The quotas. Nothing that was accepted is ever put out for something newer: whoever floods a pool runs into its own
@@ -81,12 +81,12 @@ export function createAdmission(db: DatabaseSync, limits: RelayLimits): (candida
       size: number,
       full: () => Error,
     ): void => {
-      const most = isExpected ? total * ROOM_FOR_EXPECTED : Math.floor((total * limits.strangerShare) / 100);
+      const max = isExpected ? total * EXPECTED_SENDER_HEADROOM : Math.floor((total * limits.strangerShare) / 100);
       const held = taken.strangers + (isExpected ? taken.expected : 0);
-      if (held + size > Math.max(1, most)) throw full();
+      if (held + size > Math.max(1, max)) throw full();
       if (
         trusted ||
-        hasShare({ most, mostOfSource: (Math.max(total, most) * limits.sourceShare) / 100 }, held, own, size)
+        hasShare({ most: max, mostOfSource: (Math.max(total, max) * limits.sourceShare) / 100 }, held, own, size)
       )
         return;
       throw relayError(
@@ -98,7 +98,7 @@ export function createAdmission(db: DatabaseSync, limits: RelayLimits): (candida
       strangers: usage(`${key}/0`)[what],
       expected: usage(`${key}/1`)[what],
     });
-    if (!takesPart || inPool >= OWN_PLACES) {
+    if (!takesPart || inPool >= RESERVED_MESSAGES) {
       demand(poolSize, both(`p/${pool}`, "items"), usage(`pi/${pool}/${source}`).items, 1, () =>
         relayError("TOPIC_FULL", `The topic has reached its limit for messages of kind ${kind}. Use other relays too.`),
       );

@@ -12,7 +12,7 @@ export type BlockBytes = Blobs & {
   stream(cid: string): Promise<Readable | undefined>;
 };
 
-const unlessMissing = (error: NodeJS.ErrnoException): undefined => {
+const ignoreMissing = (error: NodeJS.ErrnoException): undefined => {
   if (error.code !== "ENOENT") throw error;
 };
 
@@ -23,27 +23,27 @@ const unlessMissing = (error: NodeJS.ErrnoException): undefined => {
  * @param dir Folder of the blocks.
  */
 export function blockFiles(dir: string): BlockBytes {
-  const get = (cid: string) => readFile(fileOf(dir, cid)).catch(unlessMissing);
+  const get = (cid: string) => readFile(getBlockPath(dir, cid)).catch(ignoreMissing);
   /** One block is in memory for its check, however many are downloaded, and however slowly. */
   const checks = new Mutex();
   return {
     get,
     async stream(cid) {
-      if (!(await checks.run(async () => isWhole(cid, await get(cid))))) return undefined;
-      return (await open(fileOf(dir, cid)).catch(unlessMissing))?.createReadStream();
+      if (!(await checks.run(async () => isIntact(cid, await get(cid))))) return undefined;
+      return (await open(getBlockPath(dir, cid)).catch(ignoreMissing))?.createReadStream();
     },
-    put: (cid, bytes) => writeDurably(join(dir, "tmp"), fileOf(dir, cid), bytes),
-    remove: (cid) => rm(fileOf(dir, cid), { force: true }),
+    put: (cid, bytes) => writeDurably(join(dir, "tmp"), getBlockPath(dir, cid), bytes),
+    remove: (cid) => rm(getBlockPath(dir, cid), { force: true }),
   };
 }
 
 /** Whether a store gave back what it was given. */
-export async function isWhole(cid: string, bytes: Uint8Array | undefined): Promise<boolean> {
+export async function isIntact(cid: string, bytes: Uint8Array | undefined): Promise<boolean> {
   return bytes !== undefined && (await verifyBlockAsync(cid, bytes));
 }
 
 /** CIDs of all blocks that have a record. */
-export function recordedBlocks(db: DatabaseSync): readonly string[] {
+export function listRecordedBlocks(db: DatabaseSync): readonly string[] {
   if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'blocks'").get() === undefined) return [];
   return db
     .prepare("SELECT cid FROM blocks")
@@ -52,7 +52,7 @@ export function recordedBlocks(db: DatabaseSync): readonly string[] {
 }
 
 /** Two characters near the end of a CID spread blocks over 1,024 folders, as IPFS stores do. */
-function fileOf(dir: string, cid: string): string {
+function getBlockPath(dir: string, cid: string): string {
   return join(dir, cid.slice(-3, -1), cid);
 }
 
@@ -67,12 +67,12 @@ async function writeDurably(temporary: string, file: string, bytes: Uint8Array):
 export async function sweep(db: DatabaseSync, dir: string): Promise<void> {
   await rm(join(dir, "tmp"), { recursive: true, force: true });
   await mkdir(join(dir, "tmp"), { recursive: true });
-  const recorded = new Set(recordedBlocks(db));
+  const recorded = new Set(listRecordedBlocks(db));
   const found = new Set<string>();
   for (const folder of await readdir(dir, { withFileTypes: true })) {
     if (!folder.isDirectory() || !/^[a-z2-7]{2}$/.test(folder.name)) continue;
     for (const name of await readdir(join(dir, folder.name))) {
-      if (recorded.has(name) && fileOf(dir, name) === join(dir, folder.name, name)) found.add(name);
+      if (recorded.has(name) && getBlockPath(dir, name) === join(dir, folder.name, name)) found.add(name);
       else await rm(join(dir, folder.name, name), { force: true });
     }
   }

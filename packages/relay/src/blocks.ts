@@ -3,7 +3,7 @@ import { verifyBlockAsync } from "@quorate/core";
 import { hasShare } from "@quorate/service";
 import { type BlockState, relayError } from "@quorate/wire";
 import { usageReader } from "./admission.ts";
-import { isWhole } from "./block-files.ts";
+import { isIntact } from "./block-files.ts";
 import type { RelayLimits } from "./config.ts";
 import type { Storage } from "./storage.ts";
 
@@ -22,7 +22,7 @@ export type BlockStore = {
   /** Bytes of a block that `find` found; undefined when they were lost or damaged. */
   read(cid: string): Promise<Readable | undefined>;
   /** Removes what has expired, at most so many; returns how many were removed. */
-  removeExpired(nowS: number, most: number): Promise<number>;
+  removeExpired(nowS: number, max: number): Promise<number>;
   /** Blocks and their bytes. */
   totals(): { items: number; bytes: number };
 };
@@ -30,10 +30,10 @@ export type BlockStore = {
 type Row = { cid: string; size: number; source: string; expires_at: number };
 
 /** What a file takes on a disk beside its bytes: a flood of tiny blocks would fill it unseen. */
-const FILE_BYTES = 4_096;
+const FILE_OVERHEAD_BYTES = 4_096;
 
-const occupied = ({ items, bytes }: { readonly items: number; readonly bytes: number }): number =>
-  bytes + items * FILE_BYTES;
+const getDiskBytes = ({ items, bytes }: { readonly items: number; readonly bytes: number }): number =>
+  bytes + items * FILE_OVERHEAD_BYTES;
 
 /**
  * Opens the blocks of a relay. A block is recorded only once its bytes are durable.
@@ -52,14 +52,14 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
   const pending = { total: 0, bySource: new Map<string, number>() };
 
   function reserve(source: string, size: number): () => void {
-    const { blockBytes: most, sourceShare } = limits;
+    const { blockBytes: max, sourceShare } = limits;
     const ofSource = pending.bySource.get(source) ?? 0;
-    const taken = occupied(usage("b")) + pending.total;
-    if (taken + size > most) {
+    const taken = getDiskBytes(usage("b")) + pending.total;
+    if (taken + size > max) {
       throw relayError("RELAY_FULL", "The relay has no room for more blocks. Use other relays.");
     }
-    const own = occupied(usage(`bi/${source}`)) + ofSource;
-    if (!hasShare({ most, mostOfSource: (most * sourceShare) / 100 }, taken, own, size)) {
+    const own = getDiskBytes(usage(`bi/${source}`)) + ofSource;
+    if (!hasShare({ most: max, mostOfSource: (max * sourceShare) / 100 }, taken, own, size)) {
       throw relayError(
         "SOURCE_QUOTA_EXCEEDED",
         "Your address has used up its share of the relay's blocks. Wait for blocks to expire, or use other relays.",
@@ -84,11 +84,11 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
         const expiresAt = nowS + limits.blockLifetimeS;
         if (select.get(cid) !== undefined) {
           // the disk may have spoiled it since: an upload heals it
-          if (!(await isWhole(cid, await kept.get(cid).catch(() => undefined)))) await kept.put(cid, bytes);
+          if (!(await isIntact(cid, await kept.get(cid).catch(() => undefined)))) await kept.put(cid, bytes);
           prolong.run(expiresAt, cid);
           return false;
         }
-        const release = reserve(source, bytes.byteLength + FILE_BYTES);
+        const release = reserve(source, bytes.byteLength + FILE_OVERHEAD_BYTES);
         try {
           await kept.put(cid, bytes);
           insert.run(cid, bytes.byteLength, source, expiresAt);
@@ -103,8 +103,8 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
       return row !== undefined && row.expires_at > nowS ? { size: row.size, expiry: row.expires_at } : undefined;
     },
     read: (cid) => kept.stream(cid),
-    removeExpired: async (nowS, most) => {
-      const rows = expired.all(nowS, most) as Pick<Row, "cid">[];
+    removeExpired: async (nowS, max) => {
+      const rows = expired.all(nowS, max) as Pick<Row, "cid">[];
       let removed = 0;
       for (const { cid } of rows) {
         await exclusively(cid, async () => {

@@ -16,10 +16,10 @@ test("all that has ended goes at once, in steps, and on a full disk by the room 
   let isDiskFull = false;
   const { collect, isFull } = await openCollector(
     reserve,
-    async (most) => {
+    async (max) => {
       // SQLite writes before it removes.
       if (isDiskFull && existsSync(reserve)) throw diskFull;
-      const messages = Math.min(most, left);
+      const messages = Math.min(max, left);
       left -= messages;
       return { messages, blocks: 0, profiles: 0 };
     },

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { isDiskFull, type Logger } from "@quorate/core";
 
 /** Expired things that are removed of each sort before others have a turn. */
-const STEP = 1_000;
+const BATCH_SIZE = 1_000;
 
 /**
  * Kept free on the disk, unless it is small: what has ended cannot be removed without writing to the database first.
@@ -14,7 +14,7 @@ const RESERVE_BYTES = 8 * 1024 ** 2;
 const RESERVE_SHARE = 1 / 16;
 
 /** With less nothing can be taken any more. */
-const LEAST_FREE_BYTES = 64 * 1024;
+const MIN_FREE_BYTES = 64 * 1024;
 
 /** What was removed. */
 export type Collected = { readonly messages: number; readonly blocks: number; readonly profiles: number };
@@ -51,7 +51,7 @@ export function openWithReserve<T>(reserve: string, open: () => T): T {
  */
 export async function openCollector(
   reserve: string,
-  removeExpired: (most: number) => Promise<Collected>,
+  removeExpired: (max: number) => Promise<Collected>,
   logger: Logger,
 ): Promise<Collector> {
   let isFull = false;
@@ -59,11 +59,11 @@ export async function openCollector(
   async function removeAll(): Promise<Collected> {
     const sum = { messages: 0, blocks: 0, profiles: 0 };
     for (;;) {
-      const { messages, blocks, profiles } = await removeExpired(STEP);
+      const { messages, blocks, profiles } = await removeExpired(BATCH_SIZE);
       sum.messages += messages;
       sum.blocks += blocks;
       sum.profiles += profiles;
-      if (messages < STEP && blocks < STEP) return sum;
+      if (messages < BATCH_SIZE && blocks < BATCH_SIZE) return sum;
       await new Promise((resolve) => setImmediate(resolve));
     }
   }
@@ -96,7 +96,7 @@ export async function openCollector(
   return {
     isFull() {
       const { bavail, bsize } = statfsSync(dirname(reserve));
-      return isFull || bavail * bsize < LEAST_FREE_BYTES;
+      return isFull || bavail * bsize < MIN_FREE_BYTES;
     },
     async collect() {
       let collected: Collected;

@@ -6,5 +6,6 @@ export {
   type RelayLimits,
   relayConfigSchema,
 } from "./config.ts";
+export { relayHoldings } from "./deprecated.ts";
 export { type RunningRelay, runRelay, type StartRelayOptions, startRelay } from "./relay.ts";
-export { relayHoldings } from "./storage.ts";
+export { getRelayStorage } from "./storage.ts";

@@ -42,7 +42,7 @@ export type MessageStore = {
   /** Messages after a cursor that have not expired. A cursor of another database reads from the beginning. */
   page(topic: Hex, after: Cursor | undefined, nowS: number): StoredPage;
   /** Removes what has expired, at most so many; returns how many were removed. */
-  removeExpired(nowS: number, most: number): number;
+  removeExpired(nowS: number, max: number): number;
   /** Tells readers of what has been stored since they were last told, by whichever process. */
   announce(): void;
   /** Live messages and their bytes. */
@@ -53,7 +53,7 @@ export type MessageStore = {
 const MAX_BATCH = 256;
 
 /** Expired messages that are removed at most to make room for a new one. */
-const REMOVED_FOR_ONE = 1_000;
+const MAX_EVICTIONS = 1_000;
 
 type Waiting = Delivery & {
   readonly resolve: (posted: PostedMessage) => void;
@@ -83,7 +83,7 @@ export function openMessages(
   const insert = db.prepare(
     "INSERT INTO messages (digest, topic, kind, sender, source, trusted, expiry, bytes, json) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
   );
-  const pageOf = db.prepare(
+  const toPage = db.prepare(
     `SELECT seq, json, bytes FROM messages WHERE topic = ? AND seq > ? AND expiry > ? ORDER BY seq LIMIT ${MAX_PAGE_MESSAGES + 1}`,
   );
   const expired = db.prepare(
@@ -118,7 +118,7 @@ export function openMessages(
       isExpected = admit(candidate);
     } catch (error) {
       // What has expired counts until it is removed.
-      if (expired.run(nowS(), REMOVED_FOR_ONE).changes === 0) throw error;
+      if (expired.run(nowS(), MAX_EVICTIONS).changes === 0) throw error;
       isExpected = admit(candidate);
     }
     const { lastInsertRowid } = insert.run(
@@ -169,7 +169,7 @@ export function openMessages(
   }
 
   function readPage(topic: Hex, start: number, nowS: number): StoredPage {
-    const rows = pageOf.all(topic, start, nowS) as { seq: number; json: string; bytes: number }[];
+    const rows = toPage.all(topic, start, nowS) as { seq: number; json: string; bytes: number }[];
     const messages: { seq: number; json: string }[] = [];
     let bytes = 0;
     for (const row of rows) {
@@ -190,15 +190,15 @@ export function openMessages(
         if (queue.length === 1) setImmediate(flush);
       }),
     page: (topic, after, nowS) => {
-      const start = startOf(after, epoch, last);
+      const start = getStartSeq(after, epoch, last);
       // All readers who wait in a topic ask for the same page at once.
       const key = `${topic}/${start}/${nowS}/${last}`;
       if (recent?.key !== key) recent = { key, page: readPage(topic, start, nowS) };
       return recent.page;
     },
-    removeExpired: (nowS, most) => {
-      const removed = Number(expired.run(nowS, most).changes);
-      if (removed < most) forget.run(nowS);
+    removeExpired: (nowS, max) => {
+      const removed = Number(expired.run(nowS, max).changes);
+      if (removed < max) forget.run(nowS);
       return removed;
     },
     totals: () => {
@@ -216,7 +216,7 @@ function readEpoch(db: DatabaseSync): string {
   return (db.prepare("SELECT value FROM meta WHERE name = 'epoch'").get() as { value: string }).value;
 }
 
-function startOf(after: Cursor | undefined, epoch: string, last: number): number {
+function getStartSeq(after: Cursor | undefined, epoch: string, last: number): number {
   const [from, seq] = after?.split("-") ?? [];
   const start = Number(seq ?? 0);
   // a number that was never given out comes from a newer copy of this database

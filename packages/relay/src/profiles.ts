@@ -95,13 +95,13 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
 
   function admit(source: string, trusted: boolean): void {
     const { profiles: total, strangerShare, sourceShare } = limits;
-    const most = trusted ? total : Math.max(1, Math.floor((total * strangerShare) / 100));
+    const max = trusted ? total : Math.max(1, Math.floor((total * strangerShare) / 100));
     const taken = number(trusted ? count.get() : countStrangers.get());
-    if (taken >= most || number(count.get()) >= total) {
+    if (taken >= max || number(count.get()) >= total) {
       throw relayError("RELAY_FULL", "The relay has no room for more profiles. Use other relays.");
     }
     const own = number(countSource.get(source));
-    if (trusted || hasShare({ most, mostOfSource: (most * sourceShare) / 100 }, taken, own)) return;
+    if (trusted || hasShare({ most: max, mostOfSource: (max * sourceShare) / 100 }, taken, own)) return;
     throw relayError("SOURCE_QUOTA_EXCEEDED", "Your address has reached its limit of profiles.");
   }
 
@@ -184,12 +184,12 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
       return row && recordJson(row);
     },
     page: (after, nowS) => {
-      const { rows, next } = pageOf(selectPage.all(after?.toLowerCase() ?? "", nowS) as Row[]);
+      const { rows, next } = toPage(selectPage.all(after?.toLowerCase() ?? "", nowS) as Row[]);
       return { records: rows.map(recordJson), next };
     },
     pageOfTerms: (after, nowS) => {
       const found = selectTerms.all(after?.toLowerCase() ?? "", nowS, nowS) as { provider: string; terms: string }[];
-      const { rows, next } = pageOf(found);
+      const { rows, next } = toPage(found);
       return { terms: rows.map(({ terms }) => terms), next };
     },
     removeExpired: (nowS) => Number(expired.run(nowS).changes),
@@ -199,7 +199,7 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
 }
 
 /** Takes away the row that only tells that there are more, and says after which provider they come. */
-function pageOf<T extends { readonly provider: string }>(
+function toPage<T extends { readonly provider: string }>(
   found: readonly T[],
 ): { readonly rows: readonly T[]; readonly next: Address | undefined } {
   const rows = found.slice(0, MAX_PAGE_PROFILES);

@@ -3,7 +3,7 @@ import { mkdir } from "node:fs/promises";
 import type { RequestListener } from "node:http";
 import type { DatabaseSync } from "node:sqlite";
 import { type Clock, type Logger, silentLogger, systemClock, unixSeconds, untilAborted } from "@quorate/core";
-import { createBudget, createSourceOf, listenHttp } from "@quorate/service";
+import { createRateLimiter, createSourceResolver, listenHttp } from "@quorate/service";
 import { openBlocks } from "./blocks.ts";
 import { type Collected, openCollector } from "./collector.ts";
 import { parseRelayConfig, type RelayConfigInput } from "./config.ts";
@@ -12,7 +12,7 @@ import type { RelayContext } from "./http/context.ts";
 import { openMessages } from "./messages.ts";
 import { createRelayMetrics } from "./metrics.ts";
 import { openProfiles } from "./profiles.ts";
-import { openStorage, reserveOf, type Storage } from "./storage.ts";
+import { getReservePath, openStorage, type Storage } from "./storage.ts";
 import { createStreams } from "./streams.ts";
 
 /** Version that a relay tells its clients. */
@@ -73,7 +73,7 @@ async function listen(
   const messages = openMessages(
     db,
     limits,
-    (topics) => streams.ring(topics),
+    (topics) => streams.notify(topics),
     () => unixSeconds(clock),
   );
   storage.onUpdate(messages.announce);
@@ -91,12 +91,12 @@ async function listen(
     };
   });
   const { collect, isFull } = await openCollector(
-    reserveOf(config.dataDir),
-    async (most) => {
+    getReservePath(config.dataDir),
+    async (max) => {
       const nowS = unixSeconds(clock);
       return {
-        messages: messages.removeExpired(nowS, most),
-        blocks: await blocks.removeExpired(nowS, most),
+        messages: messages.removeExpired(nowS, max),
+        blocks: await blocks.removeExpired(nowS, max),
         profiles: profiles.removeExpired(nowS),
       };
     },
@@ -115,8 +115,8 @@ async function listen(
     clock,
     logger,
     markets: config.markets,
-    sourceOf: createSourceOf(readSecret(db)),
-    readBytes: createBudget(limits.readBytesPerMinute),
+    getSource: createSourceResolver(readSecret(db)),
+    readBytes: createRateLimiter(limits.readBytesPerMinute),
     isTrusted: (account) => trusted.has(account.toLowerCase()),
   };
 

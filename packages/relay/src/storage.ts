@@ -2,17 +2,17 @@
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import {
-  type Holdings,
   type Link,
   openBlobs,
   readLink,
   type SharedBlobs,
   type SharedDatabase,
+  type StorageLayout,
   shareDatabase,
 } from "@quorate/cluster";
 import type { Logger } from "@quorate/core";
 import { openDatabase } from "@quorate/service";
-import { type BlockBytes, blockFiles, isWhole, recordedBlocks, sweep } from "./block-files.ts";
+import { type BlockBytes, blockFiles, isIntact, listRecordedBlocks, sweep } from "./block-files.ts";
 import { openWithReserve } from "./collector.ts";
 import { migrations } from "./schema.ts";
 
@@ -22,32 +22,36 @@ export type Storage = SharedDatabase & Pick<SharedBlobs, "exclusively"> & { read
 /** Pause between looks at whether the blocks can be reached, milliseconds. */
 const PROBE_MS = 10_000;
 const FILE = "relay.sqlite";
-const blocksOf = (dataDir: string): string => join(dataDir, "blocks");
-export const reserveOf = (dataDir: string): string => join(dataDir, "reserve");
+const getBlocksDir = (dataDir: string): string => join(dataDir, "blocks");
+export const getReservePath = (dataDir: string): string => join(dataDir, "reserve");
 
 /**
  * What a relay stores, for moves to PostgreSQL and back.
  *
  * @param dataDir Folder of the relay.
  */
-export function relayHoldings(dataDir: string): Holdings {
-  return { folder: dataDir, files: [FILE], blobs: { local: blockFiles(blocksOf(dataDir)), names: recordedBlocks } };
+export function getRelayStorage(dataDir: string): StorageLayout {
+  return {
+    folder: dataDir,
+    files: [FILE],
+    blobs: { local: blockFiles(getBlocksDir(dataDir)), names: listRecordedBlocks },
+  };
 }
 
 export function openStorage(dataDir: string, logger: Logger): Promise<Storage> {
   const link = readLink(dataDir);
-  return link === undefined ? inFolder(dataDir) : inPostgres(dataDir, link, logger);
+  return link === undefined ? openLocalStorage(dataDir) : openSharedStorage(dataDir, link, logger);
 }
 
-async function inFolder(dataDir: string): Promise<Storage> {
-  const db = openWithReserve(reserveOf(dataDir), () => openDatabase(join(dataDir, FILE), { migrations }));
-  await sweep(db, blocksOf(dataDir)).catch((error: unknown) => {
+async function openLocalStorage(dataDir: string): Promise<Storage> {
+  const db = openWithReserve(getReservePath(dataDir), () => openDatabase(join(dataDir, FILE), { migrations }));
+  await sweep(db, getBlocksDir(dataDir)).catch((error: unknown) => {
     db.close();
     throw error;
   });
   return {
     db,
-    bytes: blockFiles(blocksOf(dataDir)),
+    bytes: blockFiles(getBlocksDir(dataDir)),
     exclusively: createLocks(),
     refresh: async () => {},
     onUpdate: () => {},
@@ -56,7 +60,7 @@ async function inFolder(dataDir: string): Promise<Storage> {
   };
 }
 
-async function inPostgres(dataDir: string, link: Link, logger: Logger): Promise<Storage> {
+async function openSharedStorage(dataDir: string, link: Link, logger: Logger): Promise<Storage> {
   const shared = await shareDatabase(dataDir, link, { file: FILE, migrations, logger });
   const blobs = await openBlobs(link).catch(async (error: unknown) => {
     await shared.close();
@@ -80,7 +84,7 @@ async function inPostgres(dataDir: string, link: Link, logger: Logger): Promise<
       ...blobs,
       async stream(cid) {
         const bytes = await blobs.get(cid);
-        return (await isWhole(cid, bytes)) ? Readable.from([bytes]) : undefined;
+        return (await isIntact(cid, bytes)) ? Readable.from([bytes]) : undefined;
       },
     },
     exclusively: (cid, task) => blobs.exclusively(cid, () => shared.refresh().then(task)),

@@ -1,5 +1,5 @@
 import type { Hex } from "@quorate/core";
-import { createPlaces } from "@quorate/service";
+import { createConcurrencyLimiter } from "@quorate/service";
 import { relayError } from "@quorate/wire";
 import type { RelayLimits } from "./config.ts";
 
@@ -14,7 +14,7 @@ export type Streams = {
   /** Waits for a message in a topic, at most so long; false when the time is over or the relay closes. */
   wait(topic: Hex, timeoutMs: number, signal: AbortSignal): Promise<boolean>;
   /** Wakes the readers of topics, some at a time. What comes while that lasts reaches them together. */
-  ring(topics: Iterable<Hex>): void;
+  notify(topics: Iterable<Hex>): void;
   /** Wakes everybody and lets nobody wait any more. */
   close(): void;
   /** True once closed. */
@@ -24,7 +24,7 @@ export type Streams = {
 };
 
 /** Readers that are woken before others have a turn. */
-const PORTION = 64;
+const WAKE_BATCH_SIZE = 64;
 
 /** Pause after a wake for each reader that it woke, milliseconds: a tenth or so of that is work. */
 const PAUSE_MS = 0.25;
@@ -35,23 +35,24 @@ const PAUSE_MS = 0.25;
  * @param limits Most readers in all and of one source.
  */
 export function createStreams(limits: Pick<RelayLimits, "streams" | "streamsPerSource">): Streams {
-  const places = createPlaces({ most: limits.streams, mostOfSource: limits.streamsPerSource });
+  const places = createConcurrencyLimiter({ most: limits.streams, mostOfSource: limits.streamsPerSource });
   const waiting = new Map<Hex, Set<(rung: boolean) => void>>();
   /** Topics whose readers are being woken, and whether something came since. */
-  const ringing = new Map<Hex, boolean>();
+  const waking = new Map<Hex, boolean>();
   let closed = false;
 
   async function wakeAll(topic: Hex): Promise<void> {
     do {
-      ringing.set(topic, false);
+      waking.set(topic, false);
       const readers = [...(waiting.get(topic) ?? [])];
-      for (let first = 0; first < readers.length; first += PORTION) {
-        for (const wake of readers.slice(first, first + PORTION)) wake(true);
+      for (let first = 0; first < readers.length; first += WAKE_BATCH_SIZE) {
+        for (const wake of readers.slice(first, first + WAKE_BATCH_SIZE)) wake(true);
         await new Promise((resolve) => setImmediate(resolve));
       }
-      if (readers.length >= PORTION) await new Promise((resolve) => setTimeout(resolve, readers.length * PAUSE_MS));
-    } while (ringing.get(topic) === true);
-    ringing.delete(topic);
+      if (readers.length >= WAKE_BATCH_SIZE)
+        await new Promise((resolve) => setTimeout(resolve, readers.length * PAUSE_MS));
+    } while (waking.get(topic) === true);
+    waking.delete(topic);
   }
 
   return {
@@ -80,9 +81,9 @@ export function createStreams(limits: Pick<RelayLimits, "streams" | "streamsPerS
         const set = waiting.get(topic) ?? new Set();
         waiting.set(topic, set.add(done));
       }),
-    ring: (topics) => {
+    notify: (topics) => {
       for (const topic of topics) {
-        if (ringing.has(topic)) ringing.set(topic, true);
+        if (waking.has(topic)) waking.set(topic, true);
         else void wakeAll(topic);
       }
     },

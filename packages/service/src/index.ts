@@ -2,26 +2,44 @@ export { type FeeInput, type Fees, planFees } from "@quorate/chain";
 export { afterCommit, inTransaction, onRollback } from "@quorate/chain/sqlite";
 export { type FileLock, lineOfMember, lockFile, readWrittenJson } from "@quorate/core/node";
 export { type BackupManifest, backupState, hasDatabase, restoreState } from "./database/backup.ts";
-export { emptyLog } from "./database/empty-log.ts";
+export { checkpointWal } from "./database/empty-log.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
+export {
+  type Budget,
+  createBudget,
+  createPlaces,
+  createSourceOf,
+  emptyLog,
+  limitInfo,
+  type Places,
+  type Shared,
+  withMembers,
+} from "./deprecated.ts";
 export { type Children, createChildren } from "./host/children.ts";
 export { createFundGauges, type FundGauges } from "./host/fund-gauges.ts";
 export { type CheckResult, type HealthOptions, type HealthServer, startHealthServer } from "./host/health.ts";
-export { createLogger, type LoggerOptions, type LogLevel, limitInfo } from "./host/logger.ts";
+export { createLogger, type LoggerOptions, type LogLevel, throttleInfoLogs } from "./host/logger.ts";
 export { createMetrics, type Metrics } from "./host/metrics.ts";
 export {
   loadPolicyFile,
   PolicyError,
   type PolicyProblem,
   parsePolicy,
-  withMembers,
+  setJsonMembers,
 } from "./host/policy-file.ts";
 export { endpointName, redact } from "./host/redact.ts";
 export { type RunServiceOptions, runService, serviceExitCodes } from "./host/run-service.ts";
 export { type BodyLimits, readBody } from "./http/body.ts";
-export { type Call, createSourceOf, limitCalls, type Middleware, measure } from "./http/callers.ts";
+export { type Call, createSourceResolver, limitCalls, type Middleware, measure } from "./http/callers.ts";
 export { type ListeningServer, type ListenOptions, listenHttp } from "./http/listen.ts";
-export { type Budget, createBudget, createPlaces, hasShare, type Places, type Shared } from "./http/places.ts";
+export {
+  type ConcurrencyLimiter,
+  createConcurrencyLimiter,
+  createRateLimiter,
+  hasShare,
+  type RateLimiter,
+  type SharedQuota,
+} from "./http/places.ts";
 export { decodeState, encodeState } from "./journal/codec.ts";
 export { createJournal, type Journal, type JournalOptions, type JournalRecord } from "./journal/journal.ts";
 export { type KeyAccount, keyAccountFrom } from "./keystore/account.ts";

@@ -21,7 +21,7 @@ import {
   until,
 } from "@quorate/testkit";
 import { judgeRequest, type RequestJudgement } from "../../../packages/agent/src/internal/judge-request.ts";
-import { createOfferDesk } from "../../../packages/agent/src/internal/offer-desk.ts";
+import { createRequestQueue } from "../../../packages/agent/src/internal/offer-desk.ts";
 import { applyMessage } from "../../../packages/agent/src/internal/reduce.ts";
 import { collectRequestFacts } from "../../../packages/agent/src/internal/request-facts.ts";
 import { type AgentState, emptyState } from "../../../packages/agent/src/internal/state.ts";
@@ -40,7 +40,7 @@ function deskOf(onFlood: () => RequestJudgement, policyTakes: (nonce: bigint) =>
   const stop = new AbortController();
   const offered: Hex[] = [];
   let asked = 0;
-  const desk = createOfferDesk({
+  const desk = createRequestQueue({
     domain: testDomain,
     judgePolicy: ({ nonce }) => (policyTakes(nonce) ? undefined : [{ code: "TOKEN_NOT_ACCEPTED", message: "" }]),
     judge: async ({ nonce }) => {
@@ -49,7 +49,7 @@ function deskOf(onFlood: () => RequestJudgement, policyTakes: (nonce: bigint) =>
     },
     offer: (jobId) => void offered.push(jobId),
     isKnown: (jobId) => offered.includes(jobId),
-    endingOffers: () => [],
+    listExpiringOffers: () => [],
     now: () => 1_000,
     // Between two looks at what was refused, the desk rests: that is when it has the most in hand.
     tick: (signal) => new Promise((resolve) => signal.addEventListener("abort", () => resolve(), { once: true })),
@@ -74,10 +74,10 @@ describe("a flood of requests", () => {
       () => true,
     );
     for (let nonce = 1; nonce <= FLOOD; nonce++) {
-      desk.see(request(nonce), requirements);
+      desk.add(request(nonce), requirements);
       if (nonce % 500 === 0) await until(() => asked() >= Math.min(nonce, 2_000));
     }
-    desk.see(request(0), requirements);
+    desk.add(request(0), requirements);
     await until(() => offered.length > 0);
     await close();
     assert.deepEqual(offered, [jobIdOfNonce(0)]);
@@ -91,10 +91,10 @@ describe("a flood of requests", () => {
       () => true,
     );
     for (let nonce = 1; nonce <= FLOOD; nonce++) {
-      desk.see(request(nonce), requirements);
+      desk.add(request(nonce), requirements);
       if (nonce % 500 === 0) await until(() => asked() >= Math.min(nonce, 2_000));
     }
-    desk.see(request(0), requirements);
+    desk.add(request(0), requirements);
     await until(() => offered.length > 0);
     await close();
     assert.deepEqual(offered, [jobIdOfNonce(0)]);
@@ -105,12 +105,12 @@ describe("a flood of requests", () => {
       () => refusal("UNREACHABLE"),
       (nonce) => nonce === 0n,
     );
-    for (let nonce = 1; nonce <= 100; nonce++) desk.see(request(nonce), requirements);
-    desk.see(request(0), requirements);
+    for (let nonce = 1; nonce <= 100; nonce++) desk.add(request(nonce), requirements);
+    desk.add(request(0), requirements);
     await until(() => offered.length > 0);
     await close();
     assert.equal(asked(), 1);
-    assert.equal(desk.refusals().get(jobIdOfNonce(7))?.[0]?.code, "TOKEN_NOT_ACCEPTED");
+    assert.equal(desk.rejections().get(jobIdOfNonce(7))?.[0]?.code, "TOKEN_NOT_ACCEPTED");
   });
 });
 
@@ -126,7 +126,7 @@ function providerOf(index: number) {
   let state: AgentState = emptyState;
   let nowMs = 1_000_000;
   const now = (): number => Math.floor(nowMs / 1_000);
-  const desk = createOfferDesk({
+  const desk = createRequestQueue({
     domain: testDomain,
     judgePolicy: () => undefined,
     judge: async (asked, requirements, signal) => {
@@ -156,7 +156,7 @@ function providerOf(index: number) {
       offers.set(jobId, nowMs);
     },
     isKnown: (jobId) => offers.has(jobId),
-    endingOffers: () => [],
+    listExpiringOffers: () => [],
     now,
     tick: (signal) => new Promise((resolve) => signal.addEventListener("abort", () => resolve(), { once: true })),
     logger: silentLogger,
@@ -184,7 +184,7 @@ test("a thousand requests of a hundred accounts that open none leave a full pane
     const asked = { ...request(0), requester };
     const jobId = jobIdOf(asked, testDomain);
     const askedAt = providers.map(({ nowMs }) => nowMs());
-    for (const { desk } of providers) desk.see(asked, requirements);
+    for (const { desk } of providers) desk.add(asked, requirements);
     await until(() => providers.every(({ offers }) => offers.has(jobId)), { timeoutMs: 60_000 });
     const waits = providers.map(({ offers }, index) => (offers.get(jobId) as number) - (askedAt[index] as number));
     assert(Math.max(...waits) <= 30_000, `waited ${waits.join(", ")} ms`);
@@ -195,10 +195,10 @@ test("a thousand requests of a hundred accounts that open none leave a full pane
     const policy = { onePlacePerOrganization: true };
     assert.deepEqual(selectOffers({ jobId, request: asked, policy, offers }).missing, []);
   };
-  for (const { desk } of providers) for (const asked of idle) desk.see(asked, requirements);
+  for (const { desk } of providers) for (const asked of idle) desk.add(asked, requirements);
   await ask(testAddress(0x5e710));
   const isAnswered = ({ desk, offers }: (typeof providers)[number]): boolean =>
-    offers.size + desk.refusals().size > idle.length;
+    offers.size + desk.rejections().size > idle.length;
   await until(() => providers.every(isAnswered), { timeoutMs: 60_000 });
   await ask(testAddress(0x5e711));
   for (const { close } of providers) await close();

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import type { Package } from "@quorate/core";
 import { availableIsolations } from "../../../packages/sandbox/src/node/isolation.ts";
-import { processesBelow } from "../../../packages/sandbox/src/node/peak-memory.ts";
+import { listDescendants } from "../../../packages/sandbox/src/node/peak-memory.ts";
 import { ProcessesAhead, type StartedProcess } from "../../../packages/sandbox/src/node/processes-ahead.ts";
 import { runInChild, runIsolated } from "../../../packages/sandbox/src/node/run-isolated.ts";
 import { processLimits } from "../../../packages/sandbox/src/node/start-process.ts";
@@ -76,7 +76,7 @@ for (const isolation of await availableIsolations()) {
       let limits = "";
       const onStart = (): void => {
         const { pid = 0 } = started.child;
-        limits = readFileSync(`/proc/${processesBelow(pid).at(-1) ?? pid}/limits`, "latin1");
+        limits = readFileSync(`/proc/${listDescendants(pid).at(-1) ?? pid}/limits`, "latin1");
       };
       const probe = await runInChild(pkg, { isolation, started, onStart }, entryFor);
       const { dataBytes } = processLimits(pkg.manifest, 1, 1);
@@ -95,7 +95,7 @@ it("one process waits for many packages, and none when none is expected", async 
   const { manifest } = quickjsPackage("1");
   const [first, second, third] = [ahead.expect(manifest), ahead.expect(manifest), ahead.expect(manifest)];
   await Promise.all([first.ready, second.ready]);
-  assert.equal(processesBelow(process.pid).length, 2, "it, and what will set its limits");
+  assert.equal(listDescendants(process.pid).length, 2, "it, and what will set its limits");
   const started = (await first.take(manifest)) as StartedProcess;
   const next = (await second.take(manifest)) as StartedProcess;
   assert.notEqual(started.child.pid, next.child.pid);
@@ -105,7 +105,7 @@ it("one process waits for many packages, and none when none is expected", async 
     await once(child, "exit");
   }
   assert.equal(await third.take(manifest), undefined);
-  for (const pid of processesBelow(process.pid)) await ended(pid);
+  for (const pid of listDescendants(process.pid)) await ended(pid);
 });
 
 it("a process whose limits can't be set any more gets no package, and another one does", async () => {

@@ -1,13 +1,13 @@
 import type { Hex, JobFacts, Requirements } from "@quorate/core";
 import { judgePanel } from "./judge-panel.ts";
-import { gasMoneyFor } from "./judge-request.ts";
+import { getRequiredGasBalance } from "./judge-request.ts";
 import type { PerformPorts } from "./perform-ports.ts";
-import { callbackGasOf, openJobs } from "./request-facts.ts";
-import { factsOf, type JobState } from "./state.ts";
+import { openJobs, sumCallbackGas } from "./request-facts.ts";
+import { getJobFacts, type JobState } from "./state.ts";
 
 /** Judges the panel of an opened job, and whether there is time and gas for it. */
 export async function judge(ports: PerformPorts, job: JobState, place: number): Promise<void> {
-  const facts = factsOf(job);
+  const facts = getJobFacts(job);
   if (facts === undefined) return;
   const { stays, reasons } =
     job.offer === undefined
@@ -30,14 +30,14 @@ export const UNKNOWN_OFFER =
 function overloaded({ state, workers, policy }: PerformPorts, job: JobState, facts: JobFacts): string | undefined {
   const { requirements } = job;
   const earlier = [...state().jobs.values()].filter(
-    (other) => other.jobId !== job.jobId && (factsOf(other)?.openedAt ?? 0) <= facts.openedAt,
+    (other) => other.jobId !== job.jobId && (getJobFacts(other)?.openedAt ?? 0) <= facts.openedAt,
   );
   const slots = (requirements && workers?.slots(requirements)) ?? policy.maxConcurrentJobs;
-  return backlog(earlier, slots, { requirements, commitWindow: facts.terms.commitWindow });
+  return findBacklogProblem(earlier, slots, { requirements, commitWindow: facts.terms.commitWindow });
 }
 
 /** Says so if a job's turn would come too late, when every job before it takes its whole wall time. */
-export function backlog(
+export function findBacklogProblem(
   others: Iterable<JobState>,
   slots: number,
   job: { readonly requirements?: Requirements | undefined; readonly commitWindow: number },
@@ -47,7 +47,7 @@ export function backlog(
     (requirements?.limits.wallTimeMs ?? 0) / 1000;
   const ahead = [...others].filter((other) => {
     if (other.vote !== undefined || other.panel?.stays !== true) return false;
-    const facts = factsOf(other);
+    const facts = getJobFacts(other);
     return facts !== undefined && facts.settled === undefined;
   });
   const wait = ahead.reduce((sum, other) => sum + wallSeconds(other), 0) / slots;
@@ -67,7 +67,7 @@ async function judgeGas(
   // Others that are judged at this moment count only once they stay.
   const jobs = [...state().jobs.values()].filter((other) => other.jobId === jobId || other.panel?.stays === true);
   const open = openJobs(jobs, provider);
-  const needed = gasMoneyFor(policy, open.length, callbackGasOf(open), price);
+  const needed = getRequiredGasBalance(policy, open.length, sumCallbackGas(open), price);
   return balance >= needed
     ? undefined
     : `${open.length} jobs are open and need ${needed} wei for gas, but the account has ${balance}`;

@@ -1,6 +1,6 @@
 import { type Address, type Hex, JobStatus, statusAt } from "@quorate/core";
-import { REST_AFTER_S } from "./resting.ts";
-import { type AgentState, factsOf, type JobState, placeOf } from "./state.ts";
+import { ARCHIVE_AFTER_S } from "./resting.ts";
+import { type AgentState, findPlace, getJobFacts, type JobState } from "./state.ts";
 
 /** A snapshot of what the agent is doing. */
 export type AgentStatus = {
@@ -36,7 +36,7 @@ export type AgentStatus = {
 export type JobPhase = "offered" | "committing" | "revealing" | "settleable" | "settled";
 
 /** How long a job from another copy of the data folder is reported, in chain time. Jobs aren't archived before that. */
-const FOREIGN_S = REST_AFTER_S;
+const FOREIGN_JOB_TTL_S = ARCHIVE_AFTER_S;
 
 /** Collects the figures in {@link AgentStatus} that aren't part of the reducer's state. */
 export class JobStats {
@@ -55,14 +55,14 @@ export class JobStats {
   countByPhase(): Record<JobPhase, number> {
     const { jobs, horizons } = this.#getState();
     const counts: Record<JobPhase, number> = { offered: 0, committing: 0, revealing: 0, settleable: 0, settled: 0 };
-    for (const job of jobs.values()) counts[phaseOf(factsOf(job), horizons?.head.timestamp ?? 0)] += 1;
+    for (const job of jobs.values()) counts[getPhase(getJobFacts(job), horizons?.head.timestamp ?? 0)] += 1;
     return counts;
   }
 
   countIncome(jobId: Hex): void {
     const job = this.#getState().jobs.get(jobId);
-    const facts = job === undefined ? undefined : factsOf(job);
-    const place = facts === undefined ? undefined : placeOf(facts, this.#provider);
+    const facts = job === undefined ? undefined : getJobFacts(job);
+    const place = facts === undefined ? undefined : findPlace(facts, this.#provider);
     if (facts === undefined || place === undefined) return;
     const { token } = facts.terms;
     this.income[token] = (this.income[token] ?? 0n) + (facts.settled?.results[place]?.paid ?? 0n);
@@ -70,19 +70,19 @@ export class JobStats {
 
   trackForeignJobs(now: number): void {
     for (const job of this.#getState().jobs.values())
-      if (isForeign(job, this.#provider)) this.foreign.set(job.jobId, factsOf(job)?.settled?.settledAt ?? now);
-    for (const [jobId, at] of this.foreign) if (now - at >= FOREIGN_S) this.foreign.delete(jobId);
+      if (isForeign(job, this.#provider)) this.foreign.set(job.jobId, getJobFacts(job)?.settled?.settledAt ?? now);
+    for (const [jobId, at] of this.foreign) if (now - at >= FOREIGN_JOB_TTL_S) this.foreign.delete(jobId);
   }
 }
 
 function isForeign(job: JobState, provider: Address): boolean {
-  const facts = factsOf(job);
-  const own = facts === undefined ? undefined : placeOf(facts, provider);
+  const facts = getJobFacts(job);
+  const own = facts === undefined ? undefined : findPlace(facts, provider);
   if (facts === undefined || own === undefined) return false;
   return job.offer === undefined || (job.vote === undefined && facts.committed.includes(own));
 }
 
-function phaseOf(facts: ReturnType<typeof factsOf>, now: number): JobPhase {
+function getPhase(facts: ReturnType<typeof getJobFacts>, now: number): JobPhase {
   switch (statusAt(facts, now).status) {
     case JobStatus.None:
       return "offered";

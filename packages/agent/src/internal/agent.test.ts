@@ -13,30 +13,30 @@ import {
   until,
 } from "@quorate/testkit";
 import type { Envelope } from "@quorate/wire";
-import { agentOf, settledJob, subscribing } from "../testing/agent.ts";
+import { createTestAgent, settledJob, subscribeTo } from "../testing/agent.ts";
 import { buildPolicy, FakeRelays, fakeReader, fakeSource, memoryDb } from "../testing/ports.ts";
 import { World } from "../testing/world.ts";
 import type { AgentOutbox } from "./perform-ports.ts";
 import { replay } from "./reduce.ts";
 import { awaitsFinality } from "./resting.ts";
-import { factsOf } from "./state.ts";
+import { getJobFacts } from "./state.ts";
 import { createAgentStore } from "./store.ts";
 
 const requirements = requirementsOf(buildManifest());
-const requestOf = (nonce: bigint) => buildRequest({ requirementsHash: hashRequirements(requirements), nonce });
+const createRequest = (nonce: bigint) => buildRequest({ requirementsHash: hashRequirements(requirements), nonce });
 
 test("while finality stands still an agent offers nothing and says why; it offers again when finality moves", async (t) => {
   const stop = new AbortController();
   const requests: Envelope[] = [];
   const logger = recordingLogger();
   let other = 10;
-  const agent = agentOf({
+  const agent = createTestAgent({
     sources: [fakeSource(() => 200), fakeSource(() => other)],
-    relays: { ...new FakeRelays().client(), subscribe: subscribing(stop.signal, requests) },
+    relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal, requests) },
     logger,
   });
   const see = (nonce: bigint): Hex => {
-    const request = requestOf(nonce);
+    const request = createRequest(nonce);
     requests.push({ kind: "request", body: { request, requirements } } as Envelope);
     return jobIdOf(request, testDomain);
   };
@@ -50,7 +50,7 @@ test("while finality stands still an agent offers nothing and says why; it offer
   const refused = see(1n);
   await until(() => linesOf("request_refused").length > 0);
   assert.deepEqual(linesOf("request_refused"), [refused]);
-  const { takes, reasons } = await agent.wouldTake(requestOf(1n), requirements, stop.signal);
+  const { takes, reasons } = await agent.wouldTake(createRequest(1n), requirements, stop.signal);
   assert.deepEqual([takes, reasons.map(({ code }) => code)], [false, ["FINALITY_STANDS_STILL"]]);
 
   other = 200;
@@ -83,11 +83,11 @@ test("a job of another copy of the folder is told until an hour of the chain aft
   ]);
   // A block a second, and number 0 at 1000.
   let height = 200;
-  const agent = agentOf({
+  const agent = createTestAgent({
     provider: world.settings.provider,
     db,
     sources: [fakeSource(() => height), fakeSource(() => height)],
-    relays: { ...new FakeRelays().client(), subscribe: subscribing(stop.signal) },
+    relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
   });
   const running = agent.run(stop.signal);
   const foreignAt = async (next: number): Promise<number> => {
@@ -108,7 +108,7 @@ test("a job whose settlement is final makes the agent ask no more for finality, 
   const state = replay(settledJob(world));
   const [job] = state.jobs.values();
   const settledIn = job?.chain.at(-1)?.block.number ?? 0;
-  const settledAt = (job && factsOf(job)?.settled?.settledAt) ?? 0;
+  const settledAt = (job && getJobFacts(job)?.settled?.settledAt) ?? 0;
   const awaits = (finalNumber: number, ageS: number): boolean => {
     const head = { number: settledIn + 9, timestamp: settledAt + ageS };
     const horizons = { head, final: { number: finalNumber, timestamp: settledAt } };
@@ -132,12 +132,12 @@ test("an hour after its settlement a job leaves memory; it's back when its resul
   const start = () => {
     const end = new AbortController();
     const signal = AbortSignal.any([stop.signal, end.signal]);
-    const agent = agentOf({
+    const agent = createTestAgent({
       provider: settings.provider,
       db,
       policy: buildPolicy({ retentionSeconds: 7_200 }),
       sources: [fakeSource(() => height), fakeSource(() => height)],
-      relays: { ...relays.client(), subscribe: subscribing(signal) },
+      relays: { ...relays.client(), subscribe: subscribeTo(signal) },
     });
     const running = agent.run(signal);
     const ended = async (): Promise<void> => {
@@ -167,7 +167,7 @@ test("an hour after its settlement a job leaves memory; it's back when its resul
   height = 4_001;
   await until(() => store.counts().restingJobs === 1, { what: "its next rest" });
   height = 8_400;
-  await until(() => store.entriesOf(jobId).at(-1)?.kind === "job-closed");
+  await until(() => store.getEntries(jobId).at(-1)?.kind === "job-closed");
   const { openJobs, restingJobs } = store.counts();
   assert.deepEqual([openJobs, restingJobs, second.agent.status().jobs.settled], [0, 0, 0]);
   await second.end();
@@ -190,20 +190,20 @@ test("an agent that began with work leaves blocks out once it's over, but none w
     world.looks += 1;
     return world.locked;
   };
-  const agent = agentOf({
+  const agent = createTestAgent({
     clock,
     chain: chainOf("base") as ChainProfile,
     sources: [source],
     reader: fakeReader({ locked }),
     policy: buildPolicy({ finality: { endpoints: 1 } }),
     outbox: { run: untilAborted, pending: () => world.pending } as unknown as AgentOutbox,
-    relays: { ...new FakeRelays().client(), subscribe: subscribing(stop.signal) },
+    relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
   });
   const running = agent.run(stop.signal);
   /** Blocks that are searched when 1,000 have come and a request wakes the agent. */
   const searched = async (): Promise<number> => {
     [world.read, world.height] = [0, world.height + 1_000];
-    await agent.wouldTake(requestOf(1n), requirements, stop.signal);
+    await agent.wouldTake(createRequest(1n), requirements, stop.signal);
     await until(() => agent.status().head?.number === world.height);
     return world.read;
   };

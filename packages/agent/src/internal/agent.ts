@@ -9,16 +9,16 @@ import type { Effect } from "./effect.ts";
 import { createEffectRunner, type EffectRunner } from "./effect-runner.ts";
 import { wantedEffects } from "./effects.ts";
 import { type Explanation, explainJob } from "./explain.ts";
-import { createHorizonKeeper, type HorizonKeeper } from "./horizons.ts";
+import { createHorizonTracker, type HorizonTracker } from "./horizons.ts";
 import type { ChainFact, ExplainingEventName, FactEventName, JournalEntry } from "./journal-entry.ts";
-import { createOfferDesk, type OfferDesk, type WouldTake } from "./offer-desk.ts";
+import { createRequestQueue, type RequestQueue, type WouldTake } from "./offer-desk.ts";
 import { OfferMaker } from "./offer-maker.ts";
 import { createPerformer } from "./perform.ts";
 import type { Unstamped } from "./perform-ports.ts";
 import { FINALITY_POLL_MS, PollingPolicy } from "./polling-policy.ts";
 import { RedeliveryWatcher } from "./redelivery-watcher.ts";
 import { applyMessage, type Message, replay } from "./reduce.ts";
-import { awaitsFinality, jobsToRest } from "./resting.ts";
+import { awaitsFinality, findJobsToArchive } from "./resting.ts";
 import { createSemaphore } from "./semaphore.ts";
 import type { AgentState, ReducerSettings } from "./state.ts";
 import { createAgentStore } from "./store.ts";
@@ -49,12 +49,12 @@ class ProviderAgent implements Agent {
   readonly #settings: ReducerSettings;
   readonly #store;
   readonly #guard;
-  readonly #desk: OfferDesk;
+  readonly #requests: RequestQueue;
   readonly #polling: PollingPolicy;
   readonly #stats: JobStats;
   readonly #redeliveries: RedeliveryWatcher;
   #state: AgentState;
-  #horizons: HorizonKeeper | undefined;
+  #horizons: HorizonTracker | undefined;
   #follower: Follower | undefined;
   #runner: EffectRunner<Effect> | undefined;
   #queue: Message[] = [];
@@ -62,7 +62,7 @@ class ProviderAgent implements Agent {
   /** Resolves when the agent first catches up with the chain. */
   readonly #caughtUp: PromiseWithResolvers<void> = Promise.withResolvers();
   #isCaughtUp = false;
-  #standstill: string | undefined;
+  #stallReason: string | undefined;
   /** Fires when a job opens, which frees capacity for another offer. */
   readonly #opened = new Pulse();
   /** One per endpoint that is polled for finality. */
@@ -90,21 +90,21 @@ class ProviderAgent implements Agent {
     this.#redeliveries = new RedeliveryWatcher(ports, this.#store, {
       getState,
       dispatch: (message) => this.#dispatch(message),
-      restore: (jobId, message) => this.#wake(jobId, message),
+      restore: (jobId, message) => this.#restore(jobId, message),
     });
     const offers = new OfferMaker(ports, this.#store, {
       getState,
-      getStandstill: () => this.#standstill,
+      getStallReason: () => this.#stallReason,
       wakeUp: (signal) => this.#polling.wakeUp(this.#follower, signal),
       record: (entry) => this.#record(entry),
     });
-    this.#desk = createOfferDesk({
+    this.#requests = createRequestQueue({
       domain,
       judgePolicy: (request, requirements) => offers.judgePolicy(request, requirements),
       judge: (...asked) => offers.judge(...asked),
       offer: (jobId, request, requirements, judgement) => offers.offer(jobId, request, requirements, judgement),
       isKnown: (jobId) => offers.isDone(jobId),
-      endingOffers: () => offers.listExpiringOffers(),
+      listExpiringOffers: () => offers.listExpiringOffers(),
       now: () => this.#state.horizons?.head.timestamp ?? 0,
       tick: async (signal) => {
         await this.#opened.wait(signal, RECONSIDER_MS);
@@ -115,11 +115,11 @@ class ProviderAgent implements Agent {
   }
 
   explain(jobId: Hex): Explanation | undefined {
-    return explainJob(this.#ports.provider, this.#store.entriesOf(jobId));
+    return explainJob(this.#ports.provider, this.#store.getEntries(jobId));
   }
 
   wouldTake(request: Request, requirements: Requirements, signal: AbortSignal): Promise<WouldTake> {
-    return this.#desk.wouldTake(request, requirements, signal);
+    return this.#requests.wouldTake(request, requirements, signal);
   }
 
   status(): AgentStatus {
@@ -140,7 +140,7 @@ class ProviderAgent implements Agent {
       ...(lastBlockAt === undefined ? {} : { lastBlockAt }),
       caughtUp: this.#follower?.status().caughtUp ?? false,
       foreignJobs: this.#stats.foreign.size,
-      ...(this.#standstill === undefined ? {} : { standstill: this.#standstill }),
+      ...(this.#stallReason === undefined ? {} : { standstill: this.#stallReason }),
     };
   }
 
@@ -150,7 +150,7 @@ class ProviderAgent implements Agent {
     const signal = AbortSignal.any([outer, stop.signal]);
     const store = sqliteStore(this.#ports.db, "market");
     const snapshot = await store.load();
-    this.#horizons = createHorizonKeeper({
+    this.#horizons = createHorizonTracker({
       policy,
       chainId: this.#ports.domain.chainId,
       delivered: snapshot?.tail ?? [],
@@ -166,7 +166,7 @@ class ProviderAgent implements Agent {
       confirmations: Math.max(policy.finality.depth, policy.confirmations),
       ...(this.#ports.chain === undefined ? {} : this.#polling.getFollowerOptions(this.#ports.chain)),
       alignPolls: true,
-      onBatch: (batch) => this.#takeBatch(batch),
+      onBatch: (batch) => this.#handleBatch(batch),
       clock,
       logger,
       ...(this.#ports.pollIntervalMs === undefined ? {} : { pollIntervalMs: this.#ports.pollIntervalMs }),
@@ -198,8 +198,8 @@ class ProviderAgent implements Agent {
       this.#follower.run(signal),
       outbox.run(signal),
       // Wait for the current chain time: an offer based on a stale time would already be expired.
-      caughtUp.then(() => this.#desk.run(signal)),
-      this.#seeRequests(relays, signal),
+      caughtUp.then(() => this.#requests.run(signal)),
+      this.#watchRequests(relays, signal),
       ...sources.map((source) => caughtUp.then(() => this.#followFinality(source, signal))),
       this.#redeliveries.watchSettled(relays, signal),
       this.#redeliveries.watchArchived(relays, signal),
@@ -220,7 +220,7 @@ class ProviderAgent implements Agent {
   /** Timestamps an entry with chain time, persists it and applies it. */
   #record(entry: Unstamped, also?: () => void): void {
     const stamped = { ...entry, at: this.#state.horizons?.head.timestamp ?? 0 } as JournalEntry;
-    this.#store.together(() => {
+    this.#store.transaction(() => {
       also?.();
       this.#store.append([stamped]);
       // Effects may record another entry right away, which must not happen inside this transaction.
@@ -249,7 +249,7 @@ class ProviderAgent implements Agent {
   }
 
   /** Runs inside the follower's transaction, so that entries and cursor are committed together. */
-  #takeBatch(batch: Batch): void {
+  #handleBatch(batch: Batch): void {
     const { rollback, blocks } = batch;
     const at = batch.blocks.at(-1)?.timestamp ?? this.#state.horizons?.head.timestamp ?? 0;
     const entries: JournalEntry[] = [];
@@ -294,10 +294,10 @@ class ProviderAgent implements Agent {
       }
       if (entries.some((entry) => entry.kind === "chain-fact" && entry.fact.event.eventName === "JobOpened"))
         this.#opened.fire();
-      for (const request of announced) this.#desk.seeAnnounced(request);
+      for (const request of announced) this.#requests.addAnnounced(request);
       // The head is unknown while catching up, and decisions must not use a stale time.
       if (!batch.caughtUp) return;
-      this.#showHorizons();
+      this.#applyHorizons();
       if (blocks.length > 0) for (const pulse of this.#newBlocks) pulse.fire();
       this.#caughtUp.resolve();
       if (!this.#isCaughtUp) this.#ports.onCaughtUp?.();
@@ -313,28 +313,28 @@ class ProviderAgent implements Agent {
     return event.eventName === "JobOpened" && event.args.places.some(({ provider }) => provider.toLowerCase() === own);
   }
 
-  #showHorizons(): void {
+  #applyHorizons(): void {
     const horizons = this.#horizons?.current();
     if (horizons === undefined) return;
     // This comes first, because the dispatch may close a finished job immediately.
     this.#stats.trackForeignJobs(horizons.head.timestamp);
     this.#dispatch({ type: "chain", horizons });
-    this.#restAndWake(horizons.head.timestamp);
+    this.#archiveAndRestore(horizons.head.timestamp);
   }
 
-  #restAndWake(now: number): void {
-    const rested = jobsToRest(this.#state, this.#settings);
-    if (rested.size > 0) {
-      this.#store.rest(rested);
-      this.#dispatch({ type: "rested", jobIds: rested.keys() });
+  #archiveAndRestore(now: number): void {
+    const archived = findJobsToArchive(this.#state, this.#settings);
+    if (archived.size > 0) {
+      this.#store.archive(archived);
+      this.#dispatch({ type: "rested", jobIds: archived.keys() });
     }
     // Jobs past their retention period are restored so that they can be closed.
-    for (const jobId of this.#store.resting(now - this.#settings.retentionSeconds)) this.#wake(jobId);
+    for (const jobId of this.#store.listArchived(now - this.#settings.retentionSeconds)) this.#restore(jobId);
   }
 
-  #wake(jobId: Hex, ...messages: readonly Message[]): void {
-    this.#store.wake(jobId);
-    const entries = this.#store.entriesOf(jobId);
+  #restore(jobId: Hex, ...messages: readonly Message[]): void {
+    this.#store.unarchive(jobId);
+    const entries = this.#store.getEntries(jobId);
     this.#dispatch(...entries.map((entry) => ({ type: "journaled", entry }) as const), ...messages);
   }
 
@@ -345,33 +345,33 @@ class ProviderAgent implements Agent {
     this.#newBlocks.add(newBlock);
     for (let round = 0; !signal.aborted; round += 1) {
       const hasWork = this.#ports.chain === undefined || this.#polling.hasWork();
-      const isPressing = (hasWork && awaitsFinality(this.#state, this.#settings)) || this.#horizons?.isLate() === true;
-      if (isPressing || round % idleRounds === 0) {
-        const moved = await this.#horizons?.ask(source, signal).catch((error: unknown) => {
+      const isUrgent = (hasWork && awaitsFinality(this.#state, this.#settings)) || this.#horizons?.isLate() === true;
+      if (isUrgent || round % idleRounds === 0) {
+        const moved = await this.#horizons?.poll(source, signal).catch((error: unknown) => {
           logger.debug("finality_not_read", { source: source.name, error });
           return false;
         });
-        if (moved === true) this.#showHorizons();
-        this.#tellStandstill();
+        if (moved === true) this.#applyHorizons();
+        this.#reportStall();
       }
       // Finality advances with new blocks. The timeout covers a lagging endpoint and exceeds the follower's jitter.
-      if (isPressing) await newBlock.wait(signal, pollIntervalMs * 1.25);
+      if (isUrgent) await newBlock.wait(signal, pollIntervalMs * 1.25);
       else await pause(pollIntervalMs, signal).catch(() => {});
     }
   }
 
-  #tellStandstill(): void {
-    const reason = this.#horizons?.standstill();
+  #reportStall(): void {
+    const reason = this.#horizons?.getStallReason();
     const { logger } = this.#ports;
-    if (reason !== undefined && this.#standstill === undefined) logger.error("finality_stands_still", { reason });
-    if (reason === undefined && this.#standstill !== undefined) logger.info("finality_moves_again");
-    this.#standstill = reason;
+    if (reason !== undefined && this.#stallReason === undefined) logger.error("finality_stands_still", { reason });
+    if (reason === undefined && this.#stallReason !== undefined) logger.info("finality_moves_again");
+    this.#stallReason = reason;
   }
 
-  async #seeRequests(relays: RelayClient, signal: AbortSignal): Promise<void> {
+  async #watchRequests(relays: RelayClient, signal: AbortSignal): Promise<void> {
     for await (const envelope of relays.subscribe(REQUESTS_TOPIC, { signal })) {
-      if (envelope.kind === "request") this.#desk.see(envelope.body.request, envelope.body.requirements);
-      else if (envelope.kind === "requirements") this.#desk.seeRequirements(envelope.body.requirements);
+      if (envelope.kind === "request") this.#requests.add(envelope.body.request, envelope.body.requirements);
+      else if (envelope.kind === "requirements") this.#requests.addRequirements(envelope.body.requirements);
     }
   }
 }

@@ -33,7 +33,7 @@ import { buildPackage, buildPlaces, buildRequest, testDomain, until } from "@quo
 import { FakeRelays } from "../testing/ports.ts";
 import { type AnswerPhase, type ComputedAnswer, computeAnswer, type SandboxPort, timeoutReport } from "./answer.ts";
 import { createSemaphore } from "./semaphore.ts";
-import { keepSharedBlocks, type SharedBlocks } from "./shared-blocks.ts";
+import { createBlockCache, type SharedBlocks } from "./shared-blocks.ts";
 
 const usage = { fuel: 10, memoryBytes: 1, outputBytes: 2, elapsedMs: 3 };
 const okRun: RunResult = { kind: "ok", output: utf8("42"), usage, diagnostics: "" };
@@ -99,7 +99,7 @@ async function prepare(changes: {
   return { phases, compute, packageKey, jobId, relays, upload, semaphore, places, facts };
 }
 
-const reportOf = ({ outcome, resultHash, reportCode }: ComputedAnswer) => {
+const getReport = ({ outcome, resultHash, reportCode }: ComputedAnswer) => {
   assert.equal(outcome, Outcome.Report);
   assert.equal(resultHash, ZERO_HASH);
   return reportCode;
@@ -126,7 +126,7 @@ describe("an answer", () => {
 
   it("to a key that is not the package's is a report, and so is garbage instead of a key", async () => {
     for (const wrapped of [generatePackageKey(), new Uint8Array(5)])
-      assert.equal(reportOf(await (await prepare({ wrapped })).compute()), ReportCode.PackageMismatch);
+      assert.equal(getReport(await (await prepare({ wrapped })).compute()), ReportCode.PackageMismatch);
   });
 
   it("to a key wrap for another offer is left to whoever made that offer, while there is time", async () => {
@@ -143,16 +143,16 @@ describe("an answer", () => {
 
   it("to a package that opens to other bytes than the request names is a report", async () => {
     const { compute } = await prepare({ contentKeyFrom: generatePackageKey() });
-    assert.equal(reportOf(await compute()), ReportCode.PackageMismatch);
+    assert.equal(getReport(await compute()), ReportCode.PackageMismatch);
   });
 
   it("to a manifest that asks more than was offered for is a report", async () => {
     const { compute } = await prepare({ requirementsHash: ZERO_HASH });
-    assert.equal(reportOf(await compute()), ReportCode.RequirementsExceeded);
+    assert.equal(getReport(await compute()), ReportCode.RequirementsExceeded);
   });
 
   it("to a package above the largest is a report", async () => {
-    assert.equal(reportOf(await (await prepare({ maxPackageBytes: 10 })).compute()), ReportCode.RequirementsExceeded);
+    assert.equal(getReport(await (await prepare({ maxPackageBytes: 10 })).compute()), ReportCode.RequirementsExceeded);
   });
 
   it("gets shared files as its program's others, asks for them once, and counts them as part of the package", async () => {
@@ -167,7 +167,7 @@ describe("an answer", () => {
         seen.push(given);
         return okRun;
       };
-      const { compute, relays } = await prepare({ pkg, run, sharedBlocks: keepSharedBlocks(folder) });
+      const { compute, relays } = await prepare({ pkg, run, sharedBlocks: createBlockCache(folder) });
       for (const { cid, bytes } of blocks) relays.blocks.set(cid, bytes);
       assert.equal((await compute()).outcome, Outcome.Ok);
       assert.deepEqual(new Uint8Array(seen[0]?.files.get("library.js") ?? []), library);
@@ -176,16 +176,16 @@ describe("an answer", () => {
     assert.deepEqual(asked, [shared.cid]);
     const tooLarge = buildPackage({ shared: { "library.js": { ...shared, bytes: 10 ** 8 } } });
     const { compute } = await prepare({ pkg: tooLarge, maxPackageBytes: 10 ** 7 });
-    assert.equal(reportOf(await compute()), ReportCode.RequirementsExceeded);
+    assert.equal(getReport(await compute()), ReportCode.RequirementsExceeded);
   });
 
   it("from a sandbox that breaks or reports is a report with its code, never a failure", async () => {
     const broken = await prepare({ run: () => Promise.reject(new Error("disk full")) });
-    assert.equal(reportOf(await broken.compute()), ReportCode.HostFailure);
+    assert.equal(getReport(await broken.compute()), ReportCode.HostFailure);
     const slow = await prepare({
       run: async () => ({ kind: "report", code: ReportCode.WallTime, detail: "too slow", usage }),
     });
-    assert.equal(reportOf(await slow.compute()), ReportCode.WallTime);
+    assert.equal(getReport(await slow.compute()), ReportCode.WallTime);
     assert.equal(broken.semaphore.load(), 0);
   });
 
@@ -202,7 +202,7 @@ describe("an answer", () => {
     const run = (): never => assert.fail("this one isn't ready");
     assert.equal((await (await prepare({ expect, run })).compute()).outcome, Outcome.Ok);
     assert.equal(
-      reportOf(await (await prepare({ expect, maxPackageBytes: 10 })).compute()),
+      getReport(await (await prepare({ expect, maxPackageBytes: 10 })).compute()),
       ReportCode.RequirementsExceeded,
     );
     assert.deepEqual(seen, ["expect quickjs", "run", "end", "expect quickjs", "end"]);

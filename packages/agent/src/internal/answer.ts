@@ -99,8 +99,8 @@ export const timeoutReport: Readonly<Record<AnswerPhase, { readonly code: Report
 
 /** Blocks fetched at the same time. */
 const PARALLEL_BLOCKS = 4;
-const FIRST_PAUSE_MS = 500;
-const LONGEST_PAUSE_MS = 10_000;
+const MIN_BACKOFF_MS = 500;
+const MAX_BACKOFF_MS = 10_000;
 
 /**
  * Gets the answer of a place: unwraps the key, fetches and opens the package, runs it. Whatever prevents a computed
@@ -152,12 +152,15 @@ export function runOrder(order: RunOrder, ports: RunPorts): Promise<ComputedAnsw
     const pkg = await fetchPackage(order, ports);
     signal.throwIfAborted();
     if (hashRequirements(requirementsOf(pkg.manifest)) !== order.requirementsHash)
-      throw new Reported(ReportCode.RequirementsExceeded, "the package's manifest is not the one that was offered for");
+      throw new ReportedError(
+        ReportCode.RequirementsExceeded,
+        "the package's manifest is not the one that was offered for",
+      );
     onPhase("queued");
     const leave = await ports.enter(signal);
     try {
       onPhase("running");
-      return answerOf(await (expected ?? sandbox).run(pkg, { signal }), order.packageKey, order.jobId);
+      return toAnswer(await (expected ?? sandbox).run(pkg, { signal }), order.packageKey, order.jobId);
     } finally {
       leave();
     }
@@ -169,7 +172,7 @@ async function reporting(signal: AbortSignal, work: () => Promise<ComputedAnswer
     return await work();
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof Reported) return error.answer;
+    if (error instanceof ReportedError) return error.answer;
     return report(ReportCode.HostFailure, error instanceof Error ? error.message : String(error));
   }
 }
@@ -185,7 +188,7 @@ export function report(code: ReportCode, detail: string): ComputedAnswer {
 }
 
 /** Ends the way to an answer with a report. */
-class Reported extends Error {
+class ReportedError extends Error {
   readonly answer: ComputedAnswer;
 
   constructor(code: ReportCode, detail: string) {
@@ -194,19 +197,19 @@ class Reported extends Error {
   }
 }
 
-function answerOf(result: RunResult, packageKey: Uint8Array, jobId: Hex): ComputedAnswer {
-  if (result.kind === "report") return { ...report(result.code, result.detail), usage: usageOf(result) };
+function toAnswer(result: RunResult, packageKey: Uint8Array, jobId: Hex): ComputedAnswer {
+  if (result.kind === "report") return { ...report(result.code, result.detail), usage: toUsage(result) };
   const bytes =
     result.kind === "ok" ? result.output : encodeFailure({ cause: result.cause, exitCode: result.exitCode });
   return {
     outcome: result.kind === "ok" ? Outcome.Ok : Outcome.Failed,
     resultHash: resultHashOf(deriveResultKey(packageKey, jobId), bytes),
     result: bytes,
-    usage: usageOf(result),
+    usage: toUsage(result),
   };
 }
 
-function usageOf({ usage }: RunResult): NonNullable<ComputedAnswer["usage"]> {
+function toUsage({ usage }: RunResult): NonNullable<ComputedAnswer["usage"]> {
   return { fuel: usage.fuel, elapsedMs: Math.round(usage.elapsedMs), outputBytes: usage.outputBytes };
 }
 
@@ -222,15 +225,15 @@ async function unwrapKey(input: {
   const provider = facts.terms.places[place]?.provider;
   const sealed = facts.keyWraps[place];
   if (provider === undefined || sealed === undefined)
-    throw new Reported(ReportCode.PackageMismatch, "the job was opened without a key for this place");
+    throw new ReportedError(ReportCode.PackageMismatch, "the job was opened without a key for this place");
   try {
     const aad = sealAad({ jobId: facts.jobId, provider, chainId: domain.chainId, market: domain.market });
     const key = await openSealed({ privateKey, purpose: "key-wrap", aad, sealed: hexToBytes(sealed) });
     if (key.length !== 32)
-      throw new Reported(ReportCode.PackageMismatch, `the wrapped key has ${key.length} bytes, not 32`);
+      throw new ReportedError(ReportCode.PackageMismatch, `the wrapped key has ${key.length} bytes, not 32`);
     return key;
   } catch (error) {
-    if (error instanceof Reported) throw error;
+    if (error instanceof ReportedError) throw error;
     return undefined;
   }
 }
@@ -241,7 +244,7 @@ async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: R
   try {
     const root = readPackageRoot(packageHash, rootBytes);
     if (root.totalBytes > maxPackageBytes)
-      throw new Reported(
+      throw new ReportedError(
         ReportCode.RequirementsExceeded,
         `the package has ${root.totalBytes} bytes, most is ${maxPackageBytes}`,
       );
@@ -249,7 +252,7 @@ async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: R
     const pkg = openPackage({ packageHash, contentHash, root: rootBytes, leaves }, packageKey);
     const shared = Object.values(pkg.manifest.shared ?? {}).reduce((sum, { bytes }) => sum + bytes, 0);
     if (root.totalBytes + shared > maxPackageBytes)
-      throw new Reported(
+      throw new ReportedError(
         ReportCode.RequirementsExceeded,
         `the package has ${root.totalBytes + shared} bytes with its shared files, most is ${maxPackageBytes}`,
       );
@@ -259,7 +262,7 @@ async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: R
     );
   } catch (error) {
     if (isQuorateError(error, "PACKAGE_MISMATCH") || isQuorateError(error, "PACKAGE_MALFORMED"))
-      throw new Reported(ReportCode.PackageMismatch, error.message);
+      throw new ReportedError(ReportCode.PackageMismatch, error.message);
     throw error;
   }
 }
@@ -280,7 +283,7 @@ async function fetchAll(
 
 /** Tries for as long as there is time: the requester may still be uploading. */
 async function fetchBlock(relays: RunPorts["relays"], cid: string, signal: AbortSignal): Promise<Uint8Array> {
-  for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
+  for (let pauseMs = MIN_BACKOFF_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_BACKOFF_MS)) {
     try {
       return await relays.getBlock(cid, { signal });
     } catch {

@@ -9,16 +9,16 @@ import { privateKeyToAccount } from "viem/accounts";
 import { type ChainReader, createChainReader } from "./chain-reader.ts";
 import { checkPeerMessage } from "./peer-messages.ts";
 
-const nodes: RpcNode[] = [];
+const endpoints: RpcNode[] = [];
 after(() => {
-  for (const node of nodes) node.close();
+  for (const startEndpoint of endpoints) startEndpoint.close();
 });
 
 const stranger = privateKeyToAccount(testHash(66));
 const agent = privateKeyToAccount(testHash(7));
 
 /** A node on loopback whose market knows these agents, whomever they sign for. */
-async function node(...agents: readonly Hex[]): Promise<string> {
+async function startEndpoint(...agents: readonly Hex[]): Promise<string> {
   const started = await startRpcNode({
     eth_blockNumber: () => "0x10",
     eth_call: ([call]) => {
@@ -32,11 +32,11 @@ async function node(...agents: readonly Hex[]): Promise<string> {
       });
     },
   });
-  nodes.push(started);
+  endpoints.push(started);
   return started.url;
 }
 
-const readerOf = (urls: readonly string[], agreement: number): ChainReader =>
+const createReader = (urls: readonly string[], agreement: number): ChainReader =>
   createChainReader(
     urls.map((url) => createPublicClient({ transport: http(url) })),
     testDomain,
@@ -67,13 +67,13 @@ test("nobody signs a set for a seat by the word of one node", async () => {
   const take = async (signer: typeof stranger, reader: ChainReader): Promise<unknown> =>
     await checkPeerMessage(await signed(signer), facts, 110, { reader, domain: testDomain, confirmedBlock: 5 });
 
-  const liar = await node(stranger.address, agent.address);
-  const honest = await Promise.all([node(agent.address), node(agent.address)]);
-  const reader = readerOf([liar, ...honest], 2);
+  const liar = await startEndpoint(stranger.address, agent.address);
+  const honest = await Promise.all([startEndpoint(agent.address), startEndpoint(agent.address)]);
+  const reader = createReader([liar, ...honest], 2);
   assert.equal(await take(stranger, reader), undefined);
   assert.equal((await take(agent, reader)) && "taken", "taken");
   // Two nodes that contradict each other decide nothing; the agent asks again later.
-  await assert.rejects(take(stranger, readerOf([liar, honest[0] as string], 2)));
+  await assert.rejects(take(stranger, createReader([liar, honest[0] as string], 2)));
 });
 
 test("messages that come together ask for an authorization once, and a revocation is seen half a second later", async (t) => {

@@ -37,7 +37,7 @@ export type Authorization = { readonly maxBond: bigint; readonly minCommitWindow
  * How long an answer about an authorization is used again: every message of a job asks for one. A slow node would be as
  * late.
  */
-const RECENT_MS = 500;
+const AUTHORIZATION_CACHE_MS = 500;
 
 /** `QuarantineState.Returnable` of `contracts/types/Standing.sol`. */
 const RETURNABLE = 2;
@@ -104,7 +104,7 @@ export function createChainReader(
       const answer = readAuthorization(...asked);
       recent.set(key, answer);
       // Counted from the question, so that a lost answer holds up nobody who asks later.
-      setTimeout(() => recent.delete(key), RECENT_MS).unref();
+      setTimeout(() => recent.delete(key), AUTHORIZATION_CACHE_MS).unref();
       answer.catch(() => recent.delete(key));
       return answer;
     },

@@ -13,16 +13,16 @@ import {
   ZERO_HASH,
 } from "@quorate/core";
 import type { Effect } from "./effect.ts";
-import { holdsSet, mayHaveSignedSet, restraintUntil, votesBySet } from "./set-voting.ts";
-import { everybodyWilling, isTurn, shadowPatience, transact, type View } from "./view.ts";
+import { getHoldBackTime, holdsSet, mayHaveSignedSet, votesBySet } from "./set-voting.ts";
+import { getShadowWait, isTurn, type JobView, listActivePlaces, transact } from "./view.ts";
 
 /** The vote of the own place while there is none. */
-export function answering(view: View): Effect[] {
+export function planAnswer(view: JobView): Effect[] {
   const { job, facts, status, own, now, confirmed } = view;
   const { jobId } = job;
   if (job.vote !== undefined || confirmed === undefined || job.panel === undefined || facts.declined.includes(own))
     return [];
-  const seen = ownCommitments(view);
+  const seen = listOwnCommitments(view);
   // A vote of ours is on chain and not in the journal: the journal is older than the vote. Find the answer again.
   if (facts.committed.includes(own)) {
     if (status.status !== JobStatus.Committing && status.status !== JobStatus.Revealing) return [];
@@ -39,8 +39,8 @@ export function answering(view: View): Effect[] {
       ? [recall]
       : [recall, { type: "answer", jobId, key: `${jobId}/answer`, place: own, seen }];
   }
-  const window = activeWindow(confirmed.facts, own);
-  const current = commitWindowOf(facts, own);
+  const window = getActiveWindow(confirmed.facts, own);
+  const current = getCommitWindow(facts, own);
   if (window === undefined || current === undefined || status.status !== JobStatus.Committing) return [];
   if (now >= current.deadline) return [];
   if (now >= reportTime(current.startedAt, facts.terms.commitWindow))
@@ -63,7 +63,7 @@ export function reportTime(startedAt: number, commitWindow: number): number {
   return startedAt + Math.floor((commitWindow * 3) / 4);
 }
 
-function ownCommitments({ facts, job, own }: View): Hex[] {
+function listOwnCommitments({ facts, job, own }: JobView): Hex[] {
   const placed = facts.commitments.filter(({ place }) => place === own).map(({ commitment }) => commitment);
   const carried = job.peers.commitments[own]?.commitment;
   const signed = (job.peers.sets[own] ?? []).flatMap(({ commitments }) => commitments[own] ?? []);
@@ -72,38 +72,38 @@ function ownCommitments({ facts, job, own }: View): Hex[] {
 }
 
 /** Whether the panel is one to decline, and nothing was promised to it yet. */
-export function canDecline(view: View): boolean {
+export function canDecline(view: JobView): boolean {
   const { job, facts, own } = view;
   if (job.panel?.stays !== false || facts.declined.includes(own) || facts.committed.includes(own)) return false;
   // A vote is no promise to this panel before it is given out: after a reorganisation it may be older than the panel.
   if (job.commitmentPublishedAt !== undefined || job.setCommitmentPublishedAt !== undefined) return false;
   if (mayHaveSignedSet(view)) return false;
-  return activeWindow(facts, own) !== undefined || roleOfPlace(facts.terms, own) === "spare";
+  return getActiveWindow(facts, own) !== undefined || roleOfPlace(facts.terms, own) === "spare";
 }
 
 /**
  * Whether the panel was judged, and is not one to decline: a reorganisation can bring another one to a vote that is
  * fixed.
  */
-export function isPanelAccepted(view: View): boolean {
+export function isPanelAccepted(view: JobView): boolean {
   return view.job.panel !== undefined && !(canDecline(view) && view.now < declineDeadline(view.facts, view.own));
 }
 
 /** The own commitment, published for a carrier; on chain once none came. */
-export function ownCommitment(view: View): Effect[] {
+export function planOwnCommitment(view: JobView): Effect[] {
   const { job, facts, status, own, now, terms } = view;
   const { jobId, vote } = job;
   if (vote === undefined || status.status !== JobStatus.Committing) return [];
   if (facts.committed.includes(own) || facts.declined.includes(own)) return [];
-  const window = commitWindowOf(facts, own);
+  const window = getCommitWindow(facts, own);
   if (window === undefined || now >= window.deadline) return [];
   const validUntil = window.deadline;
   const effects: Effect[] = [];
-  if (job.commitmentPublishedAt === undefined && now >= restraintUntil(view))
+  if (job.commitmentPublishedAt === undefined && now >= getHoldBackTime(view))
     effects.push({ type: "publish-commitment", jobId, key: `${jobId}/publish-commitment`, place: own, validUntil });
   // Revealing does not wait for the commitment of a shadow, so it protects nobody by keeping it back.
-  const restraint = roleOfPlace(terms, own) === "shadow" ? 0 : restraintUntil(view);
-  if (now >= Math.max(ownCommitTime(view, vote.at, window), restraint))
+  const restraint = roleOfPlace(terms, own) === "shadow" ? 0 : getHoldBackTime(view);
+  if (now >= Math.max(getOwnCommitTime(view, vote.at, window), restraint))
     effects.push(...transact(view, "commit", validUntil, { name: "commit", place: own, terms }));
   return effects;
 }
@@ -112,8 +112,8 @@ export function ownCommitment(view: View): Effect[] {
  * When a place stops waiting for a carrier: at half of what remained when its vote was fixed. A shadow doesn't wait,
  * because nobody waits for it; nor does a vote that came late.
  */
-function ownCommitTime(
-  { terms, own }: View,
+function getOwnCommitTime(
+  { terms, own }: JobView,
   votedAt: number,
   { startedAt, deadline }: { readonly startedAt: number; readonly deadline: number },
 ): number {
@@ -123,47 +123,47 @@ function ownCommitTime(
 }
 
 /** The time that a place has to commit on chain: where a set may come, a shadow has only the first quarter. */
-function commitWindowOf(facts: JobFacts, place: number): ReturnType<typeof activeWindow> {
-  const window = activeWindow(facts, place);
+function getCommitWindow(facts: JobFacts, place: number): ReturnType<typeof getActiveWindow> {
+  const window = getActiveWindow(facts, place);
   const isShort = roleOfPlace(facts.terms, place) === "shadow" && votesBySet(facts);
   return window === undefined || !isShort ? window : { ...window, deadline: firstQuarter(facts) };
 }
 
 /** The commit window of a place, if its vote is wanted: an unused spare waits, a displaced seat is out. */
-function activeWindow(
+function getActiveWindow(
   facts: JobFacts,
   place: number,
 ): { readonly startedAt: number; readonly deadline: number } | undefined {
   const { commitWindow } = facts.terms;
   const role = roleOfPlace(facts.terms, place);
-  const promotion = facts.promotions.find(({ spare }) => spare === place);
-  if (role === "spare" && promotion === undefined) return undefined;
+  const planPromotion = facts.promotions.find(({ spare }) => spare === place);
+  if (role === "spare" && planPromotion === undefined) return undefined;
   if (role === "seat" && facts.promotions.some(({ seat }) => seat === place)) return undefined;
-  const startedAt = promotion?.promotedAt ?? facts.openedAt;
+  const startedAt = planPromotion?.promotedAt ?? facts.openedAt;
   return { startedAt, deadline: startedAt + commitWindow };
 }
 
 /** Commitments of all, in one call, by the place whose turn it is. */
-export function carriedCommitments(view: View): Effect[] {
+export function planCommitmentBatch(view: JobView): Effect[] {
   const { job, facts, status, own, now, terms, confirmed } = view;
   if (confirmed === undefined || status.status !== JobStatus.Committing) return [];
-  if (now < restraintUntil(view)) return [];
+  if (now < getHoldBackTime(view)) return [];
   // A vacant seat without a spare stays empty: the others have nothing to wait for.
   const isEmpty = (seat: number): boolean => status.sparesLeft.length === 0 && status.vacant.includes(seat);
   const missing = status.occupants.filter((place, seat) => !facts.committed.includes(place) && !isEmpty(seat));
-  const available = missing.map((place) => availableCommitment(view, place));
+  const available = missing.map((place) => findCommitment(view, place));
   if (missing.length === 0 || available.some((found) => found === undefined)) return [];
-  if (missing.some((place) => isSpent(view, place))) return [];
+  if (missing.some((place) => wasSkipped(view, place))) return [];
   const complete = Math.max(facts.openedAt, ...available.map((found) => found?.seenAt ?? 0));
-  const since = complete + shadowPatience(view, job.peers.commitments);
-  if (!isTurn(view, "commitments", weightedAndWilling(view), since)) return [];
+  const since = complete + getShadowWait(view, job.peers.commitments);
+  if (!isTurn(view, "commitments", listActiveSeats(view), since)) return [];
   const shadows = Object.values(job.peers.commitments).filter(
     ({ place }) =>
       roleOfPlace(terms, place) === "shadow" &&
       mayShadowCommit(facts, now) &&
       !facts.committed.includes(place) &&
       !facts.declined.includes(place) &&
-      !isSpent(view, place),
+      !wasSkipped(view, place),
   );
   const others = [
     ...shadows,
@@ -182,8 +182,8 @@ export function carriedCommitments(view: View): Effect[] {
   });
 }
 
-function availableCommitment(
-  { job, own }: View,
+function findCommitment(
+  { job, own }: JobView,
   place: number,
 ): (Partial<CarriedCommitment> & { readonly seenAt: number }) | undefined {
   if (place === own) return job.vote === undefined ? undefined : { seenAt: job.vote.at };
@@ -194,18 +194,18 @@ function availableCommitment(
  * Whether a mined call of this agent has carried a place's commitment without effect: its agent's authorization has
  * ended, say. Carrying it again would burn gas at that place's will.
  */
-function isSpent({ job }: View, place: number): boolean {
+function wasSkipped({ job }: JobView, place: number): boolean {
   const last = job.transactions["carry-commitments"];
   const carried = job.peers.commitments[place];
   return last?.state === "mined" && carried !== undefined && carried.seenAt <= last.at;
 }
 
-function weightedAndWilling({ status, facts }: View): readonly number[] {
+function listActiveSeats({ status, facts }: JobView): readonly number[] {
   return status.occupants.filter((place) => !facts.declined.includes(place));
 }
 
 /** Spares for vacant seats. */
-export function promotion(view: View): Effect[] {
+export function planPromotion(view: JobView): Effect[] {
   const { facts, status, now, terms, confirmed } = view;
   if (confirmed === undefined || confirmed.status.status !== JobStatus.Committing) return [];
   const isPossible = ({ vacant, sparesLeft }: StatusView): boolean => vacant.length > 0 && sparesLeft.length > 0;
@@ -220,6 +220,6 @@ export function promotion(view: View): Effect[] {
     ),
   );
   // The set gives promoted spares their place back.
-  if (holdsSet(view) || !isTurn(view, "promotion", everybodyWilling(view), since)) return [];
+  if (holdsSet(view) || !isTurn(view, "promotion", listActivePlaces(view), since)) return [];
   return transact(view, "promote", deadline, { name: "promote", terms });
 }

@@ -1,10 +1,10 @@
 import { classOfOpening, Outcome } from "@quorate/core";
 import type { Effect } from "./effect.ts";
 import type { JobState } from "./state.ts";
-import type { View } from "./view.ts";
+import type { JobView } from "./view.ts";
 
 /** Delivery, keys, end. */
-export function afterwards(view: View): Effect[] {
+export function planDelivery(view: JobView): Effect[] {
   const { job, final, own, now, settings } = view;
   const { jobId } = job;
   if (final === undefined) return [];
@@ -41,7 +41,7 @@ export function afterwards(view: View): Effect[] {
 export const REDELIVERY_PAUSE_SECONDS = 10;
 
 /** A result leaves only when `q` equal computed openings of weighted seats, with its own equal to them, are final. */
-function mayDeliver({ job, final, own }: View): boolean {
+function mayDeliver({ job, final, own }: JobView): boolean {
   if (final === undefined || job.vote === undefined || job.vote.outcome === Outcome.Report) return false;
   const { facts, status } = final;
   const mine = facts.openings.find(({ place }) => place === own);

@@ -22,8 +22,8 @@ import { World } from "../testing/world.ts";
 import { explainJob } from "./explain.ts";
 import { decodeEntry, encodeEntry, type JournalEntry } from "./journal-entry.ts";
 import type { RequestJudgement } from "./judge-request.ts";
-import { createOfferDesk } from "./offer-desk.ts";
-import { offerKeyPair } from "./offer-key.ts";
+import { createRequestQueue } from "./offer-desk.ts";
+import { getOfferKeyPair } from "./offer-key.ts";
 import { checkPeerMessage } from "./peer-messages.ts";
 import { createAgentStore } from "./store.ts";
 
@@ -37,7 +37,7 @@ function desk(judge: (request: Request) => RequestJudgement, ending: () => reado
   const judged: Hex[] = [];
   const newest: Hex[] = [];
   let look = (): void => {};
-  const made = createOfferDesk({
+  const made = createRequestQueue({
     domain: testDomain,
     judgePolicy: () => undefined,
     judge: async (seen, _requirements, _signal, isNewest) => {
@@ -47,7 +47,7 @@ function desk(judge: (request: Request) => RequestJudgement, ending: () => reado
     },
     offer: (jobId) => void offered.push(jobId),
     isKnown: (jobId) => offered.includes(jobId) && !ending().some((each) => jobIdOf(each, testDomain) === jobId),
-    endingOffers: () => ending().map((each) => ({ request: each, requirements })),
+    listExpiringOffers: () => ending().map((each) => ({ request: each, requirements })),
     now: () => 1000,
     tick: () =>
       new Promise((resolve) => {
@@ -75,7 +75,7 @@ const refuses = (code: string): RequestJudgement => ({ takes: false, reasons: [{
 
 describe("the offer desk", () => {
   it("offers once for a request, however often and by whatever way it comes", async () => {
-    const { see, seeAnnounced, offered, close } = desk(() => takes);
+    const { add: see, addAnnounced: seeAnnounced, offered, close } = desk(() => takes);
     for (let count = 0; count < 3; count++) see(request(), requirements);
     seeAnnounced(request());
     await until(() => offered.length > 0);
@@ -86,7 +86,12 @@ describe("the offer desk", () => {
 
   it("takes an announced request when some message brought its requirements, before or after", async () => {
     for (const order of ["before", "after"]) {
-      const { see, seeAnnounced, offered, close } = desk((seen) => (seen.nonce === 7n ? takes : refuses("X")));
+      const {
+        add: see,
+        addAnnounced: seeAnnounced,
+        offered,
+        close,
+      } = desk((seen) => (seen.nonce === 7n ? takes : refuses("X")));
       if (order === "after") see(request({ nonce: 1n }), requirements);
       seeAnnounced(request({ nonce: 7n }));
       if (order === "before") see(request({ nonce: 1n }), requirements);
@@ -98,7 +103,7 @@ describe("the offer desk", () => {
 
   it("takes an announced request when only its document came, from whomever, before or after", async () => {
     for (const order of ["before", "after"]) {
-      const { seeAnnounced, seeRequirements, offered, close } = desk(() => takes);
+      const { addAnnounced: seeAnnounced, addRequirements: seeRequirements, offered, close } = desk(() => takes);
       if (order === "before") seeRequirements(requirements);
       seeRequirements({ ...requirements, limits: { ...requirements.limits, fuel: 1 } });
       seeAnnounced(request());
@@ -111,7 +116,13 @@ describe("the offer desk", () => {
 
   it("knows the newest request of each requester, and takes no renewed offer for one", async () => {
     const [first, last] = [request({ nonce: 1n }), request({ nonce: 2n })];
-    const { see, newest, judged, again, close } = desk(
+    const {
+      add: see,
+      newest,
+      judged,
+      again,
+      close,
+    } = desk(
       () => takes,
       () => (judged.length >= 2 ? [first] : []),
     );
@@ -126,8 +137,8 @@ describe("the offer desk", () => {
   it("looks again at what may pass, and never again at what will not", async () => {
     let verdict = refuses("FINALITY_STANDS_STILL");
     const subject = desk((seen) => (seen.nonce === 1n ? verdict : refuses("TOKEN_NOT_ACCEPTED")));
-    subject.see(request({ nonce: 1n }), requirements);
-    subject.see(request({ nonce: 2n }), requirements);
+    subject.add(request({ nonce: 1n }), requirements);
+    subject.add(request({ nonce: 2n }), requirements);
     await until(() => subject.judged.length === 2);
     subject.again();
     await until(() => subject.judged.length === 3);
@@ -138,7 +149,10 @@ describe("the offer desk", () => {
     });
     await subject.close();
     assert.equal(subject.judged.filter((jobId) => jobId === jobIdOf(request({ nonce: 2n }), testDomain)).length, 1);
-    assert.equal(subject.refusals().get(jobIdOf(request({ nonce: 2n }), testDomain))?.[0]?.code, "TOKEN_NOT_ACCEPTED");
+    assert.equal(
+      subject.rejections().get(jobIdOf(request({ nonce: 2n }), testDomain))?.[0]?.code,
+      "TOKEN_NOT_ACCEPTED",
+    );
   });
 
   it("offers again before an offer ends, without being asked", async () => {
@@ -147,7 +161,7 @@ describe("the offer desk", () => {
       () => takes,
       () => ending,
     );
-    subject.see(request(), requirements);
+    subject.add(request(), requirements);
     await until(() => subject.offered.length === 1);
     subject.again();
     await until(() => subject.judged.length === 1);
@@ -321,10 +335,10 @@ describe("the store", () => {
     const judged: JournalEntry = { kind: "keys-deleted", jobId: testHash(1), at: 4 };
     store.append([judged, offered, closed]);
     assert.deepEqual(store.openEntries(), [offered]);
-    assert.deepEqual(store.entriesOf(testHash(1)), [judged, closed]);
+    assert.deepEqual(store.getEntries(testHash(1)), [judged, closed]);
     assert.deepEqual(decodeEntry(encodeEntry(offered)), offered);
-    assert.equal(store.knows(testHash(1)), true);
-    assert.equal(store.knows(testHash(2)), false);
+    assert.equal(store.has(testHash(1)), true);
+    assert.equal(store.has(testHash(2)), false);
   });
 
   it("keeps the first seed of a job and forgets it when told", () => {
@@ -332,32 +346,32 @@ describe("the store", () => {
     const [first, second] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
     store.saveSeed(testHash(1), first);
     store.saveSeed(testHash(1), second);
-    assert.deepEqual(new Uint8Array(store.seedOf(testHash(1)) as Uint8Array), first);
+    assert.deepEqual(new Uint8Array(store.getSeed(testHash(1)) as Uint8Array), first);
     store.deleteSeed(testHash(1));
-    assert.equal(store.seedOf(testHash(1)), undefined);
+    assert.equal(store.getSeed(testHash(1)), undefined);
   });
 
   it("writes nothing of several things when one of them fails", () => {
     const store = createAgentStore(memoryDb());
     assert.throws(() =>
-      store.together(() => {
+      store.transaction(() => {
         store.append([{ kind: "keys-deleted", jobId: testHash(1), at: 4 }]);
         throw new Error("power cut");
       }),
     );
-    assert.equal(store.knows(testHash(1)), false);
+    assert.equal(store.has(testHash(1)), false);
   });
 });
 
 describe("the key of an offer", () => {
   it("needs secret, seed and job, and follows from them", () => {
     const bytes = (value: number): Uint8Array => new Uint8Array(32).fill(value);
-    const key = offerKeyPair(bytes(1), bytes(2), testHash(3)).publicKey;
-    assert.equal(offerKeyPair(bytes(1), bytes(2), testHash(3)).publicKey, key);
+    const key = getOfferKeyPair(bytes(1), bytes(2), testHash(3)).publicKey;
+    assert.equal(getOfferKeyPair(bytes(1), bytes(2), testHash(3)).publicKey, key);
     const others = [
-      offerKeyPair(bytes(9), bytes(2), testHash(3)),
-      offerKeyPair(bytes(1), bytes(9), testHash(3)),
-      offerKeyPair(bytes(1), bytes(2), testHash(9)),
+      getOfferKeyPair(bytes(9), bytes(2), testHash(3)),
+      getOfferKeyPair(bytes(1), bytes(9), testHash(3)),
+      getOfferKeyPair(bytes(1), bytes(2), testHash(9)),
     ];
     for (const other of others) assert.notEqual(other.publicKey, key);
   });

@@ -4,7 +4,7 @@ import { Verdict } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
 import { settledJob } from "../testing/agent.ts";
 import { World } from "../testing/world.ts";
-import { earningsOf } from "./earnings.ts";
+import { sumEarnings } from "./earnings.ts";
 import type { JournalEntry } from "./journal-entry.ts";
 
 const MONDAY = Date.parse("2026-12-21T00:00:00Z");
@@ -30,7 +30,7 @@ test("earnings are summed by the weeks in which jobs were settled, and gas by th
     { at: MONDAY - 1, wei: 5n },
     { at: MONDAY, wei: 7n },
   ];
-  const found = earningsOf([...job(1, MONDAY - 1_000), ...job(2, MONDAY), ...job(3, MONDAY + 6 * 86_400_000)], gas, {
+  const found = sumEarnings([...job(1, MONDAY - 1_000), ...job(2, MONDAY), ...job(3, MONDAY + 6 * 86_400_000)], gas, {
     provider,
   });
   assert.deepEqual(found, [
@@ -44,7 +44,7 @@ test("bonds that are lost or on hold, and fees for settling, have columns of the
   const results = (verdict: number): Record<string, unknown> => ({
     results: world.places.map(() => ({ verdict, paid: 0n })),
   });
-  const [week] = earningsOf(
+  const [week] = sumEarnings(
     [
       ...job(1, MONDAY, { ...results(Verdict.Late), burnt: bond }),
       ...job(2, MONDAY, results(Verdict.Fault)),
@@ -64,5 +64,5 @@ test("what the chain took back isn't earned", () => {
   const settled = job(1, MONDAY);
   const head = world.blocks.at(-1)?.number ?? 0;
   const back = { kind: "chain-rolled-back", jobId: testHash(1), at: MONDAY / 1_000, toBlock: head - 1 } as const;
-  assert.deepEqual(earningsOf([...settled, back], [], { provider }), []);
+  assert.deepEqual(sumEarnings([...settled, back], [], { provider }), []);
 });

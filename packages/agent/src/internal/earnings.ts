@@ -1,7 +1,7 @@
 import { type Address, type Hex, Verdict } from "@quorate/core";
 import type { GasCost } from "@quorate/service";
 import type { ChainFact, JournalEntry } from "./journal-entry.ts";
-import { placeOf } from "./state.ts";
+import { findPlace } from "./state.ts";
 
 /** What a week's settled jobs brought in one token, base units. */
 export type TokenEarnings = {
@@ -28,7 +28,7 @@ export type EarningsOfWeek = {
 
 const DAY_MS = 86_400_000;
 
-/** Steps of the journal that {@link earningsOf} reads. */
+/** Steps of the journal that {@link sumEarnings} reads. */
 export const earningSteps = ["chain-fact/JobOpened", "chain-fact/JobSettled", "chain-rolled-back"] as const;
 
 /**
@@ -39,7 +39,7 @@ export const earningSteps = ["chain-fact/JobOpened", "chain-fact/JobSettled", "c
  * @param accounts The provider, and the agent that works for it.
  * @returns Oldest week first; weeks without a job or a transaction are left out.
  */
-export function earningsOf(
+export function sumEarnings(
   entries: Iterable<JournalEntry>,
   costs: readonly GasCost[],
   accounts: { readonly provider: Address; readonly agent?: Address | undefined },
@@ -54,8 +54,8 @@ export function earningsOf(
     return known;
   };
   for (const { at, wei } of costs) weekAt(at).gas += wei;
-  for (const job of settledJobs(entries)) {
-    const earned = earnedWith(job, accounts);
+  for (const job of listSettledJobs(entries)) {
+    const earned = getJobEarnings(job, accounts);
     if (earned === undefined) continue;
     const { tokens } = weekAt(job.at * 1_000);
     tokens.set(earned.token, sum(tokens.get(earned.token), earned));
@@ -65,17 +65,20 @@ export function earningsOf(
     .sort((a, b) => a.week.localeCompare(b.week));
 }
 
-type EventOf<Name extends ChainFact["event"]["eventName"]> = Extract<ChainFact["event"], { readonly eventName: Name }>;
+type NamedEvent<Name extends ChainFact["event"]["eventName"]> = Extract<
+  ChainFact["event"],
+  { readonly eventName: Name }
+>;
 
 type SettledJob = {
   /** Chain time, unix s. */
   readonly at: number;
-  readonly opened: EventOf<"JobOpened">["args"];
-  readonly settled: EventOf<"JobSettled">["args"];
+  readonly opened: NamedEvent<"JobOpened">["args"];
+  readonly settled: NamedEvent<"JobSettled">["args"];
 };
 
 /** Jobs that are settled on today's chain: what a reorganisation took back doesn't count. */
-function settledJobs(entries: Iterable<JournalEntry>): readonly SettledJob[] {
+function listSettledJobs(entries: Iterable<JournalEntry>): readonly SettledJob[] {
   type Known = { readonly at: number; readonly fact: ChainFact };
   const jobs = new Map<Hex, readonly Known[]>();
   for (const entry of entries) {
@@ -98,12 +101,12 @@ function settledJobs(entries: Iterable<JournalEntry>): readonly SettledJob[] {
   });
 }
 
-function earnedWith(
+function getJobEarnings(
   { opened, settled }: SettledJob,
   { provider, agent }: { readonly provider: Address; readonly agent?: Address | undefined },
 ): TokenEarnings | undefined {
   const { request, places } = opened;
-  const own = placeOf({ terms: { places } }, provider);
+  const own = findPlace({ terms: { places } }, provider);
   const isCarrier = [provider, agent].some((account) => account?.toLowerCase() === settled.carrier.toLowerCase());
   const result = own === undefined ? undefined : settled.results[own];
   if (result === undefined && !isCarrier) return undefined;

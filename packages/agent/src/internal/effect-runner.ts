@@ -15,8 +15,8 @@ export type EffectRunner<E extends KeyedEffect> = {
   idle(): Promise<void>;
 };
 
-const FIRST_PAUSE_MS = 500;
-const LONGEST_PAUSE_MS = 30_000;
+const MIN_BACKOFF_MS = 500;
+const MAX_BACKOFF_MS = 30_000;
 
 type Running<E> = { effect: E; failures: number; readonly stop: AbortController; done: Promise<void> };
 
@@ -56,7 +56,7 @@ export function createEffectRunner<E extends KeyedEffect>(input: {
             code,
             error,
           });
-          await pause(Math.min(FIRST_PAUSE_MS * 2 ** (entry.failures - 1), LONGEST_PAUSE_MS), stop.signal);
+          await pause(Math.min(MIN_BACKOFF_MS * 2 ** (entry.failures - 1), MAX_BACKOFF_MS), stop.signal);
         }
       }
     } catch (error) {

@@ -1,15 +1,29 @@
 import { declineDeadline, JobStatus, type StatusView, statusAt } from "@quorate/core";
-import { answering, canDecline, carriedCommitments, isPanelAccepted, ownCommitment, promotion } from "./committing.ts";
-import { afterwards } from "./delivering.ts";
+import {
+  canDecline,
+  isPanelAccepted,
+  planAnswer,
+  planCommitmentBatch,
+  planOwnCommitment,
+  planPromotion,
+} from "./committing.ts";
+import { planDelivery } from "./delivering.ts";
 import type { Effect } from "./effect.ts";
 import type { TransactionDuty } from "./journal-entry.ts";
-import { isOpened, revealing } from "./revealing.ts";
-import { setVoting } from "./set-voting.ts";
-import { type AgentState, factsOf, type Horizons, type JobState, placeOf, type ReducerSettings } from "./state.ts";
-import { transact, type View } from "./view.ts";
+import { hasRevealed, planReveal } from "./revealing.ts";
+import { planSetVoting } from "./set-voting.ts";
+import {
+  type AgentState,
+  findPlace,
+  getJobFacts,
+  type Horizons,
+  type JobState,
+  type ReducerSettings,
+} from "./state.ts";
+import { type JobView, transact } from "./view.ts";
 
 /** A message changes one job. What the others want stays the same until the next block. */
-const wanted = new WeakMap<
+const cache = new WeakMap<
   JobState,
   { readonly horizons: Horizons; readonly settings: ReducerSettings; readonly effects: readonly Effect[] }
 >();
@@ -25,15 +39,15 @@ export function wantedEffects(state: AgentState, settings: ReducerSettings): rea
   const { horizons } = state;
   if (horizons === undefined) return [];
   return [...state.jobs.values()].flatMap((job) => {
-    const known = wanted.get(job);
+    const known = cache.get(job);
     if (known?.horizons === horizons && known.settings === settings) return known.effects;
-    const effects = [...watchedTransactions(job), ...jobEffects(job, horizons, settings)];
-    wanted.set(job, { horizons, settings, effects });
+    const effects = [...planTransactionWatches(job), ...planJobEffects(job, horizons, settings)];
+    cache.set(job, { horizons, settings, effects });
     return effects;
   });
 }
 
-function watchedTransactions(job: JobState): Effect[] {
+function planTransactionWatches(job: JobState): Effect[] {
   return Object.entries(job.transactions)
     .filter(([, record]) => record.state === "pending")
     .map(([duty, { attempt, key }]) => ({
@@ -46,21 +60,21 @@ function watchedTransactions(job: JobState): Effect[] {
     }));
 }
 
-function jobEffects(job: JobState, horizons: Horizons, settings: ReducerSettings): Effect[] {
+function planJobEffects(job: JobState, horizons: Horizons, settings: ReducerSettings): Effect[] {
   const { jobId } = job;
   const now = horizons.head.timestamp;
-  const facts = factsOf(job);
-  if (facts === undefined) return unopened(job, horizons);
+  const facts = getJobFacts(job);
+  if (facts === undefined) return planOffer(job, horizons);
 
-  const own = placeOf(facts, settings.provider);
+  const own = findPlace(facts, settings.provider);
   const final = at(job, horizons.final);
   if (own === undefined)
     return final === undefined ? [] : [{ type: "close", jobId, key: `${jobId}/close`, why: "not-chosen" }];
 
   const confirmed = at(job, horizons.confirmed);
   const status = statusAt(facts, now);
-  const ground = groundOf(job, horizons, status, facts.terms.revealWindow);
-  const view: View = {
+  const ground = pickRevealHorizon(job, horizons, status, facts.terms.revealWindow);
+  const view: JobView = {
     job,
     settings,
     now,
@@ -70,23 +84,25 @@ function jobEffects(job: JobState, horizons: Horizons, settings: ReducerSettings
     own,
     ...(confirmed === undefined ? {} : { confirmed }),
     ...(final === undefined ? {} : { final }),
-    ...(ground === undefined ? {} : { ground }),
+    ...(ground === undefined ? {} : { revealHorizon: ground }),
   };
-  const votes = isPanelAccepted(view) ? [...ownCommitment(view), ...carriedCommitments(view), ...setVoting(view)] : [];
+  const votes = isPanelAccepted(view)
+    ? [...planOwnCommitment(view), ...planCommitmentBatch(view), ...planSetVoting(view)]
+    : [];
   return [
-    ...needless(view),
-    ...seated(view),
-    ...answering(view),
-    ...promotion(view),
+    ...planDrops(view),
+    ...planOpenedJob(view),
+    ...planAnswer(view),
+    ...planPromotion(view),
     ...votes,
-    ...revealing(view),
-    ...afterwards(view),
+    ...planReveal(view),
+    ...planDelivery(view),
   ];
 }
 
-function at(job: JobState, block: Horizons["final"]): View["final"] {
+function at(job: JobState, block: Horizons["final"]): JobView["final"] {
   if (block === undefined) return undefined;
-  const facts = factsOf(job, block.number);
+  const facts = getJobFacts(job, block.number);
   return facts === undefined ? undefined : { facts, status: statusAt(facts, block.timestamp) };
 }
 
@@ -96,7 +112,12 @@ function at(job: JobState, block: Horizons["final"]): View["final"] {
  * window, then for the depth alone, and in the last quarter for confirmations. It never leaves while an endpoint shows
  * another chain as final.
  */
-function groundOf(job: JobState, horizons: Horizons, { revealAt }: StatusView, revealWindow: number): View["ground"] {
+function pickRevealHorizon(
+  job: JobState,
+  horizons: Horizons,
+  { revealAt }: StatusView,
+  revealWindow: number,
+): JobView["revealHorizon"] {
   const { head, confirmed, deep, final } = horizons;
   const waited = (head.timestamp - revealAt) / revealWindow;
   const blocks =
@@ -109,7 +130,7 @@ function isAfterCommitting({ status }: StatusView): boolean {
 }
 
 /** An offer that nobody opened yet. */
-function unopened(job: JobState, horizons: Horizons): Effect[] {
+function planOffer(job: JobState, horizons: Horizons): Effect[] {
   const { jobId, offer } = job;
   // Rolled back and unknown before: nothing to do, and nothing to close until it is final that it is gone.
   const expiry = offer?.expiry ?? 0;
@@ -120,7 +141,7 @@ function unopened(job: JobState, horizons: Horizons): Effect[] {
 }
 
 /** Calls that wait behind others in the outbox for nothing: what they were for is done, or its time is over. */
-function needless({ job, own, confirmed }: View): Effect[] {
+function planDrops({ job, own, confirmed }: JobView): Effect[] {
   if (confirmed === undefined) return [];
   const { facts, status } = confirmed;
   const isCommitting = status.status === JobStatus.Committing;
@@ -130,7 +151,7 @@ function needless({ job, own, confirmed }: View): Effect[] {
     commit: !isCommitting || facts.committed.includes(own) || facts.declined.includes(own),
     "carry-commitments": !isCommitting,
     promote: !isCommitting,
-    reveal: isOpened(facts, own) || !(isCommitting || isRevealing),
+    reveal: hasRevealed(facts, own) || !(isCommitting || isRevealing),
     "carry-openings": !(isCommitting || isRevealing),
     "reveal-set": facts.bySet || facts.openings.length > 0 || !(isCommitting || isRevealing),
     settle: facts.settled !== undefined,
@@ -146,12 +167,12 @@ function needless({ job, own, confirmed }: View): Effect[] {
 }
 
 /** From the opening on: messages, panel, decline. */
-function seated(view: View): Effect[] {
+function planOpenedJob(view: JobView): Effect[] {
   const { job, facts, status, own, now, confirmed } = view;
   const { jobId } = job;
   const effects: Effect[] = [];
   if (facts.settled === undefined) effects.push({ type: "follow-messages", jobId, key: `${jobId}/messages` });
-  if (confirmed === undefined || placeOf(confirmed.facts, view.settings.provider) !== own) return effects;
+  if (confirmed === undefined || findPlace(confirmed.facts, view.settings.provider) !== own) return effects;
   if (job.panel === undefined) effects.push({ type: "judge-panel", jobId, key: `${jobId}/judge-panel`, place: own });
   if (canDecline(view) && status.status === JobStatus.Committing && now < declineDeadline(facts, own))
     effects.push(

@@ -10,7 +10,7 @@ import {
 } from "@quorate/core";
 import type { ChainFact, JournalEntry, TransactionDuty } from "./journal-entry.ts";
 import { applyMessage } from "./reduce.ts";
-import { type AgentState, emptyState, factsOf, type JobState, placeOf } from "./state.ts";
+import { type AgentState, emptyState, findPlace, getJobFacts, type JobState } from "./state.ts";
 
 /** Writes an amount of the job's token. */
 type Format = (amount: bigint) => string;
@@ -26,7 +26,7 @@ export type Explanation = {
   readonly lines: readonly { readonly at: number; readonly text: string }[];
 };
 
-const dutyWords: Readonly<Record<TransactionDuty, string>> = {
+const dutyLabels: Readonly<Record<TransactionDuty, string>> = {
   decline: "decline the job",
   commit: "lock in its own answer",
   "carry-commitments": "submit everyone's locked-in answers",
@@ -37,7 +37,7 @@ const dutyWords: Readonly<Record<TransactionDuty, string>> = {
   settle: "settle",
 };
 
-const verdictWords: Readonly<Record<Verdict, string>> = {
+const verdictLabels: Readonly<Record<Verdict, string>> = {
   [Verdict.None]: "had no part in the result",
   [Verdict.Aligned]: "gave the accepted answer and was paid its price",
   [Verdict.Reported]:
@@ -51,7 +51,7 @@ const verdictWords: Readonly<Record<Verdict, string>> = {
   [Verdict.Standby]: "was an unused spare and got the standby fee",
 };
 
-const outcomeWords: Readonly<Record<number, string>> = {
+const outcomeLabels: Readonly<Record<number, string>> = {
   [Outcome.Ok]: "the program returned",
   [Outcome.Failed]: "the program failed",
   [Outcome.Report]: "a report",
@@ -60,7 +60,7 @@ const outcomeWords: Readonly<Record<number, string>> = {
 /**
  * The contract also accepts a failure or a report that providers agree on, and nobody should take that for a result.
  */
-const endingWords: Readonly<Record<number, string>> = {
+const endingLabels: Readonly<Record<number, string>> = {
   [Outcome.Ok]: "The job is accepted",
   [Outcome.Failed]: "The job has no result: providers agreed that the program failed",
   [Outcome.Report]: "The job has no result: providers agreed that they couldn't run the program",
@@ -105,21 +105,21 @@ export function explainJob(
 }
 
 function summarize(job: JobState, provider: Address, at: number, closed: string | undefined, format: Format): string {
-  const facts = factsOf(job);
+  const facts = getJobFacts(job);
   if (facts === undefined)
     return closed === "offer-expired"
       ? "The offer expired before the requester used it. No money was locked, and none is owed."
       : "The offer was sent, but the requester hasn't opened the job.";
-  const own = placeOf(facts, provider);
+  const own = findPlace(facts, provider);
   if (own === undefined)
     return "The requester opened the job with other providers. No money was locked, and none is owed.";
   const { terms, settled } = facts;
   if (settled !== undefined) {
     const result = settled.results[own];
     if (result === undefined) return "The job is finished, but has no verdict for this provider.";
-    const ending = settled.status === JobStatus.Accepted ? endingWords[settled.outcome] : "The job is inconclusive";
+    const ending = settled.status === JobStatus.Accepted ? endingLabels[settled.outcome] : "The job is inconclusive";
     const detail = job.vote?.detail === undefined ? "" : ` (${job.vote.detail})`;
-    return `${ending}. This provider, at place ${own}, ${verdictWords[result.verdict]}${detail}. It was paid ${format(result.paid)} of its price of ${format(terms.places[own]?.price ?? 0n)}. The bond was ${format(terms.bond)}.`;
+    return `${ending}. This provider, at place ${own}, ${verdictLabels[result.verdict]}${detail}. It was paid ${format(result.paid)} of its price of ${format(terms.places[own]?.price ?? 0n)}. The bond was ${format(terms.bond)}.`;
   }
   const view = statusAt(facts, at);
   const name = Object.entries(JobStatus).find(([, value]) => value === view.status)?.[0] ?? "unknown";
@@ -160,14 +160,14 @@ function describe(
     case "set-signature-published":
       return "Sent its signature of the set to a relay.";
     case "transaction-handed-over":
-      return `Sends a transaction to ${dutyWords[entry.duty]} (attempt ${entry.attempt}).`;
+      return `Sends a transaction to ${dutyLabels[entry.duty]} (attempt ${entry.attempt}).`;
     case "transaction-ended": {
       const gas = entry.gasUsed === undefined ? "" : `, ${entry.gasUsed} gas`;
       const reason = entry.reason === undefined ? "" : `: ${entry.reason}`;
-      return `The transaction to ${dutyWords[entry.duty]} was ${entry.result}${gas}${reason}.`;
+      return `The transaction to ${dutyLabels[entry.duty]} was ${entry.result}${gas}${reason}.`;
     }
     case "opening-published":
-      return before?.set !== undefined && factsOf(before)?.bySet === false
+      return before?.set !== undefined && getJobFacts(before)?.bySet === false
         ? "Everyone has signed the set, or the start of the reveal phase is final. Revealed the answer on a relay."
         : "The start of the reveal phase is final. Revealed the answer on a relay.";
     case "result-delivered":
@@ -189,7 +189,7 @@ function describeVote(entry: Extract<JournalEntry, { kind: "vote-fixed" }>): str
       ? ""
       : `, ${entry.usage.fuel} fuel, ${entry.usage.elapsedMs} ms, ${entry.usage.outputBytes} bytes of output`;
   if (entry.outcome !== Outcome.Report)
-    return `Voted: ${outcomeWords[entry.outcome]}, result hash ${entry.resultHash}${usage}.`;
+    return `Voted: ${outcomeLabels[entry.outcome]}, result hash ${entry.resultHash}${usage}.`;
   const code = Object.entries(ReportCode).find(([, value]) => value === entry.reportCode)?.[0] ?? "no code";
   return `Voted with a report (${code}): ${entry.detail?.replace(/\.$/, "") ?? "no detail"}${usage}.`;
 }
@@ -200,8 +200,8 @@ function describeFact(
   before: JobState | undefined,
   format: Format,
 ): string | undefined {
-  const facts = before === undefined ? undefined : factsOf(before);
-  const own = facts === undefined ? undefined : placeOf(facts, provider);
+  const facts = before === undefined ? undefined : getJobFacts(before);
+  const own = facts === undefined ? undefined : findPlace(facts, provider);
   const who = (place: number): string => (place === own ? `place ${place} (this provider)` : `place ${place}`);
   switch (event.eventName) {
     case "JobOpened": {
@@ -223,11 +223,11 @@ function describeFact(
     case "SparePromoted":
       return `On chain: spare ${who(event.args.spare)} took seat ${event.args.seat}.`;
     case "CommitmentOpened":
-      return `On chain: ${who(event.args.place)} revealed its vote: ${outcomeWords[event.args.outcome] ?? "a malformed vote"}.`;
+      return `On chain: ${who(event.args.place)} revealed its vote: ${outcomeLabels[event.args.outcome] ?? "a malformed vote"}.`;
     case "JobSettled": {
       const result = own === undefined ? undefined : event.args.results[own];
       const accepted =
-        event.args.status === JobStatus.Accepted ? `accepted (${outcomeWords[event.args.outcome]})` : "no decision";
+        event.args.status === JobStatus.Accepted ? `accepted (${outcomeLabels[event.args.outcome]})` : "no decision";
       return `Settled by ${event.args.carrier}: ${accepted}. Paid to this provider: ${format(result?.paid ?? 0n)}.`;
     }
     default:

@@ -9,9 +9,9 @@ export type FairQueue<Key, Item> = {
 };
 
 /**
- * @param most Items that it holds.
+ * @param max Items that it holds.
  */
-export function createFairQueue<Key, Item>(most: number): FairQueue<Key, Item> {
+export function createFairQueue<Key, Item>(max: number): FairQueue<Key, Item> {
   /** In the order of turns. */
   const owners = new Map<string, Map<Key, Item>>();
   const keys = new Set<Key>();
@@ -32,7 +32,7 @@ export function createFairQueue<Key, Item>(most: number): FairQueue<Key, Item> {
       const own = owners.get(owner) ?? new Map<Key, Item>();
       owners.set(owner, own.set(key, item));
       keys.add(key);
-      if (keys.size > most) dropOne();
+      if (keys.size > max) dropOne();
     },
     next() {
       for (const [owner, items] of owners) {

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { fakeClock, recordingLogger, testAddress } from "@quorate/testkit";
 import { parseEther, parseGwei } from "viem";
 import { buildPolicy, memoryDb } from "../testing/ports.ts";
-import { gasMoneyOfDay, watchGas } from "./gas-outlook.ts";
+import { estimateDailyGasCost, watchGas } from "./gas-outlook.ts";
 
 const policy = buildPolicy({ gas: { perJob: 500_000, reserveWei: parseEther("1").toString() } });
 const account = testAddress(1);
@@ -28,5 +28,8 @@ test("an agent warns when a day's gas would reach into its reserve, and a node t
 });
 
 test("a day needs what the last one took, and a job at least", () => {
-  assert.deepEqual([gasMoneyOfDay(policy, 0n, 2n), gasMoneyOfDay(policy, 3_000_000n, 2n)], [1_000_000n, 6_000_000n]);
+  assert.deepEqual(
+    [estimateDailyGasCost(policy, 0n, 2n), estimateDailyGasCost(policy, 3_000_000n, 2n)],
+    [1_000_000n, 6_000_000n],
+  );
 });

@@ -6,7 +6,7 @@ import type { ChainReader } from "./chain-reader.ts";
 import type { Policy } from "./policy.ts";
 
 /** Time between two looks at what is left for gas, milliseconds. */
-const LOOK_MS = 3_600_000;
+const POLL_MS = 3_600_000;
 
 /**
  * What an agent needs for a day: what the last one took, and a job at least, at today's price of gas.
@@ -16,7 +16,7 @@ const LOOK_MS = 3_600_000;
  * @param gasPrice Wei.
  * @returns Wei.
  */
-export function gasMoneyOfDay({ gas }: Pick<Policy, "gas">, gasOfDay: bigint, gasPrice: bigint): bigint {
+export function estimateDailyGasCost({ gas }: Pick<Policy, "gas">, gasOfDay: bigint, gasPrice: bigint): bigint {
   const perJob = BigInt(gas.perJob);
   return (gasOfDay > perJob ? gasOfDay : perJob) * gasPrice;
 }
@@ -42,12 +42,12 @@ export async function watchGas(
   while (!signal.aborted) {
     try {
       const [balance, price] = await Promise.all([reader.gasBalance(account), reader.gasPrice()]);
-      const needed = gasMoneyOfDay(policy, readOutbox(db, clock.now()).gasOfDay, price);
+      const needed = estimateDailyGasCost(policy, readOutbox(db, clock.now()).gasOfDay, price);
       if (balance < policy.gas.reserveWei + needed)
         logger.warn("gas_runs_low", { account, balance: formatEther(balance), neededForADay: formatEther(needed) });
     } catch (error) {
       logger.debug("gas_not_read", { error });
     }
-    await pause(LOOK_MS, signal).catch(() => {});
+    await pause(POLL_MS, signal).catch(() => {});
   }
 }

@@ -7,7 +7,7 @@ import type { BlockRef, Horizons } from "./state.ts";
 export type DeliveredBlock = BlockRef & { readonly hash: Hex };
 
 /** Keeps the horizons from the follower's blocks and the endpoints' answers. */
-export type HorizonKeeper = {
+export type HorizonTracker = {
   /** Takes blocks that the follower delivered, after a rollback if there was one. */
   deliver(blocks: readonly DeliveredBlock[], rollbackTo?: number): void;
   /** The present horizons, or undefined before the first block. */
@@ -18,44 +18,44 @@ export type HorizonKeeper = {
    * @returns True when the final horizon moved.
    * @throws What the endpoint failed with, or a `TimeoutError`.
    */
-  ask(source: BlockSource, signal: AbortSignal): Promise<boolean>;
+  poll(source: BlockSource, signal: AbortSignal): Promise<boolean>;
   /** Whether finality was late when it was last asked for. */
   isLate(): boolean;
   /** Why finality stands still, for people; undefined while it follows the chain. */
-  standstill(): string | undefined;
+  getStallReason(): string | undefined;
   /** Local time at which the newest block arrived, milliseconds since the epoch; for health only. */
   lastBlockAt(): number | undefined;
 };
 
 /** Blocks kept: more than the deepest finality of the policy. */
-const KEPT = 8192;
+const MAX_BLOCKS = 8192;
 /** Longest wait for one answer about finality, milliseconds. */
-const ANSWER_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 /**
  * Seconds of the chain that finality may be behind the policy's depth. Chains that finalize do it for many blocks at
  * once, some rarely.
  */
-const LAG_S = { depth: 60, finalized: 3_600 } as const;
+const MAX_LAG_S = { depth: 60, finalized: 3_600 } as const;
 /**
  * Answers, or failures, in a row after which finality that is behind stands still: after a pause it needs some to catch
  * up.
  */
-const PATIENCE = 10;
+const MAX_LATE_POLLS = 10;
 
 /**
  * @param input Policy, chain id, blocks delivered before the start.
  */
-export function createHorizonKeeper(input: {
+export function createHorizonTracker(input: {
   readonly policy: Pick<Policy, "confirmations" | "finality">;
   /** EIP-155 chain id that endpoints must serve. */
   readonly chainId: number;
   readonly delivered: readonly DeliveredBlock[];
   readonly clock: Clock;
   readonly logger: Logger;
-}): HorizonKeeper {
+}): HorizonTracker {
   const { policy, clock, logger } = input;
   const { mode, depth, endpoints } = policy.finality;
-  let ring: DeliveredBlock[] = input.delivered.slice(-KEPT);
+  let ring: DeliveredBlock[] = input.delivered.slice(-MAX_BLOCKS);
   let final: DeliveredBlock | undefined;
   let arrivedAt: number | undefined;
   /** Newest block that each endpoint showed as final. */
@@ -91,11 +91,11 @@ export function createHorizonKeeper(input: {
   const isBehind = (): boolean => {
     const deep = deepest();
     const told = [...finalizedAt.values()].sort((a, b) => b - a)[endpoints - 1] ?? 0;
-    return deep !== undefined && deep.timestamp - Math.max(final?.timestamp ?? 0, told) > LAG_S[mode];
+    return deep !== undefined && deep.timestamp - Math.max(final?.timestamp ?? 0, told) > MAX_LAG_S[mode];
   };
 
   /** Highest block that an endpoint shows as final, at most the newest that the follower has delivered by then. */
-  const finalOf = async (
+  const readFinalBlock = async (
     source: BlockSource,
     signal: AbortSignal,
   ): Promise<{ number: number; hash: Hex } | undefined> => {
@@ -143,7 +143,7 @@ export function createHorizonKeeper(input: {
           final = undefined;
         }
       }
-      ring = [...ring, ...blocks].slice(-KEPT);
+      ring = [...ring, ...blocks].slice(-MAX_BLOCKS);
       if (blocks.length > 0) arrivedAt = clock.now();
     },
     current() {
@@ -152,23 +152,23 @@ export function createHorizonKeeper(input: {
       const confirmed = upTo(head.number - policy.confirmations);
       const deep = contradicting().length === 0 ? deepest() : undefined;
       return {
-        head: refOf(head),
-        ...(confirmed === undefined ? {} : { confirmed: refOf(confirmed) }),
-        ...(deep === undefined ? {} : { deep: refOf(deep) }),
-        ...(final === undefined ? {} : { final: refOf(final) }),
+        head: toBlockRef(head),
+        ...(confirmed === undefined ? {} : { confirmed: toBlockRef(confirmed) }),
+        ...(deep === undefined ? {} : { deep: toBlockRef(deep) }),
+        ...(final === undefined ? {} : { final: toBlockRef(final) }),
       };
     },
-    async ask(source, signal) {
+    async poll(source, signal) {
       try {
-        const answer = await withTimeout(ANSWER_MS, signal, (inner) => finalOf(source, inner));
+        const answer = await withTimeout(REQUEST_TIMEOUT_MS, signal, (inner) => readFinalBlock(source, inner));
         return answer !== undefined && take(source, answer);
       } finally {
         overdue = isBehind() ? overdue + 1 : 0;
       }
     },
     isLate: () => overdue > 0,
-    standstill() {
-      if (overdue < PATIENCE) return undefined;
+    getStallReason() {
+      if (overdue < MAX_LATE_POLLS) return undefined;
       const others = contradicting();
       return `The chain is at block ${headNumber()}, and fewer than ${endpoints} endpoints show a final one above ${final?.number ?? 0}${others.length === 0 ? "" : `: ${others.join(", ")}`}. The agent makes no new offers until that changes. Check the RPC URLs.`;
     },
@@ -176,6 +176,6 @@ export function createHorizonKeeper(input: {
   };
 }
 
-function refOf({ number, timestamp }: DeliveredBlock): BlockRef {
+function toBlockRef({ number, timestamp }: DeliveredBlock): BlockRef {
   return { number, timestamp };
 }

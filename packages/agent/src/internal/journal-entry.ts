@@ -171,7 +171,7 @@ export const journalSteps: readonly string[] = entryKinds.flatMap((kind) => {
  *
  * @param entry Entry of the journal.
  */
-export function stepOf(entry: JournalEntry): string {
+export function getJournalStep(entry: JournalEntry): string {
   switch (entry.kind) {
     case "chain-fact":
       return `${entry.kind}/${entry.fact.event.eventName}`;

@@ -19,7 +19,7 @@ export type PanelJudgement = { readonly stays: boolean; readonly reasons: readon
  * @param policy Policy of the provider.
  * @param own Account of the provider.
  */
-export function knownOthers({ panel }: Policy, own: Address): ReadonlySet<Address> {
+export function listKnownProviders({ panel }: Policy, own: Address): ReadonlySet<Address> {
   const known = new Set(panel.known.flatMap(({ providers }) => providers));
   known.delete(own.toLowerCase() as Address);
   return known;

@@ -12,7 +12,7 @@ import {
   ZERO_ADDRESS,
 } from "@quorate/core";
 import { formatEther } from "viem";
-import { knownOthers, type Reason } from "./judge-panel.ts";
+import { listKnownProviders, type Reason } from "./judge-panel.ts";
 import type { Policy } from "./policy.ts";
 
 /** What the chain and the sandbox say at the moment a request is judged. */
@@ -74,7 +74,7 @@ export type RequestJudgement =
   | { readonly takes: false; readonly reasons: readonly Reason[] };
 
 /** Offers out at once, whoever asks: relays keep so many messages of one sender, and each costs memory. */
-const MOST_OFFERS = 512;
+const MAX_OFFERS = 512;
 
 const roleBits = { seat: Role.Seat, spare: Role.Spare, shadow: Role.Shadow } as const;
 
@@ -99,7 +99,7 @@ export function escrowBound(request: Request): bigint {
  * @param gasPrice Wei.
  * @returns Wei.
  */
-export function gasMoneyFor({ gas }: Policy, jobs: number, callbackGas: number, gasPrice: bigint): bigint {
+export function getRequiredGasBalance({ gas }: Policy, jobs: number, callbackGas: number, gasPrice: bigint): bigint {
   return gas.reserveWei + (BigInt(jobs) * BigInt(gas.perJob) + upTo(BigInt(callbackGas) * 64n, 63n)) * gasPrice;
 }
 
@@ -135,7 +135,7 @@ export function judgeRequest(
   else if (policy.requesters.mode === "allow" && !policy.requesters.allow.includes(requester))
     against("REQUESTER_NOT_ALLOWED", `requester ${requester} is not on the allow list`);
 
-  const known = knownOthers(policy, facts.provider).size;
+  const known = listKnownProviders(policy, facts.provider).size;
   if (policy.panel.unknown === "no-veto" && known < request.quorum - 1)
     against(
       "PANEL_VETO",
@@ -156,7 +156,7 @@ export function judgeRequest(
   const holdsTooMuch =
     2 * toRequester.count >= policy.maxLiveOffers ||
     2n * (toRequester.promised + request.bond) > facts.free ||
-    2 * allOffers >= MOST_OFFERS;
+    2 * allOffers >= MAX_OFFERS;
   if (toRequester.count > 0 && !isKnownRequester && holdsTooMuch)
     against(
       "UNOPENED_OFFERS",
@@ -169,8 +169,8 @@ export function judgeRequest(
     );
   if (facts.liveOffers >= policy.maxLiveOffers)
     against("TOO_MANY_OFFERS", `${facts.liveOffers} offers are live, and the limit is ${policy.maxLiveOffers}`);
-  else if (allOffers >= MOST_OFFERS && !isKnownRequester)
-    against("TOO_MANY_OFFERS", `${allOffers} offers are live, and the limit is ${MOST_OFFERS}`);
+  else if (allOffers >= MAX_OFFERS && !isKnownRequester)
+    against("TOO_MANY_OFFERS", `${allOffers} offers are live, and the limit is ${MAX_OFFERS}`);
   const bound = escrowBound(request);
   if (facts.requesterFunds < bound)
     against(
@@ -179,7 +179,7 @@ export function judgeRequest(
     );
 
   const gasJobs = facts.openJobs + facts.liveOffers + 1;
-  const gasNeeded = gasMoneyFor(policy, gasJobs, facts.callbackGas + request.callbackGas, facts.gasPrice);
+  const gasNeeded = getRequiredGasBalance(policy, gasJobs, facts.callbackGas + request.callbackGas, facts.gasPrice);
   if (facts.gasBalance < gasNeeded)
     against(
       "GAS_RESERVE",
@@ -187,11 +187,11 @@ export function judgeRequest(
     );
 
   const expiry = Math.min(request.expiry, facts.now + policy.offer.lifetimeSeconds);
-  if (request.expiry <= facts.now) against("REQUEST_EXPIRED", `the request expired at ${timeText(request.expiry)}`);
+  if (request.expiry <= facts.now) against("REQUEST_EXPIRED", `the request expired at ${formatTime(request.expiry)}`);
   if (facts.authorization !== undefined)
     judgeAuthorization(request, expiry, facts, facts.authorization, against, format);
 
-  const roles = rolesFor(policy, request, facts.onProbation);
+  const roles = pickRoles(policy, request, facts.onProbation);
   if (roles === 0)
     against("NO_ROLE", facts.onProbation ? "on probation, and the request has no shadow places" : "no role is left");
 
@@ -204,20 +204,20 @@ export function judgeRequest(
     reasons: [
       {
         code: "TAKES",
-        message: `price ${format(price)}, bond ${format(request.bond)}, offer valid until ${timeText(expiry)}`,
+        message: `price ${format(price)}, bond ${format(request.bond)}, offer valid until ${formatTime(expiry)}`,
       },
     ],
   };
 }
 
-type Against = (code: string, message: string) => void;
+type AddReason = (code: string, message: string) => void;
 
 function judgeAuthorization(
   request: Request,
   expiry: number,
   facts: RequestFacts,
   authorization: NonNullable<RequestFacts["authorization"]>,
-  against: Against,
+  against: AddReason,
   format: (amount: bigint) => string,
 ): void {
   const { maxBond, minCommitWindow, validUntil } = authorization;
@@ -228,7 +228,7 @@ function judgeAuthorization(
   else if (validUntil < needed)
     against(
       "AGENT_EXPIRES",
-      `the authorization ends at ${timeText(validUntil)}, the job may last until ${timeText(needed)}`,
+      `the authorization ends at ${formatTime(validUntil)}, the job may last until ${formatTime(needed)}`,
     );
   if (request.bond > maxBond)
     against("BOND_BEYOND_AGENT", `bond is ${format(request.bond)}, the agent's limit is ${format(maxBond)}`);
@@ -239,7 +239,7 @@ function judgeAuthorization(
     );
 }
 
-function rolesFor(policy: Policy, request: Request, onProbation: boolean): number {
+function pickRoles(policy: Policy, request: Request, onProbation: boolean): number {
   const accepted = policy.offer.roles.reduce((bits, role) => bits | roleBits[role], 0);
   let asked: number = Role.Seat;
   if (request.spares > 0) asked |= Role.Spare;
@@ -248,7 +248,7 @@ function rolesFor(policy: Policy, request: Request, onProbation: boolean): numbe
   return accepted & asked;
 }
 
-function timeText(seconds: number): string {
+function formatTime(seconds: number): string {
   return new Date(seconds * 1_000).toISOString();
 }
 

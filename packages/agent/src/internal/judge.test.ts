@@ -19,8 +19,8 @@ import { examplePolicy } from "./example-policy.ts";
 import { judgePanel } from "./judge-panel.ts";
 import { escrowBound, judgeRequest, type RequestFacts } from "./judge-request.ts";
 import { policySchema } from "./policy.ts";
-import { publishedTerms } from "./presence.ts";
-import { dutyOrder, turnOf } from "./rotation.ts";
+import { getPublicTerms } from "./presence.ts";
+import { dutyOrder, getTurnTime } from "./rotation.ts";
 
 const requirements: Requirements = requirementsOf(buildManifest());
 const facts: RequestFacts = {
@@ -236,7 +236,7 @@ describe("published terms", () => {
       engines: [{ name: "quickjs", version: "2" }],
     });
     const engines = ["1", "2"].map((version) => ({ name: "quickjs", version }));
-    const terms = publishedTerms(policy, engines);
+    const terms = getPublicTerms(policy, engines);
     assert.deepEqual(Object.keys(terms).sort(), ["engines", "leastCalloutBps", "limits", "tokens", "windows"]);
     assert.deepEqual(terms.engines, [engines[1]]);
     assert.deepEqual(Object.keys(terms.tokens), [token]);
@@ -265,9 +265,9 @@ describe("carrying", () => {
       since: 100,
       patienceSeconds: 7,
     } as const;
-    const turns = [0, 1, 2].map((own) => turnOf({ ...base, own })).sort();
+    const turns = [0, 1, 2].map((own) => getTurnTime({ ...base, own })).sort();
     assert.deepEqual(turns, [100, 107, 114]);
-    assert.equal(turnOf({ ...base, own: 5 }), undefined);
+    assert.equal(getTurnTime({ ...base, own: 5 }), undefined);
   });
 });
 

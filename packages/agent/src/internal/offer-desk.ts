@@ -14,7 +14,7 @@ import type { OfferRecord } from "./journal-entry.ts";
 import type { Reason } from "./judge-panel.ts";
 import type { RequestJudgement } from "./judge-request.ts";
 
-/** A judgement of a request by {@link OfferDesk.wouldTake}. */
+/** A judgement of a request by {@link RequestQueue.wouldTake}. */
 export type WouldTake = {
   readonly takes: boolean;
   readonly price?: bigint;
@@ -24,23 +24,23 @@ export type WouldTake = {
 };
 
 /** Sees requests, judges each once, and again while what spoke against it may pass or its offer runs out. */
-export type OfferDesk = {
+export type RequestQueue = {
   /** A request with its requirements document, as relays bring it. */
-  see(request: Request, requirements: Requirements): void;
+  add(request: Request, requirements: Requirements): void;
   /** A request as the chain announces it: without its requirements document, which a message brings. */
-  seeAnnounced(request: Request): void;
+  addAnnounced(request: Request): void;
   /** A requirements document, of a request that the chain announces or announced; anybody may send it. */
-  seeRequirements(requirements: Requirements): void;
+  addRequirements(requirements: Requirements): void;
   /** What the agent would do with a request now. Nothing is promised. */
   wouldTake(request: Request, requirements: Requirements, signal: AbortSignal): Promise<WouldTake>;
   /** Why requests were refused lately. */
-  refusals(): ReadonlyMap<Hex, readonly Reason[]>;
+  rejections(): ReadonlyMap<Hex, readonly Reason[]>;
   /** Works until aborted. */
   run(signal: AbortSignal): Promise<void>;
 };
 
 /** Reasons that may pass while a request lives. */
-const passing: ReadonlySet<string> = new Set([
+const temporaryReasons: ReadonlySet<string> = new Set([
   "BOND_NOT_COVERED",
   "TOO_MANY_OFFERS",
   "UNOPENED_OFFERS",
@@ -53,13 +53,13 @@ const passing: ReadonlySet<string> = new Set([
 ]);
 
 /** Requests remembered; strangers write them for free, so nothing may grow with them. */
-const REMEMBERED = 2000;
+const MAX_REMEMBERED = 2000;
 
 /** Refused requests that are looked at again. Whoever has the most of them loses the next one. */
-const WAITING = 256;
+const MAX_WAITING = 256;
 
 /** A request with its requirements document. */
-export type Seen = { readonly request: Request; readonly requirements: Requirements };
+export type SeenRequest = { readonly request: Request; readonly requirements: Requirements };
 
 /**
  * @param input `judgePolicy` gives the reasons that no fact of the chain can remove, before anybody is asked for facts;
@@ -68,7 +68,7 @@ export type Seen = { readonly request: Request; readonly requirements: Requireme
  *   lately, or seen it opened; `endingOffers` names requests whose offer is nearly over; `now` is chain time; `tick`
  *   resolves when there is reason to look at refused ones again.
  */
-export function createOfferDesk(input: {
+export function createRequestQueue(input: {
   readonly domain: MarketDomain;
   readonly judgePolicy: (request: Request, requirements: Requirements) => readonly Reason[] | undefined;
   readonly judge: (
@@ -84,19 +84,19 @@ export function createOfferDesk(input: {
     judgement: Extract<RequestJudgement, { takes: true }>,
   ) => void;
   readonly isKnown: (jobId: Hex) => boolean;
-  readonly endingOffers: () => readonly Seen[];
+  readonly listExpiringOffers: () => readonly SeenRequest[];
   readonly now: () => number;
   readonly tick: (signal: AbortSignal) => Promise<void>;
   readonly logger: Logger;
-}): OfferDesk {
+}): RequestQueue {
   const { domain, judge, logger } = input;
   const refused = new Map<Hex, readonly Reason[]>();
   const documents = new Map<Hex, Requirements>();
   const announced = new Map<Hex, Request>();
   /** Not judged yet. */
-  const queue = createFairQueue<Hex, Seen>(REMEMBERED);
+  const queue = createFairQueue<Hex, SeenRequest>(MAX_REMEMBERED);
   /** Judged and refused, for reasons that may pass. */
-  const waiting = createFairQueue<Hex, Seen>(WAITING);
+  const waiting = createFairQueue<Hex, SeenRequest>(MAX_WAITING);
   /** The last request of each requester. */
   const newest = new Map<string, Hex>();
   let wake = (): void => {};
@@ -115,7 +115,7 @@ export function createOfferDesk(input: {
     signal: AbortSignal,
   ): Promise<void> => {
     if (input.isKnown(jobId)) return;
-    const invalid = staticReason(request, requirements);
+    const invalid = findStaticProblem(request, requirements);
     const hopeless = invalid === undefined ? input.judgePolicy(request, requirements) : [invalid];
     if (hopeless !== undefined) return refuse(jobId, hopeless);
     let judgement: RequestJudgement;
@@ -132,7 +132,7 @@ export function createOfferDesk(input: {
       return;
     }
     refuse(jobId, judgement.reasons);
-    if (mayPass(judgement.reasons) && request.expiry > input.now())
+    if (isTemporary(judgement.reasons) && request.expiry > input.now())
       waiting.add(request.requester.toLowerCase(), jobId, { request, requirements });
   };
 
@@ -150,7 +150,8 @@ export function createOfferDesk(input: {
 
   const enqueue = (request: Request, requirements: Requirements, isRenewal = false): void => {
     const jobId = jobIdOf(request, domain);
-    if (queue.has(jobId) || waiting.has(jobId) || input.isKnown(jobId) || !mayPass(refused.get(jobId) ?? [])) return;
+    if (queue.has(jobId) || waiting.has(jobId) || input.isKnown(jobId) || !isTemporary(refused.get(jobId) ?? []))
+      return;
     const requester = request.requester.toLowerCase();
     if (!isRenewal) remember(newest, requester, jobId);
     queue.add(requester, jobId, { request, requirements });
@@ -166,24 +167,24 @@ export function createOfferDesk(input: {
   };
 
   return {
-    see(request, requirements) {
+    add(request, requirements) {
       if (request.requirementsHash.toLowerCase() === keep(requirements)) enqueue(request, requirements);
     },
-    seeRequirements: (requirements) => void keep(requirements),
-    seeAnnounced(request) {
+    addRequirements: (requirements) => void keep(requirements),
+    addAnnounced(request) {
       const requirements = documents.get(request.requirementsHash.toLowerCase() as Hex);
       if (requirements !== undefined) enqueue(request, requirements);
       else remember(announced, jobIdOf(request, domain), request);
     },
     async wouldTake(request, requirements, signal) {
-      const invalid = staticReason(request, requirements);
+      const invalid = findStaticProblem(request, requirements);
       if (invalid !== undefined) return { takes: false, reasons: [invalid] };
       const judgement = await judge(request, requirements, signal, isNewest(jobIdOf(request, domain), request));
       return judgement.takes
         ? { takes: true, price: judgement.price, reasons: judgement.reasons }
         : { takes: false, reasons: judgement.reasons };
     },
-    refusals: () => refused,
+    rejections: () => refused,
     async run(signal) {
       while (!signal.aborted) {
         await drain(signal);
@@ -198,7 +199,7 @@ export function createOfferDesk(input: {
         const isTime = queue.size === 0 && (await Promise.race([woken, ticked]));
         stop.abort();
         if (!isTime) continue;
-        for (const { request, requirements } of input.endingOffers()) enqueue(request, requirements, true);
+        for (const { request, requirements } of input.listExpiringOffers()) enqueue(request, requirements, true);
         for (let left = waiting.size; left > 0; left--) {
           // What is new goes first, however much there is to look at again.
           await drain(signal);
@@ -219,7 +220,7 @@ export function createOfferDesk(input: {
  * @param requirements Document that came with it.
  * @returns Undefined when nothing is wrong with them.
  */
-export function staticReason(request: Request, requirements: Requirements): Reason | undefined {
+export function findStaticProblem(request: Request, requirements: Requirements): Reason | undefined {
   if (hashRequirements(requirements) !== request.requirementsHash.toLowerCase())
     return { code: "REQUIREMENTS_MISMATCH", message: "the requirements don't match the hash in the request" };
   try {
@@ -232,15 +233,15 @@ export function staticReason(request: Request, requirements: Requirements): Reas
   }
 }
 
-function mayPass(reasons: readonly Reason[]): boolean {
-  return reasons.every(({ code }) => passing.has(code));
+function isTemporary(reasons: readonly Reason[]): boolean {
+  return reasons.every(({ code }) => temporaryReasons.has(code));
 }
 
 function remember<K, V>(map: Map<K, V>, key: K, value: V): void {
   map.delete(key);
   map.set(key, value);
   for (const oldest of map.keys()) {
-    if (map.size <= REMEMBERED) return;
+    if (map.size <= MAX_REMEMBERED) return;
     map.delete(oldest);
   }
 }

@@ -12,7 +12,7 @@ import { keccak256 } from "viem";
  * @param seed 32 random bytes, durable before the offer is signed and deleted after settlement.
  * @param jobId Job of the offer.
  */
-export function offerKeyPair(secret: Uint8Array, seed: Uint8Array, jobId: Hex): EncryptionKeyPair {
+export function getOfferKeyPair(secret: Uint8Array, seed: Uint8Array, jobId: Hex): EncryptionKeyPair {
   const material = keccak256(concatBytes(new TextEncoder().encode("quorate/offer-seed/v1"), secret, seed), "bytes");
   return deriveOfferKeyPair(material, jobId);
 }

@@ -1,11 +1,11 @@
 import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
-import { backlog } from "./accepting.ts";
+import { findBacklogProblem } from "./accepting.ts";
 import type { AgentPorts } from "./agent-ports.ts";
 import { judgeRequest, type RequestJudgement } from "./judge-request.ts";
-import type { Seen } from "./offer-desk.ts";
-import { offerKeyPair } from "./offer-key.ts";
+import type { SeenRequest } from "./offer-desk.ts";
+import { getOfferKeyPair } from "./offer-key.ts";
 import type { Unstamped } from "./perform-ports.ts";
-import { collectRequestFacts, isEnding } from "./request-facts.ts";
+import { collectRequestFacts, isOfferExpiring } from "./request-facts.ts";
 import type { AgentState } from "./state.ts";
 import type { AgentStore } from "./store.ts";
 
@@ -16,7 +16,7 @@ const UNBOUNDED: bigint = 2n ** 256n;
 export type OfferHost = {
   getState(): AgentState;
   /** Why finality has stalled, if it has. */
-  getStandstill(): string | undefined;
+  getStallReason(): string | undefined;
   /** Catches up with the chain if the agent was idle. */
   wakeUp(signal: AbortSignal): Promise<void>;
   record(entry: Unstamped): void;
@@ -64,17 +64,18 @@ export class OfferMaker {
     const { provider, domain, reader, relays, sandbox, signer, policy } = this.#ports;
     await this.#host.wakeUp(signal);
     const state = this.#host.getState();
-    const standstill = this.#host.getStandstill();
+    const stallReason = this.#host.getStallReason();
     if (state.horizons === undefined)
       throw new RetryableError(
         "CHAIN_NOT_READ",
         "The agent is still catching up with the chain. Try again in a moment.",
       );
     // Without finality, a new job's vote would have to be revealed on blocks that can still be reorged.
-    if (standstill !== undefined)
-      return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: standstill }] };
+    if (stallReason !== undefined)
+      return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: stallReason }] };
     const slots = this.#ports.workers?.slots(requirements);
-    const busy = slots === undefined ? undefined : backlog(state.jobs.values(), slots, { ...request, requirements });
+    const busy =
+      slots === undefined ? undefined : findBacklogProblem(state.jobs.values(), slots, { ...request, requirements });
     if (busy !== undefined) return { takes: false, reasons: [{ code: "WORKERS_BUSY", message: busy }] };
     const facts = await collectRequestFacts({
       request,
@@ -96,20 +97,20 @@ export class OfferMaker {
 
   /** Whether the request needs no new offer right now. */
   isDone(jobId: Hex): boolean {
-    if (!this.#store.knows(jobId)) return false;
+    if (!this.#store.has(jobId)) return false;
     const job = this.#host.getState().jobs.get(jobId);
     if (job === undefined) {
-      const last = this.#store.entriesOf(jobId).at(-1);
+      const last = this.#store.getEntries(jobId).at(-1);
       return last?.kind !== "job-closed" || last.why !== "offer-expired";
     }
-    return !isEnding(job, this.#host.getState().horizons?.head.timestamp ?? 0);
+    return !isOfferExpiring(job, this.#host.getState().horizons?.head.timestamp ?? 0);
   }
 
-  listExpiringOffers(): readonly Seen[] {
+  listExpiringOffers(): readonly SeenRequest[] {
     const now = this.#host.getState().horizons?.head.timestamp ?? 0;
     return [...this.#host.getState().jobs.values()].flatMap((job) => {
       const { request, requirements } = job;
-      return request !== undefined && requirements !== undefined && isEnding(job, now)
+      return request !== undefined && requirements !== undefined && isOfferExpiring(job, now)
         ? [{ request, requirements }]
         : [];
     });
@@ -124,10 +125,10 @@ export class OfferMaker {
   ): void {
     const { secret, logger } = this.#ports;
     const { price, roles, expiry } = judgement;
-    this.#store.together(() => {
+    this.#store.transaction(() => {
       this.#store.saveSeed(jobId, crypto.getRandomValues(new Uint8Array(32)));
-      const seed = this.#store.seedOf(jobId) as Uint8Array;
-      const encryptionKey = offerKeyPair(secret, seed, jobId).publicKey;
+      const seed = this.#store.getSeed(jobId) as Uint8Array;
+      const encryptionKey = getOfferKeyPair(secret, seed, jobId).publicKey;
       this.#host.record({
         kind: "offer-fixed",
         jobId,

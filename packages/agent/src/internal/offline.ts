@@ -9,11 +9,11 @@ import { type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient } from "viem";
 import { createChainReader } from "./chain-reader.ts";
-import { type EarningsOfWeek, earningSteps, earningsOf } from "./earnings.ts";
+import { type EarningsOfWeek, earningSteps, sumEarnings } from "./earnings.ts";
 import { type Explanation, explainJob } from "./explain.ts";
 import { decodeEntry } from "./journal-entry.ts";
 import { judgeRequest } from "./judge-request.ts";
-import { staticReason, type WouldTake } from "./offer-desk.ts";
+import { findStaticProblem, type WouldTake } from "./offer-desk.ts";
 import { parseConfig } from "./read-config.ts";
 import { replay } from "./reduce.ts";
 import { collectRequestFacts } from "./request-facts.ts";
@@ -85,7 +85,7 @@ export function listKnownJobs(dataDir: string, limit = 100): readonly KnownJob[]
  * @param dataDir Folder of the agent.
  * @throws FatalError `JOURNAL_MISSING` when no agent ever ran on the folder.
  */
-export function readOutlook(dataDir: string): OutboxOutlook {
+export function readPendingCalls(dataDir: string): OutboxOutlook {
   return withJournal(dataDir, (db) => readOutbox(db, Date.now()));
 }
 
@@ -96,11 +96,11 @@ export function readOutlook(dataDir: string): OutboxOutlook {
  * @param accounts The provider, and the agent's key.
  * @throws FatalError `JOURNAL_MISSING` when no agent ever ran on the folder.
  */
-export function readEarnings(dataDir: string, accounts: Parameters<typeof earningsOf>[2]): readonly EarningsOfWeek[] {
+export function readEarnings(dataDir: string, accounts: Parameters<typeof sumEarnings>[2]): readonly EarningsOfWeek[] {
   return withJournal(dataDir, (db) => {
     const steps = earningSteps.map(() => "?").join(", ");
     const rows = db.prepare(`SELECT body FROM journal WHERE step IN (${steps}) ORDER BY seq`).all(...earningSteps);
-    return earningsOf(
+    return sumEarnings(
       rows.map(({ body }) => decodeEntry(body as string)),
       readGasCosts(db),
       accounts,
@@ -165,7 +165,7 @@ export async function judgeOnce(
     dataDir,
     isolation,
   } = await parseConfig(config);
-  const invalid = staticReason(request, requirements);
+  const invalid = findStaticProblem(request, requirements);
   if (invalid !== undefined) return { takes: false, reasons: [invalid] };
   const domain = { chainId, market };
   const clients = rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { FatalError, type Package, silentLogger } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
-import { startOwnSandbox } from "./own-sandbox.ts";
+import { startLocalSandbox } from "./own-sandbox.ts";
 
 const limits = { memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 10_000 };
 const requirements = { version: 1, engine: engines[0] as (typeof engines)[0], limits: { fuel: 1, ...limits } } as const;
@@ -11,7 +11,7 @@ describe("an agent's own sandbox", () => {
   it("offers no engine while programs cannot run, says why, and offers them once they can", async () => {
     const isMended = Promise.withResolvers<void>();
     let trials = 0;
-    const own = await startOwnSandbox({
+    const own = await startLocalSandbox({
       isolation: "process",
       limits,
       logger: silentLogger,
@@ -33,7 +33,7 @@ describe("an agent's own sandbox", () => {
   });
 
   it("takes another's word for a machine that was just tried", async () => {
-    const own = await startOwnSandbox({
+    const own = await startLocalSandbox({
       isolation: "process",
       limits,
       isTried: true,
@@ -52,7 +52,7 @@ describe("an agent's own sandbox", () => {
     const offersAgain = Promise.withResolvers<void>();
     let trials = 0;
     let runs = 0;
-    const own = await startOwnSandbox({
+    const own = await startLocalSandbox({
       isolation: "process",
       limits,
       logger: {

@@ -11,7 +11,7 @@ import {
 import type { SandboxPort } from "./answer.ts";
 
 /** The agent's own sandbox, and whether this machine can run it. */
-export type OwnSandbox = {
+export type LocalSandbox = {
   /** Supports no engine while programs cannot run here, so that the agent offers nothing. */
   readonly sandbox: SandboxPort;
   /** Why programs cannot run here; undefined once they can. */
@@ -29,7 +29,7 @@ const RETRY_MS = 60_000;
  *
  * @param options Mode, ceilings of a run, signal that ends the trials; another trial, run and pause, for tests.
  */
-export async function startOwnSandbox({
+export async function startLocalSandbox({
   isolation,
   limits,
   keep,
@@ -51,7 +51,7 @@ export async function startOwnSandbox({
   readonly check?: typeof checkHost;
   readonly run?: typeof runIsolated;
   readonly retryMs?: number;
-}): Promise<OwnSandbox> {
+}): Promise<LocalSandbox> {
   let problem: string | undefined;
   const note = (error: unknown): void => {
     problem = error instanceof Error ? error.message : String(error);

@@ -13,7 +13,7 @@ import {
 import type { Envelope } from "@quorate/wire";
 import type { ChainReader } from "./chain-reader.ts";
 import type { Message } from "./reduce.ts";
-import { isShaped, votesBySet } from "./set-voting.ts";
+import { isValidSet, votesBySet } from "./set-voting.ts";
 
 /** What a message is checked against beside the facts of its job. */
 export type PeerPorts = {
@@ -66,7 +66,7 @@ export async function checkPeerMessage(
     case "set-signature": {
       const { place, commitments, signature } = envelope.body;
       const provider = facts.terms.places[place]?.provider;
-      if (provider === undefined || !votesBySet(facts) || !isShaped(facts.terms, commitments)) return undefined;
+      if (provider === undefined || !votesBySet(facts) || !isValidSet(facts.terms, commitments)) return undefined;
       const signer = await recoverSigner(
         commitmentSetDigest({ jobId, termsHash, commitments }, ports.domain),
         signature,

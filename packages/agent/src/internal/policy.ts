@@ -100,7 +100,7 @@ const amount = z
   .union([z.string().regex(/^\d{1,29}$/, "an amount is a decimal string in base units"), z.bigint().nonnegative()])
   .transform((value): bigint => BigInt(value));
 
-const seconds = (most: number) => z.number().int().min(1).max(most);
+const seconds = (max: number) => z.number().int().min(1).max(max);
 const DAY = 86_400;
 
 const token = z.strictObject({

@@ -1,23 +1,23 @@
 import type { ChainProfile, createFollower, Follower } from "@quorate/chain";
 import { type Address, pause } from "@quorate/core";
 import type { AgentPorts } from "./agent-ports.ts";
-import { REST_AFTER_S } from "./resting.ts";
-import { type AgentState, factsOf } from "./state.ts";
+import { ARCHIVE_AFTER_S } from "./resting.ts";
+import { type AgentState, getJobFacts } from "./state.ts";
 
 /** How often to check whether the woken follower has caught up. */
-const FRESH_LOOK_MS = 100;
+const CATCH_UP_POLL_MS = 100;
 /** Poll interval while idle. It's longer for endpoints with a small log range. */
-const CALM_POLL_MS = { usual: 60_000, dear: 180_000 } as const;
+const IDLE_POLL_MS = { usual: 60_000, costly: 180_000 } as const;
 /** An endpoint that returns fewer blocks per log query than this is expensive to follow. */
-const DEAR_RANGE = 100;
+const COSTLY_LOG_RANGE = 100;
 /** Maximum number of log queries per idle poll. */
-const CALM_QUESTIONS = 8;
+const MAX_IDLE_LOG_QUERIES = 8;
 /** How far back a new or returning agent looks for on-chain requests. */
-const LOOK_BACK_MS = 600_000;
+const LOOKBACK_MS = 600_000;
 /** How long the agent stays active after evaluating a request. */
-const STIRRED_MS = 60_000;
+const STAY_ACTIVE_MS = 60_000;
 /** How often to recheck bonds that are still locked although this data folder has no work. */
-const BONDS_LOOK_MS = 600_000;
+const BONDS_POLL_MS = 600_000;
 const BONDS_RETRY_MS = 5_000;
 /** The default poll interval. */
 export const FINALITY_POLL_MS = 1_000;
@@ -30,7 +30,7 @@ export class PollingPolicy {
   readonly #getState: () => AgentState;
   readonly #isCaughtUp: () => boolean;
   /** When a request was last evaluated, in local milliseconds since the epoch. */
-  #stirredAt = 0;
+  #activeAt = 0;
   /** Whether this provider may have bonds locked, which means open jobs, possibly unknown to this data folder. */
   #hasBondsLocked = true;
 
@@ -47,12 +47,12 @@ export class PollingPolicy {
     return {
       sparse: true,
       tipBlocks: Math.max(policy.finality.depth, policy.confirmations, depth),
-      isCalm: () => this.#isCalm(),
+      isCalm: () => this.#isIdle(),
       // Some limits are only known after the endpoint has rejected a query.
-      calmPollIntervalMs: () => (range() < DEAR_RANGE ? CALM_POLL_MS.dear : CALM_POLL_MS.usual),
+      calmPollIntervalMs: () => (range() < COSTLY_LOG_RANGE ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual),
       readFrom: (head, logRange) => {
         if (!this.hasWork() && !this.#hasBondsLocked)
-          return head - Math.min(Math.ceil(LOOK_BACK_MS / blockMs), CALM_QUESTIONS * logRange);
+          return head - Math.min(Math.ceil(LOOKBACK_MS / blockMs), MAX_IDLE_LOG_QUERIES * logRange);
         // No job can hold a bond for longer.
         return this.hasWork() ? 0 : head - Math.ceil((policy.windows.longestLockSeconds * 1_000) / blockMs);
       },
@@ -64,40 +64,41 @@ export class PollingPolicy {
     const now = this.#getState().horizons?.head.timestamp ?? 0;
     if (this.#ports.outbox.pending().length > 0) return true;
     return [...this.#getState().jobs.values()].some((job) => {
-      const facts = factsOf(job);
+      const facts = getJobFacts(job);
       if (facts === undefined) return job.offer !== undefined;
-      return facts.settled === undefined || now - facts.settled.settledAt < REST_AFTER_S;
+      return facts.settled === undefined || now - facts.settled.settledAt < ARCHIVE_AFTER_S;
     });
   }
 
-  #isCalm(): boolean {
-    const sinceStirred = Math.abs(this.#ports.clock.now() - this.#stirredAt);
-    return this.#isCaughtUp() && sinceStirred > STIRRED_MS && !this.hasWork();
+  #isIdle(): boolean {
+    const inactiveMs = Math.abs(this.#ports.clock.now() - this.#activeAt);
+    return this.#isCaughtUp() && inactiveMs > STAY_ACTIVE_MS && !this.hasWork();
   }
 
   /** Catches up with the chain before a decision that depends on chain time. */
   async wakeUp(follower: Follower | undefined, signal: AbortSignal): Promise<void> {
-    const wasCalm = this.#ports.chain !== undefined && this.#isCalm();
+    const wasIdle = this.#ports.chain !== undefined && this.#isIdle();
     const { clock } = this.#ports;
-    this.#stirredAt = clock.now();
-    if (!wasCalm) return;
+    this.#activeAt = clock.now();
+    if (!wasIdle) return;
     follower?.wake();
     const isFresh = (): boolean => {
       const { caughtUp, cursor, head } = follower?.status() ?? {};
       return caughtUp === true && cursor?.number === head?.number;
     };
-    for (const end = clock.now() + STIRRED_MS; !isFresh() && clock.now() < end; ) await pause(FRESH_LOOK_MS, signal);
+    for (const end = clock.now() + STAY_ACTIVE_MS; !isFresh() && clock.now() < end; )
+      await pause(CATCH_UP_POLL_MS, signal);
   }
 
   /** Work may lock bonds. Afterward, blocks are only skipped again once the market reports none locked. */
   async watchBonds(signal: AbortSignal): Promise<void> {
     const { clock, pollIntervalMs = FINALITY_POLL_MS } = this.#ports;
-    let lookedAt = Number.NEGATIVE_INFINITY;
+    let checkedAt = Number.NEGATIVE_INFINITY;
     while (!signal.aborted) {
-      if (this.hasWork()) [this.#hasBondsLocked, lookedAt] = [true, Number.NEGATIVE_INFINITY];
-      else if (this.#hasBondsLocked && this.#isCalm() && Math.abs(clock.now() - lookedAt) >= BONDS_LOOK_MS) {
+      if (this.hasWork()) [this.#hasBondsLocked, checkedAt] = [true, Number.NEGATIVE_INFINITY];
+      else if (this.#hasBondsLocked && this.#isIdle() && Math.abs(clock.now() - checkedAt) >= BONDS_POLL_MS) {
         await this.checkLockedBonds(signal);
-        lookedAt = clock.now();
+        checkedAt = clock.now();
       }
       await pause(pollIntervalMs, signal).catch(() => {});
     }
@@ -120,6 +121,6 @@ export class PollingPolicy {
 
   /** How often to poll finality when no job waits for it. */
   getIdleFinalityPollMs(): number {
-    return this.#ports.chain === undefined ? IDLE_FINALITY_POLL_MS : CALM_POLL_MS.dear;
+    return this.#ports.chain === undefined ? IDLE_FINALITY_POLL_MS : IDLE_POLL_MS.costly;
   }
 }

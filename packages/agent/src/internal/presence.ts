@@ -21,7 +21,7 @@ import type { AgentConfig } from "./config.ts";
 import type { Policy } from "./policy.ts";
 
 /** A sign of life is given this often and counts three times as long. Local time: relays live by it. */
-const PRESENCE_MS = 600_000;
+const HEARTBEAT_MS = 600_000;
 const RETRY_MS = 15_000;
 const PROFILE_LIFETIME_S = 30 * 86_400;
 
@@ -32,7 +32,7 @@ const PROFILE_LIFETIME_S = 30 * 86_400;
  * @param input Profile or what to sign, ports.
  * @param signal Ends it.
  */
-export async function showPresence(
+export async function publishPresence(
   input: {
     readonly profile: NonNullable<AgentConfig["profile"]>;
     readonly config: Pick<AgentConfig, "provider" | "relays">;
@@ -48,14 +48,14 @@ export async function showPresence(
 ): Promise<void> {
   const { relays, logger, signer, domain, clock } = input;
   while (!signal.aborted) {
-    let waitMs = PRESENCE_MS;
+    let waitMs = HEARTBEAT_MS;
     try {
       const now = unixSeconds(clock);
-      await relays.putProfile(await profileOf(input, now), { signal });
-      const expiry = now + Math.ceil((3 * PRESENCE_MS) / 1000);
+      await relays.putProfile(await resolveProfile(input, now), { signal });
+      const expiry = now + Math.ceil((3 * HEARTBEAT_MS) / 1000);
       const draft = { provider: input.config.provider, createdAt: now, expiry };
       await relays.putPresence(await signPresence(draft, signer, domain), { signal });
-      const terms = publishedTerms(input.policy, input.engines);
+      const terms = getPublicTerms(input.policy, input.engines);
       await relays.putTerms?.(await signTerms({ ...draft, terms }, signer, domain), { signal });
     } catch (error) {
       if (signal.aborted) return;
@@ -72,10 +72,10 @@ export async function showPresence(
  * @param policy What is taken.
  * @param engines Engines that the sandbox has.
  */
-export function publishedTerms(policy: Policy, engines: Profile["body"]["engines"]): ProviderTerms {
+export function getPublicTerms(policy: Policy, engines: Profile["body"]["engines"]): ProviderTerms {
   const tokens = Object.entries(policy.tokens).map(([token, { prices, bond }]) => [
     token,
-    { prices: withinMarket(prices), bond: withinMarket(bond) },
+    { prices: clampToMarket(prices), bond: clampToMarket(bond) },
   ]);
   const { leastCalloutBps, windows, limits } = policy;
   const isOffered = ({ name, version }: (typeof engines)[number]): boolean =>
@@ -90,7 +90,7 @@ export function publishedTerms(policy: Policy, engines: Profile["body"]["engines
 }
 
 /** A policy may write "any" as a number beyond every amount of the market. */
-function withinMarket<T extends Readonly<Record<string, bigint>>>(amounts: T): T {
+function clampToMarket<T extends Readonly<Record<string, bigint>>>(amounts: T): T {
   const within = Object.entries(amounts).map(([name, amount]) => [name, isAmount(amount) ? amount : MAX_AMOUNT]);
   return Object.fromEntries(within) as T;
 }
@@ -100,13 +100,13 @@ function withinMarket<T extends Readonly<Record<string, bigint>>>(amounts: T): T
  *
  * @param policy What is asked.
  */
-export function pricesOf({ tokens }: Policy): NonNullable<Profile["body"]["prices"]> {
+export function getProfilePrices({ tokens }: Policy): NonNullable<Profile["body"]["prices"]> {
   return Object.entries(tokens).map(([token, { prices }]) => ({ token: token as Address, from: prices.base }));
 }
 
-async function profileOf(input: Parameters<typeof showPresence>[0], now: number): Promise<Profile> {
+async function resolveProfile(input: Parameters<typeof publishPresence>[0], now: number): Promise<Profile> {
   const { profile, config, policy, signer, domain, engines } = input;
   if ("signature" in profile) return profile;
-  const body = { ...profile, agents: [], engines, endpoints: config.relays, prices: pricesOf(policy) };
+  const body = { ...profile, agents: [], engines, endpoints: config.relays, prices: getProfilePrices(policy) };
   return signProfile({ body, createdAt: now, expiry: now + PROFILE_LIFETIME_S }, signer, domain);
 }

@@ -22,7 +22,7 @@ import {
 import type { Effect } from "./effect.ts";
 import { checkPeerMessage } from "./peer-messages.ts";
 import type { PerformPorts } from "./perform-ports.ts";
-import { factsOf, type JobState } from "./state.ts";
+import { getJobFacts, type JobState } from "./state.ts";
 import { fixedVote, signCommitment, signSet } from "./voting.ts";
 
 /** Signs the offer that was fixed, seals and publishes it. */
@@ -57,7 +57,7 @@ export async function publishCommitment(
   validUntil: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const facts = factsOf(job);
+  const facts = getJobFacts(job);
   if (facts === undefined) return;
   const { commitment, signature } = await signCommitment(ports, job.jobId, facts.terms, place);
   const body = { provider: ports.provider, place, commitment, signature };
@@ -87,7 +87,7 @@ export async function publishSetSignature(
   validUntil: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const facts = factsOf(job);
+  const facts = getJobFacts(job);
   if (facts === undefined) return;
   const body = { provider: ports.provider, ...(await signSet(ports, job, facts.terms, place)) };
   await publish(ports, "set-signature", job.jobId, body, validUntil, ports.relays, signal);
@@ -118,8 +118,8 @@ export async function deliver(
 ): Promise<void> {
   const { domain, provider, store, relays } = ports;
   const { jobId } = job;
-  const facts = factsOf(job);
-  const result = store.resultOf(jobId);
+  const facts = getJobFacts(job);
+  const result = store.getResult(jobId);
   if (facts === undefined) return;
   const done = (bytes: number): void =>
     ports.record(
@@ -190,7 +190,7 @@ export async function followMessages(ports: PerformPorts, jobId: Hex, signal: Ab
   const take = async (envelope: Envelope): Promise<boolean> => {
     const { jobs, horizons } = ports.state();
     const job = jobs.get(jobId);
-    const facts = job === undefined ? undefined : factsOf(job);
+    const facts = job === undefined ? undefined : getJobFacts(job);
     if (facts === undefined) return false;
     try {
       const message = await checkPeerMessage(envelope, facts, horizons?.head.timestamp ?? 0, {

@@ -2,14 +2,14 @@ import { type Hex, pause } from "@quorate/core";
 import type { RelayClient } from "@quorate/wire";
 import type { AgentPorts } from "./agent-ports.ts";
 import { checkPeerMessage } from "./peer-messages.ts";
-import { redeliveryPauseMs } from "./redelivery-pause.ts";
+import { getRedeliveryPollMs } from "./redelivery-pause.ts";
 import { type Message, replay } from "./reduce.ts";
-import { REST_AFTER_S } from "./resting.ts";
-import { type AgentState, factsOf, type JobState } from "./state.ts";
+import { ARCHIVE_AFTER_S } from "./resting.ts";
+import { type AgentState, getJobFacts, type JobState } from "./state.ts";
 import type { AgentStore } from "./store.ts";
 
 /** Delay between checks of two archived jobs. */
-const RESTING_PAUSE_MS = 200;
+const ARCHIVE_POLL_DELAY_MS = 200;
 
 /** What a {@link RedeliveryWatcher} needs from the running agent. */
 export type RedeliveryHost = {
@@ -35,41 +35,41 @@ export class RedeliveryWatcher {
    * Polls settled jobs for redelivery requests. These are rare, so jobs are polled in turn, and older ones less often.
    */
   async watchSettled(relays: RelayClient, signal: AbortSignal): Promise<void> {
-    let lookedAt: ReadonlyMap<Hex, number> = new Map();
+    let polledAt: ReadonlyMap<Hex, number> = new Map();
     while (!signal.aborted) {
-      const looked = new Map<Hex, number>();
+      const polled = new Map<Hex, number>();
       for (const job of this.#host.getState().jobs.values()) {
-        const facts = factsOf(job);
+        const facts = getJobFacts(job);
         if (signal.aborted || facts?.settled === undefined || job.deliveredAt === undefined) continue;
-        const before = lookedAt.get(job.jobId);
+        const before = polledAt.get(job.jobId);
         const ageS = (this.#host.getState().horizons?.head.timestamp ?? 0) - facts.settled.settledAt;
-        const isDue = before === undefined || performance.now() >= before + redeliveryPauseMs(ageS);
-        looked.set(job.jobId, isDue ? performance.now() : before);
+        const isDue = before === undefined || performance.now() >= before + getRedeliveryPollMs(ageS);
+        polled.set(job.jobId, isDue ? performance.now() : before);
         if (!isDue) continue;
-        for (const message of await this.#redeliveriesOf(job, relays, signal)) this.#host.dispatch(message);
+        for (const message of await this.#fetchRequests(job, relays, signal)) this.#host.dispatch(message);
       }
-      lookedAt = looked;
-      await pause(redeliveryPauseMs(0), signal).catch(() => {});
+      polledAt = polled;
+      await pause(getRedeliveryPollMs(0), signal).catch(() => {});
     }
   }
 
   /** Polls archived jobs slowly. There may be thousands, and relays must not be flooded. */
   async watchArchived(relays: RelayClient, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      for (const jobId of this.#store.resting(Number.MAX_SAFE_INTEGER)) {
-        await pause(RESTING_PAUSE_MS, signal).catch(() => {});
+      for (const jobId of this.#store.listArchived(Number.MAX_SAFE_INTEGER)) {
+        await pause(ARCHIVE_POLL_DELAY_MS, signal).catch(() => {});
         if (signal.aborted) return;
-        const job = replay(this.#store.entriesOf(jobId)).jobs.get(jobId);
-        const [message] = job === undefined ? [] : await this.#redeliveriesOf(job, relays, signal);
-        if (message !== undefined && this.#store.isResting(jobId)) this.#host.restore(jobId, message);
+        const job = replay(this.#store.getEntries(jobId)).jobs.get(jobId);
+        const [message] = job === undefined ? [] : await this.#fetchRequests(job, relays, signal);
+        if (message !== undefined && this.#store.isArchived(jobId)) this.#host.restore(jobId, message);
       }
-      await pause(redeliveryPauseMs(REST_AFTER_S), signal).catch(() => {});
+      await pause(getRedeliveryPollMs(ARCHIVE_AFTER_S), signal).catch(() => {});
     }
   }
 
   /** Fetches a job's redelivery requests that haven't been served yet. */
-  async #redeliveriesOf(job: JobState, relays: RelayClient, signal: AbortSignal): Promise<readonly Message[]> {
-    const facts = factsOf(job);
+  async #fetchRequests(job: JobState, relays: RelayClient, signal: AbortSignal): Promise<readonly Message[]> {
+    const facts = getJobFacts(job);
     const found: Message[] = [];
     try {
       for (const envelope of await relays.list(job.jobId, { signal })) {

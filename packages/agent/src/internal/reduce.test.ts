@@ -3,17 +3,17 @@ import { describe, it } from "node:test";
 import { declineDeadline, type Hex, JobStatus, Outcome, ZERO_HASH } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import fc from "fast-check";
-import { CONFIRMATIONS, FINALITY, Subject, seated } from "../testing/subject.ts";
+import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../testing/subject.ts";
 import { World } from "../testing/world.ts";
 import { reportTime } from "./committing.ts";
 import type { Effect } from "./effect.ts";
 import { wantedEffects } from "./effects.ts";
-import { type JournalEntry, journalSteps, stepOf } from "./journal-entry.ts";
+import { getJournalStep, type JournalEntry, journalSteps } from "./journal-entry.ts";
 import type { Horizons } from "./state.ts";
 import { MAX_ATTEMPTS } from "./view.ts";
 
 /** All commitments on chain and final; the agent's vote is fixed. */
-function revealing(world: World = new World()): Subject {
+function revealing(world: World = new World()): TestAgent {
   const subject = seated(world);
   subject.vote();
   subject.mine([0, 1, 2].map((place) => world.committed(place)));
@@ -22,7 +22,7 @@ function revealing(world: World = new World()): Subject {
 
 describe("an offer", () => {
   it("is published until a relay has it, and never after its expiry", () => {
-    const subject = new Subject(new World());
+    const subject = new TestAgent(new World());
     subject.record(subject.world.offerFixed());
     subject.mine();
     assert.deepEqual(subject.types(), ["publish-offer"]);
@@ -31,7 +31,7 @@ describe("an offer", () => {
   });
 
   it("that is followed by a later one is published again, and lives as long as that", () => {
-    const subject = new Subject(new World());
+    const subject = new TestAgent(new World());
     const { world } = subject;
     for (const published of [1, 2]) {
       subject.record(world.offerFixed());
@@ -49,7 +49,7 @@ describe("an offer", () => {
   });
 
   it("that nobody opened is closed when its expiry is final, not before", () => {
-    const subject = new Subject(new World());
+    const subject = new TestAgent(new World());
     subject.record(subject.world.offerFixed());
     subject.mine([], subject.world.now + 600);
     subject.bury(FINALITY - 1);
@@ -60,7 +60,7 @@ describe("an offer", () => {
 
   it("for a job that was opened with others is closed when that is final", () => {
     const world = new World();
-    const subject = new Subject(world);
+    const subject = new TestAgent(world);
     subject.record(world.offerFixed());
     const strangers = world.places.map(({ price }, place) => ({
       provider: world.places[place === 0 ? 1 : place]?.provider,
@@ -77,7 +77,7 @@ describe("an offer", () => {
 describe("a seat", () => {
   it("is acted on with the policy's confirmations and not before", () => {
     const world = new World();
-    const subject = new Subject(world);
+    const subject = new TestAgent(world);
     subject.record(world.offerFixed());
     subject.record({ kind: "offer-published", jobId: world.jobId, at: world.now });
     subject.mine([world.opened()]);
@@ -91,7 +91,7 @@ describe("a seat", () => {
   it("answers when the panel fits, and declines in the first quarter when it does not", () => {
     assert.deepEqual(seated().types(), ["answer", "follow-messages"]);
     const world = new World();
-    const subject = new Subject(world);
+    const subject = new TestAgent(world);
     subject.record(world.offerFixed());
     subject.mine([world.opened()]);
     subject.bury(CONFIRMATIONS);
@@ -104,7 +104,7 @@ describe("a seat", () => {
 
   it("answers after all when its decline did not land in the first quarter", () => {
     const world = new World();
-    const subject = new Subject(world);
+    const subject = new TestAgent(world);
     subject.record(world.offerFixed());
     subject.mine([world.opened()]);
     subject.bury(CONFIRMATIONS);
@@ -128,7 +128,7 @@ describe("a seat", () => {
 
   it("whose offer is not in the journal waits for the report: another computer may hold the key", () => {
     const world = new World();
-    const subject = new Subject(world);
+    const subject = new TestAgent(world);
     subject.mine([world.opened()]);
     subject.bury(CONFIRMATIONS);
     subject.record({ kind: "panel-judged", jobId: world.jobId, at: world.now, stays: true, reasons: [] });
@@ -145,7 +145,7 @@ describe("a seat", () => {
 
   it("that finds it in a folder older than the offer looks among the answers that others opened, on chain or at relays", () => {
     const world = new World();
-    const subject = new Subject(world);
+    const subject = new TestAgent(world);
     subject.mine([world.opened()]);
     subject.mine([0, 1, 2].map((place) => world.committed(place)));
     subject.bury();
@@ -593,7 +593,7 @@ describe("the journal", () => {
   it("has every step in its closed list, once", () => {
     assert.equal(new Set(journalSteps).size, journalSteps.length);
     const entry: JournalEntry = { kind: "keys-deleted", jobId: testHash(1), at: 0 };
-    assert.ok(journalSteps.includes(stepOf(entry)));
+    assert.ok(journalSteps.includes(getJournalStep(entry)));
     assert.equal(journalSteps.length, 14 + 7 + 8 + 8);
   });
 });
@@ -629,9 +629,9 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe("every history", () => {
-  const run = (own: number, history: readonly Step[]): Subject => {
+  const run = (own: number, history: readonly Step[]): TestAgent => {
     const world = new World({ own, spares: 1, shadows: 1 });
-    const subject = new Subject(world);
+    const subject = new TestAgent(world);
     subject.record(world.offerFixed());
     subject.mine([world.opened()]);
     const commitments = new Set<Hex>();
@@ -647,7 +647,7 @@ describe("every history", () => {
   };
 
   /** What must hold after each step, whatever happened before. */
-  const check = (subject: Subject, commitments: Set<Hex>): void => {
+  const check = (subject: TestAgent, commitments: Set<Hex>): void => {
     const { world, effects, state } = subject;
     const vote = state.jobs.get(world.jobId)?.vote;
     if (vote !== undefined) commitments.add(vote.commitment);
@@ -685,7 +685,7 @@ describe("every history", () => {
       );
   };
 
-  const play = (subject: Subject, step: Step, onRollback: () => void): void => {
+  const play = (subject: TestAgent, step: Step, onRollback: () => void): void => {
     const { world } = subject;
     const facts = world.factsAt();
     const status = world.statusAt();
@@ -766,7 +766,7 @@ describe("every history", () => {
   };
 
   /** Does one of the wanted effects, as the runtime would. */
-  const perform = (subject: Subject, pick: number, lands: boolean): void => {
+  const perform = (subject: TestAgent, pick: number, lands: boolean): void => {
     const { world, effects } = subject;
     const effect = effects[pick % Math.max(1, effects.length)];
     if (effect === undefined) return;

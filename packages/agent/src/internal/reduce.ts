@@ -6,7 +6,7 @@ import { isSameSet } from "./set-voting.ts";
 import {
   type AgentState,
   emptyJob,
-  factsOf,
+  getJobFacts,
   type Horizons,
   type JobState,
   noPeers,
@@ -190,7 +190,7 @@ function applyEntry(job: JobState, entry: Exclude<JournalEntry, { kind: "job-clo
       return { ...job, setCommitmentPublishedAt: at };
     case "set-fixed": {
       if (job.set !== undefined) return job;
-      const terms = factsOf(job)?.terms;
+      const terms = getJobFacts(job)?.terms;
       return { ...job, set: { commitments: entry.commitments, ...(terms && { termsHash: hashTerms(terms) }), at } };
     }
     case "set-signature-published":

@@ -5,7 +5,7 @@ import { buildManifest, buildRequest, testAddress, testDomain, testHash } from "
 import { FakeRelays, fakeReader } from "../testing/ports.ts";
 import { World } from "../testing/world.ts";
 import type { RequestFacts } from "./judge-request.ts";
-import { collectRequestFacts, isEnding } from "./request-facts.ts";
+import { collectRequestFacts, isOfferExpiring } from "./request-facts.ts";
 import { emptyJob, emptyState, type JobState } from "./state.ts";
 
 const collect = (changes: Partial<Parameters<typeof collectRequestFacts>[0]>): Promise<RequestFacts> =>
@@ -92,7 +92,10 @@ test("the chain is asked whether the very job of a request was opened", async ()
 
 test("an offer that is nearly over is followed by another one, unless its request or the wait is over", () => {
   const job = offerTo(buildRequest({ expiry: 5_000 }));
-  assert.deepEqual([isEnding(job, 1_779), isEnding(job, 1_780), isEnding(job, 4_000)], [false, true, true]);
-  assert.equal(isEnding(offerTo(buildRequest({ expiry: 2_000 })), 1_999), false, "it can't last longer");
-  assert.equal(isEnding({ ...job, chain: openedElsewhere() }, 1_999), false);
+  assert.deepEqual(
+    [isOfferExpiring(job, 1_779), isOfferExpiring(job, 1_780), isOfferExpiring(job, 4_000)],
+    [false, true, true],
+  );
+  assert.equal(isOfferExpiring(offerTo(buildRequest({ expiry: 2_000 })), 1_999), false, "it can't last longer");
+  assert.equal(isOfferExpiring({ ...job, chain: openedElsewhere() }, 1_999), false);
 });

@@ -12,7 +12,7 @@ import type { RelayClient } from "@quorate/wire";
 import type { SandboxPort } from "./answer.ts";
 import type { ChainReader } from "./chain-reader.ts";
 import type { RequestFacts } from "./judge-request.ts";
-import { type AgentState, factsOf, type JobState, placeOf } from "./state.ts";
+import { type AgentState, findPlace, getJobFacts, type JobState } from "./state.ts";
 
 /**
  * Offers that may still be opened.
@@ -30,7 +30,7 @@ export function liveOffers(
   const live = [...state.jobs.values()].filter(
     (job) =>
       job.offer !== undefined &&
-      factsOf(job) === undefined &&
+      getJobFacts(job) === undefined &&
       now < job.offer.expiry &&
       (requesters?.includes(job.request?.requester.toLowerCase() as Address) ?? true),
   );
@@ -48,7 +48,7 @@ export function liveOffers(
  * @param job Job that was offered for.
  * @param now Timestamp of the newest block, unix s.
  */
-export function isEnding({ offer, request, chain }: JobState, now: number): boolean {
+export function isOfferExpiring({ offer, request, chain }: JobState, now: number): boolean {
   if (offer === undefined || request === undefined || chain.length > 0) return false;
   return offer.expiry < request.expiry && 5 * now >= offer.at + 4 * offer.expiry;
 }
@@ -61,8 +61,8 @@ export function isEnding({ offer, request, chain }: JobState, now: number): bool
  */
 export function openJobs(jobs: Iterable<JobState>, provider: Address): readonly JobFacts[] {
   return [...jobs].flatMap((job) => {
-    const facts = factsOf(job);
-    const place = facts === undefined ? undefined : placeOf(facts, provider);
+    const facts = getJobFacts(job);
+    const place = facts === undefined ? undefined : findPlace(facts, provider);
     if (facts === undefined || facts.settled !== undefined || place === undefined) return [];
     return facts.declined.includes(place) ? [] : [facts];
   });
@@ -73,7 +73,7 @@ export function openJobs(jobs: Iterable<JobState>, provider: Address): readonly 
  *
  * @param jobs Jobs that are under way.
  */
-export function callbackGasOf(jobs: readonly JobFacts[]): number {
+export function sumCallbackGas(jobs: readonly JobFacts[]): number {
   return jobs.reduce((sum, { request }) => sum + request.callbackGas, 0);
 }
 
@@ -127,13 +127,13 @@ export async function collectRequestFacts(input: {
     reader.gasBalance(account),
     reader.gasPrice(),
     isOwnKey ? undefined : reader.authorization(provider, account, token),
-    sizeOfPackage(input.relays, request, input.signal),
+    fetchPackageSize(input.relays, request, input.signal),
     reader.wasOpened?.(jobId) ?? false,
   ]);
   // An offer locks nothing, and a request costs nothing: what strangers leave lying is not kept from others.
   const own = requester.toLowerCase() as Address;
   // Nor does a requester who gave up on older requests have to wait for the end of their offers.
-  const isFresh = input.isNewest === true && !wasOfferedLately(state, own, input.now);
+  const isFresh = input.isNewest === true && !hasRecentOffer(state, own, input.now);
   const counted = isFresh ? input.known : [...input.known, own];
   const { count, promised, callbackGas } = liveOffers(state, token, counted);
   const open = openJobs(state.jobs.values(), provider);
@@ -152,7 +152,7 @@ export async function collectRequestFacts(input: {
     gasBalance,
     gasPrice,
     openJobs: open.length,
-    callbackGas: callbackGas + callbackGasOf(open),
+    callbackGas: callbackGas + sumCallbackGas(open),
     engineSupported: sandbox.supports(requirements),
     ...(authorization === undefined ? {} : { authorization }),
     ...(packageBytes === undefined ? {} : { packageBytes }),
@@ -160,16 +160,20 @@ export async function collectRequestFacts(input: {
 }
 
 /** Seconds between two offers to one requester that count none of the earlier ones. */
-const FRESH_EVERY_S = 10;
+const FRESH_OFFER_INTERVAL_S = 10;
 
-function wasOfferedLately({ jobs }: AgentState, requester: Address, now: number): boolean {
+function hasRecentOffer({ jobs }: AgentState, requester: Address, now: number): boolean {
   return [...jobs.values()].some(
     ({ offer, request }) =>
-      offer !== undefined && offer.at > now - FRESH_EVERY_S && request?.requester.toLowerCase() === requester,
+      offer !== undefined && offer.at > now - FRESH_OFFER_INTERVAL_S && request?.requester.toLowerCase() === requester,
   );
 }
 
-async function sizeOfPackage(relays: RelayClient, request: Request, signal: AbortSignal): Promise<number | undefined> {
+async function fetchPackageSize(
+  relays: RelayClient,
+  request: Request,
+  signal: AbortSignal,
+): Promise<number | undefined> {
   try {
     const root = await relays.getBlock(cidOfPackage(request.packageHash), { signal });
     return readPackageRoot(request.packageHash, root).totalBytes;

@@ -8,28 +8,28 @@ import {
   type Terms,
 } from "@quorate/core";
 import type { Effect, MarketCall } from "./effect.ts";
-import { everybodyWilling, isTurn, transact, type View } from "./view.ts";
+import { isTurn, type JobView, listActivePlaces, transact } from "./view.ts";
 
 /** Openings: only when it is certain enough that nobody can commit any more. */
-export function revealing(view: View): Effect[] {
-  const { job, facts, status, own, now, terms, ground } = view;
+export function planReveal(view: JobView): Effect[] {
+  const { job, facts, status, own, now, terms, revealHorizon: ground } = view;
   const { jobId, vote } = job;
   if (facts.settled !== undefined || ground === undefined) return [];
-  if (status.status === JobStatus.Settleable) return settling(view);
+  if (status.status === JobStatus.Settleable) return planSettlement(view);
   if (status.status !== JobStatus.Revealing) return [];
 
   const effects: Effect[] = [];
   const canOpen =
     vote !== undefined &&
     commitmentAt(ground.facts, own) === vote.commitment &&
-    mayOpen(facts, own) &&
-    !isOpened(facts, own);
+    mayReveal(facts, own) &&
+    !hasRevealed(facts, own);
   const validUntil = status.revealDeadline;
   if (canOpen && job.openingPublishedAt === undefined)
     effects.push({ type: "publish-opening", jobId, key: `${jobId}/publish-opening`, place: own, validUntil });
 
-  const waiting = facts.committed.filter((place) => mayOpen(facts, place) && !isOpened(facts, place));
-  const others = waiting.flatMap((place) => peerOpening(view, place, commitmentAt(facts, place)));
+  const waiting = facts.committed.filter((place) => mayReveal(facts, place) && !hasRevealed(facts, place));
+  const others = waiting.flatMap((place) => findPeerReveal(view, place, commitmentAt(facts, place)));
   const call: MarketCall = {
     name: "reveal",
     commitments: facts.commitments,
@@ -47,17 +47,17 @@ export function revealing(view: View): Effect[] {
 }
 
 /** Who declined and is a member of a set all the same opens nothing. */
-function mayOpen(facts: JobFacts, place: number): boolean {
+function mayReveal(facts: JobFacts, place: number): boolean {
   return !facts.declined.includes(place);
 }
 
 /** Whether a place has opened its commitment on chain. */
-export function isOpened(facts: JobFacts, place: number): boolean {
+export function hasRevealed(facts: JobFacts, place: number): boolean {
   return facts.openings.some((opening) => opening.place === place);
 }
 
-function peerOpening(
-  { job, facts, settings, own }: View,
+function findPeerReveal(
+  { job, facts, settings, own }: JobView,
   place: number,
   commitment: Hex | undefined,
 ): (Opening & { readonly seenAt: number })[] {
@@ -70,9 +70,9 @@ function peerOpening(
   return opens ? [opening] : [];
 }
 
-function settling(view: View): Effect[] {
+function planSettlement(view: JobView): Effect[] {
   const { status, terms, facts, own, settings } = view;
-  const willing = everybodyWilling(view);
+  const willing = listActivePlaces(view);
   // Who declined may have a bond in it all the same, and nobody else may be left: its turn comes after all others.
   const isTurnNow = facts.declined.includes(own)
     ? isTurn(

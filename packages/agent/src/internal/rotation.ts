@@ -26,7 +26,7 @@ export function dutyOrder(jobId: Hex, duty: Duty, places: readonly number[]): re
  * @param input `since`: unix s at which the duty arose; `patienceSeconds` per place before this one.
  * @returns Unix s, or undefined when the place is not in the order.
  */
-export function turnOf(input: {
+export function getTurnTime(input: {
   readonly jobId: Hex;
   readonly duty: Duty;
   readonly places: readonly number[];

@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { jobMarketAbi } from "@quorate/abi";
 import { nodeTransport, rhythmOf, viemBlockSource } from "@quorate/chain";
-import { connectWorkers, type Holdings, type StateFolder, type Workers, whileLeading } from "@quorate/cluster";
+import { connectWorkers, type StateFolder, type StorageLayout, type Workers, whileLeading } from "@quorate/cluster";
 import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
 import { createOutbox, type KeyAccount, loadKeystore } from "@quorate/service";
@@ -13,15 +13,15 @@ import type { SandboxPort } from "./answer.ts";
 import { createChainReader } from "./chain-reader.ts";
 import type { AgentConfig } from "./config.ts";
 import { watchGas } from "./gas-outlook.ts";
-import { startOwnSandbox } from "./own-sandbox.ts";
-import { showPresence } from "./presence.ts";
+import { startLocalSandbox } from "./own-sandbox.ts";
+import { publishPresence } from "./presence.ts";
 import { configError, parseConfig, type ReadConfig } from "./read-config.ts";
 import { serveHealth } from "./serve-health.ts";
-import { keepSharedBlocks } from "./shared-blocks.ts";
-import { runsOn } from "./workers.ts";
+import { createBlockCache } from "./shared-blocks.ts";
+import { createWorkersPort } from "./workers.ts";
 
 /** Longest wait for a relay when health is asked for, milliseconds: one that hangs must not hide that others answer. */
-const HEALTH_RELAY_MS = 3_000;
+const HEALTH_RELAY_TIMEOUT_MS = 3_000;
 
 /** What may stand in for what {@link runAgent} makes itself. */
 export type RunAgentPorts = {
@@ -52,7 +52,7 @@ const FILES = { votes: "votes.db", journal: "agent.db" } as const;
  *
  * @param dataDir Folder of the agent.
  */
-export function agentHoldings(dataDir: string): Holdings {
+export function getAgentStorage(dataDir: string): StorageLayout {
   return { folder: dataDir, files: Object.values(FILES) };
 }
 
@@ -68,7 +68,7 @@ export function agentHoldings(dataDir: string): Holdings {
 export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAgentPorts = {}): Promise<void> {
   const config = await parseConfig(input);
   const { logger = silentLogger, onStandby } = ports;
-  const account = ports.account ?? (await accountOf(config));
+  const account = ports.account ?? (await loadAccount(config));
   checkKey(config, account);
   mkdirSync(config.dataDir, { recursive: true, mode: 0o700 });
   const workers = config.workers === undefined ? undefined : await connectWorkers({ url: config.workers, logger });
@@ -100,7 +100,7 @@ async function lead(
   try {
     const { wallTimeMs, memoryBytes, outputBytes } = policy.limits;
     const own = await (ports.sandbox === undefined
-      ? startOwnSandbox({
+      ? startLocalSandbox({
           isolation: config.isolation,
           limits: { wallTimeMs, memoryBytes, outputBytes },
           keep: join(config.dataDir, "programs"),
@@ -143,8 +143,8 @@ async function lead(
         logger,
       }),
       sandbox: own.sandbox,
-      workers: workers && runsOn(workers, { urls: config.relays, domain }),
-      sharedBlocks: keepSharedBlocks(join(config.dataDir, "shared")),
+      workers: workers && createWorkersPort(workers, { urls: config.relays, domain }),
+      sharedBlocks: createBlockCache(join(config.dataDir, "shared")),
       clock,
       logger,
       pollIntervalMs,
@@ -158,7 +158,13 @@ async function lead(
       agent,
       {
         reader,
-        relays: createRelayClient({ urls: config.relays, domain, clock, signal: inner, timeoutMs: HEALTH_RELAY_MS }),
+        relays: createRelayClient({
+          urls: config.relays,
+          domain,
+          clock,
+          signal: inner,
+          timeoutMs: HEALTH_RELAY_TIMEOUT_MS,
+        }),
         account: account.address,
         problem: own.problem,
         workers,
@@ -177,7 +183,10 @@ async function lead(
       profile === undefined
         ? undefined
         : own.works.then(() =>
-            showPresence({ profile, config, policy, engines, signer: account, domain, relays, clock, logger }, inner),
+            publishPresence(
+              { profile, config, policy, engines, signer: account, domain, relays, clock, logger },
+              inner,
+            ),
           );
     const gas = watchGas({ reader, db, account: account.address, policy, clock, logger }, inner);
     await agent.run(inner);
@@ -188,7 +197,7 @@ async function lead(
   }
 }
 
-async function accountOf({ keystore }: AgentConfig): Promise<KeyAccount> {
+async function loadAccount({ keystore }: AgentConfig): Promise<KeyAccount> {
   if (keystore !== undefined) return loadKeystore(keystore.file, keystore.passphrase);
   throw configError("It has no key. Name its keystore file and passphrase.");
 }

@@ -5,7 +5,7 @@ import { silentLogger } from "@quorate/core";
 import { assertCode, fakeClock, recordingLogger, testHash, until } from "@quorate/testkit";
 import { fakeSource as source } from "../testing/ports.ts";
 import { createEffectRunner, type KeyedEffect } from "./effect-runner.ts";
-import { createHorizonKeeper } from "./horizons.ts";
+import { createHorizonTracker } from "./horizons.ts";
 import { createSemaphore } from "./semaphore.ts";
 
 const effect = (key: string): KeyedEffect => ({ key, type: "test", jobId: "0x" });
@@ -116,7 +116,7 @@ describe("the horizons", () => {
   const signal = new AbortController().signal;
   const make = (policy: { mode?: "depth" | "finalized"; endpoints?: number } = {}) => {
     const logger = recordingLogger();
-    const keeper = createHorizonKeeper({
+    const keeper = createHorizonTracker({
       policy: { confirmations: 2, finality: { mode: "depth", depth: 4, endpoints: 2, ...policy } },
       chainId: 31337,
       delivered: [],
@@ -130,26 +130,26 @@ describe("the horizons", () => {
     const { keeper } = make();
     const [one, late] = [source(() => 10), source(() => 8)];
     keeper.deliver(delivered(1, 10));
-    assert.equal(await keeper.ask(one, signal), false);
+    assert.equal(await keeper.poll(one, signal), false);
     assert.deepEqual(keeper.current(), {
       head: { number: 10, timestamp: 1010 },
       confirmed: { number: 8, timestamp: 1008 },
       deep: { number: 6, timestamp: 1006 },
     });
-    assert.equal(await keeper.ask(late, signal), true);
+    assert.equal(await keeper.poll(late, signal), true);
     assert.equal(keeper.current()?.final?.number, 4, "the lower of both endpoints counts");
-    assert.equal(await keeper.ask(late, signal), false, "it did not move");
+    assert.equal(await keeper.poll(late, signal), false, "it did not move");
   });
 
   it("are deep, not final, on the word of one endpoint when two are asked for", async () => {
     const { keeper } = make();
     const down = { ...source(() => 10), latest: () => Promise.reject(new Error("down")) };
     keeper.deliver(delivered(1, 10));
-    await keeper.ask(
+    await keeper.poll(
       source(() => 10),
       signal,
     );
-    await assert.rejects(keeper.ask(down, signal), /down/);
+    await assert.rejects(keeper.poll(down, signal), /down/);
     assert.equal(keeper.current()?.final, undefined);
     assert.equal(keeper.current()?.deep?.number, 6);
   });
@@ -158,9 +158,9 @@ describe("the horizons", () => {
     const { keeper } = make();
     const fork = source(() => 10, 1);
     keeper.deliver(delivered(1, 10));
-    await assertCode(keeper.ask({ ...fork, chainId: async () => 1 }, signal), "CHAIN_MISMATCH");
+    await assertCode(keeper.poll({ ...fork, chainId: async () => 1 }, signal), "CHAIN_MISMATCH");
     assert.equal(keeper.current()?.deep?.number, 6);
-    await keeper.ask(fork, signal);
+    await keeper.poll(fork, signal);
     assert.equal(keeper.current()?.final, undefined);
     assert.equal(keeper.current()?.deep, undefined);
     keeper.deliver(delivered(5, 12, 1), 4);
@@ -172,12 +172,12 @@ describe("the horizons", () => {
     const [one, other, third] = [source(() => 20), source(() => 20), source(() => 20)];
     const answer = Promise.withResolvers<BlockHeader>();
     keeper.deliver(delivered(1, 10));
-    const asked = keeper.ask({ ...third, latest: () => answer.promise }, signal);
-    await keeper.ask(one, signal);
-    assert.equal(await keeper.ask(other, signal), true);
+    const asked = keeper.poll({ ...third, latest: () => answer.promise }, signal);
+    await keeper.poll(one, signal);
+    assert.equal(await keeper.poll(other, signal), true);
     assert.equal(keeper.current()?.final?.number, 6);
     keeper.deliver(delivered(11, 20));
-    await keeper.ask(one, signal);
+    await keeper.poll(one, signal);
     answer.resolve(await third.latest());
     assert.equal(await asked, true);
     assert.equal(keeper.current()?.final?.number, 16);
@@ -188,26 +188,26 @@ describe("the horizons", () => {
     let height = 10;
     const [one, other] = [source(() => height), source(() => Math.min(height, 100))];
     const ask = async (times: number): Promise<void> => {
-      for (let count = 0; count < times; count++) for (const each of [one, other]) await keeper.ask(each, signal);
+      for (let count = 0; count < times; count++) for (const each of [one, other]) await keeper.poll(each, signal);
     };
     keeper.deliver(delivered(1, 10));
     await ask(10);
     height = 100;
     keeper.deliver(delivered(11, 100));
     await ask(10);
-    assert.equal(keeper.standstill(), undefined);
+    assert.equal(keeper.getStallReason(), undefined);
     height = 200;
     keeper.deliver(delivered(101, 200));
     await ask(1);
-    assert.equal(keeper.standstill(), undefined);
+    assert.equal(keeper.getStallReason(), undefined);
     await ask(4);
-    assert.match(keeper.standstill() ?? "", /at block 200, and fewer than 2 endpoints show a final one above 96/);
+    assert.match(keeper.getStallReason() ?? "", /at block 200, and fewer than 2 endpoints show a final one above 96/);
   });
 
   it("take the chain's own finalized block when the policy says so", async () => {
     const { keeper } = make({ mode: "finalized" });
     keeper.deliver(delivered(1, 10));
-    for (const each of [source(() => 10), source(() => 10)]) await keeper.ask(each, signal);
+    for (const each of [source(() => 10), source(() => 10)]) await keeper.poll(each, signal);
     assert.equal(keeper.current()?.final?.number, 5);
   });
 
@@ -221,8 +221,8 @@ describe("the horizons", () => {
       return { ...node, finalized: async () => timed((await node.header(finalized)) as BlockHeader) };
     });
     const ask = async (): Promise<unknown> => {
-      for (let round = 0; round < 10; round += 1) for (const node of nodes) await keeper.ask(node, signal);
-      return [keeper.current()?.final?.number, keeper.standstill() !== undefined];
+      for (let round = 0; round < 10; round += 1) for (const node of nodes) await keeper.poll(node, signal);
+      return [keeper.current()?.final?.number, keeper.getStallReason() !== undefined];
     };
     keeper.deliver(delivered(19_900, head).map(timed));
     assert.deepEqual(await ask(), [undefined, false]);
@@ -244,15 +244,15 @@ describe("the horizons", () => {
       const { keeper } = make({ mode: "finalized" });
       keeper.deliver(delivered(4_996, 5_000));
       const nodes = [source(() => 5_000), odd];
-      for (let round = 0; round < 5; round += 1) for (const node of nodes) await keeper.ask(node, signal);
-      assert.match(keeper.standstill() ?? "", /fewer than 2 endpoints/);
+      for (let round = 0; round < 5; round += 1) for (const node of nodes) await keeper.poll(node, signal);
+      assert.match(keeper.getStallReason() ?? "", /fewer than 2 endpoints/);
     }
   });
 
   it("go back with a rollback, and cry out when final blocks go", async () => {
     const { keeper, logger } = make();
     keeper.deliver(delivered(1, 10));
-    for (const each of [source(() => 10), source(() => 10)]) await keeper.ask(each, signal);
+    for (const each of [source(() => 10), source(() => 10)]) await keeper.poll(each, signal);
     keeper.deliver(delivered(8, 9, 1), 7);
     assert.equal(keeper.current()?.head.number, 9);
     assert.equal(keeper.current()?.final?.number, 6);

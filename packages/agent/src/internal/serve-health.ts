@@ -5,10 +5,10 @@ import { createFundGauges, createMetrics, type FundGauges, startHealthServer } f
 import type { RelayClient } from "@quorate/wire";
 import type { Agent } from "./agent.ts";
 import type { ChainReader } from "./chain-reader.ts";
-import { knownOthers } from "./judge-panel.ts";
-import { gasMoneyFor } from "./judge-request.ts";
+import { listKnownProviders } from "./judge-panel.ts";
+import { getRequiredGasBalance } from "./judge-request.ts";
 import { registerAgentMetrics } from "./metrics.ts";
-import type { OwnSandbox } from "./own-sandbox.ts";
+import type { LocalSandbox } from "./own-sandbox.ts";
 import type { ReadConfig } from "./read-config.ts";
 
 /**
@@ -34,7 +34,7 @@ export async function serveHealth(
     readonly reader: ChainReader;
     readonly relays: Pick<RelayClient, "status" | "clockBehindS">;
     readonly account: Address;
-    readonly problem: OwnSandbox["problem"];
+    readonly problem: LocalSandbox["problem"];
     readonly workers?: Workers | undefined;
     readonly logger: Logger;
     readonly clock: Clock;
@@ -102,8 +102,8 @@ export async function serveHealth(
         return foreignJobs === 0 ? { ok: true } : { ok: false, detail };
       },
       gas: async () => {
-        const [balance, price] = await naming(Promise.all([reader.gasBalance(account), reader.gasPrice()]));
-        const needed = gasMoneyFor(policy, 1, 0, price);
+        const [balance, price] = await withCause(Promise.all([reader.gasBalance(account), reader.gasPrice()]));
+        const needed = getRequiredGasBalance(policy, 1, 0, price);
         funds.gas(balance, needed);
         const detail = `${account} has ${money(balance)}, and a job needs ${money(needed)}`;
         return { ok: balance >= needed, detail };
@@ -112,15 +112,15 @@ export async function serveHealth(
         const { committing, revealing, settleable } = agent.status().jobs;
         const now = agent.status().head?.timestamp ?? 0;
         const tokens = Object.keys(policy.tokens) as Address[];
-        const problems = await naming(
-          Promise.all(tokens.map((token) => bondProblem(reader, funds, { token, provider, account, now }))),
+        const problems = await withCause(
+          Promise.all(tokens.map((token) => findBondProblem(reader, funds, { token, provider, account, now }))),
         );
         // One token is enough, and what is locked in jobs comes back.
         const isFine = problems.includes(undefined) || committing + revealing + settleable > 0;
         return { ok: isFine, detail: isFine ? "bonds can be locked" : problems.join("; ") };
       },
       panel: () => {
-        const isFine = policy.panel.unknown === "accept" || knownOthers(policy, provider).size > 0;
+        const isFine = policy.panel.unknown === "accept" || listKnownProviders(policy, provider).size > 0;
         const detail = isFine
           ? "the policy accepts panels"
           : "the policy declines every panel: list providers you know under panel.known";
@@ -138,14 +138,14 @@ export async function serveHealth(
  * Names why the chain could not be read: the reason lies inside an error of viem, for example that too few nodes
  * answer.
  */
-function naming<T>(reading: Promise<T>): Promise<T> {
+function withCause<T>(reading: Promise<T>): Promise<T> {
   return reading.catch((error: unknown) => {
     throw quorateErrorIn(error) ?? error;
   });
 }
 
 /** Why no bond in a token can be locked with the agent's signature; undefined when one can. */
-async function bondProblem(
+async function findBondProblem(
   reader: ChainReader,
   funds: FundGauges,
   {

@@ -3,22 +3,22 @@ import { describe, it } from "node:test";
 import { Flag, type Hex, JobStatus, type Opening, Outcome } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import fc from "fast-check";
-import { CONFIRMATIONS, FINALITY, Subject, seated } from "../testing/subject.ts";
+import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../testing/subject.ts";
 import { World, type WorldOptions } from "../testing/world.ts";
 import { dutyOrder } from "./rotation.ts";
 
 /** Seconds of the commit window of every job here; half of it is the time for a set. */
 const WINDOW = 400;
 
-const worldOf = (options: WorldOptions = {}): World => new World({ flags: Flag.SetVotes, ...options });
+const createWorld = (options: WorldOptions = {}): World => new World({ flags: Flag.SetVotes, ...options });
 
 /** Place whose turn it is first. */
-const firstFor = (duty: "set" | "reveal-set", world = worldOf()): number =>
+const firstFor = (duty: "set" | "reveal-set", world = createWorld()): number =>
   dutyOrder(world.jobId, duty, [0, 1, 2])[0] as number;
 
-const openedAt = (subject: Subject): number => subject.world.factsAt()?.openedAt ?? 0;
+const openedAt = (subject: TestAgent): number => subject.world.factsAt()?.openedAt ?? 0;
 
-function shares(subject: Subject, ...places: number[]): void {
+function shares(subject: TestAgent, ...places: number[]): void {
   const { world } = subject;
   for (const place of places) {
     const commitment = { place, commitment: world.commitmentOf(place) };
@@ -27,7 +27,7 @@ function shares(subject: Subject, ...places: number[]): void {
 }
 
 /** Gives out a commitment that everybody can carry. */
-function commits(subject: Subject, ...places: number[]): void {
+function commits(subject: TestAgent, ...places: number[]): void {
   const { world } = subject;
   for (const place of places) {
     const commitment = { place, commitment: world.commitmentOf(place), signature: "0x01" as const };
@@ -35,18 +35,18 @@ function commits(subject: Subject, ...places: number[]): void {
   }
 }
 
-function signs(subject: Subject, place: number, commitments: readonly Hex[] = subject.world.setOf()): void {
+function signs(subject: TestAgent, place: number, commitments: readonly Hex[] = subject.world.setOf()): void {
   const signed = { place, commitments, signature: "0x02" as const };
   subject.send({ type: "peer-set", jobId: subject.world.jobId, signed });
 }
 
-function opens(subject: Subject, place: number, changes: Partial<Opening> = {}): void {
+function opens(subject: TestAgent, place: number, changes: Partial<Opening> = {}): void {
   const opening = { ...subject.world.openingOf(place), ...changes };
   subject.send({ type: "peer-opening", jobId: subject.world.jobId, opening });
 }
 
 /** Does what the agent wants: fixes the set, publishes signature and opening. */
-function obeys(subject: Subject): void {
+function obeys(subject: TestAgent): void {
   const base = { jobId: subject.world.jobId, at: subject.world.now };
   if (subject.find("publish-set-commitment")) subject.record({ ...base, kind: "set-commitment-published" });
   if (subject.find("publish-commitment")) subject.record({ ...base, kind: "commitment-published" });
@@ -57,7 +57,7 @@ function obeys(subject: Subject): void {
 }
 
 /** A seat that voted and has the commitments of the others. */
-function informed(world: World): Subject {
+function informed(world: World): TestAgent {
   const subject = seated(world);
   subject.vote();
   subject.record({ kind: "set-commitment-published", jobId: world.jobId, at: world.now });
@@ -66,7 +66,7 @@ function informed(world: World): Subject {
 }
 
 /** A seat that signed the set, as all others did, and has not shown its opening. */
-function complete(world: World): Subject {
+function complete(world: World): TestAgent {
   const subject = informed(world);
   const others = [0, 1, 2].filter((place) => place !== world.own);
   signs(subject, others[0] as number);
@@ -78,13 +78,13 @@ function complete(world: World): Subject {
 }
 
 /** As before; it has shown its opening. */
-function shown(world: World): Subject {
+function shown(world: World): TestAgent {
   const subject = complete(world);
   subject.record({ kind: "opening-published", jobId: world.jobId, at: world.now });
   return subject;
 }
 
-function callOf(subject: Subject) {
+function findCall(subject: TestAgent) {
   const call = subject.transaction("reveal-set")?.call;
   return call?.name === "revealSet" ? call : undefined;
 }
@@ -92,14 +92,14 @@ function callOf(subject: Subject) {
 describe("a set", () => {
   it("is proposed by one place at a time, once every seat's commitment is there", () => {
     const first = firstFor("set");
-    const proposer = seated(worldOf({ own: first }));
+    const proposer = seated(createWorld({ own: first }));
     proposer.vote();
     const [a, b] = [0, 1, 2].filter((place) => place !== first) as [number, number];
     shares(proposer, a);
     assert.equal(proposer.find("fix-set"), undefined, "a commitment is missing");
     shares(proposer, b);
     assert.deepEqual(proposer.find("fix-set")?.commitments, proposer.world.setOf());
-    const other = informed(worldOf({ own: a }));
+    const other = informed(createWorld({ own: a }));
     assert.equal(other.find("fix-set"), undefined, "it is not its turn");
     for (let waited = 0; waited < 5 && other.find("fix-set") === undefined; waited++) other.mine();
     assert.deepEqual(other.find("fix-set")?.commitments, other.world.setOf(), "its turn comes");
@@ -108,12 +108,12 @@ describe("a set", () => {
   it("is not begun without the flag, nor in the second half of the window, nor by one that never carries", () => {
     const own = firstFor("set");
     assert.equal(informed(new World({ own })).find("fix-set"), undefined);
-    const late = seated(worldOf({ own }));
+    const late = seated(createWorld({ own }));
     late.vote();
     late.mine([], openedAt(late) + WINDOW / 2);
     shares(late, ...[0, 1, 2].filter((place) => place !== own));
     assert.equal(late.find("fix-set"), undefined);
-    const world = worldOf({ own });
+    const world = createWorld({ own });
     Object.assign(world.settings, { carrying: { mode: "never", patienceSeconds: 12 } });
     const modest = informed(world);
     modest.bury(6);
@@ -123,7 +123,7 @@ describe("a set", () => {
   });
 
   it("is signed as another member proposes it, when every commitment in it is known", () => {
-    const world = worldOf({ own: 0 });
+    const world = createWorld({ own: 0 });
     const subject = seated(world);
     subject.vote();
     shares(subject, 1);
@@ -134,7 +134,7 @@ describe("a set", () => {
   });
 
   it("that has another commitment for anybody, lacks a seat or has a spare is never signed", () => {
-    const world = worldOf({ own: firstFor("set"), spares: 1, shadows: 1 });
+    const world = createWorld({ own: firstFor("set"), spares: 1, shadows: 1 });
     const good = world.setOf();
     const bad: Readonly<Record<string, readonly Hex[]>> = {
       "another commitment for itself": good.with(world.own, testHash(9)),
@@ -145,7 +145,7 @@ describe("a set", () => {
       "too short": good.slice(0, 3),
     };
     for (const [what, commitments] of Object.entries(bad)) {
-      const subject = seated(worldOf({ own: world.own, spares: 1, shadows: 1 }));
+      const subject = seated(createWorld({ own: world.own, spares: 1, shadows: 1 }));
       subject.vote();
       shares(subject, (world.own + 1) % 3, (world.own + 2) % 3);
       signs(subject, (world.own + 1) % 3, commitments);
@@ -155,12 +155,12 @@ describe("a set", () => {
   });
 
   it("waits a moment for shadows, and leaves without one that is silent", () => {
-    const world = worldOf({ own: firstFor("set", worldOf({ shadows: 1 })), shadows: 1 });
+    const world = createWorld({ own: firstFor("set", createWorld({ shadows: 1 })), shadows: 1 });
     const subject = informed(world);
     assert.equal(subject.find("fix-set"), undefined);
     subject.mine();
     assert.deepEqual(subject.find("fix-set")?.commitments, world.setOf());
-    const patient = informed(worldOf({ own: world.own, shadows: 1 }));
+    const patient = informed(createWorld({ own: world.own, shadows: 1 }));
     shares(patient, 3);
     assert.deepEqual(patient.find("fix-set")?.commitments, world.setOf([0, 1, 2, 3]));
   });
@@ -170,7 +170,7 @@ describe("a set", () => {
       [[0, 1, 2, 4], true],
       [[0, 1, 2], false],
     ] as const) {
-      const shadow = seated(worldOf({ own: 4, spares: 1, shadows: 1 }));
+      const shadow = seated(createWorld({ own: 4, spares: 1, shadows: 1 }));
       shadow.vote();
       shadow.mine([shadow.world.committed(4)]);
       shadow.bury(CONFIRMATIONS);
@@ -178,18 +178,18 @@ describe("a set", () => {
       signs(shadow, 0, shadow.world.setOf(members));
       assert.equal(shadow.find("fix-set") !== undefined, isSigned);
     }
-    const spare = informed(worldOf({ own: 3, spares: 1 }));
+    const spare = informed(createWorld({ own: 3, spares: 1 }));
     signs(spare, 0);
     assert.equal(spare.find("fix-set"), undefined);
   });
 
   it("of two that race is the one that came first, and of those that came together the one in turn", () => {
-    const [first = 0, second = 1, own = 2] = dutyOrder(worldOf({ shadows: 1 }).jobId, "set", [0, 1, 2]);
+    const [first = 0, second = 1, own = 2] = dutyOrder(createWorld({ shadows: 1 }).jobId, "set", [0, 1, 2]);
     for (const order of [
       [first, second],
       [second, first],
     ]) {
-      const subject = informed(worldOf({ own, shadows: 1 }));
+      const subject = informed(createWorld({ own, shadows: 1 }));
       shares(subject, 3);
       const { world } = subject;
       const withShadow = world.setOf([0, 1, 2, 3]);
@@ -198,7 +198,7 @@ describe("a set", () => {
       for (const [place, commitments] of proposals) signs(subject, place, commitments);
       assert.deepEqual(subject.find("fix-set")?.commitments, withShadow, "in one block the turn decides");
     }
-    const subject = informed(worldOf({ own, shadows: 1 }));
+    const subject = informed(createWorld({ own, shadows: 1 }));
     shares(subject, 3);
     const without = subject.world.setOf();
     signs(subject, second, without);
@@ -208,22 +208,22 @@ describe("a set", () => {
   });
 
   it("is not proposed beside one that may only lack a shadow's commitment on its way", () => {
-    const [first = 0, second = 1] = dutyOrder(worldOf({ shadows: 1 }).jobId, "set", [0, 1, 2]);
-    const world = worldOf({ own: first, shadows: 1 });
+    const [first = 0, second = 1] = dutyOrder(createWorld({ shadows: 1 }).jobId, "set", [0, 1, 2]);
+    const world = createWorld({ own: first, shadows: 1 });
     const subject = informed(world);
     signs(subject, second, world.setOf([0, 1, 2, 3]));
     subject.mine([], world.now + 11);
     assert.equal(subject.find("fix-set"), undefined);
     shares(subject, 3);
     assert.deepEqual(subject.find("fix-set")?.commitments, world.setOf([0, 1, 2, 3]));
-    const deserted = informed(worldOf({ own: first, shadows: 1 }));
+    const deserted = informed(createWorld({ own: first, shadows: 1 }));
     signs(deserted, second, deserted.world.setOf([0, 1, 2, 3]));
     deserted.mine([], deserted.world.now + 12);
     assert.deepEqual(deserted.find("fix-set")?.commitments, deserted.world.setOf());
   });
 
   it("leaves out a shadow that declined", () => {
-    const world = worldOf({ own: firstFor("set", worldOf({ shadows: 1 })), shadows: 1 });
+    const world = createWorld({ own: firstFor("set", createWorld({ shadows: 1 })), shadows: 1 });
     const subject = informed(world);
     shares(subject, 3);
     subject.mine([{ eventName: "SeatDeclined", args: { provider: world.places[3]?.provider, place: 3 } }]);
@@ -231,19 +231,19 @@ describe("a set", () => {
   });
 
   it("of another panel, which a reorganisation took back, is nobody's: the job goes to the chain", () => {
-    const subject = informed(worldOf({ own: 0 }));
+    const subject = informed(createWorld({ own: 0 }));
     const { world } = subject;
     const [a, b, c] = world.setOf() as [Hex, Hex, Hex];
     subject.record({ kind: "set-fixed", jobId: world.jobId, at: world.now, commitments: [b, a, c] });
     for (const place of [1, 2]) signs(subject, place, [b, a, c]);
     assert.deepEqual(subject.types(), ["follow-messages"]);
     subject.mine([], openedAt(subject) + WINDOW - 1);
-    assert.equal(callOf(subject), undefined);
+    assert.equal(findCall(subject), undefined);
     assert.ok(subject.transaction("commit"));
   });
 
   it("that was fixed is the only one, whatever others sign and after a restart", () => {
-    const subject = informed(worldOf({ own: firstFor("set", worldOf({ shadows: 1 })), shadows: 1 }));
+    const subject = informed(createWorld({ own: firstFor("set", createWorld({ shadows: 1 })), shadows: 1 }));
     const { world } = subject;
     subject.mine();
     obeys(subject);
@@ -259,26 +259,26 @@ describe("a set", () => {
   });
 
   it("that relays show with its own signature is the only one, though the journal has lost it", () => {
-    const world = worldOf({ own: firstFor("set"), shadows: 1 });
+    const world = createWorld({ own: firstFor("set"), shadows: 1 });
     const subject = informed(world);
     shares(subject, 3);
     signs(subject, world.own, world.setOf());
     assert.deepEqual(subject.find("fix-set")?.commitments, world.setOf(), "although the shadow is there by now");
-    const other = informed(worldOf({ own: world.own, shadows: 1 }));
+    const other = informed(createWorld({ own: world.own, shadows: 1 }));
     signs(other, world.own, world.setOf([0, 1, 2, 3]));
     other.mine();
     assert.equal(other.find("fix-set"), undefined, "it is not sound yet, and another is out of the question");
   });
 
   it("is not begun with a seat that declined or committed to something else itself", () => {
-    const world = worldOf({ own: firstFor("set") });
+    const world = createWorld({ own: firstFor("set") });
     const subject = informed(world);
     const declined = (world.own + 1) % 3;
     subject.mine([
       { eventName: "SeatDeclined", args: { provider: world.places[declined]?.provider, place: declined } },
     ]);
     assert.equal(subject.find("fix-set"), undefined);
-    const moved = informed(worldOf({ own: world.own }));
+    const moved = informed(createWorld({ own: world.own }));
     moved.mine([moved.world.committed(declined, testHash(0xbad))]);
     assert.equal(moved.find("fix-set"), undefined);
   });
@@ -286,10 +286,10 @@ describe("a set", () => {
 
 describe("an opening under a set", () => {
   it("waits for the end of the first quarter while a shadow that is no member may still copy it", () => {
-    const subject = complete(worldOf({ own: 0, shadows: 1 }));
+    const subject = complete(createWorld({ own: 0, shadows: 1 }));
     assert.equal(subject.state.jobs.get(subject.world.jobId)?.set?.commitments[3], testHash(0), "it is left out");
     assert.equal(subject.find("publish-opening"), undefined);
-    assert.equal(callOf(subject), undefined, "nor would the market take the set");
+    assert.equal(findCall(subject), undefined, "nor would the market take the set");
     subject.mine([], openedAt(subject) + WINDOW / 4 - 1);
     assert.equal(subject.find("publish-opening"), undefined);
     subject.mine([], openedAt(subject) + WINDOW / 4);
@@ -297,7 +297,7 @@ describe("an opening under a set", () => {
   });
 
   it("does not wait for a shadow that has committed on chain", () => {
-    const subject = complete(worldOf({ own: 0, shadows: 1 }));
+    const subject = complete(createWorld({ own: 0, shadows: 1 }));
     subject.mine([subject.world.committed(3)]);
     subject.bury();
     assert.ok(subject.world.now < openedAt(subject) + WINDOW / 4);
@@ -305,7 +305,7 @@ describe("an opening under a set", () => {
   });
 
   it("leaves when the signatures of all members are there, and not before", () => {
-    const subject = informed(worldOf({ own: 0 }));
+    const subject = informed(createWorld({ own: 0 }));
     signs(subject, 1);
     obeys(subject);
     obeys(subject);
@@ -317,7 +317,7 @@ describe("an opening under a set", () => {
   });
 
   it("does not leave from half of the window on; the commitment does, and the set with it closed", () => {
-    const subject = complete(worldOf({ own: 0 }));
+    const subject = complete(createWorld({ own: 0 }));
     assert.ok(subject.find("publish-opening"));
     const half = openedAt(subject) + WINDOW / 2;
     subject.mine([], half - 1);
@@ -327,21 +327,21 @@ describe("an opening under a set", () => {
     assert.ok(subject.find("publish-commitment"));
     subject.mine([], half + 90);
     assert.ok(subject.transaction("commit"));
-    assert.equal(callOf(subject)?.opensOwn, false);
+    assert.equal(findCall(subject)?.opensOwn, false);
   });
 
   it("does not leave while the opening of the job is not confirmed, or when a seat has declined", () => {
-    const subject = complete(worldOf({ own: 0 }));
+    const subject = complete(createWorld({ own: 0 }));
     subject.mine([{ eventName: "SeatDeclined", args: { provider: subject.world.places[1]?.provider, place: 1 } }]);
     assert.equal(subject.find("publish-opening"), undefined);
-    const fresh = complete(worldOf({ own: 0 }));
+    const fresh = complete(createWorld({ own: 0 }));
     fresh.record(fresh.world.rollBack(1));
     fresh.send({ type: "chain", horizons: fresh.horizons() });
     assert.equal(fresh.find("publish-opening"), undefined);
   });
 
   it("leaves at any time when revealing is final, as without a set", () => {
-    const subject = informed(worldOf({ own: 0 }));
+    const subject = informed(createWorld({ own: 0 }));
     subject.mine([0, 1, 2].map((place) => subject.world.committed(place)));
     subject.bury(FINALITY - 1);
     assert.equal(subject.find("publish-opening"), undefined);
@@ -353,13 +353,13 @@ describe("an opening under a set", () => {
 describe("the call with a set", () => {
   it("has every opening, and leaves at once when all are there and it is the place's turn", () => {
     const own = firstFor("reveal-set");
-    const subject = shown(worldOf({ own }));
+    const subject = shown(createWorld({ own }));
     const others = [0, 1, 2].filter((place) => place !== own);
-    assert.equal(callOf(subject), undefined, "it waits a moment for the others");
+    assert.equal(findCall(subject), undefined, "it waits a moment for the others");
     for (const place of others) opens(subject, place);
     const effect = subject.transaction("reveal-set");
     assert.equal(effect?.validUntil, openedAt(subject) + WINDOW);
-    const call = callOf(subject);
+    const call = findCall(subject);
     assert.deepEqual(
       call?.openings.map(({ place }) => place),
       others,
@@ -370,37 +370,37 @@ describe("the call with a set", () => {
       call?.signatures.map(({ place }) => place),
       others,
     );
-    const later = shown(worldOf({ own: others[0] as number }));
+    const later = shown(createWorld({ own: others[0] as number }));
     for (const place of [0, 1, 2]) if (place !== others[0]) opens(later, place);
-    assert.equal(callOf(later), undefined, "another's turn");
+    assert.equal(findCall(later), undefined, "another's turn");
     later.bury(3);
-    assert.ok(callOf(later), "its turn comes");
+    assert.ok(findCall(later), "its turn comes");
   });
 
   it("leaves without an opening that is withheld or wrong", () => {
     const own = firstFor("reveal-set");
     const [honest, liar] = [0, 1, 2].filter((place) => place !== own) as [number, number];
-    const subject = shown(worldOf({ own }));
+    const subject = shown(createWorld({ own }));
     opens(subject, honest);
     opens(subject, liar, { salt: testHash(9) });
     subject.mine([], subject.world.now + 11);
-    assert.equal(callOf(subject), undefined);
+    assert.equal(findCall(subject), undefined);
     subject.mine([], subject.world.now + 1);
     assert.deepEqual(
-      callOf(subject)?.openings.map(({ place }) => place),
+      findCall(subject)?.openings.map(({ place }) => place),
       [honest],
     );
   });
 
   it("waits for the own opening, as long as that can be shown", () => {
-    const subject = complete(worldOf({ own: firstFor("reveal-set") }));
+    const subject = complete(createWorld({ own: firstFor("reveal-set") }));
     for (const place of [0, 1, 2]) if (place !== subject.world.own) opens(subject, place);
     subject.bury(4);
-    assert.equal(callOf(subject), undefined);
+    assert.equal(findCall(subject), undefined);
   });
 
   it("waits for no opening beyond half of the window", () => {
-    const subject = seated(worldOf({ own: firstFor("reveal-set") }));
+    const subject = seated(createWorld({ own: firstFor("reveal-set") }));
     const { world } = subject;
     subject.vote();
     subject.mine([], openedAt(subject) + WINDOW / 2 - 2);
@@ -408,37 +408,37 @@ describe("the call with a set", () => {
     for (const place of [0, 1, 2]) if (place !== world.own) signs(subject, place);
     obeys(subject);
     obeys(subject);
-    assert.equal(callOf(subject), undefined);
+    assert.equal(findCall(subject), undefined);
     subject.mine([], world.now + 2);
-    assert.equal(callOf(subject)?.opensOwn, true);
+    assert.equal(findCall(subject)?.opensOwn, true);
   });
 
   it("names what has landed on chain by then, of an equivocator too", () => {
     const own = firstFor("reveal-set");
-    const subject = shown(worldOf({ own }));
+    const subject = shown(createWorld({ own }));
     const other = (own + 1) % 3;
     subject.mine([subject.world.committed(other, testHash(0xbad))]);
-    assert.deepEqual(callOf(subject)?.landed, [{ place: other, commitment: testHash(0xbad) }]);
+    assert.deepEqual(findCall(subject)?.landed, [{ place: other, commitment: testHash(0xbad) }]);
   });
 
   it("is brought in spite of a decline and a promotion that came after the signatures", () => {
-    const world = worldOf({ own: firstFor("reveal-set", worldOf({ spares: 1 })), spares: 1 });
+    const world = createWorld({ own: firstFor("reveal-set", createWorld({ spares: 1 })), spares: 1 });
     const subject = shown(world);
     const other = (world.own + 1) % 3;
     subject.mine([{ eventName: "SeatDeclined", args: { provider: world.places[other]?.provider, place: other } }]);
     subject.bury(8);
     assert.equal(subject.transaction("promote"), undefined, "the spare would only get its place back");
-    assert.ok(callOf(subject));
+    assert.ok(findCall(subject));
     subject.mine([
       { eventName: "SparePromoted", args: { provider: world.places[3]?.provider, spare: 3, seat: other, deadline: 0 } },
     ]);
-    assert.ok(callOf(subject));
+    assert.ok(findCall(subject));
     subject.mine([], openedAt(subject) + WINDOW);
-    assert.equal(callOf(subject), undefined, "a set counts in the first window only");
+    assert.equal(findCall(subject), undefined, "a set counts in the first window only");
   });
 
   it("goes beside the own commitment from half of what remained on, and stops when either made it needless", () => {
-    const subject = shown(worldOf({ own: firstFor("reveal-set") }));
+    const subject = shown(createWorld({ own: firstFor("reveal-set") }));
     const { world } = subject;
     const half = world.now + Math.floor((openedAt(subject) + WINDOW - world.now) / 2);
     commits(subject, ...[0, 1, 2].filter((place) => place !== world.own));
@@ -457,16 +457,16 @@ describe("the call with a set", () => {
   });
 
   it("is sent also by one that never carries, if its opening was shown", () => {
-    const world = worldOf({ own: 0 });
+    const world = createWorld({ own: 0 });
     Object.assign(world.settings, { carrying: { mode: "never", patienceSeconds: 12 } });
     const subject = shown(world);
     subject.bury(8);
-    assert.ok(callOf(subject));
+    assert.ok(findCall(subject));
   });
 
   it("that landed ends the first phase; a reorganisation that takes it back sends it again", () => {
     const own = firstFor("reveal-set");
-    const subject = shown(worldOf({ own }));
+    const subject = shown(createWorld({ own }));
     const { world } = subject;
     for (const place of [0, 1, 2]) if (place !== own) opens(subject, place);
     const base = { jobId: world.jobId, duty: "reveal-set" as const, attempt: 1 };
@@ -482,7 +482,7 @@ describe("the call with a set", () => {
   });
 
   it("with the own vote closed is followed by its opening, when that is final", () => {
-    const subject = complete(worldOf({ own: 0 }));
+    const subject = complete(createWorld({ own: 0 }));
     const { world } = subject;
     subject.mine([world.setPlaced(), world.revealed(1), world.revealed(2)]);
     assert.equal(subject.find("publish-opening"), undefined);
@@ -499,7 +499,7 @@ describe("the call with a set", () => {
   });
 
   it("that voids the own vote leaves nothing to open", () => {
-    const subject = shown(worldOf({ own: 0 }));
+    const subject = shown(createWorld({ own: 0 }));
     subject.mine([subject.world.setPlaced(subject.world.setOf([1, 2]), 0b001)]);
     subject.bury(FINALITY + 20);
     assert.equal(subject.transaction("reveal"), undefined);
@@ -509,7 +509,7 @@ describe("the call with a set", () => {
 
 describe("a commitment, where votes may come by a set", () => {
   it("is shared in a form that nobody can carry, and signed when the time for a set is over", () => {
-    const subject = seated(worldOf({ own: 0 }));
+    const subject = seated(createWorld({ own: 0 }));
     subject.vote();
     assert.deepEqual(subject.types(), ["follow-messages", "publish-set-commitment"]);
     const half = openedAt(subject) + WINDOW / 2;
@@ -521,15 +521,15 @@ describe("a commitment, where votes may come by a set", () => {
   });
 
   it("is signed at once when a seat has declined: there will be no set", () => {
-    const { world } = seated(worldOf({ own: 0 }));
-    const subject = seated(worldOf({ own: 0 }));
+    const { world } = seated(createWorld({ own: 0 }));
+    const subject = seated(createWorld({ own: 0 }));
     subject.vote();
     subject.mine([{ eventName: "SeatDeclined", args: { provider: world.places[2]?.provider, place: 2 } }]);
     assert.deepEqual(subject.types(), ["follow-messages", "publish-commitment"]);
   });
 
   it("of a place whose opening was shown stays back for half of what remains, also after a restart", () => {
-    const subject = shown(worldOf({ own: 0 }));
+    const subject = shown(createWorld({ own: 0 }));
     const half = subject.world.now + Math.floor((openedAt(subject) + WINDOW - subject.world.now) / 2);
     subject.restart();
     commits(subject, 1, 2);
@@ -543,7 +543,7 @@ describe("a commitment, where votes may come by a set", () => {
       assert.equal(subject.transaction("commit") !== undefined, isGiven);
     }
     // Killed between publishing and its journal: relays have the opening.
-    const killed = complete(worldOf({ own: 0 }));
+    const killed = complete(createWorld({ own: 0 }));
     opens(killed, 0);
     assert.equal(killed.find("publish-opening"), undefined);
     killed.mine([], openedAt(killed) + WINDOW / 2);
@@ -551,34 +551,34 @@ describe("a commitment, where votes may come by a set", () => {
   });
 
   it("that is on chain, or that somebody can carry, forbids to show the opening under a set", () => {
-    const onChain = complete(worldOf({ own: 0 }));
+    const onChain = complete(createWorld({ own: 0 }));
     onChain.mine([onChain.world.committed(0)]);
     assert.equal(onChain.find("publish-opening"), undefined);
-    const given = complete(worldOf({ own: 0 }));
+    const given = complete(createWorld({ own: 0 }));
     given.record({ kind: "commitment-published", jobId: given.world.jobId, at: given.world.now });
     assert.equal(given.find("publish-opening"), undefined);
-    const forgotten = complete(worldOf({ own: 0 }));
+    const forgotten = complete(createWorld({ own: 0 }));
     commits(forgotten, 0);
     assert.equal(forgotten.find("publish-opening"), undefined, "relays show what the journal has lost");
-    const closed = complete(worldOf({ own: firstFor("reveal-set") }));
+    const closed = complete(createWorld({ own: firstFor("reveal-set") }));
     commits(closed, closed.world.own);
     closed.mine([], closed.world.now + 12);
-    assert.equal(callOf(closed)?.opensOwn, false, "the set comes with its vote closed");
+    assert.equal(findCall(closed)?.opensOwn, false, "the set comes with its vote closed");
   });
 
   it("is signed at once when a seat votes without a set, and no set is signed after that", () => {
     const own = firstFor("set");
     const [other, third] = [0, 1, 2].filter((place) => place !== own) as [number, number];
     const ways = [
-      (subject: Subject) => commits(subject, other),
-      (subject: Subject) => {
+      (subject: TestAgent) => commits(subject, other),
+      (subject: TestAgent) => {
         subject.mine([subject.world.committed(other)]);
         assert.equal(subject.find("publish-commitment"), undefined, "a reorg could still take it back");
         subject.bury(CONFIRMATIONS);
       },
     ];
     for (const vote of ways) {
-      const subject = seated(worldOf({ own }));
+      const subject = seated(createWorld({ own }));
       subject.vote();
       vote(subject);
       assert.ok(subject.world.now < openedAt(subject) + WINDOW / 2);
@@ -590,10 +590,10 @@ describe("a commitment, where votes may come by a set", () => {
   });
 
   it("stays back when a seat votes without a set after this agent signed one", () => {
-    const subject = complete(worldOf({ own: 0 }));
+    const subject = complete(createWorld({ own: 0 }));
     commits(subject, 1);
     assert.deepEqual(subject.types(), ["follow-messages", "publish-opening"]);
-    const restored = seated(worldOf({ own: 0 }));
+    const restored = seated(createWorld({ own: 0 }));
     restored.vote();
     signs(restored, 0);
     commits(restored, 1);
@@ -601,7 +601,7 @@ describe("a commitment, where votes may come by a set", () => {
   });
 
   it("goes on chain beside a silent seat as early as without set votes", () => {
-    const [withSets, without] = [worldOf({ own: 0 }), new World({ own: 0 })].map((world) => {
+    const [withSets, without] = [createWorld({ own: 0 }), new World({ own: 0 })].map((world) => {
       const subject = seated(world);
       subject.vote();
       shares(subject, 1);
@@ -613,7 +613,7 @@ describe("a commitment, where votes may come by a set", () => {
 
   it("is carried by a member of a set in the second half only", () => {
     for (const own of [0, 1, 2]) {
-      const subject = informed(worldOf({ own }));
+      const subject = informed(createWorld({ own }));
       const { jobId, now } = subject.world;
       subject.record({ kind: "set-fixed", jobId, at: now, commitments: subject.world.setOf() });
       commits(subject, ...[0, 1, 2].filter((place) => place !== own));
@@ -628,8 +628,8 @@ describe("a commitment, where votes may come by a set", () => {
 
 describe("a set that others place late", () => {
   /** A shadow with a vote, to which the seats propose a set with it. */
-  function invited(): Subject {
-    const shadow = seated(worldOf({ own: 3, shadows: 1, revealWindow: 100 }));
+  function invited(): TestAgent {
+    const shadow = seated(createWorld({ own: 3, shadows: 1, revealWindow: 100 }));
     shadow.vote();
     shares(shadow, 0, 1, 2);
     signs(shadow, 0, shadow.world.setOf([0, 1, 2, 3]));
@@ -637,7 +637,7 @@ describe("a set that others place late", () => {
   }
 
   /** Replaces the block that opened the job by one that opens it with these terms, and judges the panel again. */
-  function reopen(subject: Subject, stays: boolean, places = subject.world.places): void {
+  function reopen(subject: TestAgent, stays: boolean, places = subject.world.places): void {
     const { world } = subject;
     subject.record(world.rollBack(world.blocks.length));
     const opened = world.opened();
@@ -671,7 +671,7 @@ describe("a set that others place late", () => {
   });
 
   it("is no reason for a shadow to keep computing after the first quarter", () => {
-    const shadow = seated(worldOf({ own: 3, shadows: 1 }));
+    const shadow = seated(createWorld({ own: 3, shadows: 1 }));
     shadow.mine([], openedAt(shadow) + WINDOW / 4 - 1);
     assert.ok(shadow.find("answer"));
     shadow.mine([], openedAt(shadow) + WINDOW / 4);
@@ -679,8 +679,8 @@ describe("a set that others place late", () => {
   });
 
   it("never has the signature of a seat whose decline a reorg could still bring", () => {
-    const world = worldOf({ own: 0 });
-    const subject = new Subject(world);
+    const world = createWorld({ own: 0 });
+    const subject = new TestAgent(world);
     subject.record(world.offerFixed());
     subject.mine([world.opened()]);
     subject.bury(CONFIRMATIONS);
@@ -697,14 +697,14 @@ describe("a set that others place late", () => {
   });
 
   it("never meets a decline: a signature outlives a reorg that brings the same panel back", () => {
-    const subject = complete(worldOf({ own: 0 }));
+    const subject = complete(createWorld({ own: 0 }));
     reopen(subject, false);
     assert.equal(subject.transaction("decline"), undefined);
     subject.restart();
     assert.equal(subject.transaction("decline"), undefined);
     assert.ok(subject.find("publish-set-signature"));
 
-    const restored = seated(worldOf({ own: 0 }));
+    const restored = seated(createWorld({ own: 0 }));
     reopen(restored, false);
     assert.ok(restored.transaction("decline"));
     signs(restored, 0);
@@ -712,7 +712,7 @@ describe("a set that others place late", () => {
   });
 
   it("is signed for one panel only, so another one can be declined", () => {
-    const subject = complete(worldOf({ own: 0 }));
+    const subject = complete(createWorld({ own: 0 }));
     const others = subject.world.places.map((place) => ({ ...place, price: place.price - 1n }));
     reopen(subject, false, others);
     assert.ok(subject.transaction("decline"));
@@ -726,7 +726,7 @@ describe("a set that others place late", () => {
     ["shadow", 4],
   ] as const) {
     it(`in front of a ${role}'s reveal costs one more call, with the commitments of the set`, () => {
-      const world = worldOf({ own, spares: 1, shadows: 1, revealWindow: 200 });
+      const world = createWorld({ own, spares: 1, shadows: 1, revealWindow: 200 });
       const subject = seated(world);
       subject.vote();
       const [decliner, spare] = [world.places[2]?.provider, world.places[3]?.provider];
@@ -785,7 +785,7 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe("every history with sets", () => {
-  const play = (subject: Subject, step: Step, withShadow: boolean): void => {
+  const play = (subject: TestAgent, step: Step, withShadow: boolean): void => {
     const { world } = subject;
     const facts = world.factsAt();
     const set = world.setOf(withShadow ? [0, 1, 2, 3] : [0, 1, 2]);
@@ -840,7 +840,7 @@ describe("every history with sets", () => {
     it(`signs one set, and shows nothing to one that has not signed, at place ${own}`, () => {
       fc.assert(
         fc.property(fc.array(steps, { minLength: 8, maxLength: 60 }), fc.boolean(), (history, withShadow) => {
-          const subject = seated(worldOf({ own, shadows: 1 }));
+          const subject = seated(createWorld({ own, shadows: 1 }));
           subject.vote();
           const { world } = subject;
           const sets = new Set<string>();
@@ -904,7 +904,7 @@ describe("every history with sets", () => {
   it("always has a way to the chain: a vote on no chain is committed before its window ends", () => {
     fc.assert(
       fc.property(fc.array(steps, { minLength: 1, maxLength: 40 }), fc.boolean(), (history, withShadow) => {
-        const subject = seated(worldOf({ own: 0, shadows: 1 }));
+        const subject = seated(createWorld({ own: 0, shadows: 1 }));
         subject.vote(testHash(0xa), Outcome.Ok);
         for (const step of history) play(subject, step, withShadow);
         const { world } = subject;

@@ -15,8 +15,8 @@ import {
 } from "@quorate/core";
 import type { Effect } from "./effect.ts";
 import { dutyOrder } from "./rotation.ts";
-import { placeOf, type SignedSet } from "./state.ts";
-import { isTurn, shadowPatience, transact, type View } from "./view.ts";
+import { findPlace, type SignedSet } from "./state.ts";
+import { getShadowWait, isTurn, type JobView, transact } from "./view.ts";
 
 /**
  * Whether two sets are the same.
@@ -35,7 +35,7 @@ export function isSameSet(a: readonly Hex[], b: readonly Hex[]): boolean {
  * @param facts Facts of the job.
  * @returns Unix s.
  */
-export function setTime({ openedAt, terms }: Pick<JobFacts, "openedAt" | "terms">): number {
+export function getSetDeadline({ openedAt, terms }: Pick<JobFacts, "openedAt" | "terms">): number {
   return openedAt + Math.floor(terms.commitWindow / 2);
 }
 
@@ -44,10 +44,10 @@ export function setTime({ openedAt, terms }: Pick<JobFacts, "openedAt" | "terms"
  *
  * @param view The job.
  */
-export function mayAgreeOnSet(view: View): boolean {
+export function mayAgreeOnSet(view: JobView): boolean {
   const { facts, status, now, terms } = view;
   const isWhole = !terms.places.some((_, place) => place < terms.seats && facts.declined.includes(place));
-  return votesBySet(facts) && isWhole && isCommitting(status) && now < setTime(facts) && !isSetBypassed(view);
+  return votesBySet(facts) && isWhole && isCommitting(status) && now < getSetDeadline(facts) && !isSetBypassed(view);
 }
 
 /**
@@ -58,9 +58,9 @@ export function mayAgreeOnSet(view: View): boolean {
  * This must never turn false again while the commitment is being published: nothing that the seat sends later undoes
  * it.
  */
-function isSetBypassed({ job, confirmed, own, terms }: View): boolean {
+function isSetBypassed({ job, confirmed, own, terms }: JobView): boolean {
   if (job.set !== undefined || job.peers.sets[own] !== undefined) return false;
-  return seatsOf(terms).some(
+  return listSeats(terms).some(
     (seat) => job.peers.commitments[seat] !== undefined || confirmed?.facts.committed.includes(seat) === true,
   );
 }
@@ -73,16 +73,16 @@ function isSetBypassed({ job, confirmed, own, terms }: View): boolean {
  * @param view The job.
  * @returns Unix s; zero when nothing holds it back.
  */
-export function restraintUntil(view: View): number {
+export function getHoldBackTime(view: JobView): number {
   const { facts, terms } = view;
   if (!votesBySet(facts)) return 0;
   const shown = shownAt(view);
-  if (shown === undefined) return mayAgreeOnSet(view) ? setTime(facts) : 0;
+  if (shown === undefined) return mayAgreeOnSet(view) ? getSetDeadline(facts) : 0;
   return shown + Math.floor((facts.openedAt + terms.commitWindow - shown) / 2);
 }
 
 /** When the own opening was shown; an agent that was killed in between reads it from relays. */
-function shownAt({ job, own }: View): number | undefined {
+function shownAt({ job, own }: JobView): number | undefined {
   return job.openingPublishedAt ?? job.peers.openings[own]?.seenAt;
 }
 
@@ -90,7 +90,7 @@ function shownAt({ job, own }: View): number | undefined {
  * Whether the opening may be shown to those who signed the set: no shadow that is no member can commit to a copy, and
  * the commitment of a seat is in no hands but its own.
  */
-function mayShow(view: View, set: readonly Hex[]): boolean {
+function mayShow(view: JobView, set: readonly Hex[]): boolean {
   const { job, facts, own, terms } = view;
   const { transactions, peers } = job;
   if (!mayAgreeOnSet(view) || facts.declined.includes(own) || !isSetDue(view, set)) return false;
@@ -105,7 +105,7 @@ function mayShow(view: View, set: readonly Hex[]): boolean {
 }
 
 /** Whether the market would take a set now: shadows that it leaves out have the first quarter of the window. */
-function isSetDue({ facts, confirmed, now }: View, set: readonly Hex[]): boolean {
+function isSetDue({ facts, confirmed, now }: JobView, set: readonly Hex[]): boolean {
   const leftOut = undecidedShadows(confirmed?.facts ?? facts).filter((place) => set[place] === ZERO_HASH);
   return leftOut.length === 0 || now >= firstQuarter(facts);
 }
@@ -115,15 +115,15 @@ function isSetDue({ facts, confirmed, now }: View, set: readonly Hex[]): boolean
  *
  * @param view The job.
  */
-export function holdsSet(view: View): boolean {
-  return view.now < view.facts.openedAt + view.terms.commitWindow && signaturesOf(view) !== undefined;
+export function holdsSet(view: JobView): boolean {
+  return view.now < view.facts.openedAt + view.terms.commitWindow && collectSignatures(view) !== undefined;
 }
 
 /**
  * Whether a signature of this agent over a set for the present panel may be in others' hands. They can place that set
  * after the agent has declined, which burns its bond.
  */
-export function mayHaveSignedSet({ job, own, terms }: View): boolean {
+export function mayHaveSignedSet({ job, own, terms }: JobView): boolean {
   return job.peers.sets[own] !== undefined || (job.set !== undefined && job.set.termsHash === hashTerms(terms));
 }
 
@@ -131,7 +131,7 @@ export function mayHaveSignedSet({ job, own, terms }: View): boolean {
  * Whether signing a set is safe, whenever the others place it. A set doesn't restart the reveal window, so it must not
  * be able to give this place a commitment after revealing has begun. Revealing waits for a seat, but not for a shadow.
  */
-function mayJoinSet({ job, facts, confirmed, own, terms }: View, commitment: Hex): boolean {
+function mayJoinSet({ job, facts, confirmed, own, terms }: JobView, commitment: Hex): boolean {
   // A reorg can still bring a decline that seemed too late, and a member that declined loses its bond.
   if (confirmed === undefined || job.transactions.decline !== undefined) return false;
   const role = roleOfPlace(terms, own);
@@ -144,12 +144,12 @@ function mayJoinSet({ job, facts, confirmed, own, terms }: View, commitment: Hex
  *
  * @param view The job.
  */
-export function setVoting(view: View): Effect[] {
+export function planSetVoting(view: JobView): Effect[] {
   const { job, facts, own, confirmed } = view;
   const { jobId, vote, set } = job;
   if (vote === undefined || !votesBySet(facts) || confirmed === undefined) return [];
-  if (placeOf(confirmed.facts, view.settings.provider) !== own || !mayJoinSet(view, vote.commitment)) return [];
-  const validUntil = setTime(facts);
+  if (findPlace(confirmed.facts, view.settings.provider) !== own || !mayJoinSet(view, vote.commitment)) return [];
+  const validUntil = getSetDeadline(facts);
   const effects: Effect[] = [];
   // The seats read a shadow's commitment from the chain.
   const isSeat = roleOfPlace(view.terms, own) === "seat";
@@ -162,13 +162,13 @@ export function setVoting(view: View): Effect[] {
       validUntil,
     });
   if (set === undefined) {
-    const commitments = setToSign(view, vote.commitment);
+    const commitments = pickSetToSign(view, vote.commitment);
     if (commitments !== undefined) effects.push({ type: "fix-set", jobId, key: `${jobId}/fix-set`, commitments });
     return effects;
   }
   // The job may have been opened again with another panel; then this set is nobody's.
   if (set.termsHash !== hashTerms(view.terms)) return effects;
-  if (!isShaped(view.terms, set.commitments) || set.commitments[own] !== vote.commitment) return effects;
+  if (!isValidSet(view.terms, set.commitments) || set.commitments[own] !== vote.commitment) return effects;
   if (job.setSignaturePublishedAt === undefined && mayAgreeOnSet(view))
     effects.push({
       type: "publish-set-signature",
@@ -177,17 +177,17 @@ export function setVoting(view: View): Effect[] {
       place: own,
       validUntil,
     });
-  const signatures = signaturesOf(view);
+  const signatures = collectSignatures(view);
   if (signatures === undefined) return effects;
   const completeAt = Math.max(set.at, ...signatures.map(({ seenAt }) => seenAt));
   // All who can see it have signed and are bound, and half of the window is left to say so on chain.
   if (shownAt(view) === undefined && mayShow(view, set.commitments))
     effects.push({ type: "publish-opening", jobId, key: `${jobId}/publish-opening`, place: own, validUntil });
-  return [...effects, ...bringSet(view, set.commitments, signatures, completeAt)];
+  return [...effects, ...planSetSubmission(view, set.commitments, signatures, completeAt)];
 }
 
-function bringSet(
-  view: View,
+function planSetSubmission(
+  view: JobView,
   set: readonly Hex[],
   signatures: readonly (SignedSet & { readonly seenAt: number })[],
   completeAt: number,
@@ -201,15 +201,15 @@ function bringSet(
   const isOpen = shown !== undefined;
   // Who may still show its opening does so first: the others wait for it.
   if (!isOpen && mayShow(view, set)) return [];
-  const members = membersOf(set);
+  const members = listMembers(set);
   if (members.every((place) => commitmentAt(facts, place) === set[place])) return [];
-  const others = members.flatMap((place) => setOpening(view, set, place));
+  const others = members.flatMap((place) => findSetReveal(view, set, place));
   const isComplete = others.length + (isOpen ? 1 : 0) === members.length;
-  const patience = Math.min(settings.carrying.patienceSeconds, Math.floor(terms.commitWindow / 8));
+  const waitSeconds = Math.min(settings.carrying.patienceSeconds, Math.floor(terms.commitWindow / 8));
   const since = isComplete
     ? Math.max(completeAt, shown ?? 0, ...others.map(({ seenAt }) => seenAt))
-    : Math.min(completeAt + patience, setTime(facts));
-  if (!isTurn(view, "reveal-set", seatsOf(terms), since)) return [];
+    : Math.min(completeAt + waitSeconds, getSetDeadline(facts));
+  if (!isTurn(view, "reveal-set", listSeats(terms), since)) return [];
   return transact(view, "reveal-set", deadline, {
     name: "revealSet",
     landed: facts.commitments,
@@ -226,7 +226,7 @@ function bringSet(
  * The set that this agent would sign now: the one that it signed before, one that a member proposes, or its own
  * proposal.
  */
-function setToSign(view: View, commitment: Hex): readonly Hex[] | undefined {
+function pickSetToSign(view: JobView, commitment: Hex): readonly Hex[] | undefined {
   const { job, facts, own, terms, settings } = view;
   if (!mayAgreeOnSet(view) || facts.declined.includes(own)) return undefined;
   const known = (place: number): { readonly commitment: Hex; readonly seenAt: number } | undefined => {
@@ -235,14 +235,14 @@ function setToSign(view: View, commitment: Hex): readonly Hex[] | undefined {
     if (placed !== undefined) return { commitment: placed, seenAt: facts.lastCommitAt };
     return job.peers.setCommitments[place] ?? job.peers.commitments[place];
   };
-  const seats = seatsOf(terms);
+  const seats = listSeats(terms);
   const needed = seats.map(known);
   const placed = commitmentAt(facts, own);
   if (needed.includes(undefined) || (placed !== undefined && placed !== commitment)) return undefined;
   const isSound = ({ commitments }: { readonly commitments: readonly Hex[] }): boolean =>
-    isShaped(terms, commitments) &&
+    isValidSet(terms, commitments) &&
     commitments[own] === commitment &&
-    membersOf(commitments).every((place) => known(place)?.commitment === commitments[place]);
+    listMembers(commitments).every((place) => known(place)?.commitment === commitments[place]);
 
   // An older backup of this agent may not know what it signed; relays do.
   const [signed] = job.peers.sets[own] ?? [];
@@ -261,7 +261,7 @@ function setToSign(view: View, commitment: Hex): readonly Hex[] | undefined {
   const disputedUntil = Math.max(0, ...proposals.map(({ seenAt }) => seenAt + settings.carrying.patienceSeconds));
   const since =
     Math.max(...needed.map((found) => found?.seenAt ?? 0)) +
-    shadowPatience(view, { ...job.peers.commitments, ...job.peers.setCommitments });
+    getShadowWait(view, { ...job.peers.commitments, ...job.peers.setCommitments });
   if (!isTurn(view, "set", seats, Math.max(since, facts.openedAt, disputedUntil))) return undefined;
   return terms.places.map((_, place) =>
     roleOfPlace(terms, place) === "spare" || facts.declined.includes(place)
@@ -271,17 +271,17 @@ function setToSign(view: View, commitment: Hex): readonly Hex[] | undefined {
 }
 
 /** Signatures of all other members over the set that this agent signed; undefined while one is missing. */
-function signaturesOf({ job, own }: View): readonly (SignedSet & { readonly seenAt: number })[] | undefined {
+function collectSignatures({ job, own }: JobView): readonly (SignedSet & { readonly seenAt: number })[] | undefined {
   const { set, peers } = job;
   if (set === undefined || (set.commitments[own] ?? ZERO_HASH) === ZERO_HASH) return undefined;
-  const found = membersOf(set.commitments)
+  const found = listMembers(set.commitments)
     .filter((place) => place !== own)
     .map((place) => peers.sets[place]?.find(({ commitments }) => isSameSet(commitments, set.commitments)));
   return found.every((signed) => signed !== undefined) ? found : undefined;
 }
 
-function setOpening(
-  { job, own, settings, terms }: View,
+function findSetReveal(
+  { job, own, settings, terms }: JobView,
   set: readonly Hex[],
   place: number,
 ): (Opening & { readonly seenAt: number })[] {
@@ -299,7 +299,7 @@ function setOpening(
  * @param terms Terms of the job.
  * @param commitments By place, zero for no member.
  */
-export function isShaped(terms: Terms, commitments: readonly Hex[]): boolean {
+export function isValidSet(terms: Terms, commitments: readonly Hex[]): boolean {
   if (commitments.length !== terms.places.length) return false;
   return commitments.every((commitment, place) => {
     const role = roleOfPlace(terms, place);
@@ -316,14 +316,14 @@ export function votesBySet({ request, bySet, settled }: JobFacts): boolean {
   return (request.flags & Flag.SetVotes) !== 0 && !bySet && settled === undefined;
 }
 
-function membersOf(set: readonly Hex[]): readonly number[] {
+function listMembers(set: readonly Hex[]): readonly number[] {
   return set.flatMap((commitment, place) => (commitment === ZERO_HASH ? [] : [place]));
 }
 
-function seatsOf({ seats }: Terms): readonly number[] {
+function listSeats({ seats }: Terms): readonly number[] {
   return Array.from({ length: seats }, (_, seat) => seat);
 }
 
-function isCommitting({ status }: View["status"]): boolean {
+function isCommitting({ status }: JobView["status"]): boolean {
   return status === JobStatus.Committing;
 }

@@ -7,20 +7,20 @@ import { writeFileAtomic } from "@quorate/core/node";
 export type SharedBlocks = (cid: string, fetch: () => Promise<Uint8Array>) => Promise<Uint8Array>;
 
 /** Room for a few interpreters with their libraries, bytes. */
-const MOST_BYTES = 2 ** 30;
+const MAX_BYTES = 2 ** 30;
 
 /**
  * Keeps public blocks in a folder, and puts out those that no job has named for longest. A disk that is full or broken
  * costs time, never a job: what can't be kept is asked for again.
  *
  * @param folder Made when missing.
- * @param mostBytes Of all blocks together.
+ * @param maxBytes Of all blocks together.
  */
-export function keepSharedBlocks(folder: string, mostBytes: number = MOST_BYTES): SharedBlocks {
+export function createBlockCache(folder: string, maxBytes: number = MAX_BYTES): SharedBlocks {
   const keep = async (cid: string, bytes: Uint8Array): Promise<void> => {
     await mkdir(folder, { recursive: true, mode: 0o700 });
     await writeFileAtomic(join(folder, cid), bytes, { durable: false });
-    await makeRoom(folder, mostBytes);
+    await evict(folder, maxBytes);
   };
   return async (cid, fetch) => {
     const file = join(folder, cid);
@@ -36,7 +36,7 @@ export function keepSharedBlocks(folder: string, mostBytes: number = MOST_BYTES)
   };
 }
 
-async function makeRoom(folder: string, mostBytes: number): Promise<void> {
+async function evict(folder: string, maxBytes: number): Promise<void> {
   const files = await Promise.all(
     (await readdir(folder)).map(async (name) => {
       const path = join(folder, name);
@@ -46,7 +46,7 @@ async function makeRoom(folder: string, mostBytes: number): Promise<void> {
   );
   let bytes = files.reduce((sum, { size }) => sum + size, 0);
   for (const { path, size } of files.sort((a, b) => a.mtimeMs - b.mtimeMs)) {
-    if (bytes <= mostBytes) return;
+    if (bytes <= maxBytes) return;
     await rm(path, { force: true });
     bytes -= size;
   }

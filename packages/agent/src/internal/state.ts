@@ -145,7 +145,10 @@ const folds = new WeakMap<readonly ChainFact[], Map<number, JobFacts | undefined
  * @param upTo Number of the last block that counts; everything when absent.
  * @returns Undefined when the job was not open then.
  */
-export function factsOf(job: Pick<JobState, "chain">, upTo: number = Number.MAX_SAFE_INTEGER): JobFacts | undefined {
+export function getJobFacts(
+  job: Pick<JobState, "chain">,
+  upTo: number = Number.MAX_SAFE_INTEGER,
+): JobFacts | undefined {
   const counted = job.chain.filter(({ block }) => block.number <= upTo);
   const known = folds.get(job.chain) ?? new Map<number, JobFacts | undefined>();
   folds.set(job.chain, known);
@@ -163,7 +166,7 @@ export function factsOf(job: Pick<JobState, "chain">, upTo: number = Number.MAX_
  * @param provider Account of the provider.
  * @returns Undefined when it has none.
  */
-export function placeOf(
+export function findPlace(
   facts: { readonly terms: Pick<JobFacts["terms"], "places"> },
   provider: Address,
 ): number | undefined {

@@ -43,14 +43,14 @@ test("a deleted seed and a deleted result are in no file any more", (t) => {
   store.saveSeed(job, seed);
   store.saveResult(job, result);
   assert.equal(isLeft(), true);
-  store.together(() => {
+  store.transaction(() => {
     store.append([entry(1)]);
     store.deleteSeed(job);
     store.deleteResult(job);
   });
   assert.equal(isLeft(), false);
-  assert.equal(store.seedOf(job), undefined);
-  assert.equal(store.entriesOf(job).length, 1);
+  assert.equal(store.getSeed(job), undefined);
+  assert.equal(store.getEntries(job).length, 1);
 });
 
 test("while somebody reads the database they stay in its log, and go with the next entry after that", (t) => {

@@ -1,8 +1,8 @@
 import type { DatabaseSync } from "node:sqlite";
 import { afterCommit, inTransaction } from "@quorate/chain/sqlite";
 import type { Hex } from "@quorate/core";
-import { emptyLog } from "@quorate/service";
-import { decodeEntry, encodeEntry, type JournalEntry, stepOf } from "./journal-entry.ts";
+import { checkpointWal } from "@quorate/service";
+import { decodeEntry, encodeEntry, getJournalStep, type JournalEntry } from "./journal-entry.ts";
 
 const schema = `
 CREATE TABLE IF NOT EXISTS journal (
@@ -25,27 +25,27 @@ export type AgentStore = {
   /** Entries of all jobs that are neither closed nor at rest, those of each job in order. */
   openEntries(): JournalEntry[];
   /** Entries of one job, closed or not, in order. */
-  entriesOf(jobId: Hex): JournalEntry[];
+  getEntries(jobId: Hex): JournalEntry[];
   /** Whether the journal knows the job. */
-  knows(jobId: Hex): boolean;
+  has(jobId: Hex): boolean;
   counts(): { readonly entries: number; readonly openJobs: number; readonly restingJobs: number };
   /** Notes that nothing is left to do for jobs but to keep their results, by the times of their settlements. */
-  rest(jobs: ReadonlyMap<Hex, number>): void;
+  archive(jobs: ReadonlyMap<Hex, number>): void;
   /** Jobs at rest that were settled until a time, the newest first. */
-  resting(until: number): Hex[];
-  isResting(jobId: Hex): boolean;
-  wake(jobId: Hex): void;
+  listArchived(until: number): Hex[];
+  isArchived(jobId: Hex): boolean;
+  unarchive(jobId: Hex): void;
   /** 32 random bytes that the offer's key is derived from together with the agent's secret. */
-  seedOf(jobId: Hex): Uint8Array | undefined;
+  getSeed(jobId: Hex): Uint8Array | undefined;
   /** Stores a seed; the first one of a job stands. */
   saveSeed(jobId: Hex, seed: Uint8Array): void;
   deleteSeed(jobId: Hex): void;
   /** Result bytes: output, or the encoded failure. */
-  resultOf(jobId: Hex): Uint8Array | undefined;
+  getResult(jobId: Hex): Uint8Array | undefined;
   saveResult(jobId: Hex, bytes: Uint8Array): void;
   deleteResult(jobId: Hex): void;
   /** Runs several of these as one: durable together or not at all. */
-  together<R>(work: () => R): R;
+  transaction<R>(work: () => R): R;
 };
 
 /**
@@ -64,11 +64,11 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
     `SELECT body FROM open_job CROSS JOIN journal USING (job_id)
      WHERE job_id NOT IN (SELECT job_id FROM resting_job) ORDER BY job_id, seq`,
   );
-  const insertResting = db.prepare("INSERT INTO resting_job VALUES (?, ?) ON CONFLICT DO NOTHING");
-  const selectResting = db.prepare("SELECT job_id FROM resting_job WHERE settled_at <= ? ORDER BY settled_at DESC");
-  const selectRests = db.prepare("SELECT 1 FROM resting_job WHERE job_id = ?");
-  const removeResting = db.prepare("DELETE FROM resting_job WHERE job_id = ?");
-  const countResting = db.prepare("SELECT count(*) AS n FROM resting_job");
+  const insertArchived = db.prepare("INSERT INTO resting_job VALUES (?, ?) ON CONFLICT DO NOTHING");
+  const selectArchived = db.prepare("SELECT job_id FROM resting_job WHERE settled_at <= ? ORDER BY settled_at DESC");
+  const selectIsArchived = db.prepare("SELECT 1 FROM resting_job WHERE job_id = ?");
+  const removeArchived = db.prepare("DELETE FROM resting_job WHERE job_id = ?");
+  const countArchived = db.prepare("SELECT count(*) AS n FROM resting_job");
   const selectJob = db.prepare("SELECT body FROM journal WHERE job_id = ? ORDER BY seq");
   const selectKnown = db.prepare("SELECT 1 FROM journal WHERE job_id = ? LIMIT 1");
   const countEntries = db.prepare("SELECT coalesce(max(seq), 0) AS n FROM journal");
@@ -86,7 +86,7 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
   let isLogged = false;
   const forget = (): void =>
     afterCommit(db, () => {
-      isLogged = !emptyLog(db);
+      isLogged = !checkpointWal(db);
     });
   const bodies = (rows: Record<string, unknown>[]): JournalEntry[] =>
     rows.map((row) => decodeEntry(row.body as string));
@@ -95,7 +95,7 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
     append(entries) {
       inTransaction(db, () => {
         for (const entry of entries) {
-          insert.run(entry.jobId, stepOf(entry), encodeEntry(entry));
+          insert.run(entry.jobId, getJournalStep(entry), encodeEntry(entry));
           if (entry.kind === "job-closed") close.run(entry.jobId);
           else open.run(entry.jobId);
         }
@@ -103,34 +103,34 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
       if (isLogged) forget();
     },
     openEntries: () => bodies(selectOpen.all()),
-    entriesOf: (jobId) => bodies(selectJob.all(jobId)),
-    knows: (jobId) => selectKnown.get(jobId) !== undefined,
+    getEntries: (jobId) => bodies(selectJob.all(jobId)),
+    has: (jobId) => selectKnown.get(jobId) !== undefined,
     counts: () => ({
       entries: countEntries.get()?.n as number,
       openJobs: countOpen.get()?.n as number,
-      restingJobs: countResting.get()?.n as number,
+      restingJobs: countArchived.get()?.n as number,
     }),
-    rest(jobs) {
+    archive(jobs) {
       if (jobs.size === 0) return;
       inTransaction(db, () => {
-        for (const [jobId, settledAt] of jobs) insertResting.run(jobId, settledAt);
+        for (const [jobId, settledAt] of jobs) insertArchived.run(jobId, settledAt);
       });
     },
-    isResting: (jobId) => selectRests.get(jobId) !== undefined,
-    resting: (until) => selectResting.all(until).map((row) => row.job_id as Hex),
-    wake: (jobId) => void removeResting.run(jobId),
-    seedOf: (jobId) => selectSeed.get(jobId)?.seed as Uint8Array | undefined,
+    isArchived: (jobId) => selectIsArchived.get(jobId) !== undefined,
+    listArchived: (until) => selectArchived.all(until).map((row) => row.job_id as Hex),
+    unarchive: (jobId) => void removeArchived.run(jobId),
+    getSeed: (jobId) => selectSeed.get(jobId)?.seed as Uint8Array | undefined,
     saveSeed: (jobId, seed) => void insertSeed.run(jobId, seed),
     deleteSeed(jobId) {
       removeSeed.run(jobId);
       forget();
     },
-    resultOf: (jobId) => selectResult.get(jobId)?.bytes as Uint8Array | undefined,
+    getResult: (jobId) => selectResult.get(jobId)?.bytes as Uint8Array | undefined,
     saveResult: (jobId, bytes) => void insertResult.run(jobId, bytes),
     deleteResult(jobId) {
       removeResult.run(jobId);
       forget();
     },
-    together: (work) => inTransaction(db, work),
+    transaction: (work) => inTransaction(db, work),
   };
 }

@@ -25,7 +25,7 @@ test("a claim that came to nothing is tried again, ever more rarely, until the b
     state: () => emptyState,
   });
   const look = async (times: number): Promise<number> => {
-    for (let count = 0; count < times; count++) await treasury.look();
+    for (let count = 0; count < times; count++) await treasury.poll();
     return sent.size;
   };
   assert.equal(await look(5), 1, "one at a time");

@@ -8,16 +8,16 @@ import { liveOffers } from "./request-facts.ts";
 import type { AgentState } from "./state.ts";
 
 /** Local pause between two looks, milliseconds. Nothing here is urgent. */
-const LOOK_MS = 20_000;
+const POLL_MS = 20_000;
 /** The same where questions cost money. */
-const RARE_LOOK_MS = 900_000;
+const SLOW_POLL_MS = 900_000;
 /** Longest time between two tries of a claim, milliseconds. */
-const LONGEST_PAUSE_MS = 86_400_000;
+const MAX_BACKOFF_MS = 86_400_000;
 
 /** Brings bonds home whose probation ended, and free balance above a sum to where the provider wants it. */
 export type Treasury = {
   /** One look: hands over what is due. */
-  look(): Promise<void>;
+  poll(): Promise<void>;
   /** Looks again and again until aborted. */
   run(signal: AbortSignal): Promise<void>;
 };
@@ -40,7 +40,7 @@ export function createTreasury(input: {
 }): Treasury {
   const { provider, domain, policy, reader, outbox, logger } = input;
   const { market } = domain;
-  const lookMs = input.chain === undefined ? LOOK_MS : RARE_LOOK_MS;
+  const lookMs = input.chain === undefined ? POLL_MS : SLOW_POLL_MS;
 
   /** Looks to leave out before a claim that came to nothing is tried again, by its first key. */
   const pauses = new Map<string, number>();
@@ -53,7 +53,7 @@ export function createTreasury(input: {
       const item = outbox.status(key);
       if (item === undefined) {
         const left = pauses.get(first) ?? 0;
-        pauses.set(first, left === 0 ? Math.min(2 ** attempt, Math.floor(LONGEST_PAUSE_MS / lookMs)) : left - 1);
+        pauses.set(first, left === 0 ? Math.min(2 ** attempt, Math.floor(MAX_BACKOFF_MS / lookMs)) : left - 1);
         if (left > 0) return undefined;
         if (attempt > 1) logger.error("quarantine_claim_failed", { key: first, attempt: attempt - 1, reason });
         return key;
@@ -105,7 +105,7 @@ export function createTreasury(input: {
   };
 
   return {
-    look,
+    poll: look,
     async run(signal) {
       while (!signal.aborted) {
         if (input.state().horizons !== undefined)

@@ -1,11 +1,11 @@
 import { type JobFacts, roleOfPlace, type StatusView, type Terms } from "@quorate/core";
 import type { Effect, MarketCall } from "./effect.ts";
 import type { TransactionDuty } from "./journal-entry.ts";
-import { type Duty, turnOf } from "./rotation.ts";
+import { type Duty, getTurnTime } from "./rotation.ts";
 import type { JobState, ReducerSettings } from "./state.ts";
 
 /** A job with what is known at the three horizons; everything below reads it. */
-export type View = {
+export type JobView = {
   readonly job: JobState;
   readonly settings: ReducerSettings;
   /** Timestamp of the newest block. */
@@ -19,14 +19,14 @@ export type View = {
   /** Facts and status that are final. */
   readonly final?: { readonly facts: JobFacts; readonly status: StatusView };
   /** Facts and status that an opening and the settlement rest on. */
-  readonly ground?: { readonly facts: JobFacts; readonly status: StatusView };
+  readonly revealHorizon?: { readonly facts: JobFacts; readonly status: StatusView };
 };
 
 /** Attempts of one duty of one job; more would only burn gas. */
 export const MAX_ATTEMPTS = 8;
 
 /** What nobody leaves to others: its seat's time, its pay, and the set under which it shows its opening. */
-const selfish: ReadonlySet<Duty> = new Set(["settlement", "promotion", "reveal-set"]);
+const selfServeDuties: ReadonlySet<Duty> = new Set(["settlement", "promotion", "reveal-set"]);
 
 /**
  * Whether it is this place's turn to do something for all.
@@ -37,16 +37,16 @@ const selfish: ReadonlySet<Duty> = new Set(["settlement", "promotion", "reveal-s
  * @param since Unix s at which it arose.
  */
 export function isTurn(
-  { settings, job, own, now, terms }: View,
+  { settings, job, own, now, terms }: JobView,
   duty: Duty,
   places: readonly number[],
   since: number,
 ): boolean {
-  if (settings.carrying.mode === "never" && !selfish.has(duty)) return false;
+  if (settings.carrying.mode === "never" && !selfServeDuties.has(duty)) return false;
   const shortest = Math.min(terms.commitWindow, terms.revealWindow);
   // In a short window, patience must not eat the time that the fallback needs.
   const patienceSeconds = Math.min(settings.carrying.patienceSeconds, Math.max(1, Math.floor(shortest / 16)));
-  const turn = turnOf({ jobId: job.jobId, duty, places, own, since, patienceSeconds });
+  const turn = getTurnTime({ jobId: job.jobId, duty, places, own, since, patienceSeconds });
   return turn !== undefined && now >= turn;
 }
 
@@ -59,7 +59,7 @@ export function isTurn(
  * @param call What to send.
  */
 export function transact(
-  { job, now, settings }: View,
+  { job, now, settings }: JobView,
   duty: TransactionDuty,
   validUntil: number,
   call: MarketCall,
@@ -83,7 +83,7 @@ export function transact(
  * @param view The job.
  * @param known Commitments by place.
  */
-export function shadowPatience({ facts, settings, terms }: View, known: Readonly<Record<number, unknown>>): number {
+export function getShadowWait({ facts, settings, terms }: JobView, known: Readonly<Record<number, unknown>>): number {
   const isMissing = terms.places.some(
     (_, place) =>
       roleOfPlace(terms, place) === "shadow" &&
@@ -99,6 +99,6 @@ export function shadowPatience({ facts, settings, terms }: View, known: Readonly
  *
  * @param view The job.
  */
-export function everybodyWilling({ facts }: View): readonly number[] {
+export function listActivePlaces({ facts }: JobView): readonly number[] {
   return facts.terms.places.map((_, place) => place).filter((place) => !facts.declined.includes(place));
 }

@@ -161,7 +161,7 @@ export function createVoteGuard(
   /**
    * The vote that an answer makes: as it is made now, then as earlier versions made it, whose votes may be open still.
    */
-  const votesOf = (jobId: Hex, answer: Answer): readonly [FixedVote, FixedVote] => {
+  const buildVotes = (jobId: Hex, answer: Answer): readonly [FixedVote, FixedVote] => {
     const voteWith = (salt: Hex): FixedVote => {
       const vote = { jobId: key(jobId), provider: input.provider, ...answer, salt };
       return { ...vote, commitment: commitmentOf(vote, input.domain) };
@@ -171,11 +171,11 @@ export function createVoteGuard(
   };
 
   const recognizes = (jobId: Hex, answer: Answer, seen: readonly Hex[]): boolean =>
-    votesOf(jobId, answer).some(({ commitment }) => seen.some((found) => isSame(found, commitment)));
+    buildVotes(jobId, answer).some(({ commitment }) => seen.some((found) => isSame(found, commitment)));
 
   const fix = (jobId: Hex, answer: Answer, seen: readonly Hex[] = []): FixedVote => {
     checkAnswer(answer);
-    const votes = votesOf(jobId, answer);
+    const votes = buildVotes(jobId, answer);
     // A vote that left already stands in the form in which it left.
     const known = [get(jobId)?.commitment ?? [], seen].flat();
     const { salt, commitment } =
@@ -201,21 +201,21 @@ export function createVoteGuard(
   };
 
   const fixSet = (jobId: Hex, commitments: readonly Hex[], seen: readonly (readonly Hex[])[] = []): FixedSet => {
-    const text = textOf(commitments);
+    const text = serializeSet(commitments);
     const vote = get(jobId);
     if (vote === undefined || commitments.filter((commitment) => commitment === vote.commitment).length !== 1)
       throw new FatalError(
         "SET_MALFORMED",
         `the set for job ${jobId} must contain this provider's fixed vote exactly once`,
       );
-    const other = seen.map(textOf).find((found) => found !== text);
+    const other = seen.map(serializeSet).find((found) => found !== text);
     if (other !== undefined) throw setConflict(jobId, other, text);
     insertSet.run(key(jobId), text);
     // Read back, as for votes.
     const fixed = setOf(jobId);
     if (fixed === undefined)
       throw new FatalError("VOTE_NOT_DURABLE", `the set of job ${jobId} was saved but can't be read back`);
-    if (textOf(fixed.commitments) !== text) throw setConflict(jobId, textOf(fixed.commitments), text);
+    if (serializeSet(fixed.commitments) !== text) throw setConflict(jobId, serializeSet(fixed.commitments), text);
     return fixed;
   };
 
@@ -224,7 +224,7 @@ export function createVoteGuard(
   return { fix, get, fixSet, setOf, saltOf, recognizes };
 }
 
-function textOf(commitments: readonly Hex[]): string {
+function serializeSet(commitments: readonly Hex[]): string {
   return JSON.stringify(commitments.map((commitment) => commitment.toLowerCase()));
 }
 

@@ -13,9 +13,9 @@ import {
 import { UNKNOWN_OFFER } from "./accepting.ts";
 import { type AnswerPhase, type ComputedAnswer, computeAnswer } from "./answer.ts";
 import type { Effect } from "./effect.ts";
-import { offerKeyPair } from "./offer-key.ts";
+import { getOfferKeyPair } from "./offer-key.ts";
 import type { PerformPorts } from "./perform-ports.ts";
-import { factsOf, type JobState, placeOf, type SignedSet } from "./state.ts";
+import { findPlace, getJobFacts, type JobState, type SignedSet } from "./state.ts";
 import { assertFixed, assertFixedSet, type FixedVote } from "./vote-guard.ts";
 
 /** Computes the answer and fixes the vote, or finds the one that was given. */
@@ -27,19 +27,19 @@ export async function answer(
   signal: AbortSignal,
 ): Promise<void> {
   const { jobId } = job;
-  const facts = factsOf(job);
+  const facts = getJobFacts(job);
   if (facts === undefined) return;
   const fixed = ports.guard.get(jobId);
   if (fixed !== undefined) return fixVote(ports, jobId, fixed, []);
   // Only the commitment of a vote is left of it, at a relay or on chain. A report can be recognized without any work.
   const report = { outcome: Outcome.Report, resultHash: ZERO_HASH };
   if (ports.guard.recognizes(jobId, report, effect.seen)) return fixVote(ports, jobId, report, effect.seen);
-  const seed = ports.store.seedOf(jobId);
+  const seed = ports.store.getSeed(jobId);
   const computed = await computeAnswer({
     facts,
     place: effect.place,
     domain: ports.domain,
-    privateKey: seed === undefined ? undefined : offerKeyPair(ports.secret, seed, jobId).privateKey,
+    privateKey: seed === undefined ? undefined : getOfferKeyPair(ports.secret, seed, jobId).privateKey,
     relays: ports.relays,
     sandbox: ports.sandbox,
     workers: ports.workers,
@@ -122,8 +122,8 @@ export async function signCommitment(
 /** Durable in the guard, then in the journal; nothing is signed before. */
 export function fixSet(ports: PerformPorts, job: JobState, commitments: readonly Hex[]): void {
   const { jobId } = job;
-  const facts = factsOf(job);
-  const own = facts === undefined ? undefined : placeOf(facts, ports.provider);
+  const facts = getJobFacts(job);
+  const own = facts === undefined ? undefined : findPlace(facts, ports.provider);
   const seen = (own === undefined ? [] : (job.peers.sets[own] ?? [])).map((signed) => signed.commitments);
   fixedVote(ports, jobId);
   // One that was fixed before a crash, and is not in the journal, stands.

@@ -15,8 +15,8 @@ import { engines } from "@quorate/sandbox";
 import type { Isolation } from "@quorate/sandbox/node";
 import { createRelayClient } from "@quorate/wire";
 import { type ComputedAnswer, type RunOrder, runOrder, type SandboxPort, type WorkersPort } from "./answer.ts";
-import { startOwnSandbox } from "./own-sandbox.ts";
-import { keepSharedBlocks } from "./shared-blocks.ts";
+import { startLocalSandbox } from "./own-sandbox.ts";
+import { createBlockCache } from "./shared-blocks.ts";
 
 /** Where a package is found. */
 type Source = { readonly urls: readonly string[]; readonly domain: MarketDomain };
@@ -26,24 +26,24 @@ type Task = { readonly order: RunOrder; readonly source: Source };
 const MEMORY_STEPS = [256, 512, 1_024, 2_048, 4_096];
 const MIB = 2 ** 20;
 /** Pauses before a package is looked for again, milliseconds. */
-const PAUSES_MS = { first: 1_000, longest: 30_000 } as const;
+const BACKOFF_MS = { first: 1_000, longest: 30_000 } as const;
 
-const kindOf = ({ name, version }: Engine, step: number | undefined): string => `run/${name}/${version}/${step}`;
-const kindFor = ({ engine, limits }: Requirements): string =>
-  kindOf(
+const getTaskKind = ({ name, version }: Engine, step: number | undefined): string => `run/${name}/${version}/${step}`;
+const pickTaskKind = ({ engine, limits }: Requirements): string =>
+  getTaskKind(
     engine,
     MEMORY_STEPS.find((step) => step * MIB >= limits.memoryBytes),
   );
 
 /** The agent's end. */
-export function runsOn(workers: Pick<Workers, "slots" | "run">, source: Source): WorkersPort {
+export function createWorkersPort(workers: Pick<Workers, "slots" | "run">, source: Source): WorkersPort {
   return {
-    slots: (requirements) => workers.slots(kindFor(requirements)),
+    slots: (requirements) => workers.slots(pickTaskKind(requirements)),
     async answer(order, { signal, onPhase }) {
       onPhase("queued");
-      for (let pauseMs: number = PAUSES_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSES_MS.longest)) {
+      for (let pauseMs: number = BACKOFF_MS.first; ; pauseMs = Math.min(2 * pauseMs, BACKOFF_MS.longest)) {
         const running = { signal, onTaken: () => onPhase("running") };
-        const answer = await workers.run(kindFor(order.requirements), { order, source } satisfies Task, running);
+        const answer = await workers.run(pickTaskKind(order.requirements), { order, source } satisfies Task, running);
         if (answer !== null) return answer as ComputedAnswer;
         onPhase("fetching");
         await pause(pauseMs, signal);
@@ -80,14 +80,20 @@ export async function runTasks(options: RunTasksOptions, signal: AbortSignal): P
   const { cacheDir, isolation, memoryBytes, logger } = options;
   const { sandbox, problem } =
     options.sandbox === undefined
-      ? await startOwnSandbox({ isolation, limits: { memoryBytes }, keep: join(cacheDir, "programs"), logger, signal })
+      ? await startLocalSandbox({
+          isolation,
+          limits: { memoryBytes },
+          keep: join(cacheDir, "programs"),
+          logger,
+          signal,
+        })
       : { sandbox: options.sandbox, problem: () => undefined };
   const check = (): void => {
     const found = problem();
     if (found !== undefined) options.onBroken(found);
   };
   check();
-  const sharedBlocks = keepSharedBlocks(join(cacheDir, "shared"));
+  const sharedBlocks = createBlockCache(join(cacheDir, "shared"));
 
   /** Null while a block is missing: whoever holds one back must not hold a slot. */
   const run = async ({ order, source }: Task, given: AbortSignal): Promise<ComputedAnswer | null> => {
@@ -108,5 +114,5 @@ export async function runTasks(options: RunTasksOptions, signal: AbortSignal): P
     throw new RetryableError("TASK_FAILED", `This worker couldn't run the program: ${answer.detail}`);
   };
   const steps = MEMORY_STEPS.filter((step) => step * MIB <= memoryBytes);
-  return Object.fromEntries(engines.flatMap((engine) => steps.map((step) => [kindOf(engine, step), run])));
+  return Object.fromEntries(engines.flatMap((engine) => steps.map((step) => [getTaskKind(engine, step), run])));
 }

@@ -10,7 +10,7 @@ import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "./ports.ts";
 import type { World } from "./world.ts";
 
 /** Yields what is put into the list, until aborted. */
-export function subscribing(signal: AbortSignal, messages: Envelope[] = []): RelayClient["subscribe"] {
+export function subscribeTo(signal: AbortSignal, messages: Envelope[] = []): RelayClient["subscribe"] {
   return () => {
     const read = async function* () {
       while (!signal.aborted) {
@@ -24,7 +24,7 @@ export function subscribing(signal: AbortSignal, messages: Envelope[] = []): Rel
 }
 
 /** An agent to whom nothing happens but what a test changes. */
-export function agentOf(changes: Partial<AgentPorts>): Agent {
+export function createTestAgent(changes: Partial<AgentPorts>): Agent {
   const signer = privateKeyToAccount(generatePrivateKey());
   return createAgent({
     provider: signer.address,

@@ -13,7 +13,7 @@ export const CONFIRMATIONS = 2;
 export const FINALITY = 4;
 
 /** An agent without I/O: state, journal, and what the outside would do with its effects. */
-export class Subject {
+export class TestAgent {
   readonly world: World;
   state: AgentState = emptyState;
   journal: JournalEntry[] = [];
@@ -86,8 +86,8 @@ export class Subject {
 }
 
 /** A seated agent whose panel was judged well. */
-export function seated(world: World = new World()): Subject {
-  const subject = new Subject(world);
+export function seated(world: World = new World()): TestAgent {
+  const subject = new TestAgent(world);
   subject.record(world.offerFixed());
   subject.record({ kind: "offer-published", jobId: world.jobId, at: world.now });
   subject.mine([world.opened()]);

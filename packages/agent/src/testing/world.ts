@@ -17,7 +17,7 @@ import {
 } from "@quorate/core";
 import { buildManifest, buildPlaces, buildRequest, testDomain, testHash } from "@quorate/testkit";
 import type { ChainFact, JournalEntry } from "../internal/journal-entry.ts";
-import { factsOf, type ReducerSettings } from "../internal/state.ts";
+import { getJobFacts, type ReducerSettings } from "../internal/state.ts";
 
 /** Places of the world's job; the agent under test holds one of them. */
 export type WorldOptions = {
@@ -79,7 +79,7 @@ export class World {
 
   /** Facts as a fresh reader of the chain folds them. */
   factsAt(number: number = this.head.number): JobFacts | undefined {
-    return factsOf({ chain: this.blocks.filter((block) => block.number <= number).flatMap(({ facts }) => facts) });
+    return getJobFacts({ chain: this.blocks.filter((block) => block.number <= number).flatMap(({ facts }) => facts) });
   }
 
   statusAt(number: number = this.head.number): JobStatus {

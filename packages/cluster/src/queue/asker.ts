@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { generateEncryptionKeyPair, type Hex, isQuorateError, pause, RetryableError } from "@quorate/core";
 import { docsPath } from "../url.ts";
-import { Board, NOTIFY, type Outcome, openTables, QUEUE, type QueueOptions, seal, unseal } from "./board.ts";
+import { NOTIFY, type Outcome, openTables, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./board.ts";
 
 /** A worker that is alive. */
 export type WorkerState = {
@@ -37,7 +37,7 @@ export type Workers = {
 };
 
 /** A task that takes its worker down must not take all of them. */
-const MOST_ATTEMPTS = 5;
+const MAX_ATTEMPTS = 5;
 const RETRY_MS = 1_000;
 
 const LIST = `SELECT name, kinds, slots, (SELECT count(*)::integer FROM quorate_work.task WHERE worker = member.id) AS busy
@@ -62,7 +62,7 @@ export async function listWorkers(url: string): Promise<readonly WorkerState[]> 
  */
 export async function connectWorkers(options: QueueOptions): Promise<Workers> {
   const { logger } = options;
-  const board = new Board(options);
+  const board = new TaskBoard(options);
   const closing = new AbortController();
   let workers: readonly WorkerState[] = [];
   const slots = (kind: string): number =>
@@ -70,7 +70,7 @@ export async function connectWorkers(options: QueueOptions): Promise<Workers> {
   const look = async (): Promise<void> => {
     let found: readonly WorkerState[] = [];
     try {
-      await board.beat({ name: hostname(), kinds: [], slots: 0 });
+      await board.heartbeat({ name: hostname(), kinds: [], slots: 0 });
       found = await board.query<WorkerState>(LIST);
     } finally {
       if (found.length !== workers.length) logger.info("workers_changed", { workers: found.length });
@@ -131,7 +131,7 @@ export async function connectWorkers(options: QueueOptions): Promise<Workers> {
         if ("value" in outcome) return outcome.value;
         failures += 1;
         logger.warn("task_not_finished", { kind, failures, reason: outcome.failure });
-        if (failures === MOST_ATTEMPTS)
+        if (failures === MAX_ATTEMPTS)
           throw new RetryableError(
             "TASK_FAILED",
             `Workers tried ${failures} times and didn't finish: ${outcome.failure}. Look at their logs.`,

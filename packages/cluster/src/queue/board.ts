@@ -37,7 +37,7 @@ export type QueueOptions = {
 };
 
 /** What a member says of itself. An asker has no slots. */
-export type Offer = { readonly name: string; readonly kinds: readonly string[]; readonly slots: number };
+export type MemberInfo = { readonly name: string; readonly kinds: readonly string[]; readonly slots: number };
 
 /** Connects and makes the tables. */
 export async function openTables(url: string): Promise<Pool> {
@@ -58,7 +58,7 @@ export async function openTables(url: string): Promise<Pool> {
 }
 
 /** A process at the board. When it's silent for too long it is removed, and its tasks with it. */
-export class Board {
+export class TaskBoard {
   readonly id: string = crypto.randomUUID();
   readonly #options: QueueOptions;
   readonly leaseMs: number;
@@ -89,7 +89,7 @@ export class Board {
    * Shows that this process is alive, and removes those that aren't. An asker gets more time: all its tasks would start
    * over.
    */
-  async beat({ name, kinds, slots }: Offer): Promise<void> {
+  async heartbeat({ name, kinds, slots }: MemberInfo): Promise<void> {
     await this.query(
       `INSERT INTO quorate_work.member VALUES ($1, $2, $3, $4, now() + make_interval(secs => $5))
        ON CONFLICT (id) DO UPDATE SET kinds = excluded.kinds, slots = excluded.slots, until = excluded.until`,

@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { generateEncryptionKeyPair, type Hex, pause, untilAborted } from "@quorate/core";
 import { databaseError } from "../url.ts";
-import { Board, NOTIFY, type Outcome, QUEUE, type QueueOptions, seal, unseal } from "./board.ts";
+import { NOTIFY, type Outcome, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./board.ts";
 
 /**
  * What a worker does, by kind of task. Plain data goes in and comes out. The signal aborts when nobody waits for it any
@@ -28,7 +28,7 @@ export type WorkerOptions = QueueOptions & {
 export async function runWorker(options: WorkerOptions, signal: AbortSignal): Promise<void> {
   const { tasks, slots, logger } = options;
   const { run, runMigrations, Logger } = await import("graphile-worker");
-  const board = new Board(options);
+  const board = new TaskBoard(options);
   const offer = { name: `${hostname()}/${process.pid}`, kinds: Object.keys(tasks), slots };
   const ending = new AbortController();
   const inner = AbortSignal.any([signal, ending.signal]);
@@ -40,11 +40,11 @@ export async function runWorker(options: WorkerOptions, signal: AbortSignal): Pr
       logger: new Logger(() => (_level, message) => logger.debug("queue", { message })),
     };
     await runMigrations(queue).catch((error: unknown) => Promise.reject(databaseError(options.url, error)));
-    await board.beat(offer);
+    await board.heartbeat(offer);
     const taskList = Object.fromEntries(
       offer.kinds.map((kind) => [kind, (id: unknown) => perform(board, options, kind, String(id), inner)]),
     );
-    const beating = board.repeat(() => board.beat(offer).then(() => sweep(board)), inner);
+    const beating = board.repeat(() => board.heartbeat(offer).then(() => sweep(board)), inner);
     options.onReady?.();
     while (!signal.aborted) {
       // graphile-worker gives up when the database is away for long.
@@ -60,7 +60,7 @@ export async function runWorker(options: WorkerOptions, signal: AbortSignal): Pr
 }
 
 async function perform(
-  board: Board,
+  board: TaskBoard,
   { tasks, logger }: WorkerOptions,
   kind: string,
   id: string,
@@ -108,7 +108,7 @@ async function perform(
  * worker that died before it said so. Their askers write them again. Jobs of dead workers go too, which the queue would
  * keep for good.
  */
-async function sweep(board: Board): Promise<void> {
+async function sweep(board: TaskBoard): Promise<void> {
   await board.query(
     `DELETE FROM quorate_work.task WHERE output IS NULL AND NOT EXISTS (
        SELECT FROM ${QUEUE}.jobs WHERE key = task.id::text AND (attempts = 0 OR locked_at > now() - make_interval(secs => $1) OR (locked_at IS NOT NULL AND worker IS NOT NULL))

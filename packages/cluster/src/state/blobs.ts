@@ -40,7 +40,7 @@ export async function openBlobs(link: Link): Promise<SharedBlobs> {
   );
   const data = await openPool(link.url, { max: 2 }).catch(explain);
   return {
-    ...(link.bucket === undefined ? inTable(data, link.id, explain) : inBucket(link.bucket, link.id)),
+    ...(link.bucket === undefined ? createTableBlobs(data, link.id, explain) : createBucketBlobs(link.bucket, link.id)),
     async exclusively(name, task) {
       const client = await locks.connect().catch(explain);
       try {
@@ -58,7 +58,7 @@ export async function openBlobs(link: Link): Promise<SharedBlobs> {
   };
 }
 
-function inTable(pool: Pool, folder: string, explain: (error: unknown) => never): Blobs {
+function createTableBlobs(pool: Pool, folder: string, explain: (error: unknown) => never): Blobs {
   const ask = async (text: string, ...values: readonly unknown[]): Promise<Uint8Array | undefined> =>
     (await pool.query(text, [folder, ...values]).catch(explain)).rows[0]?.bytes;
   return {
@@ -74,7 +74,7 @@ function inTable(pool: Pool, folder: string, explain: (error: unknown) => never)
   };
 }
 
-export function inBucket({ url, ...keys }: Bucket, folder: string): Blobs {
+export function createBucketBlobs({ url, ...keys }: Bucket, folder: string): Blobs {
   const client = new AwsClient({ ...keys, service: "s3", retries: 2 });
   const unreachable = (why: string): RetryableError =>
     new RetryableError(

@@ -1,9 +1,9 @@
 // Folders that one process at a time writes to: those of agents and data providers.
 import { join } from "node:path";
 import { isQuorateError, type Logger, pause, untilAborted } from "@quorate/core";
-import { emptyLog, type OpenDatabaseOptions, openDatabase, type StateDatabase } from "@quorate/service";
+import { checkpointWal, type OpenDatabaseOptions, openDatabase, type StateDatabase } from "@quorate/service";
 import { databaseName } from "../url.ts";
-import { readSettledLink } from "./link.ts";
+import { readUsableLink } from "./link.ts";
 import { Member } from "./member.ts";
 import { WorkingCopy } from "./working-copy.ts";
 
@@ -22,7 +22,7 @@ const STANDBY_MS = 500;
 /** Pause before the database is tried again, milliseconds. */
 export const RECONNECT_MS = 2_000;
 
-function folderOf(path: string, member?: Member): StateFolder {
+function createStateFolder(path: string, member?: Member): StateFolder {
   const opened: StateDatabase[] = [];
   return {
     isShared: member !== undefined,
@@ -48,13 +48,13 @@ function folderOf(path: string, member?: Member): StateFolder {
  * @throws `ALREADY_RUNNING` when another process leads; `DATABASE_UNREACHABLE`, `MOVE_UNFINISHED`, `STATE_MOVED`.
  */
 export function openFolder(path: string): StateFolder {
-  const link = readSettledLink(path);
-  if (link === undefined) return folderOf(path);
+  const link = readUsableLink(path);
+  if (link === undefined) return createStateFolder(path);
   const member = new Member(link);
   try {
     if (!member.tryLead())
       throw member.busy("Run the command on the machine that leads, or stop the servers on all machines.");
-    return folderOf(path, member);
+    return createStateFolder(path, member);
   } catch (error) {
     member.session.close();
     throw error;
@@ -75,15 +75,15 @@ export async function whileLeading(
   work: (folder: StateFolder, signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const { signal, logger } = options;
-  const link = readSettledLink(path);
+  const link = readUsableLink(path);
   if (link === undefined) {
-    const folder = folderOf(path);
+    const folder = createStateFolder(path);
     return await work(folder, signal).finally(() => folder.close());
   }
   const database = databaseName(link.url);
   while (!signal.aborted) {
     const member = new Member(link);
-    const folder = folderOf(path, member);
+    const folder = createStateFolder(path, member);
     const term = AbortSignal.any([signal, member.session.ended]);
     try {
       await Promise.race([member.session.settled, untilAborted(term)]);
@@ -116,7 +116,7 @@ async function standBy(path: string, member: Member, signal: AbortSignal, onRead
     for (const file of member.files()) {
       const copy = WorkingCopy.open(join(path, file), () => member.store(file));
       // Secrets that the leader has deleted must not live on here.
-      copy.onUpdate = () => emptyLog(copy);
+      copy.onUpdate = () => checkpointWal(copy);
       copies.push(copy);
     }
     onReady();

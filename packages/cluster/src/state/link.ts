@@ -54,7 +54,7 @@ export function readLink(folder: string): Link | undefined {
 }
 
 /** As {@link readLink}, for whoever wants to use the data. */
-export function readSettledLink(folder: string): Link | undefined {
+export function readUsableLink(folder: string): Link | undefined {
   const link = readLink(folder);
   if (link?.moving !== undefined) throw unfinished(folder, link);
   return link;

@@ -2,10 +2,10 @@ import { FatalError } from "@quorate/core";
 import { databaseName, docsPath } from "../url.ts";
 import type { Link } from "./link.ts";
 import { Session } from "./session.ts";
-import { behind, type Store } from "./store.ts";
+import { behindError, type Store } from "./store.ts";
 
 /** First half of the advisory locks of folders: "Quor". */
-const LOCKS = 0x51756f72;
+const LOCK_NAMESPACE = 0x51756f72;
 
 type Folder = { readonly lock: number; readonly takenBy: string | null; readonly isBehind: boolean };
 
@@ -80,16 +80,16 @@ export class Member {
         "This server's data was moved back to SQLite on another machine. Run it there. Your other servers may still have their data here.",
         { docsPath },
       );
-    if (folder.isBehind && !evenIfBehind) throw behind();
+    if (folder.isBehind && !evenIfBehind) throw behindError();
     // The server doesn't notice a client that is frozen or cut off, so its session is ended here, by the server's
     // clock.
     this.session.query(
       `SELECT pg_terminate_backend(pid, 2000) FROM pg_locks JOIN pg_stat_activity USING (pid)
        WHERE locktype = 'advisory' AND datname = current_database() AND (classid, objid, objsubid) = ($1, $2, 2)
          AND wait_event_type = 'Client' AND state_change < now() - make_interval(secs => $3)`,
-      [LOCKS, folder.lock, this.#link.failoverSeconds],
+      [LOCK_NAMESPACE, folder.lock, this.#link.failoverSeconds],
     );
-    return this.session.query(`SELECT WHERE ${take}($1, $2)`, [LOCKS, folder.lock]).length > 0;
+    return this.session.query(`SELECT WHERE ${take}($1, $2)`, [LOCK_NAMESPACE, folder.lock]).length > 0;
   }
 
   #missing(): FatalError {

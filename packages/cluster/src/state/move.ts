@@ -7,16 +7,16 @@ import type { DatabaseSync } from "node:sqlite";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { inTransaction, openDatabase, replaceSecretFile, StateDatabase } from "@quorate/service";
 import { databaseName, docsPath } from "../url.ts";
-import { type Blobs, inBucket, openBlobs } from "./blobs.ts";
+import { type Blobs, createBucketBlobs, openBlobs } from "./blobs.ts";
 import { type Bucket, type Link, linkFile, readLink, unfinished } from "./link.ts";
 import { Member } from "./member.ts";
 import { schema } from "./schema.ts";
-import { forget, LONG_MS, readHead, readSince, type Store, writeCommit } from "./store.ts";
+import { BULK_TIMEOUT_MS, pruneRows, readHead, readSince, type Store, writeCommit } from "./store.ts";
 import { type Row, Tables } from "./tables.ts";
 import { WorkingCopy } from "./working-copy.ts";
 
 /** What a service stores. */
-export type Holdings = {
+export type StorageLayout = {
   readonly folder: string;
   /** Names of its database files. */
   readonly files: readonly string[];
@@ -41,18 +41,18 @@ export type Moved = {
 };
 
 /** How to move back. */
-type WayBack = { readonly force?: boolean | undefined; readonly signal?: AbortSignal | undefined };
+type MoveBackOptions = { readonly force?: boolean | undefined; readonly signal?: AbortSignal | undefined };
 
 /** What `force` gets past. */
-const LOSSES = /^(DATABASE|BUCKET)_/;
+const FORCEABLE_ERRORS = /^(DATABASE|BUCKET)_/;
 
 /** Blobs that travel at the same time. */
-const AT_ONCE = 4;
+const BLOB_CONCURRENCY = 4;
 
 /**
  * Moves data to PostgreSQL, and reads it back to compare. The database files stay, as working copies.
  *
- * @param holdings Of a service that doesn't run.
+ * @param layout Of a service that doesn't run.
  * @param destination Database, name, bucket.
  * @param signal Stops it half-way.
  * @returns Undefined when it was there already.
@@ -60,11 +60,11 @@ const AT_ONCE = 4;
  *   `MOVE_DIFFERS`.
  */
 export async function moveToPostgres(
-  holdings: Holdings,
+  layout: StorageLayout,
   { url, name, bucket }: Destination,
   signal?: AbortSignal,
 ): Promise<Moved | undefined> {
-  const { folder, files, blobs } = holdings;
+  const { folder, files, blobs } = layout;
   const before = readLink(folder);
   if (before?.moving !== undefined && before.moving !== "there") throw unfinished(folder, before);
   const isThere = before !== undefined && before.moving === undefined;
@@ -75,7 +75,7 @@ export async function moveToPostgres(
   if (isThere) return undefined;
   const link: Link = { url, id: before?.id ?? crypto.randomUUID(), failoverSeconds: 10, bucket };
   return await withMember(link, (member) =>
-    withFiles(holdings, async (databases) => {
+    withFiles(layout, async (databases) => {
       if (before === undefined && databases.some((db) => new Tables(db).position() !== undefined))
         throw conflict(
           `${folder} is a copy of data in PostgreSQL, but its database.json is gone. Copy that from another machine.`,
@@ -108,23 +108,23 @@ export async function moveToPostgres(
  * Moves data back into its folder and deletes it in PostgreSQL. Other copies of the folder refuse to start from then
  * on.
  *
- * @param holdings Of a service that runs on no machine.
+ * @param layout Of a service that runs on no machine.
  * @param options With `force`, the working copy counts where PostgreSQL is gone or behind, and blobs may be lost.
  *   `signal` stops it half-way.
  * @returns Undefined when it was there already.
  * @throws `ALREADY_RUNNING`, `STATE_MOVED`; without `force` also `DATABASE_UNREACHABLE`, `DATABASE_BEHIND`,
  *   `BLOCKS_MISSING`.
  */
-export async function moveToSqlite(holdings: Holdings, options: WayBack = {}): Promise<Moved | undefined> {
-  const { folder, blobs } = holdings;
+export async function moveToSqlite(layout: StorageLayout, options: MoveBackOptions = {}): Promise<Moved | undefined> {
+  const { folder, blobs } = layout;
   const link = readLink(folder);
   if (link === undefined && options.force !== true) return undefined;
-  const bear = (error: unknown): false => bearLoss(error, options);
+  const bear = (error: unknown): false => tolerateLoss(error, options);
   const isTaken =
-    link && (await withMember(link, (member) => takeBack(holdings, link, member, options)).then(() => true, bear));
-  return await withFiles(holdings, async (databases) => {
+    link && (await withMember(link, (member) => download(layout, link, member, options)).then(() => true, bear));
+  return await withFiles(layout, async (databases) => {
     const names = blobs?.names(databases[0] as DatabaseSync) ?? [];
-    const bucket = link?.bucket && inBucket(link.bucket, link.id);
+    const bucket = link?.bucket && createBucketBlobs(link.bucket, link.id);
     if (bucket && blobs && !isTaken) await copyBlobs(names, bucket, blobs.local, options.signal).catch(bear);
     const arrived: string[] = [];
     for (const name of names) if ((await blobs?.local.get(name)) !== undefined) arrived.push(name);
@@ -139,15 +139,15 @@ export async function moveToSqlite(holdings: Holdings, options: WayBack = {}): P
   });
 }
 
-function bearLoss(error: unknown, { force }: WayBack): false {
-  if (force === true && isQuorateError(error) && LOSSES.test(error.code)) return false;
+function tolerateLoss(error: unknown, { force }: MoveBackOptions): false {
+  if (force === true && isQuorateError(error) && FORCEABLE_ERRORS.test(error.code)) return false;
   throw error;
 }
 
-async function fetchBlobs(holdings: Holdings, link: Link, { force, signal }: WayBack): Promise<void> {
-  const { blobs, folder } = holdings;
+async function fetchBlobs(layout: StorageLayout, link: Link, { force, signal }: MoveBackOptions): Promise<void> {
+  const { blobs, folder } = layout;
   if (blobs === undefined) return;
-  const names = await withFiles(holdings, async ([db]) => blobs.names(db as DatabaseSync));
+  const names = await withFiles(layout, async ([db]) => blobs.names(db as DatabaseSync));
   const lost = names.length - (await withBlobs(link, (remote) => copyBlobs(names, remote, blobs.local, signal)));
   if (lost <= (link.lostBlocks ?? 0) || force === true) return;
   throw new FatalError(
@@ -158,8 +158,8 @@ async function fetchBlobs(holdings: Holdings, link: Link, { force, signal }: Way
 }
 
 /** Afterwards the folder has everything, and PostgreSQL only a note of who took it. */
-async function takeBack(holdings: Holdings, link: Link, member: Member, options: WayBack): Promise<void> {
-  const { folder, files } = holdings;
+async function download(layout: StorageLayout, link: Link, member: Member, options: MoveBackOptions): Promise<void> {
+  const { folder, files } = layout;
   const { signal } = options;
   // Of a move that never arrived, the folder still has all.
   const hasArrived = link.moving !== "there";
@@ -172,18 +172,18 @@ async function takeBack(holdings: Holdings, link: Link, member: Member, options:
       try {
         WorkingCopy.open(join(folder, file), () => member.store(file)).close();
       } catch (error) {
-        bearLoss(error, options);
+        tolerateLoss(error, options);
       }
     }
     await writeLink(folder, { ...link, moving: move });
-    await fetchBlobs(holdings, link, options).catch((error: unknown) => bearLoss(error, options));
+    await fetchBlobs(layout, link, options).catch((error: unknown) => tolerateLoss(error, options));
   }
   signal?.throwIfAborted();
   const { session } = member;
   session.query("BEGIN");
-  for (const file of member.files()) forget(member.store(file), Number.MAX_SAFE_INTEGER, "true");
+  for (const file of member.files()) pruneRows(member.store(file), Number.MAX_SAFE_INTEGER, "true");
   for (const table of ["store", "block"])
-    session.query(`DELETE FROM quorate.${table} WHERE folder = $1`, [link.id], LONG_MS);
+    session.query(`DELETE FROM quorate.${table} WHERE folder = $1`, [link.id], BULK_TIMEOUT_MS);
   session.query("UPDATE quorate.folder SET name = NULL, taken_by = $2 WHERE id = $1", [link.id, move]);
   session.query("COMMIT");
 }
@@ -196,7 +196,7 @@ async function checkDestination({ session }: Member, link: Link, name: string): 
       `PostgreSQL at ${databaseName(link.url)} has data called "${name}" already. To add a machine to it, copy the folder of the first with quorate backup and quorate restore. For something else, use another database or --name.`,
     );
   if (link.bucket === undefined) return;
-  const bucket = inBucket(link.bucket, link.id);
+  const bucket = createBucketBlobs(link.bucket, link.id);
   await bucket.put("trial", Uint8Array.of(1));
   if ((await bucket.get("trial"))?.join() !== "1") throw differs(`a trial in ${link.bucket.url}`);
   await bucket.remove("trial");
@@ -207,7 +207,7 @@ function upload(db: StateDatabase, store: Store): number {
   const tables = new Tables(db);
   const all = { frame: tables.frame(), rows: tables.rows(), isWhole: true };
   const position = writeCommit(store, readHead(store), all, () => store.session.query("BEGIN"));
-  const [here, there] = [digestOf(tables.rows()), digestOf(readSince(store, 0).rows)];
+  const [here, there] = [digestRows(tables.rows()), digestRows(readSince(store, 0).rows)];
   if (here.sum !== there.sum) throw differs(db.path);
   store.session.query("COMMIT");
   inTransaction(db, () => tables.setPosition(position));
@@ -215,7 +215,7 @@ function upload(db: StateDatabase, store: Store): number {
 }
 
 /** The same in whatever order the rows come. */
-function digestOf(rows: Iterable<Row>): { readonly count: number; readonly sum: bigint } {
+function digestRows(rows: Iterable<Row>): { readonly count: number; readonly sum: bigint } {
   const digest = { count: 0, sum: 0n };
   for (const { tbl, key, body } of rows) {
     digest.count += 1;
@@ -244,7 +244,7 @@ async function copyBlobs(
       count += 1;
     }
   };
-  for (const ended of await Promise.allSettled(Array.from({ length: AT_ONCE }, copy)))
+  for (const ended of await Promise.allSettled(Array.from({ length: BLOB_CONCURRENCY }, copy)))
     if (ended.status === "rejected") throw ended.reason;
   return count;
 }
@@ -261,7 +261,7 @@ async function withBlobs<T>(link: Link, work: (blobs: Blobs) => Promise<T>): Pro
 
 /** Opens the files as they are, working copies too. */
 async function withFiles<T>(
-  { folder, files }: Holdings,
+  { folder, files }: StorageLayout,
   work: (databases: readonly StateDatabase[]) => Promise<T>,
 ): Promise<T> {
   const databases: StateDatabase[] = [];

@@ -1,10 +1,10 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { isQuorateError } from "@quorate/core";
 import { databaseError } from "../url.ts";
-import type { Failure, Notice, Question, Reply, ThreadSettings } from "./messages.ts";
+import type { Failure, Notice, Reply, SqlQuery, ThreadSettings } from "./messages.ts";
 
 /** Wait for a reply beyond the time for which a frozen process can hold this one up. */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MARGIN_MS = 10_000;
 
 /**
  * One connection to PostgreSQL, whose queries block like those of SQLite. The first failure ends it for good, and its
@@ -16,7 +16,7 @@ export class Session {
   /** Settles when the server has answered, or the session has ended. Until then a query would block. */
   readonly settled: Promise<void>;
   readonly #url: string;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   readonly #end = new AbortController();
   readonly #told = new AbortController();
   readonly #thread: Worker;
@@ -30,7 +30,7 @@ export class Session {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.settled = promise;
     this.#url = url;
-    this.#patienceMs = leaseMs + PATIENCE_MS;
+    this.#timeoutMs = leaseMs + TIMEOUT_MARGIN_MS;
     this.#port = port1;
     this.#thread = new Worker(new URL("./child.ts", import.meta.url), {
       workerData,
@@ -60,9 +60,9 @@ export class Session {
   }
 
   /** @throws `DATABASE_UNREACHABLE`, `DATABASE_REFUSED` */
-  query<Row>(text: string, values: readonly unknown[] = [], timeoutMs: number = this.#patienceMs): readonly Row[] {
+  query<Row>(text: string, values: readonly unknown[] = [], timeoutMs: number = this.#timeoutMs): readonly Row[] {
     this.#end.signal.throwIfAborted();
-    const reply = this.#ask({ text, values }, timeoutMs);
+    const reply = this.#send({ text, values }, timeoutMs);
     if ("rows" in reply) return reply.rows as readonly Row[];
     throw this.abandon(reply.failure);
   }
@@ -77,13 +77,13 @@ export class Session {
 
   /** Ends the session. If the server answers, the locks are free when it returns. */
   close(): void {
-    if (this.isOpen) this.#ask("end", PATIENCE_MS);
+    if (this.isOpen) this.#send("end", TIMEOUT_MARGIN_MS);
     this.abandon({ message: "the connection was closed" });
   }
 
-  #ask(question: Question, timeoutMs: number): Reply {
+  #send(query: SqlQuery, timeoutMs: number): Reply {
     Atomics.store(this.#replied, 0, 0);
-    this.#port.postMessage(question);
+    this.#port.postMessage(query);
     // The wake-up of the reply before may still come.
     while (Atomics.wait(this.#replied, 0, 0, timeoutMs) === "ok");
     return receiveMessageOnPort(this.#port)?.message ?? { failure: { message: "it doesn't answer" } };

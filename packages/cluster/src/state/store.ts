@@ -11,9 +11,9 @@ export type Store = { readonly session: Session; readonly id: number; readonly l
 export type Change = { readonly frame: Frame; readonly isWhole: boolean; readonly rows: Iterable<Row> };
 
 /** Wait for what takes as long as the store is large. */
-export const LONG_MS = 600_000;
+export const BULK_TIMEOUT_MS = 600_000;
 /** Rows that travel together. */
-const BATCH = { rows: 500, characters: 4_000_000 } as const;
+const BATCH_ROWS = { rows: 500, characters: 4_000_000 } as const;
 /** Deleted rows are remembered for so many commits at least, and at most twice as many. */
 const KEPT_COMMITS = 5_000;
 
@@ -42,7 +42,7 @@ export function markBehind({ session, id }: Store): void {
   );
 }
 
-export function behind(): FatalError {
+export function behindError(): FatalError {
   return new FatalError(
     "DATABASE_BEHIND",
     "PostgreSQL has lost changes that one of your machines has, so it may have come from a backup. Stop all machines, then run quorate migrate --to sqlite --force on the one that worked last.",
@@ -66,9 +66,9 @@ function* readRows({ session, id }: Store, after: number): Iterable<Row> {
     after,
   ]);
   for (;;) {
-    const rows = session.query<Row>(`FETCH ${BATCH.rows} FROM newer`);
+    const rows = session.query<Row>(`FETCH ${BATCH_ROWS.rows} FROM newer`);
     yield* rows;
-    if (rows.length < BATCH.rows) return;
+    if (rows.length < BATCH_ROWS.rows) return;
   }
 }
 
@@ -87,7 +87,7 @@ export function writeCommit(store: Store, from: Position, change: Change, begin:
   const { session, id, leads } = store;
   const { frame, isWhole } = change;
   const next = { version: from.version + 1, stamp: session.id };
-  const batches = batchesOf(change.rows);
+  const batches = toBatches(change.rows);
   const first = batches.next().value ?? [];
   let further = batches.next().value;
   const isTidying = next.version % KEPT_COMMITS === 0;
@@ -114,23 +114,23 @@ export function writeCommit(store: Store, from: Position, change: Change, begin:
   if (moved.length === 0) throw session.abandon({ message: "another process has taken over" });
   for (; further !== undefined; further = batches.next().value)
     session.query(`WITH moved AS (SELECT $1::integer AS id) ${PUT_ROWS}`, [id, next.version, JSON.stringify(further)]);
-  if (isWhole) forget(store, next.version, "true");
-  else if (isTidying) forget(store, next.version - KEPT_COMMITS, "body IS NULL");
+  if (isWhole) pruneRows(store, next.version, "true");
+  else if (isTidying) pruneRows(store, next.version - KEPT_COMMITS, "body IS NULL");
   return next;
 }
 
 /** Removes rows that were written before a version. */
-export function forget({ session, id }: Store, before: number, rows: "true" | "body IS NULL"): void {
+export function pruneRows({ session, id }: Store, before: number, rows: "true" | "body IS NULL"): void {
   session.query("UPDATE quorate.store SET horizon = greatest(horizon, $2) WHERE id = $1", [id, before]);
-  session.query(`DELETE FROM quorate.row WHERE store = $1 AND version < $2 AND ${rows}`, [id, before], LONG_MS);
+  session.query(`DELETE FROM quorate.row WHERE store = $1 AND version < $2 AND ${rows}`, [id, before], BULK_TIMEOUT_MS);
 }
 
-function* batchesOf(rows: Iterable<Row>): Generator<readonly Row[], undefined> {
+function* toBatches(rows: Iterable<Row>): Generator<readonly Row[], undefined> {
   let batch: Row[] = [];
   let characters = 0;
   for (const row of rows) {
     characters += row.body?.length ?? 0;
-    if (batch.push(row) < BATCH.rows && characters < BATCH.characters) continue;
+    if (batch.push(row) < BATCH_ROWS.rows && characters < BATCH_ROWS.characters) continue;
     yield batch;
     [batch, characters] = [[], 0];
   }

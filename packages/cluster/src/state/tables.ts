@@ -19,7 +19,7 @@ type Table = { readonly name: string; readonly keys: readonly string[]; readonly
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 const each = (names: readonly string[], prefix = ""): string[] => names.map((name) => prefix + quoted(name));
 const list = (names: readonly string[], prefix = ""): string => each(names, prefix).join(", ");
-const changesOf = (table: string): string => quoted(`changed_${table}`);
+const getChangesTable = (table: string): string => quoted(`changed_${table}`);
 
 /** Reads and writes a database without knowing its tables. Whoever calls it has begun a transaction. */
 export class Tables {
@@ -63,10 +63,10 @@ export class Tables {
     this.#unwatch();
     this.#watched = this.#tables();
     for (const { name, keys } of this.#watched) {
-      const note = (row: string): string => `INSERT INTO ${changesOf(name)} VALUES (${list(keys, `${row}.`)});`;
+      const note = (row: string): string => `INSERT INTO ${getChangesTable(name)} VALUES (${list(keys, `${row}.`)});`;
       const on = (event: string, body: string): string =>
-        `CREATE TEMP TRIGGER ${changesOf(`${name}_by_${event}`)} AFTER ${event} ON main.${quoted(name)} BEGIN ${body} END;`;
-      this.#db.exec(`CREATE TEMP TABLE ${changesOf(name)} (${list(keys)});
+        `CREATE TEMP TRIGGER ${getChangesTable(`${name}_by_${event}`)} AFTER ${event} ON main.${quoted(name)} BEGIN ${body} END;`;
+      this.#db.exec(`CREATE TEMP TABLE ${getChangesTable(name)} (${list(keys)});
         ${on("INSERT", note("new"))} ${on("UPDATE", note("old") + note("new"))} ${on("DELETE", note("old"))}`);
     }
   }
@@ -75,12 +75,12 @@ export class Tables {
     return this.#changedTables().length > 0;
   }
 
-  /** The rows that changed since {@link forgetChanges}, as they are now. */
+  /** The rows that changed since {@link clearChanges}, as they are now. */
   *changes(): Iterable<Row> {
     for (const { name, keys, columns } of this.#changedTables()) {
       const rows = this.#values(
         [...each(keys, "changed."), ...each(columns, "kept.")],
-        `(SELECT DISTINCT * FROM ${changesOf(name)}) changed
+        `(SELECT DISTINCT * FROM ${getChangesTable(name)}) changed
          LEFT JOIN main.${quoted(name)} kept ON (${list(keys, "kept.")}) = (${list(keys, "changed.")})`,
       );
       for (const values of rows) {
@@ -90,8 +90,8 @@ export class Tables {
     }
   }
 
-  forgetChanges(): void {
-    for (const { name } of this.#changedTables()) this.#statement(`DELETE FROM ${changesOf(name)}`).run();
+  clearChanges(): void {
+    for (const { name } of this.#changedTables()) this.#statement(`DELETE FROM ${getChangesTable(name)}`).run();
   }
 
   *rows(): Iterable<Row> {
@@ -118,7 +118,7 @@ export class Tables {
     for (const trigger of triggers) this.#drop(trigger);
     this.#write(this.#watched, rows, counters);
     for (const { sql } of triggers) this.#db.exec(sql);
-    this.forgetChanges();
+    this.clearChanges();
   }
 
   #write(tables: readonly Table[], rows: Iterable<Row>, counters: string): void {
@@ -154,7 +154,7 @@ export class Tables {
   }
 
   #changedTables(): readonly Table[] {
-    return this.#watched.filter(({ name }) => this.#all(`SELECT 1 FROM ${changesOf(name)} LIMIT 1`).length > 0);
+    return this.#watched.filter(({ name }) => this.#all(`SELECT 1 FROM ${getChangesTable(name)} LIMIT 1`).length > 0);
   }
 
   #definitions(): readonly Definition[] {

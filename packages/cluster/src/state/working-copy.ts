@@ -2,7 +2,7 @@ import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { FatalError } from "@quorate/core";
 import { inTransaction, type OpenDatabaseOptions, openDatabase, StateDatabase } from "@quorate/service";
 import { docsPath } from "../url.ts";
-import { behind, hasPassed, markBehind, readHead, readSince, type Store, writeCommit } from "./store.ts";
+import { behindError, hasPassed, markBehind, readHead, readSince, type Store, writeCommit } from "./store.ts";
 import { type Frame, type Position, Tables } from "./tables.ts";
 
 const isSame = (a: Position, b: Position | undefined): boolean => a.version === b?.version && a.stamp === b.stamp;
@@ -107,7 +107,7 @@ export class WorkingCopy extends StateDatabase {
       const rows = isWhole ? tables.rows() : tables.changes();
       const begin = (): Store => this.#held ?? this.#hold();
       tables.setPosition(writeCommit(store, tables.position() as Position, { frame, rows, isWhole }, begin));
-      tables.forgetChanges();
+      tables.clearChanges();
       this.#held?.session.query("COMMIT");
       this.#held = undefined;
       super.exec("COMMIT");
@@ -126,7 +126,7 @@ export class WorkingCopy extends StateDatabase {
     if (own !== undefined && !hasPassed(store, own)) {
       this.#release();
       markBehind(store);
-      throw behind();
+      throw behindError();
     }
     const { frame, rows, isWhole } = readSince(store, own?.version ?? 0);
     super.exec("PRAGMA foreign_keys = OFF; BEGIN IMMEDIATE");

@@ -12,18 +12,18 @@ import { day, papers, startS, World } from "../testing/world.ts";
 import { type AdminHandlers, serveAdmin } from "./admin.ts";
 import { ImportError } from "./import/run.ts";
 import { auditLog, domainStatus, importRecords, registerSubject } from "./offline.ts";
-import { auditOf, importInto, registerIn, renameIn, summaryOf } from "./operations.ts";
+import { applyImport, applyRegistration, applyRename, readAuditEntries, summarizeState } from "./operations.ts";
 
 /** A world whose agent takes orders. */
 async function served(work: (world: World) => Promise<void>, options: { dataDir?: string } = {}): Promise<void> {
   using world = await World.start(options);
   const { state } = world;
   const handlers: AdminHandlers = {
-    import: (order: Parameters<typeof importInto>[1], signal: AbortSignal) => importInto(state, order, signal),
-    register: (order: Parameters<typeof registerIn>[1]) => registerIn(state, order),
-    rename: (order: Parameters<typeof renameIn>[1]) => renameIn(state, order),
-    audit: (order: Parameters<typeof auditOf>[1]) => auditOf(state, order),
-    status: () => summaryOf(state),
+    import: (order: Parameters<typeof applyImport>[1], signal: AbortSignal) => applyImport(state, order, signal),
+    register: (order: Parameters<typeof applyRegistration>[1]) => applyRegistration(state, order),
+    rename: (order: Parameters<typeof applyRename>[1]) => applyRename(state, order),
+    audit: (order: Parameters<typeof readAuditEntries>[1]) => readAuditEntries(state, order),
+    status: () => summarizeState(state),
   };
   const { dataDir, account } = world;
   const admin = await serveAdmin({ dataDir, account, handlers, now: () => Date.now(), logger: silentLogger });
@@ -83,7 +83,7 @@ describe("a running agent", () => {
       await assert.rejects(importRecords({ ...access, source, mapping: renamed }), { details: { column: "staff" } });
       const status = await domainStatus(access);
       assert.deepEqual([status.subjects, status.enrolled, status.datasets[0]?.records], [3, 1, 3]);
-      assert.deepEqual(status, summaryOf(state));
+      assert.deepEqual(status, summarizeState(state));
       assert.deepEqual(await auditLog({ ...access, reference: "E1" }), []);
     });
   });
@@ -94,7 +94,7 @@ describe("a running agent", () => {
     await served(
       async ({ account, state }) => {
         assert.equal(statSync(join(dataDir, "admin.sock")).mode & 0o777, 0o600);
-        assert.deepEqual(await domainStatus({ dataDir, account }), summaryOf(state));
+        assert.deepEqual(await domainStatus({ dataDir, account }), summarizeState(state));
       },
       { dataDir },
     );

@@ -9,10 +9,10 @@ import { ImportError } from "./import/run.ts";
 import { type SocketPath, shortenSocketPath } from "./socket-path.ts";
 
 /** What a running agent does for whoever holds its key on the same machine. */
-export type AdminOrder = "import" | "register" | "rename" | "audit" | "status";
+export type AdminCommand = "import" | "register" | "rename" | "audit" | "status";
 
 /** Does an order; `parts` comes from the same version of this package. */
-export type AdminHandlers = Readonly<Record<AdminOrder, (parts: never, signal: AbortSignal) => unknown>>;
+export type AdminHandlers = Readonly<Record<AdminCommand, (parts: never, signal: AbortSignal) => unknown>>;
 
 type Reply =
   | { readonly result: unknown }
@@ -25,14 +25,14 @@ type Reply =
       };
     };
 
-const MOST_BODY_BYTES = 1_048_576;
+const MAX_BODY_BYTES = 1_048_576;
 /** How old an order may be, ms. */
-const LIFE_MS = 60_000;
+const MAX_AGE_MS = 60_000;
 
-const socketOf = (dataDir: string): string => join(dataDir, "admin.sock");
+const getSocketPath = (dataDir: string): string => join(dataDir, "admin.sock");
 
 /** Orders carry a mark that only the key makes: to be the same user of the machine is not enough. */
-function markOf(account: KeyAccount, body: Uint8Array): Buffer {
+function computeMac(account: KeyAccount, body: Uint8Array): Buffer {
   return createHmac("sha256", account.deriveSecret("domain-admin")).update(body).digest();
 }
 
@@ -50,7 +50,7 @@ export async function serveAdmin(input: {
   readonly logger: Logger;
 }): Promise<{ close(): Promise<void> } | undefined> {
   const { dataDir, account, handlers, now, logger } = input;
-  const path = socketOf(dataDir);
+  const path = getSocketPath(dataDir);
   let short: SocketPath;
   try {
     if (process.platform === "win32") throw new Error("Windows has no Unix sockets");
@@ -62,23 +62,27 @@ export async function serveAdmin(input: {
   const stop = new AbortController();
   const seen = new Map<string, number>();
 
-  const perform = async (body: Uint8Array, mark: string, left: AbortSignal): Promise<Reply> => {
-    const expected = markOf(account, body);
-    const given = Buffer.from(mark, "hex");
+  const perform = async (body: Uint8Array, mac: string, left: AbortSignal): Promise<Reply> => {
+    const expected = computeMac(account, body);
+    const given = Buffer.from(mac, "hex");
     const refused: Reply = {
       error: { code: "STATE_KEY_WRONG", message: "The command wasn't made with the agent's key, or it's too old." },
     };
     // Before a byte of it is read.
     if (given.length !== expected.length || !timingSafeEqual(given, expected)) return refused;
-    const { order, parts, at } = decodeState(Buffer.from(body).toString()) as {
-      order: AdminOrder;
+    const {
+      order: command,
+      parts,
+      at,
+    } = decodeState(Buffer.from(body).toString()) as {
+      order: AdminCommand;
       parts: never;
       at: number;
     };
-    for (const [earlier, time] of seen) if (time < now() - 2 * LIFE_MS) seen.delete(earlier);
-    if (Math.abs(now() - at) > LIFE_MS || seen.has(mark)) return refused;
-    seen.set(mark, now());
-    return { result: await handlers[order](parts, AbortSignal.any([stop.signal, left])) };
+    for (const [earlier, time] of seen) if (time < now() - 2 * MAX_AGE_MS) seen.delete(earlier);
+    if (Math.abs(now() - at) > MAX_AGE_MS || seen.has(mac)) return refused;
+    seen.set(mac, now());
+    return { result: await handlers[command](parts, AbortSignal.any([stop.signal, left])) };
   };
 
   const server = createServer((incoming, response) => {
@@ -89,7 +93,7 @@ export async function serveAdmin(input: {
     response.on("close", () => left.abort(new Error("the caller left")));
     incoming.on("data", (chunk: Buffer) => {
       size += chunk.length;
-      if (size > MOST_BODY_BYTES) incoming.destroy();
+      if (size > MAX_BODY_BYTES) incoming.destroy();
       else chunks.push(chunk);
     });
     incoming.on("end", () => {
@@ -131,7 +135,7 @@ export async function serveAdmin(input: {
  * Gives an order to the agent that holds a state.
  *
  * @param access Folder and key.
- * @param order What to do.
+ * @param command What to do.
  * @param parts With what.
  * @param otherwise Thrown when no agent listens: something else uses the state.
  * @param signal Ends the wait.
@@ -139,20 +143,20 @@ export async function serveAdmin(input: {
  */
 export async function callAdmin(
   { dataDir, account }: { readonly dataDir: string; readonly account: KeyAccount },
-  order: AdminOrder,
+  command: AdminCommand,
   parts: unknown,
   otherwise: Error,
   signal?: AbortSignal,
 ): Promise<unknown> {
-  if (!existsSync(socketOf(dataDir))) throw otherwise;
-  const body = Buffer.from(encodeState({ order, parts, at: Date.now(), id: crypto.randomUUID() }));
-  const short = shortenSocketPath(socketOf(dataDir));
+  if (!existsSync(getSocketPath(dataDir))) throw otherwise;
+  const body = Buffer.from(encodeState({ order: command, parts, at: Date.now(), id: crypto.randomUUID() }));
+  const short = shortenSocketPath(getSocketPath(dataDir));
   const text = await new Promise<string>((resolve, reject) => {
     const call = request(
       {
         socketPath: short.path,
         method: "POST",
-        headers: { "x-mark": markOf(account, body).toString("hex"), "content-length": body.length },
+        headers: { "x-mark": computeMac(account, body).toString("hex"), "content-length": body.length },
         ...(signal === undefined ? {} : { signal }),
       },
       (response) => {
@@ -171,5 +175,8 @@ export async function callAdmin(
   if ("result" in reply) return reply.result;
   const { code, message, problems, details } = reply.error;
   if (problems !== undefined) throw new ImportError(problems, problems.length);
-  throw new FatalError(code, message, { docsPath: "operate/data-provider.md", ...(details === undefined ? {} : { details }) });
+  throw new FatalError(code, message, {
+    docsPath: "operate/data-provider.md",
+    ...(details === undefined ? {} : { details }),
+  });
 }

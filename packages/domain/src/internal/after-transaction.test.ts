@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { OutboxItem } from "@quorate/service";
-import { moveAfter, type NextMove } from "./after-transaction.ts";
+import { decideNextAction, type NextAction } from "./after-transaction.ts";
 
 const inTime = { finalBlock: 10, isLate: false };
 
@@ -15,13 +15,13 @@ function refused(errorName: string): OutboxItem {
 
 test("a question that a batch skipped is sent again once the block is final", () => {
   const proven = { phase: "proven" } as const;
-  assert.equal(moveAfter(proven, ended("mined", { blockNumber: 10 }), inTime), "send-now");
-  assert.equal(moveAfter(proven, ended("mined", { blockNumber: 11 }), inTime), "wait");
-  assert.equal(moveAfter({ phase: "expiring" }, ended("mined", { blockNumber: 10 }), inTime), "wait");
+  assert.equal(decideNextAction(proven, ended("mined", { blockNumber: 10 }), inTime), "send-now");
+  assert.equal(decideNextAction(proven, ended("mined", { blockNumber: 11 }), inTime), "wait");
+  assert.equal(decideNextAction({ phase: "expiring" }, ended("mined", { blockNumber: 10 }), inTime), "wait");
 });
 
 test("what the market refuses decides what is next, and no bond is given up before its time", () => {
-  const moves: readonly (readonly [cause: string, inTime: NextMove, late: NextMove, expiring: NextMove])[] = [
+  const moves: readonly (readonly [cause: string, inTime: NextAction, late: NextAction, expiring: NextAction])[] = [
     ["QuestionNotPending", "wait", "wait", "wait"],
     ["NullifierUsed", "turn-use", "give-up", "send-later"],
     ["ProofRefused", "prove", "give-up", "send-later"],
@@ -31,11 +31,11 @@ test("what the market refuses decides what is next, and no bond is given up befo
   for (const [cause, ...expected] of moves) {
     const item = refused(cause);
     const found = [
-      moveAfter({ phase: "proven" }, item, inTime),
-      moveAfter({ phase: "proven" }, item, { ...inTime, isLate: true }),
-      moveAfter({ phase: "expiring" }, item, { ...inTime, isLate: true }),
+      decideNextAction({ phase: "proven" }, item, inTime),
+      decideNextAction({ phase: "proven" }, item, { ...inTime, isLate: true }),
+      decideNextAction({ phase: "expiring" }, item, { ...inTime, isLate: true }),
     ];
     assert.deepEqual(found, expected, cause);
   }
-  assert.equal(moveAfter({ phase: "proven" }, ended("broadcast"), { ...inTime, isLate: true }), "wait");
+  assert.equal(decideNextAction({ phase: "proven" }, ended("broadcast"), { ...inTime, isLate: true }), "wait");
 });

@@ -2,7 +2,7 @@ import type { OutboxItem } from "@quorate/service";
 import type { StoredQuestion } from "./questions.ts";
 
 /** What is next for a question whose transaction ended. */
-export type NextMove =
+export type NextAction =
   /** Nothing: it hasn't ended, or an event tells the rest. */
   | "wait"
   /** The same again, at once or after a pause. */
@@ -14,7 +14,7 @@ export type NextMove =
   | "give-up";
 
 /** Why a transaction ended without effect. */
-export function causeOf({ reason }: OutboxItem): string {
+export function getFailureCause({ reason }: OutboxItem): string {
   return reason?.errorName ?? reason?.code ?? "UNKNOWN";
 }
 
@@ -25,18 +25,18 @@ export function causeOf({ reason }: OutboxItem): string {
  * @param item The transaction.
  * @param facts Last final block; whether the time for another answer is over.
  */
-export function moveAfter(
+export function decideNextAction(
   { phase }: Pick<StoredQuestion, "phase">,
   item: OutboxItem,
   { finalBlock, isLate }: { readonly finalBlock: number; readonly isLate: boolean },
-): NextMove {
+): NextAction {
   if (item.status === "mined") {
     // The event is applied when its block is final. Still open after that: a batch skipped it.
     const isFinal = item.blockNumber !== undefined && item.blockNumber <= finalBlock;
     return isFinal && phase === "proven" ? "send-now" : "wait";
   }
   if (item.status !== "reverted" && item.status !== "abandoned") return "wait";
-  const cause = causeOf(item);
+  const cause = getFailureCause(item);
   // Somebody else answered or expired it; the event tells.
   if (cause === "QuestionNotPending") return "wait";
   if (phase === "expiring") return "send-later";

@@ -3,7 +3,7 @@ import { type Address, isQuorateError, type Logger } from "@quorate/core";
 import { type BuiltInputs, buildInputs, type CircuitInputs, type ProofWords, topicOf } from "@quorate/proofs";
 import { encodeAnswer, encodeAnswerBatch, encodeExpire } from "@quorate/sdk";
 import type { Outbox, OutboxItem } from "@quorate/service";
-import { causeOf, moveAfter } from "./after-transaction.ts";
+import { decideNextAction, getFailureCause } from "./after-transaction.ts";
 import type { ChainReader } from "./chain-reader.ts";
 import type { ChainState } from "./chain-state.ts";
 import type { DomainConfig } from "./config.ts";
@@ -62,9 +62,9 @@ export type Answerer = {
 };
 
 /** Most answers of one transaction: each costs 53,000 gas, and a block has to hold them. */
-const MOST_IN_BATCH = 16;
-const FIRST_PAUSE_MS = 1_000;
-const LONGEST_PAUSE_MS = 60_000;
+const MAX_BATCH_SIZE = 16;
+const MIN_BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 60_000;
 
 /**
  * Makes the part of the agent that answers.
@@ -76,12 +76,12 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
   const { chainId, market, provider } = identity;
 
   const pauseOf = ({ failures }: StoredQuestion): number =>
-    ports.nowMs() + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** Math.min(failures, 10));
+    ports.nowMs() + Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(failures, 10));
 
   /** A time that lies further ahead than the longest pause was stored before the clock was set back. */
-  const isRested = ({ retryAt }: StoredQuestion): boolean => {
+  const isRetryDue = ({ retryAt }: StoredQuestion): boolean => {
     const leftMs = retryAt - ports.nowMs();
-    return leftMs <= 0 || leftMs > LONGEST_PAUSE_MS;
+    return leftMs <= 0 || leftMs > MAX_BACKOFF_MS;
   };
 
   /**
@@ -151,7 +151,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
       const found = await reader.nullifier(provider, built.signals[1]).catch(() => "unsure" as const);
       if (found !== "used") return built;
       logger.warn("nullifier_used", { id: question.quoteId });
-      uses.spendOf(question.id);
+      uses.spendReserved(question.id);
     }
   };
 
@@ -163,7 +163,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
       simulate: true,
       ...(question.deadline === undefined ? {} : { validUntil: question.deadline }),
     });
-    questions.carriedBy(question, key);
+    questions.setAnswerTransaction(question, key);
   };
 
   const isLate = ({ deadline }: StoredQuestion): boolean =>
@@ -223,8 +223,8 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
       byVerifier.set(verifier, [...(byVerifier.get(verifier) ?? []), question]);
     }
     for (const group of byVerifier.values()) {
-      for (let start = 0; start < group.length; start += MOST_IN_BATCH)
-        queueTogether(group.slice(start, start + MOST_IN_BATCH));
+      for (let start = 0; start < group.length; start += MAX_BATCH_SIZE)
+        queueTogether(group.slice(start, start + MAX_BATCH_SIZE));
     }
     return waiting.length > 0;
   };
@@ -249,33 +249,33 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
           simulate: true,
           validUntil: Math.max(...deadlines),
         });
-        for (const { question } of together) questions.carriedBy(question, key);
+        for (const { question } of together) questions.setAnswerTransaction(question, key);
       }
     });
     for (const { question } of answers) ports.onStep?.("answer-queued", question);
   };
 
   const follow = (question: StoredQuestion, item: OutboxItem): boolean => {
-    const move = moveAfter(question, item, { finalBlock: chain.finalBlock(), isLate: isLate(question) });
+    const move = decideNextAction(question, item, { finalBlock: chain.finalBlock(), isLate: isLate(question) });
     if (move === "wait") return false;
     if (move === "send-now") questions.failed(question, 0);
     else {
-      const cause = causeOf(item);
+      const cause = getFailureCause(item);
       logger.warn("transaction_failed", { id: question.quoteId, cause, failures: question.failures + 1 });
       questions.failed(question, pauseOf(question));
     }
     switch (move) {
       case "send-now":
       case "send-later":
-        questions.carriedBy(question, undefined);
+        questions.setAnswerTransaction(question, undefined);
         return true;
       case "give-up":
-        giveUp({ ...question, failures: question.failures + 1 }, causeOf(item));
+        giveUp({ ...question, failures: question.failures + 1 }, getFailureCause(item));
         return true;
       case "turn-use": {
         const body = questions.open(question);
         inTransaction(state.db, () => {
-          if (body !== undefined) uses.turn(question.id, budgetOf(body));
+          if (body !== undefined) uses.rotate(question.id, budgetOf(body));
           questions.unproven(question);
         });
         return true;
@@ -295,7 +295,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
       const proveNext = async (): Promise<void> => {
         for (const question of asked) {
           signal.throwIfAborted();
-          if (isRested(question) && (await prove(question, signal))) changed = true;
+          if (isRetryDue(question) && (await prove(question, signal))) changed = true;
         }
       };
       for (const ended of await Promise.allSettled(Array.from({ length: prover.slots?.() ?? 1 }, proveNext)))
@@ -305,7 +305,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
         const item = question.outboxKey === undefined ? undefined : outbox.status(question.outboxKey);
         if (item !== undefined) changed = follow(question, item) || changed;
       }
-      const isDue = (question: StoredQuestion): boolean => question.outboxKey === undefined && isRested(question);
+      const isDue = (question: StoredQuestion): boolean => question.outboxKey === undefined && isRetryDue(question);
       for (const question of questions.inPhase("proven").filter(isDue)) {
         if (question.deadline === undefined || ports.chainNow() <= question.deadline) continue;
         giveUp(question, "TOO_LATE");

@@ -4,11 +4,11 @@ import type { Clock } from "@quorate/core";
 /**
  * How much of a real chain a data provider reads: nothing from before it joined, and little while nothing is at stake.
  */
-export type Attention = {
+export type PollingPolicy = {
   /** Whether final blocks are enough now, and rare polls. */
-  isCalm(): boolean;
+  isIdle(): boolean;
   /** Whether the follower has to be woken: it was told to be calm, and now there is work. True once each time. */
-  isStirred(): boolean;
+  needsWakeup(): boolean;
   /**
    * Seconds until a block is final, while the blocks that were read can't show it.
    *
@@ -20,42 +20,48 @@ export type Attention = {
    *
    * @param sinceMs Local time from which events may concern it, milliseconds since the epoch.
    */
-  joining(sinceMs: number): (head: number) => number;
+  getStartBlock(sinceMs: number): (head: number) => number;
 };
 
 /** Time that the follower has to reach the head after it was woken, milliseconds. */
-const WAKING_MS = 30_000;
+const CATCH_UP_MS = 30_000;
 /** So many times as many blocks as its profile says a chain may have made. */
-const MARGIN = 2;
+const BLOCK_RATE_MARGIN = 2;
 
 /**
- * Makes an {@link Attention}.
+ * Makes an {@link PollingPolicy}.
  *
  * @param chain Its times.
  * @param clock Local time.
  * @param hasWork Whether a late event could cost anything.
  */
-export function createAttention({ blockMs, depth }: ChainProfile, clock: Clock, hasWork: () => boolean): Attention {
+export function createPollingPolicy(
+  { blockMs, depth }: ChainProfile,
+  clock: Clock,
+  hasWork: () => boolean,
+): PollingPolicy {
   let wasCalm = false;
   let wokenAt = Number.NEGATIVE_INFINITY;
   return {
-    isCalm() {
+    isIdle() {
       if (hasWork()) return false;
       wasCalm = true;
       return true;
     },
-    isStirred() {
+    needsWakeup() {
       if (!wasCalm || !hasWork()) return false;
       wasCalm = false;
       wokenAt = clock.now();
       return true;
     },
     finalityS: (confirmations) =>
-      wasCalm || Math.abs(clock.now() - wokenAt) < WAKING_MS ? Math.ceil((confirmations * blockMs) / 1_000) : undefined,
-    joining(sinceMs) {
+      wasCalm || Math.abs(clock.now() - wokenAt) < CATCH_UP_MS
+        ? Math.ceil((confirmations * blockMs) / 1_000)
+        : undefined,
+    getStartBlock(sinceMs) {
       let first: number | undefined;
       return (head) => {
-        first ??= head - MARGIN * (depth + Math.ceil(Math.abs(clock.now() - sinceMs) / blockMs));
+        first ??= head - BLOCK_RATE_MARGIN * (depth + Math.ceil(Math.abs(clock.now() - sinceMs) / blockMs));
         return first;
       };
     },

@@ -12,7 +12,10 @@ const owner = privateKeyToAccount(testHash(7));
 const digest = testHash(8);
 
 /** A node that knows some code and what contracts say; everything else it is asked fails. */
-function node(parts: { code?: Hex; isValid?: boolean; fails?: boolean }): { client: PublicClient; asked: string[] } {
+function fakeEndpoint(parts: { code?: Hex; isValid?: boolean; fails?: boolean }): {
+  client: PublicClient;
+  asked: string[];
+} {
   const asked: string[] = [];
   const client = {
     getCode: async () => {
@@ -31,7 +34,7 @@ function node(parts: { code?: Hex; isValid?: boolean; fails?: boolean }): { clie
 
 describe("a signature of an asker", () => {
   it("of an EOA is judged without asking a node", async () => {
-    const { client, asked } = node({ fails: true });
+    const { client, asked } = fakeEndpoint({ fails: true });
     const signature = await owner.sign({ hash: digest });
     assert.equal(await createChainReader([client], testDomain).isSigned(owner.address, digest, signature), true);
     assert.deepEqual(asked, []);
@@ -46,14 +49,14 @@ describe("a signature of an asker", () => {
       [{ code: "0x60" as Hex, isValid: false }, false],
       [{ code: "0x60" as Hex, isValid: true }, true],
     ] as const) {
-      const { client } = node(parts);
+      const { client } = fakeEndpoint(parts);
       assert.equal(await createChainReader([client], testDomain).isSigned(asker, digest, signature), expected);
       assert.equal(await createChainReader([client], testDomain).isSigned(asker, digest, "0x1234"), expected);
     }
   });
 
   it("is judged by the next node when one is down, and by none when all are", async () => {
-    const [down, up] = [node({ fails: true }), node({ code: "0x60", isValid: true })];
+    const [down, up] = [fakeEndpoint({ fails: true }), fakeEndpoint({ code: "0x60", isValid: true })];
     assert.equal(
       await createChainReader([down.client, up.client], testDomain).isSigned(testAddress(5), digest, "0x"),
       true,

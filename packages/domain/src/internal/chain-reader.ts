@@ -32,7 +32,7 @@ export type Authorization = {
 export type NullifierState = "used" | "free" | "unsure";
 
 /** What an agent without open questions believes of the chain. */
-export type Belief = {
+export type ExpectedState = {
   readonly provider: Address;
   /** Tokens in which the provider has no bond locked. */
   readonly tokens: readonly Address[];
@@ -49,7 +49,7 @@ export type Belief = {
 export type ChainReader = {
   dataset(dataset: Hex): Promise<ChainDataset>;
   /** Whether every node that answers shows all of this at the end of a block. */
-  confirms(belief: Belief, block: number): Promise<boolean>;
+  confirms(expectedState: ExpectedState, block: number): Promise<boolean>;
   /** `EXTCODEHASH` of a verifier; undefined when there is no code. */
   codeHash(verifier: Address): Promise<Hex | undefined>;
   /** Free balance of the provider in the market, base units. */
@@ -68,9 +68,9 @@ export type ChainReader = {
 };
 
 /** How long the others may take once a node has answered, milliseconds. */
-const OTHERS_MS = 1_000;
+const STRAGGLER_TIMEOUT_MS = 1_000;
 /** Longest wait for the first answer, milliseconds. */
-const LONGEST_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 
 /**
  * Reads from several nodes.
@@ -82,19 +82,19 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
   const market = { address: domain.market, abi: queryMarketAbi } as const;
   const poll = createPoll(clients);
   /** What most say; the preferred ones where as many say something else. */
-  const ask = async <T>(question: (client: PublicClient) => Promise<T>): Promise<T> => {
+  const readMajority = async <T>(question: (client: PublicClient) => Promise<T>): Promise<T> => {
     const groups = [...Map.groupBy(await poll(question), (answer) => encodeState(answer)).values()];
     const [most] = groups.reduce((best, group) => (group.length > best.length ? group : best));
     return most as T;
   };
   /** A balance that at least half of the nodes confirm: nothing is promised on the word of one. */
-  const askLeast = async (question: (client: PublicClient) => Promise<bigint>): Promise<bigint> => {
+  const readConfirmedBalance = async (question: (client: PublicClient) => Promise<bigint>): Promise<bigint> => {
     const amounts = (await poll(question)).toSorted(ascending);
     return amounts[Math.ceil(amounts.length / 2) - 1] as bigint;
   };
   return {
     dataset: async (dataset) => {
-      const [provider, graceS, publisher] = await ask((client) =>
+      const [provider, graceS, publisher] = await readMajority((client) =>
         client.readContract({ ...market, functionName: "datasetOf", args: [dataset] }),
       );
       return { provider, graceS, publisher };
@@ -125,22 +125,24 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
       return answers.flat().every((holds) => holds);
     },
     codeHash: async (verifier) => {
-      const code = await ask((client) => client.getCode({ address: verifier }));
+      const code = await readMajority((client) => client.getCode({ address: verifier }));
       return code === undefined || code === "0x" ? undefined : keccak256(code);
     },
     free: (token, owner) =>
-      askLeast(async (client) => {
+      readConfirmedBalance(async (client) => {
         const [free] = await client.readContract({ ...market, functionName: "accountOf", args: [token, owner] });
         return free;
       }),
     authorization: async (provider, agent, token) => {
-      const [maxBond, minWindow, validUntil] = await ask((client) =>
+      const [maxBond, minWindow, validUntil] = await readMajority((client) =>
         client.readContract({ ...market, functionName: "authorizationOf", args: [provider, agent, token] }),
       );
       return { maxBond, minWindow, validUntil };
     },
     reserve: (provider, agent, token) =>
-      ask((client) => client.readContract({ ...market, functionName: "reserveOf", args: [provider, agent, token] })),
+      readMajority((client) =>
+        client.readContract({ ...market, functionName: "reserveOf", args: [provider, agent, token] }),
+      ),
     nullifier: async (provider, nullifier) => {
       const answers = await poll((client) =>
         client.readContract({ ...market, functionName: "isUsed", args: [provider, nullifier] }),
@@ -153,11 +155,11 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
       const signer = await recoverSigner(digest, signature);
       if (signer !== undefined && isAddressEqual(signer, account)) return true;
       // A contract has the last word; a node is asked only then, so that strangers do not make the agent call it.
-      const code = await ask((client) => client.getCode({ address: account }));
+      const code = await readMajority((client) => client.getCode({ address: account }));
       if (code === undefined || code === "0x") return false;
-      return ask((client) => client.verifyHash({ address: account, hash: digest, signature }));
+      return readMajority((client) => client.verifyHash({ address: account, hash: digest, signature }));
     },
-    gasBalance: (account) => askLeast((client) => client.getBalance({ address: account })),
+    gasBalance: (account) => readConfirmedBalance((client) => client.getBalance({ address: account })),
     gasPrice: async () => {
       const prices = (await poll((client) => client.getGasPrice())).toSorted(ascending);
       return prices[Math.floor(prices.length / 2)] as bigint;
@@ -186,11 +188,11 @@ function createPoll(
       answers.set(n, await question(client));
       silent.delete(n);
     });
-    await withTimeout(LONGEST_MS, never, () => Promise.any(asked)).catch((error: unknown) => {
+    await withTimeout(REQUEST_TIMEOUT_MS, never, () => Promise.any(asked)).catch((error: unknown) => {
       throw error instanceof AggregateError ? error.errors.at(-1) : error;
     });
     const awaited = asked.filter((_, n) => !silent.has(n));
-    await withTimeout(OTHERS_MS, never, () => Promise.allSettled(awaited)).catch(() => {});
+    await withTimeout(STRAGGLER_TIMEOUT_MS, never, () => Promise.allSettled(awaited)).catch(() => {});
     return clients.flatMap((_, n) => {
       if (answers.has(n)) return [answers.get(n) as T];
       silent.add(n);
@@ -239,6 +241,6 @@ export function decodeDomainEvent(log: RawLog, provider: Address): DomainEvent |
 }
 
 /** Whether an account is none. */
-export function isNobody(account: Address): boolean {
+export function isZeroAddress(account: Address): boolean {
   return isAddressEqual(account, zeroAddress);
 }

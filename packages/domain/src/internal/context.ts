@@ -1,4 +1,4 @@
-import { type Holdings, openFolder, type StateFolder } from "@quorate/cluster";
+import { openFolder, type StateFolder, type StorageLayout } from "@quorate/cluster";
 import { type Address, FatalError, type Hex, type MarketDomain } from "@quorate/core";
 import { type DatasetDefinition, parseDatasetDefinition } from "@quorate/proofs";
 import type { KeyAccount, StateDatabase } from "@quorate/service";
@@ -25,7 +25,7 @@ const FILE = "domain.db";
  *
  * @param dataDir Folder of the state.
  */
-export function domainHoldings(dataDir: string): Holdings {
+export function getDomainStorage(dataDir: string): StorageLayout {
   return { folder: dataDir, files: [FILE] };
 }
 
@@ -39,7 +39,7 @@ export function domainHoldings(dataDir: string): Holdings {
 export function openState(dataDir: string, account: KeyAccount): State {
   const folder = openFolder(dataDir);
   try {
-    return stateIn(folder, account);
+    return openStateIn(folder, account);
   } catch (error) {
     folder.close();
     throw error;
@@ -47,7 +47,7 @@ export function openState(dataDir: string, account: KeyAccount): State {
 }
 
 /** As {@link openState}, in a folder that this process has taken. */
-export function stateIn(folder: StateFolder, account: KeyAccount): State {
+export function openStateIn(folder: StateFolder, account: KeyAccount): State {
   const db = folder.open(FILE, { migrations });
   const vault = openVault(db, account);
   upgradeState({ db, vault });

@@ -41,44 +41,44 @@ import {
   type SignedQuote,
 } from "@quorate/wire";
 import { keccak256 } from "viem";
-import { type ChainReader, isNobody } from "./chain-reader.ts";
+import { type ChainReader, isZeroAddress } from "./chain-reader.ts";
 import type { DomainConfig, DomainOfferConfig } from "./config.ts";
 import { type Dataset, findDataset, type Identity } from "./context.ts";
-import type { Pledges } from "./pledges.ts";
+import type { Liabilities } from "./pledges.ts";
 import type { Publications } from "./publications.ts";
 import type { Questions } from "./questions.ts";
-import { type Records, recordDataOf } from "./records.ts";
+import { type Records, toRecordData } from "./records.ts";
 import { refusal } from "./refusal.ts";
 import type { StoredSubject, Subjects } from "./subjects.ts";
 import type { Budget, Use, Uses } from "./uses.ts";
 
 /** What the desk decides by. */
-export type DeskPolicy = Pick<DomainConfig, "offers" | "quoteLifeS" | "keyLifeS" | "askers" | "limits">;
+export type QuotePolicy = Pick<DomainConfig, "offers" | "quoteLifeS" | "keyLifeS" | "askers" | "limits">;
 
 /** Who signs keys and quotes. */
-export type DeskSigner = {
+export type QuoteSigner = {
   readonly address: Address;
   // biome-ignore lint/suspicious/noExplicitAny: viem's accounts take a generic typed data definition, which only `any` accepts for both
   signTypedData(typedData: any): Promise<Hex>;
 };
 
-/** Ports of {@link createDesk}. */
-export type DeskPorts = {
+/** Ports of {@link createQuoteService}. */
+export type QuoteServicePorts = {
   readonly identity: Identity;
-  readonly policy: DeskPolicy;
-  readonly signer: DeskSigner;
+  readonly policy: QuotePolicy;
+  readonly signer: QuoteSigner;
   readonly datasets: readonly Dataset[];
   readonly subjects: Subjects;
   readonly records: Records;
   readonly publications: Publications;
   readonly questions: Questions;
   readonly uses: Uses;
-  readonly pledges: Pledges;
+  readonly liabilities: Liabilities;
   readonly reader: Pick<ChainReader, "codeHash" | "nullifier" | "isSigned">;
   /** Seconds that an answer takes at least, from the question on. */
   readonly leastWindowS: () => number;
   /** Seconds for which a superseded root may be asked about, by dataset. */
-  readonly graceOf: (datasetId: number) => number;
+  readonly getGraceS: (datasetId: number) => number;
   /** Unix s: the later of the machine's and the chain's. */
   readonly now: () => number;
   readonly logger: Logger;
@@ -87,7 +87,7 @@ export type DeskPorts = {
 };
 
 /** Gives keys and quotes. */
-export type Desk = {
+export type QuoteService = {
   /** @throws `UNKNOWN_DATASET`, `TOO_MANY_KEYS` */
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey>;
   /** @throws `UNKNOWN_DATASET`, `DOMAIN_BUSY`, and `CANNOT_ANSWER` for everything else, whatever the reason is */
@@ -95,13 +95,13 @@ export type Desk = {
 };
 
 /** A quote that lives shorter is of no use to anybody. */
-const LEAST_QUOTE_LIFE_S = 15;
+const MIN_QUOTE_LIFETIME_S = 15;
 
 /** Indexes whose nullifiers the chain is asked for in one question; the next one goes on where this one stopped. */
-const MOST_LOOKED_UP = 64;
+const MAX_NULLIFIER_LOOKUPS = 64;
 
 const DAY_S = 86_400;
-const SUBJECT_KEY_LIFE_S = 600;
+const SUBJECT_KEY_LIFETIME_S = 600;
 
 /**
  * Makes the desk at which askers get keys and quotes. Whether it quotes depends on consent, policy and the existence of
@@ -109,7 +109,7 @@ const SUBJECT_KEY_LIFE_S = 600;
  *
  * @param ports State, signer, chain.
  */
-export function createDesk(ports: DeskPorts): Desk {
+export function createQuoteService(ports: QuoteServicePorts): QuoteService {
   const {
     identity,
     policy,
@@ -120,7 +120,7 @@ export function createDesk(ports: DeskPorts): Desk {
     publications,
     questions,
     uses,
-    pledges,
+    liabilities: pledges,
     reader,
     logger,
   } = ports;
@@ -130,7 +130,7 @@ export function createDesk(ports: DeskPorts): Desk {
   const mutex = new Mutex();
   const codeHashes = new Map<Address, Hex>();
 
-  const datasetOf = (dataset: Hex): Dataset => {
+  const getDataset = (dataset: Hex): Dataset => {
     const found = datasets.find((candidate) => candidate.dataset === dataset);
     if (found === undefined) throw domainError("UNKNOWN_DATASET", "The provider has no such dataset.");
     return found;
@@ -150,7 +150,7 @@ export function createDesk(ports: DeskPorts): Desk {
     const { mode, allow, deny } = policy.askers;
     if (deny.includes(asker) || (mode === "listed" && !allow.includes(asker)))
       throw refusal("ASKER_REFUSED", "The policy does not serve this asker.");
-    const { open, since } = questions.quotesOf(asker, now - DAY_S);
+    const { open, since } = questions.countQuotes(asker, now - DAY_S);
     if (open >= policy.limits.openQuotesPerAsker)
       throw refusal("ASKER_LIMIT", "The asker has reached their limit of open quotes.");
     if (since >= policy.limits.quotesPerAskerPerDay)
@@ -188,13 +188,13 @@ export function createDesk(ports: DeskPorts): Desk {
       // Kept only where most nodes say so: one that lies must not use up a budget.
       if (found === "used") uses.spend(budget.lane, use.i);
       looked += 1;
-      if (looked === MOST_LOOKED_UP) break;
+      if (looked === MAX_NULLIFIER_LOOKUPS) break;
     }
     throw refusal("BUDGET_SPENT", "All of this record's answers are used or promised.");
   };
 
   /** Everything that depends on a subject's record. Holds the lock: two questions must not take one index. */
-  const quoteFor = async (input: {
+  const createQuote = async (input: {
     readonly message: QuestionMessage;
     readonly dataset: Dataset;
     readonly content: QuestionContent;
@@ -209,7 +209,7 @@ export function createDesk(ports: DeskPorts): Desk {
     const { message, dataset, content, consent, statement, offer, verifierCodeHash, query, subject, now } = input;
     const { keys } = subject;
     if (keys === undefined) throw refusal("SUBJECT_UNKNOWN", "This person hasn't enrolled.");
-    const askable = publications.askable(dataset.id, content.root, now, ports.graceOf(dataset.id));
+    const askable = publications.findQueryable(dataset.id, content.root, now, ports.getGraceS(dataset.id));
     if (askable === undefined)
       throw refusal("ROOT_NOT_ASKABLE", "This version of the data (its root) can't be asked about.");
     const record = records
@@ -223,11 +223,11 @@ export function createDesk(ports: DeskPorts): Desk {
         "The record has been corrected since. The provider doesn't answer from a record it knows is wrong.",
       );
     const expiry = Math.min(now + policy.quoteLifeS, askable.until ?? Number.MAX_SAFE_INTEGER, consent.notAfter);
-    if (expiry < now + LEAST_QUOTE_LIFE_S)
+    if (expiry < now + MIN_QUOTE_LIFETIME_S)
       throw refusal("TOO_LATE", "The root or the consent expires before anyone could use the quote.");
-    const data = recordDataOf(dataset.definition, record.body);
+    const data = toRecordData(dataset.definition, record.body);
     const { topic, validFrom, budget } = record.body;
-    const lane = uses.laneOf(subject.id, topic, validFrom);
+    const lane = uses.getLane(subject.id, topic, validFrom);
     const use = await openUse({ lane, budget, nk: keys.nk, topic, validFrom });
     const path = askable.tree.path(record.slot);
     buildInputs({
@@ -269,7 +269,7 @@ export function createDesk(ports: DeskPorts): Desk {
       quote,
       signature,
       encryptionKey: message.encryptionKey,
-      sealedHash: sealedHashOf(message),
+      sealedHash: hashSealed(message),
       datasetId: dataset.id,
       body: {
         statement,
@@ -297,7 +297,7 @@ export function createDesk(ports: DeskPorts): Desk {
   const judge = async (message: QuestionMessage, dataset: Dataset, now: number): Promise<SignedQuote> => {
     const { asker, encryptionKey } = message;
     const digest = sealedQuestionDigest(
-      { asker, dataset: dataset.dataset, encryptionKey, sealedHash: sealedHashOf(message) },
+      { asker, dataset: dataset.dataset, encryptionKey, sealedHash: hashSealed(message) },
       domain,
     );
     if (!(await reader.isSigned(asker, digest, message.signature)))
@@ -305,12 +305,12 @@ export function createDesk(ports: DeskPorts): Desk {
     const earlier = questions.byEncryptionKey(encryptionKey);
     if (earlier !== undefined) {
       // The answer was lost on its way: the same question gets the same quote.
-      const isSame = earlier.sealedHash === sealedHashOf(message) && earlier.quote.asker === asker;
+      const isSame = earlier.sealedHash === hashSealed(message) && earlier.quote.asker === asker;
       if (isSame && earlier.phase === "quoted" && earlier.quote.expiry > now)
         return { quote: earlier.quote, signature: earlier.signature };
       throw refusal("KEY_USED", "The one-time key was used for a question before.");
     }
-    const privateKey = questions.keyOf(encryptionKey, dataset.id, asker, now);
+    const privateKey = questions.findKey(encryptionKey, dataset.id, asker, now);
     if (privateKey === undefined) throw refusal("KEY_UNKNOWN", "The one-time key is unknown, or expired.");
     checkAsker(asker, now);
     const context = { ...identity, dataset: dataset.dataset, asker };
@@ -324,19 +324,19 @@ export function createDesk(ports: DeskPorts): Desk {
     if (!isCipherFirm(offer.circuit, verifierCodeHash)) {
       throw refusal("VERIFIER_OUTDATED", "The verifier is from the first release. Deploy this version's verifier.");
     }
-    const means = await pledges.look(offer.token);
+    const balances = await pledges.readBalances(offer.token);
     const question = { chainId, market, provider, asker, ...content, statement };
     const query = queryOfQuestion(question);
     // Before anything that depends on a record: without the subject's yes, nobody learns whether there is one.
     verifyConsent({ consent, question, now });
     return mutex.run(async () => {
-      if (questions.knowsQuery(query)) throw refusal("QUERY_KNOWN", "The query was quoted before.");
+      if (questions.hasQuery(query)) throw refusal("QUERY_KNOWN", "The query was quoted before.");
       checkAsker(asker, now);
-      pledges.demand(means, offer);
+      pledges.assertCovered(balances, offer);
       const subject = subjects.byKey(content.subjectKey);
       if (subject === undefined) throw refusal("SUBJECT_UNKNOWN", "This person hasn't enrolled.");
       try {
-        return await quoteFor({
+        return await createQuote({
           message,
           dataset,
           content,
@@ -370,11 +370,11 @@ export function createDesk(ports: DeskPorts): Desk {
 
   return {
     async key({ dataset: wanted, asker }, source) {
-      const dataset = datasetOf(wanted);
+      const dataset = getDataset(wanted);
       const now = ports.now();
       const { openKeys: most, openKeysPerSource: mostOfSource } = policy.limits;
       // Nobody signs for a key. Askers keep theirs for a day, so that subjects have room of their own.
-      const open = questions.openKeys(isNobody(asker) ? "subjects" : "askers", source, now);
+      const open = questions.openKeys(isZeroAddress(asker) ? "subjects" : "askers", source, now);
       if (!hasShare({ most, mostOfSource }, open.all, open.ofSource))
         throw domainError("TOO_MANY_KEYS", "Too many one-time keys are open. Use the ones you have, or wait.");
       const { publicKey, privateKey } = generateEncryptionKeyPair();
@@ -384,7 +384,7 @@ export function createDesk(ports: DeskPorts): Desk {
         dataset: dataset.dataset,
         encryptionKey: publicKey,
         // A subject's message follows at once; a question waits for somebody's consent.
-        expiry: now + (isNobody(asker) ? Math.min(policy.keyLifeS, SUBJECT_KEY_LIFE_S) : policy.keyLifeS),
+        expiry: now + (isZeroAddress(asker) ? Math.min(policy.keyLifeS, SUBJECT_KEY_LIFETIME_S) : policy.keyLifeS),
       };
       const signature = await signer.signTypedData({
         domain: typedDomain(domain),
@@ -397,7 +397,7 @@ export function createDesk(ports: DeskPorts): Desk {
       return { key, signature };
     },
     async question(message) {
-      const dataset = datasetOf(message.dataset);
+      const dataset = getDataset(message.dataset);
       try {
         return await judge(message, dataset, ports.now());
       } catch (error) {
@@ -422,6 +422,6 @@ function isPlaced(tree: { readonly size: number; get(index: number): bigint }, s
   return slot < tree.size && tree.get(slot) === leaf;
 }
 
-function sealedHashOf({ sealed }: QuestionMessage): Hex {
+function hashSealed({ sealed }: QuestionMessage): Hex {
   return keccak256(hex(Buffer.from(sealed, "base64")));
 }

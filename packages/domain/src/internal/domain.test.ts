@@ -29,7 +29,7 @@ function disk({ dataDir }: World): Buffer {
 }
 
 /** Bytes cut into pieces that are too long to be found by chance. */
-function piecesOf(bytes: Uint8Array): readonly Buffer[] {
+function splitIntoChunks(bytes: Uint8Array): readonly Buffer[] {
   const length = 12;
   return Array.from({ length: Math.floor(bytes.length / length) }, (_, n) =>
     Buffer.from(bytes.subarray(n * length, (n + 1) * length)),
@@ -68,7 +68,7 @@ describe("a question", () => {
     using world = await World.start();
     const { quote, k } = await world.quote();
     const row = world.state.db.prepare("SELECT key, body FROM question").get();
-    const pieces = [row?.key, row?.body].flatMap((value) => piecesOf(value as Uint8Array));
+    const pieces = [row?.key, row?.body].flatMap((value) => splitIntoChunks(value as Uint8Array));
     const before = disk(world);
     const found = pieces.filter((piece) => before.includes(piece)).length;
     // Pages of the database cut some of them in two.

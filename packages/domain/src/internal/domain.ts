@@ -11,7 +11,7 @@ import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
 import { type Clock, type Hex, type Logger, Pulse, unixSeconds, untilAborted } from "@quorate/core";
 import { isCipherFirm } from "@quorate/proofs";
 import { encodePublishRoot } from "@quorate/sdk";
-import { emptyLog, limitInfo, type Outbox } from "@quorate/service";
+import { checkpointWal, type Outbox, throttleInfoLogs } from "@quorate/service";
 import type {
   DomainInfo,
   KeyRequest,
@@ -24,35 +24,35 @@ import type {
 } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import { type Answerer, type AnswerStep, createAnswerer, type ProverPort } from "./answerer.ts";
-import { type Attention, createAttention } from "./attention.ts";
-import { type ChainDataset, type ChainReader, isNobody } from "./chain-reader.ts";
+import { createPollingPolicy, type PollingPolicy } from "./attention.ts";
+import { type ChainDataset, type ChainReader, isZeroAddress } from "./chain-reader.ts";
 import { type ChainState, createChainState } from "./chain-state.ts";
 import type { DomainConfig } from "./config.ts";
 import { bindIdentity, type Dataset, findDataset, type Identity, readDatasets } from "./context.ts";
-import { createDesk, type Desk, type DeskSigner } from "./desk.ts";
-import { createPledges } from "./pledges.ts";
+import { createQuoteService, type QuoteService, type QuoteSigner } from "./desk.ts";
+import { createLiabilities } from "./pledges.ts";
 import { createPublications, type Publication, type Publications, type SendRoot } from "./publications.ts";
 import { createQuestions, type QuestionPhase, type Questions } from "./questions.ts";
 import { createRecords, type Records } from "./records.ts";
 import type { State } from "./state.ts";
-import { createSubjectDesk, type SubjectDesk } from "./subject-desk.ts";
+import { createSubjectService, type SubjectService } from "./subject-desk.ts";
 import { createSubjects, type Subjects } from "./subjects.ts";
 import { createUses } from "./uses.ts";
 
 /** Version that an agent tells its clients. */
 const VERSION = "0.2.0";
 /** Pause between looks at open questions while nothing happens, milliseconds. */
-const IDLE_MS = 500;
+const STEP_INTERVAL_MS = 500;
 /** Pause between looks at what the chain says about the datasets, milliseconds. */
 const DATASETS_MS = { local: 30_000, real: 120_000 } as const;
 /** Time between polls while nothing is at stake, milliseconds; longer where one question covers few blocks. */
-const CALM_POLL_MS = { usual: 60_000, dear: 120_000 } as const;
+const IDLE_POLL_MS = { usual: 60_000, costly: 120_000 } as const;
 /** Blocks of one question for logs below which it is dear to follow every block. */
-const DEAR_RANGE = 100;
+const COSTLY_LOG_RANGE = 100;
 /** Pause between collections of what has expired, milliseconds. */
-const COLLECT_MS = 60_000;
+const CLEANUP_MS = 60_000;
 /** Lines of one sort that askers and subjects bring into the log in a minute. */
-const MOST_LINES = 300;
+const MAX_LOG_LINES = 300;
 /** Pause before a publication that came to nothing is sent again, milliseconds. */
 const RESEND_MS = 30_000;
 
@@ -84,7 +84,7 @@ export type DomainPorts = {
   readonly identity: Identity;
   readonly state: State;
   /** The agent's key, or the provider's own. */
-  readonly signer: DeskSigner;
+  readonly signer: QuoteSigner;
   readonly reader: ChainReader;
   readonly outbox: Outbox;
   readonly prover: ProverPort;
@@ -169,10 +169,10 @@ class DomainAgent implements Domain {
   readonly #publications: Publications;
   readonly #questions: Questions;
   readonly #chain: ChainState;
-  readonly #desk: Desk;
-  readonly #subjectDesk: SubjectDesk;
+  readonly #quotes: QuoteService;
+  readonly #subjectService: SubjectService;
   readonly #answerer: Answerer;
-  readonly #attention: Attention | undefined;
+  readonly #polling: PollingPolicy | undefined;
   readonly #pulse = new Pulse();
   readonly #onChain = new Map<number, ChainDataset>();
   #codeHashes: ReadonlyMap<string, Hex> = new Map();
@@ -187,7 +187,7 @@ class DomainAgent implements Domain {
   constructor(ports: DomainPorts) {
     const { config, identity, state, signer, reader, outbox, prover, clock, logger, onStep } = ports;
     this.#ports = ports;
-    this.#attention = config.chain && createAttention(config.chain, clock, () => this.#hasWork());
+    this.#polling = config.chain && createPollingPolicy(config.chain, clock, () => this.#hasWork());
     bindIdentity(state.db, identity);
     this.datasets = readDatasets(state.db);
     for (const { dataset } of config.offers) findDataset(this.datasets, dataset);
@@ -220,12 +220,12 @@ class DomainAgent implements Domain {
       now,
       logger,
     };
-    const desks = { ...shared, logger: limitInfo(logger, MOST_LINES) };
-    this.#desk = createDesk({
+    const desks = { ...shared, logger: throttleInfoLogs(logger, MAX_LOG_LINES) };
+    this.#quotes = createQuoteService({
       ...desks,
       policy: config,
       signer,
-      pledges: createPledges({
+      liabilities: createLiabilities({
         policy: config,
         provider: identity.provider,
         agent: signer.address,
@@ -233,11 +233,11 @@ class DomainAgent implements Domain {
         questions: this.#questions,
       }),
       reader,
-      leastWindowS: () => this.#leastWindowS(),
-      graceOf: (datasetId) => this.#onChain.get(datasetId)?.graceS ?? 0,
+      leastWindowS: () => this.#getMinWindowS(),
+      getGraceS: (datasetId) => this.#onChain.get(datasetId)?.graceS ?? 0,
       onStep,
     });
-    this.#subjectDesk = createSubjectDesk(desks);
+    this.#subjectService = createSubjectService(desks);
     this.#answerer = createAnswerer({
       ...shared,
       policy: config.answer,
@@ -258,10 +258,9 @@ class DomainAgent implements Domain {
   /**
    * A question is answered when it is final. How long that takes, the chain shows by the age of its newest final block.
    */
-  #leastWindowS(): number {
+  #getMinWindowS(): number {
     const { answer, finality } = this.#ports.config;
-    const finalityS =
-      this.#attention?.finalityS(finality.confirmations) ?? this.#chain.finalityS(finality.confirmations);
+    const finalityS = this.#polling?.finalityS(finality.confirmations) ?? this.#chain.finalityS(finality.confirmations);
     return finalityS + Math.ceil(this.#slowestProofMs / 1_000) + answer.reserveS;
   }
 
@@ -293,15 +292,15 @@ class DomainAgent implements Domain {
   }
 
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey> {
-    return this.#desk.key(request, source);
+    return this.#quotes.key(request, source);
   }
 
   question(message: QuestionMessage): Promise<SignedQuote> {
-    return this.#desk.question(message);
+    return this.#quotes.question(message);
   }
 
   async subject(action: SubjectAction, message: SubjectMessage): Promise<SealedReply> {
-    const reply = await this.#subjectDesk.handle(action, message);
+    const reply = await this.#subjectService.handle(action, message);
     if (action === "enrol") this.#pulse.fire();
     return reply;
   }
@@ -334,7 +333,7 @@ class DomainAgent implements Domain {
     const { answered, expired, lapsed } = this.#questions.counts();
     const ended = answered + expired + lapsed;
     // What was overwritten in the database must not live on in its log.
-    if (ended !== this.#ended && emptyLog(this.#ports.state.db)) this.#ended = ended;
+    if (ended !== this.#ended && checkpointWal(this.#ports.state.db)) this.#ended = ended;
     return changed;
   }
 
@@ -342,7 +341,7 @@ class DomainAgent implements Domain {
     const { reader, identity, config, logger } = this.#ports;
     for (const { id, dataset, definition } of this.datasets) {
       const found = await reader.dataset(dataset);
-      if (isNobody(found.provider)) logger.warn("dataset_unregistered", { dataset, name: definition.name });
+      if (isZeroAddress(found.provider)) logger.warn("dataset_unregistered", { dataset, name: definition.name });
       else if (isAddressEqual(found.provider, identity.provider)) this.#onChain.set(id, found);
     }
     const hashes = new Map<string, Hex>();
@@ -360,7 +359,7 @@ class DomainAgent implements Domain {
     this.#questions.dropExpiredKeys(now);
     for (const { id } of this.datasets)
       this.#publications.prune(id, this.#chain.finalTime(), this.#onChain.get(id)?.graceS ?? Number.MAX_SAFE_INTEGER);
-    emptyLog(this.#ports.state.db);
+    checkpointWal(this.#ports.state.db);
   }
 
   status(): DomainStatus {
@@ -381,7 +380,7 @@ class DomainAgent implements Domain {
         follower?.head !== undefined &&
         (follower.caughtUp || (follower.lastError === undefined && follower.cursor?.hash === follower.head.hash)),
       headTime: this.#chain.headTime(),
-      leastWindowS: this.#leastWindowS(),
+      leastWindowS: this.#getMinWindowS(),
       lastPollAt: follower?.lastPollAt,
     };
   }
@@ -401,7 +400,7 @@ class DomainAgent implements Domain {
       confirmations: config.finality.confirmations,
       ...(config.finality.agreement === undefined ? {} : { agreement: config.finality.agreement }),
       pollIntervalMs: config.pollIntervalMs,
-      ...this.#sparsely(snapshot === undefined),
+      ...this.#getFollowerOptions(snapshot === undefined),
       onBatch: (batch) => this.takeBatch(batch),
       clock,
       logger,
@@ -411,7 +410,7 @@ class DomainAgent implements Domain {
       this.#follower.run(signal),
       outbox.run(signal),
       this.#every(config.chain === undefined ? DATASETS_MS.local : DATASETS_MS.real, () => this.refresh(), signal),
-      this.#every(COLLECT_MS, () => this.collect(), signal),
+      this.#every(CLEANUP_MS, () => this.collect(), signal),
       this.#every(Math.max(1_000, config.publish.everyS * 1_000), () => this.publishDue(), signal),
       this.#work(signal),
     ];
@@ -425,23 +424,24 @@ class DomainAgent implements Domain {
     }
   }
 
-  #sparsely(isNew: boolean): Partial<FollowerOptions<unknown>> {
+  #getFollowerOptions(isNew: boolean): Partial<FollowerOptions<unknown>> {
     const { config, sources, clock } = this.#ports;
-    if (this.#attention === undefined || config.chain === undefined) return {};
-    const { isCalm, joining } = this.#attention;
+    if (this.#polling === undefined || config.chain === undefined) return {};
+    const { isIdle: isCalm, getStartBlock: joining } = this.#polling;
     // Roots may have been published before the first start. Nobody can have asked anything.
     const made = this.datasets.flatMap(({ id }) => this.#publications.last(id)?.madeAt ?? []);
     const first = isNew ? joining(1_000 * Math.min(unixSeconds(clock), ...made)) : () => 0;
     const tipBlocks = Math.max(config.finality.confirmations, config.chain.depth);
-    const isDear = (): boolean => sources.some((source) => (source.logRange?.() ?? DEAR_RANGE) < DEAR_RANGE);
+    const isCostly = (): boolean =>
+      sources.some((source) => (source.logRange?.() ?? COSTLY_LOG_RANGE) < COSTLY_LOG_RANGE);
     return {
       sparse: true,
       tipBlocks,
       isCalm,
-      calmPollIntervalMs: () => (isDear() ? CALM_POLL_MS.dear : CALM_POLL_MS.usual),
+      calmPollIntervalMs: () => (isCostly() ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual),
       readFrom: async (head, logRange) => {
         const final = head - tipBlocks;
-        return Math.max(first(head), (await this.#mayLeaveOut(final, logRange)) ? final + 1 : 0);
+        return Math.max(first(head), (await this.#maySkipBlocks(final, logRange)) ? final + 1 : 0);
       },
     };
   }
@@ -450,7 +450,7 @@ class DomainAgent implements Domain {
    * Whether the market's views show that nothing up to a final block concerns this state, in fewer questions than its
    * logs would take. Whatever is quoted or published while they are read can only come in a later block.
    */
-  async #mayLeaveOut(block: number, logRange: number): Promise<boolean> {
+  async #maySkipBlocks(block: number, logRange: number): Promise<boolean> {
     const { config, identity, reader, logger } = this.#ports;
     const cursor = this.#follower?.status().cursor?.number;
     if (cursor === undefined || this.#awaitsEvents()) return false;
@@ -488,14 +488,14 @@ class DomainAgent implements Domain {
     while (!signal.aborted) {
       let changed = false;
       try {
-        if (this.#attention?.isStirred()) this.#follower?.wake();
+        if (this.#polling?.needsWakeup()) this.#follower?.wake();
         changed = await this.step(signal);
         if (this.#ports.config.publish.everyS === 0) this.publishDue();
       } catch (error) {
         if (signal.aborted) return;
         this.#ports.logger.error("step_failed", { error });
       }
-      if (!changed) await this.#pulse.wait(signal, IDLE_MS);
+      if (!changed) await this.#pulse.wait(signal, STEP_INTERVAL_MS);
     }
   }
 
@@ -516,14 +516,14 @@ class DomainAgent implements Domain {
         if (Math.abs(clock.now() - this.#resentAt) < RESEND_MS) continue;
         this.#resentAt = clock.now();
         logger.error("publication_failed", { name: dataset.definition.name, reason: item.reason?.message });
-        this.#publications.sendAgain(dataset.id, this.#sendRoot(dataset));
+        this.#publications.resend(dataset.id, this.#sendRoot(dataset));
       } else if (this.#records.pending(dataset.id) > 0) this.publish(dataset);
       else if (last !== undefined && this.#isUnknown(last, dataset) && !this.#reclaimed.has(dataset.id)) {
         // After a restored backup the chain has a root that this state does not know: nobody could ask. Once only:
         // another agent that publishes for the dataset would answer in kind.
         this.#reclaimed.add(dataset.id);
         logger.warn("root_reclaimed", { name: dataset.definition.name });
-        this.#publications.sendAgain(dataset.id, this.#sendRoot(dataset));
+        this.#publications.resend(dataset.id, this.#sendRoot(dataset));
       }
     }
   }

@@ -54,7 +54,7 @@ async function post(url: string, body: string | Uint8Array<ArrayBuffer>, type = 
 }
 
 const keyRequest = JSON.stringify({ dataset: testHash(1), asker: testAddress(1) });
-const codeOf = ({ body }: Raw): string => (JSON.parse(body) as { error: { code: string } }).error.code;
+const getErrorCode = ({ body }: Raw): string => (JSON.parse(body) as { error: { code: string } }).error.code;
 
 describe("HTTP of a domain provider", () => {
   it("carries a whole question through the client of the wire", async () => {
@@ -113,7 +113,7 @@ describe("HTTP of a domain provider", () => {
       return { status, body, headers: names };
     };
     assert.equal(answers[0]?.status, 403);
-    assert.equal(codeOf(answers[0] as Raw), "CANNOT_ANSWER");
+    assert.equal(getErrorCode(answers[0] as Raw), "CANNOT_ANSWER");
     for (const answer of answers) assert.deepEqual(shape(answer), shape(answers[0] as Raw));
   });
 
@@ -166,7 +166,7 @@ describe("HTTP of a domain provider", () => {
     ];
     for (const [promise, status, code] of cases) {
       const answer = await promise;
-      assert.deepEqual([answer.status, codeOf(answer)], [status, code]);
+      assert.deepEqual([answer.status, getErrorCode(answer)], [status, code]);
     }
   });
 
@@ -182,7 +182,7 @@ describe("HTTP of a domain provider", () => {
       },
     });
     const answer = await post(url + domainRoutes.postKey.path, keyRequest);
-    assert.deepEqual([answer.status, codeOf(answer)], [500, "INTERNAL"]);
+    assert.deepEqual([answer.status, getErrorCode(answer)], [500, "INTERNAL"]);
     assert.doesNotMatch(answer.body, /SECRET/);
     assert.equal(logger.entries.filter(({ event }) => event === "request_failed").length, 1);
   });
@@ -191,14 +191,14 @@ describe("HTTP of a domain provider", () => {
     const full = Object.assign(new Error("database or disk is full"), { errcode: 13 });
     const url = await serve({ key: () => Promise.reject(full) });
     const answer = await post(url + domainRoutes.postKey.path, keyRequest);
-    assert.deepEqual([answer.status, codeOf(answer)], [503, "DOMAIN_BUSY"]);
+    assert.deepEqual([answer.status, getErrorCode(answer)], [503, "DOMAIN_BUSY"]);
   });
 
   it("bounds rates, open keys and work at once", async () => {
     const limited = await serve({}, { limits: { writesPerMinute: 2 } });
     const path = limited + domainRoutes.postKey.path;
     const codes = [];
-    for (let n = 0; n < 3; n += 1) codes.push(codeOf(await post(path, "{}")));
+    for (let n = 0; n < 3; n += 1) codes.push(getErrorCode(await post(path, "{}")));
     assert.deepEqual(codes, ["INVALID_MESSAGE", "INVALID_MESSAGE", "RATE_LIMITED"]);
 
     using world = await World.start({ config: { limits: { openKeysPerSource: 3 } } });
@@ -233,9 +233,9 @@ describe("HTTP of a domain provider", () => {
     const first = post(busy + domainRoutes.postKey.path, keyRequest);
     let second: Raw;
     do second = await post(busy + domainRoutes.postKey.path, "{}");
-    while (codeOf(second) !== "DOMAIN_BUSY");
+    while (getErrorCode(second) !== "DOMAIN_BUSY");
     gate.resolve();
-    assert.equal(codeOf(await first), "UNKNOWN_DATASET");
+    assert.equal(getErrorCode(await first), "UNKNOWN_DATASET");
   });
 
   it("has a place for others while somebody sends slowly, or waits for a refusal", async () => {
@@ -263,17 +263,17 @@ describe("HTTP of a domain provider", () => {
       headers: { "content-type": "application/json" },
       signal: refused.signal,
     });
-    assert.equal(codeOf(await post(path, honest)), "UNKNOWN_DATASET");
+    assert.equal(getErrorCode(await post(path, honest)), "UNKNOWN_DATASET");
     // One more that is not complete, and its address has to finish some first.
     const last = httpRequest(path, { method: "POST", headers });
     last.on("error", () => {});
     last.write("{");
     let code: string;
-    do code = codeOf(await post(path, honest));
+    do code = getErrorCode(await post(path, honest));
     while (code === "UNKNOWN_DATASET");
     assert.equal(code, "RATE_LIMITED");
     for (const request of [...slow, last]) request.destroy();
-    do code = codeOf(await post(path, honest));
+    do code = getErrorCode(await post(path, honest));
     while (code === "RATE_LIMITED");
     assert.equal(code, "UNKNOWN_DATASET");
     refused.abort();
@@ -301,6 +301,6 @@ describe("HTTP of a domain provider", () => {
     request.write("{");
     request.destroy();
     await closed;
-    assert.equal(codeOf(await post(url + domainRoutes.postKey.path, keyRequest)), "UNKNOWN_DATASET");
+    assert.equal(getErrorCode(await post(url + domainRoutes.postKey.path, keyRequest)), "UNKNOWN_DATASET");
   });
 });

@@ -2,9 +2,9 @@ import { randomBytes } from "node:crypto";
 import { isDiskFull, isQuorateError, type Logger } from "@quorate/core";
 import {
   type Call,
-  createBudget,
-  createPlaces,
-  createSourceOf,
+  createConcurrencyLimiter,
+  createRateLimiter,
+  createSourceResolver,
   type ListeningServer,
   limitCalls,
   listenHttp,
@@ -60,7 +60,7 @@ export type HttpPorts = {
 const REFUSED: DomainErrorCode = "CANNOT_ANSWER";
 
 /** Bodies that one address may have under way. */
-const MOST_UNREAD = 16;
+const MAX_PENDING_BODIES = 16;
 
 /** Seconds after which a client may try again, by code. */
 const RETRY_AFTER_S: Partial<Record<DomainErrorCode, number>> = {
@@ -77,7 +77,7 @@ const RETRY_AFTER_S: Partial<Record<DomainErrorCode, number>> = {
 export function createDomainApp(ports: HttpPorts): Express {
   const { config, logger } = ports;
   // Other pseudonyms after each start.
-  const sourceOf = createSourceOf(randomBytes(32));
+  const sourceOf = createSourceResolver(randomBytes(32));
   const app = express();
   app.disable("x-powered-by");
   app.set("etag", false);
@@ -92,8 +92,8 @@ export function createDomainApp(ports: HttpPorts): Express {
 
   const { connections, concurrentRequests } = config.limits;
   // Bodies under way: they are small, and there at once.
-  const bodies = createPlaces({ most: connections, mostOfSource: MOST_UNREAD });
-  const places = createPlaces({ most: concurrentRequests, mostOfSource: concurrentRequests / 4 });
+  const bodies = createConcurrencyLimiter({ most: connections, mostOfSource: MAX_PENDING_BODIES });
+  const places = createConcurrencyLimiter({ most: concurrentRequests, mostOfSource: concurrentRequests / 4 });
   const refusals = createRefusals(config.refusalMs);
   const post = <T>(
     path: string,
@@ -191,7 +191,7 @@ const crossOrigin: RequestHandler = (req, res, next) => {
 };
 
 function limitRates(limits: DomainConfig["limits"], sourceOf: (req: Call) => string): RequestHandler {
-  const [writes, reads] = [createBudget(limits.writesPerMinute), createBudget(limits.readsPerMinute)];
+  const [writes, reads] = [createRateLimiter(limits.writesPerMinute), createRateLimiter(limits.readsPerMinute)];
   return limitCalls(
     ({ method }) => (method === "GET" || method === "HEAD" ? reads : writes),
     sourceOf,

@@ -13,8 +13,8 @@ import {
 import { definitionHash, type Papers, parseDatasetDefinition } from "@quorate/proofs";
 import { encodePublishRoot } from "@quorate/sdk";
 import { type KeyAccount, type Outbox, type OutboxResult, parsePolicy } from "@quorate/service";
-import { type AdminOrder, callAdmin } from "./admin.ts";
-import { createChainReader, isNobody } from "./chain-reader.ts";
+import { type AdminCommand, callAdmin } from "./admin.ts";
+import { createChainReader, isZeroAddress } from "./chain-reader.ts";
 import { parseDomainConfig } from "./config.ts";
 import { bindIdentity, type Dataset, type Identity, openState, readDatasets } from "./context.ts";
 import { type ImportMapping, importMappingSchema } from "./import/mapping.ts";
@@ -22,19 +22,19 @@ import type { ImportSource } from "./import/rows.ts";
 import type { ImportReport } from "./import/run.ts";
 import {
   type AuditLogEntry,
-  auditOf,
-  type ImportOrder,
-  importInto,
+  applyImport,
+  applyRegistration,
+  applyRename,
+  type ImportCommand,
   type RegisteredSubject,
-  type RenameOrder,
-  registerIn,
-  renameIn,
+  type RenameCommand,
+  readAuditEntries,
   type StateSummary,
-  summaryOf,
+  summarizeState,
 } from "./operations.ts";
 import { createPublications, type Publication } from "./publications.ts";
 import { createRecords } from "./records.ts";
-import { accountOf, clientsOf, createDomainOutbox, type RunDomainPorts } from "./run-domain.ts";
+import { createClients, createDomainOutbox, loadAccount, type RunDomainPorts } from "./run-domain.ts";
 import type { State } from "./state.ts";
 
 /**
@@ -60,7 +60,7 @@ async function withOwnState<T>({ dataDir, account }: StateAccess, work: (state: 
 /** Works on the state, or lets the agent that holds it do so. */
 async function withState<T>(
   access: StateAccess,
-  order: AdminOrder,
+  order: AdminCommand,
   parts: unknown,
   work: (state: State) => T | Promise<T>,
   signal?: AbortSignal,
@@ -106,7 +106,7 @@ export async function initDomain(
 
 /** Settings of {@link importRecords}. */
 export type ImportRecordsOptions = StateAccess &
-  Omit<ImportOrder, "mapping"> & {
+  Omit<ImportCommand, "mapping"> & {
     /** Parsed JSON of the mapping, or the text of its file, which may have comments. */
     readonly mapping: unknown;
   };
@@ -125,7 +125,7 @@ export async function importRecords(
 ): Promise<ImportReport> {
   const { dataDir, account, onProgress, ...rest } = options;
   const order = { ...rest, source: absolute(rest.source), mapping: parseImportMapping(rest.mapping) };
-  const work = (state: State): Promise<ImportReport> => importInto(state, { ...order, onProgress }, signal);
+  const work = (state: State): Promise<ImportReport> => applyImport(state, { ...order, onProgress }, signal);
   return withState({ dataDir, account }, "import", order, work, signal);
 }
 
@@ -176,7 +176,7 @@ const WEEK_S = 7 * 86_400;
 export async function registerSubject(options: RegisterSubjectOptions): Promise<RegisteredSubject> {
   const { reference, papers, correct, isNew, codeLifeS = WEEK_S } = options;
   const order = { reference, papers, correct, isNew, codeLifeS };
-  return withState(options, "register", order, (state) => registerIn(state, order));
+  return withState(options, "register", order, (state) => applyRegistration(state, order));
 }
 
 /**
@@ -186,9 +186,9 @@ export async function registerSubject(options: RegisterSubjectOptions): Promise<
  * @param options State, reference, and what it should be.
  * @throws FatalError `SUBJECT_UNKNOWN`, `SUBJECT_SIMILAR`, `SUBJECT_MISSING`, `ALREADY_RUNNING`.
  */
-export async function renameSubject({ reference, to, ...access }: StateAccess & RenameOrder): Promise<void> {
+export async function renameSubject({ reference, to, ...access }: StateAccess & RenameCommand): Promise<void> {
   const order = { reference, to };
-  await withState(access, "rename", order, (state) => renameIn(state, order));
+  await withState(access, "rename", order, (state) => applyRename(state, order));
 }
 
 /**
@@ -205,7 +205,7 @@ export async function auditLog(
 ): Promise<readonly AuditLogEntry[]> {
   const { reference, since = 0, limit = 10_000 } = options;
   const order = { reference, since, limit };
-  return withState(options, "audit", order, (state) => auditOf(state, order));
+  return withState(options, "audit", order, (state) => readAuditEntries(state, order));
 }
 
 /**
@@ -214,7 +214,7 @@ export async function auditLog(
  * @param access State.
  */
 export async function domainStatus(access: StateAccess): Promise<StateSummary> {
-  return withState(access, "status", {}, summaryOf);
+  return withState(access, "status", {}, summarizeState);
 }
 
 /** A root that {@link publishOnce} made. */
@@ -242,14 +242,14 @@ export async function publishOnce(
 ): Promise<readonly PublishedRoot[]> {
   const config = parseDomainConfig(input);
   const { logger = silentLogger, clock = systemClock } = ports;
-  const account = ports.account ?? (await accountOf(config));
+  const account = ports.account ?? (await loadAccount(config));
   const { chainId, market, provider } = config;
   return withOwnState({ dataDir: config.dataDir, account }, async (state) => {
     bindIdentity(state.db, { chainId, market, provider });
     const datasets = readDatasets(state.db);
     const records = createRecords(state);
     const publications = createPublications(state, datasets, records, logger);
-    const clients = clientsOf(config);
+    const clients = createClients(config);
     const reader = createChainReader(clients, { chainId, market });
     const outbox = createDomainOutbox(config, state.db, clients, account, { clock, logger });
     const stop = new AbortController();
@@ -257,7 +257,7 @@ export async function publishOnce(
     try {
       const made: PublishedRoot[] = [];
       for (const dataset of datasets) {
-        await demandRegistered(reader, dataset, provider);
+        await assertRegistered(reader, dataset, provider);
         const send = (key: string, root: bigint): void =>
           void outbox.enqueue({
             key,
@@ -295,7 +295,7 @@ async function finishEarlier(
   const last = publications.last(dataset.id);
   if (last === undefined || last.publishedAt !== undefined) return;
   const status = outbox.status(last.outboxKey)?.status;
-  if (status === "abandoned" || status === "reverted") publications.sendAgain(dataset.id, send);
+  if (status === "abandoned" || status === "reverted") publications.resend(dataset.id, send);
   await mined(outbox, publications.last(dataset.id) ?? last, dataset, signal);
   publications.published(dataset.id, last.root, Math.floor(nowMs / 1000));
 }
@@ -315,13 +315,13 @@ async function mined(
   );
 }
 
-async function demandRegistered(
+async function assertRegistered(
   reader: Pick<ReturnType<typeof createChainReader>, "dataset">,
   { dataset, definition }: Dataset,
   provider: Address,
 ): Promise<void> {
   const { provider: registered } = await reader.dataset(dataset);
-  if (!isNobody(registered)) return;
+  if (!isZeroAddress(registered)) return;
   throw new FatalError(
     "DATASET_NOT_REGISTERED",
     `The dataset "${definition.name}" (${dataset}) is not registered on chain. ${provider} registers it, with the definition's hash and the agent as publisher.`,

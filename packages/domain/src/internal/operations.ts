@@ -3,18 +3,18 @@ import type { Hex } from "@quorate/core";
 import { FatalError, systemClock, unixSeconds } from "@quorate/core";
 import type { DatasetDefinition, Papers } from "@quorate/proofs";
 import { findDataset, readDatasets } from "./context.ts";
-import type { Lull } from "./import/lull.ts";
+import type { MaintenanceWindow } from "./import/lull.ts";
 import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
 import { type ImportReport, type ImportSettings, runImport } from "./import/run.ts";
-import { currentRootOf } from "./publications.ts";
+import { getCurrentRoot } from "./publications.ts";
 import { type AuditEntry, createQuestions, type QuestionPhase } from "./questions.ts";
 import { createRecords } from "./records.ts";
 import type { State } from "./state.ts";
 import { createSubjects } from "./subjects.ts";
 
 /** What is imported, and how. */
-export type ImportOrder = ImportSettings & {
+export type ImportCommand = ImportSettings & {
   /** Id or name; may be left out when there is one only. */
   readonly dataset?: string | undefined;
   readonly source: ImportSource;
@@ -24,12 +24,17 @@ export type ImportOrder = ImportSettings & {
 /**
  * Imports records into an open state.
  *
- * @param order What and how.
+ * @param command What and how.
  * @param signal Ends it; nothing is imported then.
- * @param lull Of the agent that holds the state: a large import waits for it.
+ * @param maintenance Of the agent that holds the state: a large import waits for it.
  */
-export function importInto(state: State, order: ImportOrder, signal: AbortSignal, lull?: Lull): Promise<ImportReport> {
-  const { dataset, ...rest } = order;
+export function applyImport(
+  state: State,
+  command: ImportCommand,
+  signal: AbortSignal,
+  maintenance?: MaintenanceWindow,
+): Promise<ImportReport> {
+  const { dataset, ...rest } = command;
   return runImport(
     {
       state,
@@ -37,14 +42,14 @@ export function importInto(state: State, order: ImportOrder, signal: AbortSignal
       subjects: createSubjects(state),
       records: createRecords(state),
       ...rest,
-      lull,
+      maintenance,
     },
     signal,
   );
 }
 
 /** Who is registered. */
-export type RegisterOrder = {
+export type RegisterCommand = {
   readonly reference: string;
   readonly papers?: Papers | undefined;
   /** Takes other papers than before. */
@@ -73,11 +78,11 @@ export type RegisteredSubject = {
 /**
  * Registers a subject in an open state.
  *
- * @param order Who.
+ * @param command Who.
  */
-export function registerIn(state: State, order: RegisterOrder): RegisteredSubject {
-  const { papers, correct, isNew: isAnother, codeLifeS } = order;
-  const reference = referenceOf(order.reference);
+export function applyRegistration(state: State, command: RegisterCommand): RegisteredSubject {
+  const { papers, correct, isNew: isAnother, codeLifeS } = command;
+  const reference = getReference(command.reference);
   const subjects = createSubjects(state);
   return inTransaction(state.db, () => {
     const near = isAnother === true || subjects.byReference(reference) ? undefined : subjects.near(reference);
@@ -90,22 +95,22 @@ export function registerIn(state: State, order: RegisterOrder): RegisteredSubjec
     const found = subjects.upsert(reference, papers, { correct, respell: correct });
     const { subject, isNew, hasNewPapers } = found;
     if (hasNewPapers) createRecords(state).rekey(readDatasets(state.db), subject);
-    const code = subjects.makeCode(subject.id, unixSeconds(systemClock), codeLifeS);
+    const code = subjects.createCode(subject.id, unixSeconds(systemClock), codeLifeS);
     return { ...code, person: subject.person, isNew, isEnrolled: subject.keys !== undefined };
   });
 }
 
 /** Whose reference was mistyped. */
-export type RenameOrder = { readonly reference: string; readonly to: string };
+export type RenameCommand = { readonly reference: string; readonly to: string };
 
 /**
  * Gives somebody in an open state the right reference. Their records, key and code stay.
  *
- * @param order Who, and how they're called.
+ * @param command Who, and how they're called.
  * @throws FatalError `SUBJECT_UNKNOWN`, `SUBJECT_SIMILAR` if the right one is somebody's.
  */
-export function renameIn(state: State, order: RenameOrder): void {
-  const [reference, to] = [referenceOf(order.reference), referenceOf(order.to)];
+export function applyRename(state: State, command: RenameCommand): void {
+  const [reference, to] = [getReference(command.reference), getReference(command.to)];
   const subjects = createSubjects(state);
   inTransaction(state.db, () => {
     const subject = subjects.byReference(reference);
@@ -123,7 +128,7 @@ export function renameIn(state: State, order: RenameOrder): void {
   });
 }
 
-function referenceOf(typed: string): string {
+function getReference(typed: string): string {
   const reference = typed.trim().normalize("NFC");
   if (reference !== "" && reference.length <= 200) return reference;
   throw new FatalError("SUBJECT_MISSING", "A reference has 1 to 200 characters. Use the one from your records.", {
@@ -132,7 +137,7 @@ function referenceOf(typed: string): string {
 }
 
 /** Which entries of the audit log are wanted. */
-export type AuditOrder = {
+export type AuditCommand = {
   readonly reference?: string | undefined;
   /** Unix s. */
   readonly since: number;
@@ -147,7 +152,7 @@ export type AuditLogEntry = Omit<AuditEntry, "subjectId"> & { readonly reference
  *
  * @param order Which entries.
  */
-export function auditOf(state: State, { reference, since, limit }: AuditOrder): readonly AuditLogEntry[] {
+export function readAuditEntries(state: State, { reference, since, limit }: AuditCommand): readonly AuditLogEntry[] {
   const subjects = createSubjects(state);
   const subject = reference === undefined ? undefined : subjects.byReference(reference);
   if (reference !== undefined && subject === undefined) return [];
@@ -183,7 +188,7 @@ export type StateSummary = {
 };
 
 /** Tells what an open state holds. */
-export function summaryOf(state: State): StateSummary {
+export function summarizeState(state: State): StateSummary {
   const records = createRecords(state);
   const subjects = createSubjects(state);
   return {
@@ -191,7 +196,7 @@ export function summaryOf(state: State): StateSummary {
       dataset,
       name: definition.name,
       definition,
-      root: currentRootOf(state.db, id),
+      root: getCurrentRoot(state.db, id),
       records: records.count(id),
       pending: records.pending(id),
     })),

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
-import { createPledges, type PledgePorts } from "./pledges.ts";
+import { createLiabilities, type LiabilityPorts } from "./pledges.ts";
 
 test("what the provider keeps in reserve covers no bond of its agent's quotes", async () => {
   const [provider, agent, token] = [testAddress(1), testAddress(2), testAddress(3)];
-  const meansOf = async (signer: typeof agent, reserve: bigint): Promise<bigint> => {
-    const pledges = createPledges({
-      policy: { maxLockedBonds: {}, gas: { maxFeePerGasWei: 100n } } as unknown as PledgePorts["policy"],
+  const readBalances = async (signer: typeof agent, reserve: bigint): Promise<bigint> => {
+    const pledges = createLiabilities({
+      policy: { maxLockedBonds: {}, gas: { maxFeePerGasWei: 100n } } as unknown as LiabilityPorts["policy"],
       provider,
       agent: signer,
       reader: {
@@ -16,16 +16,16 @@ test("what the provider keeps in reserve covers no bond of its agent's quotes", 
         gasBalance: async () => 10n ** 18n,
         gasPrice: async () => 1n,
       },
-      questions: { bondsIn: () => ({ promised: 0n, locked: 0n }), openCount: () => 0 },
+      questions: { sumBonds: () => ({ promised: 0n, locked: 0n }), openCount: () => 0 },
     });
-    const means = await pledges.look(token);
-    const demand = (): void => pledges.demand(means, { token, bond: 5_000n });
-    if (means.free >= 5_000n) demand();
+    const balances = await pledges.readBalances(token);
+    const demand = (): void => pledges.assertCovered(balances, { token, bond: 5_000n });
+    if (balances.free >= 5_000n) demand();
     else assert.throws(demand, { code: "BOND_SHORT" });
-    return means.free;
+    return balances.free;
   };
-  assert.equal(await meansOf(agent, 1_000n), 5_000n);
-  assert.equal(await meansOf(agent, 1_001n), 4_999n);
-  assert.equal(await meansOf(agent, 6_001n), 0n);
-  assert.equal(await meansOf(provider, 6_001n), 6_000n, "the provider itself may use all");
+  assert.equal(await readBalances(agent, 1_000n), 5_000n);
+  assert.equal(await readBalances(agent, 1_001n), 4_999n);
+  assert.equal(await readBalances(agent, 6_001n), 0n);
+  assert.equal(await readBalances(provider, 6_001n), 6_000n, "the provider itself may use all");
 });

@@ -6,7 +6,7 @@ import type { Questions } from "./questions.ts";
 import { refusal } from "./refusal.ts";
 
 /** What the chain says of the money with which the provider keeps its word. */
-export type Means = {
+export type Balances = {
   /** Free balance of the provider in a token, base units. */
   readonly free: bigint;
   /** Native balance of the agent, wei. */
@@ -18,8 +18,8 @@ export type Means = {
 /** Gas that is set aside for an answer: what it costs, and the fifth more with which the outbox signs it. */
 const ANSWER_GAS = 360_000n;
 
-/** Ports of {@link createPledges}. */
-export type PledgePorts = {
+/** Ports of {@link createLiabilities}. */
+export type LiabilityPorts = {
   readonly policy: Pick<DomainConfig, "gas" | "maxLockedBonds">;
   readonly provider: Address;
   /** Account that pays for the gas. */
@@ -29,16 +29,16 @@ export type PledgePorts = {
 };
 
 /** Bonds and gas of everything that was promised and is not over. */
-export type Pledges = {
+export type Liabilities = {
   /** Asks the chain what there is. */
-  look(token: Address): Promise<Means>;
+  readBalances(token: Address): Promise<Balances>;
   /**
    * Refuses one more quote when bond or gas are not there for all of them together. Nobody else may quote until it is
    * stored.
    *
    * @throws FatalError `BOND_SHORT`, `BOND_LIMIT`, `GAS_SHORT`, `GAS_PRICE_HIGH`.
    */
-  demand(means: Means, offer: Pick<DomainOfferConfig, "token" | "bond">): void;
+  assertCovered(balances: Balances, offer: Pick<DomainOfferConfig, "token" | "bond">): void;
 };
 
 /**
@@ -46,9 +46,9 @@ export type Pledges = {
  *
  * @param ports Policy, chain, questions.
  */
-export function createPledges({ policy, provider, agent, reader, questions }: PledgePorts): Pledges {
+export function createLiabilities({ policy, provider, agent, reader, questions }: LiabilityPorts): Liabilities {
   return {
-    async look(token) {
+    async readBalances(token) {
       const [free, reserve, gasBalance, gasPrice] = await Promise.all([
         reader.free(token, provider),
         isAddressEqual(agent, provider) ? 0n : reader.reserve(provider, agent, token),
@@ -58,8 +58,8 @@ export function createPledges({ policy, provider, agent, reader, questions }: Pl
       // What lies in the reserve is as good as not there: the market refuses quotes that would touch it.
       return { free: free > reserve ? free - reserve : 0n, gasBalance, gasPrice };
     },
-    demand({ free, gasBalance, gasPrice }, { token, bond }) {
-      const { promised, locked } = questions.bondsIn(token);
+    assertCovered({ free, gasBalance, gasPrice }, { token, bond }) {
+      const { promised, locked } = questions.sumBonds(token);
       if (bond > 0n && free < promised + bond)
         throw refusal("BOND_SHORT", "The provider's available balance doesn't cover the bond for another quote.");
       const most = policy.maxLockedBonds[token];
@@ -68,7 +68,7 @@ export function createPledges({ policy, provider, agent, reader, questions }: Pl
       const { maxFeePerGasWei } = policy.gas;
       if (gasPrice > maxFeePerGasWei)
         throw refusal("GAS_PRICE_HIGH", "Gas costs more than the policy allows, so the provider can't answer now.");
-      if (gasBalance < gasFor(questions.openCount() + 1, gasPrice, maxFeePerGasWei))
+      if (gasBalance < getRequiredGasBalance(questions.openCount() + 1, gasPrice, maxFeePerGasWei))
         throw refusal(
           "GAS_SHORT",
           "The agent's account cannot pay for the answers to all open questions and one more.",
@@ -84,7 +84,7 @@ export function createPledges({ policy, provider, agent, reader, questions }: Pl
  * @param gasPrice Wei.
  * @param cap Highest price that is signed, wei.
  */
-export function gasFor(answers: number, gasPrice: bigint, cap: bigint): bigint {
+export function getRequiredGasBalance(answers: number, gasPrice: bigint, cap: bigint): bigint {
   const price = 2n * gasPrice < cap ? 2n * gasPrice : cap;
   return BigInt(answers) * ANSWER_GAS * price;
 }

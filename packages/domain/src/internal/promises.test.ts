@@ -11,7 +11,7 @@ import { createSubjects } from "./subjects.ts";
 const from = day(startS - 86_400 * 30);
 const until = day(startS + 86_400 * 30);
 const otherPapers = { ...papers, documentNumber: "Y-9", name: "Second Person" };
-const subjectOf = (world: World, secret: number): Subject =>
+const getSubject = (world: World, secret: number): Subject =>
   subjectFromSecret(new Uint8Array(32).fill(secret), world.identity.provider);
 
 /** Registers a second subject with a record like that of the first, and gives its code. */
@@ -53,7 +53,7 @@ describe("a nullifier key", () => {
     const logger = recordingLogger();
     using world = await World.start({ logger });
     const code = await registerSecond(world);
-    const second = subjectOf(world, 99);
+    const second = getSubject(world, 99);
     const unknown = await assertCode(
       world.speak("enrol", { code: "0000-0000-0000-0000", nk: second.nk, papers: otherPapers }, second),
       "CANNOT_ANSWER",
@@ -77,10 +77,10 @@ describe("a nullifier key", () => {
     world.close();
     const { code: renewing } = await world.register("E1");
     await world.open();
-    const renewed = subjectOf(world, 8);
+    const renewed = getSubject(world, 8);
     assert.equal((await world.speak("enrol", { code: renewing, nk: renewed.nk, papers }, renewed)).kind, "enrolled");
     const code = await registerSecond(world);
-    const second = subjectOf(world, 99);
+    const second = getSubject(world, 99);
     const asFirst = { code, nk: world.subject.nk, papers: otherPapers };
     await assertCode(world.speak("enrol", asFirst, second), "CANNOT_ANSWER");
     // Who holds the public key as well is the same person, and is told to make another one.
@@ -95,10 +95,10 @@ describe("a nullifier key", () => {
     const logger = recordingLogger();
     using world = await World.start({ logger });
     await registerSecond(world);
-    const second = subjectOf(world, 99);
+    const second = getSubject(world, 99);
     const subjects = createSubjects(world.state);
     const { id } = subjects.byReference("E2") as { id: number };
-    createRecords(world.state).rekey(world.domain.datasets, subjects.enrol(id, second.publicKey, world.subject.nk));
+    createRecords(world.state).rekey(world.domain.datasets, subjects.enroll(id, second.publicKey, world.subject.nk));
     await world.restart();
     assert.deepEqual(logger.entries.findLast(({ event }) => event === "nullifier_key_shared")?.fields, {
       subjects: [1, 2],
@@ -122,7 +122,7 @@ describe("a nullifier key", () => {
     await world.open();
     const old = await world.speak("enrol", { code, nk: world.subject.nk, papers });
     assert.equal(old.kind === "refused" && old.code, "KEY_TAKEN", "the shared key does not come back");
-    const renewed = subjectOf(world, 8);
+    const renewed = getSubject(world, 8);
     assert.equal((await world.speak("enrol", { code, nk: renewed.nk, papers }, renewed)).kind, "enrolled");
     world.publish();
     assert.deepEqual(createSubjects(world.state).sharing(), []);

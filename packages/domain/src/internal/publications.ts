@@ -29,7 +29,7 @@ export type SendRoot = (outboxKey: string, root: bigint) => void;
  *
  * @param db Database.
  */
-export function currentRootOf(db: State["db"], datasetId: number): bigint | undefined {
+export function getCurrentRoot(db: State["db"], datasetId: number): bigint | undefined {
   const row = db
     .prepare(
       `SELECT root FROM publication WHERE dataset_id = ? AND published_at IS NOT NULL AND superseded_at IS NULL
@@ -48,7 +48,7 @@ export type Publications = {
   /** Roots that the final chain has, that aren't revoked, and whose trees are kept. */
   standing(datasetId: number): readonly { readonly root: bigint; readonly publishedAt: number }[];
   /** Tree of a root that can be asked about at a time: current or in its grace, and not revoked. */
-  askable(datasetId: number, root: bigint, now: number, graceS: number): AskableTree | undefined;
+  findQueryable(datasetId: number, root: bigint, now: number, graceS: number): QueryableTree | undefined;
   /**
    * Puts all changes into a new tree and hands its root over; durable together.
    *
@@ -56,7 +56,7 @@ export type Publications = {
    */
   publish(datasetId: number, now: number, send: SendRoot): Publication | undefined;
   /** Hands the newest root over once more, because its transaction came to nothing or the chain has another one. */
-  sendAgain(datasetId: number, send: SendRoot): void;
+  resend(datasetId: number, send: SendRoot): void;
   /** A root of the dataset was published on the final chain, by whomever. */
   published(datasetId: number, root: bigint, at: number): void;
   /** A root was revoked on the final chain. */
@@ -66,7 +66,7 @@ export type Publications = {
 };
 
 /** A tree that can be asked about. */
-export type AskableTree = {
+export type QueryableTree = {
   readonly tree: RecordTree;
   /** Unix s at which the chain stops taking questions about it; undefined while it is current. */
   readonly until?: number | undefined;
@@ -163,7 +163,7 @@ export function createPublications(
         const { publishedAt, revoked } = read(selectByRoot.get(datasetId, root.toString())) ?? {};
         return publishedAt === undefined || revoked === true ? [] : [{ root, publishedAt }];
       }),
-    askable(datasetId, root, now, graceS) {
+    findQueryable(datasetId, root, now, graceS) {
       const publication = read(selectByRoot.get(datasetId, root.toString()));
       const tree = treesOf(datasetId).byRoot.get(root);
       if (publication?.publishedAt === undefined || publication.revoked || tree === undefined) return undefined;
@@ -202,7 +202,7 @@ export function createPublications(
         return last(datasetId);
       });
     },
-    sendAgain(datasetId, send) {
+    resend(datasetId, send) {
       const publication = last(datasetId);
       const isCurrent = publication?.publishedAt !== undefined && publication.supersededAt === undefined;
       if (publication === undefined || isCurrent) return;

@@ -112,7 +112,7 @@ export type Questions = {
   /** Stores the private half of a one-time key until its expiry. */
   addKey(key: NewKey): void;
   /** Private half of a key that is in force for a dataset and asker. */
-  keyOf(publicKey: Hex, datasetId: number, asker: Address, now: number): Hex | undefined;
+  findKey(publicKey: Hex, datasetId: number, asker: Address, now: number): Hex | undefined;
   dropKey(publicKey: Hex): void;
   /** Keys in force that askers got, or subjects: of everybody and of one source. */
   openKeys(of: "askers" | "subjects", source: string, now: number): { readonly all: number; readonly ofSource: number };
@@ -122,14 +122,14 @@ export type Questions = {
   byEncryptionKey(encryptionKey: Hex): StoredQuestion | undefined;
   byQuoteId(quoteId: Hex): StoredQuestion | undefined;
   /** Whether the query was quoted before. */
-  knowsQuery(query: bigint): boolean;
+  hasQuery(query: bigint): boolean;
   inPhase(phase: QuestionPhase): readonly StoredQuestion[];
   /** Quotes that could be asked before a time only, unix s. */
   quotedBefore(time: number): readonly StoredQuestion[];
   /** Quotes of an asker that may still be asked, and all since a time (unix s). */
-  quotesOf(asker: Address, since: number): { readonly open: number; readonly since: number };
+  countQuotes(asker: Address, since: number): { readonly open: number; readonly since: number };
   /** Sum of the bonds in a token that quotes promise, and of those that questions have locked. */
-  bondsIn(token: Address): { readonly promised: bigint; readonly locked: bigint };
+  sumBonds(token: Address): { readonly promised: bigint; readonly locked: bigint };
   /** Number of questions that may still want an answer. */
   openCount(): number;
   /** What an answer follows from; undefined once erased. */
@@ -139,7 +139,7 @@ export type Questions = {
   /** Forgets a proof that the chain does not take. */
   unproven(question: StoredQuestion): void;
   /** Names the transaction that carries the answer. */
-  carriedBy(question: StoredQuestion, outboxKey: string | undefined): void;
+  setAnswerTransaction(question: StoredQuestion, outboxKey: string | undefined): void;
   /** Names the transaction that gives it up; an earlier reason stays when none is given. */
   expiring(question: StoredQuestion, outboxKey: string, reason: string | undefined): void;
   failed(question: StoredQuestion, retryAt: number): void;
@@ -256,7 +256,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
     addKey({ publicKey, privateKey, datasetId, asker, expiry, source }) {
       insertKey.run(publicKey, datasetId, asker, vault.seal(keyContext(publicKey), privateKey), expiry, source);
     },
-    keyOf(publicKey, datasetId, asker, now) {
+    findKey(publicKey, datasetId, asker, now) {
       const row = selectKey.get(publicKey, datasetId, asker, now);
       return row === undefined ? undefined : vault.open<Hex>(keyContext(publicKey), row.private as Uint8Array);
     },
@@ -311,14 +311,14 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
     },
     byEncryptionKey: (encryptionKey) => read(selectByKey.get(encryptionKey)),
     byQuoteId: (quoteId) => read(selectByQuote.get(quoteId)),
-    knowsQuery: (query) => selectByQuery.get(query.toString()) !== undefined,
+    hasQuery: (query) => selectByQuery.get(query.toString()) !== undefined,
     inPhase: (phase) => selectByPhase.all(phase).map((row) => read(row) as StoredQuestion),
     quotedBefore: (time) => selectQuotedBefore.all(time).map((row) => read(row) as StoredQuestion),
-    quotesOf: (asker, since) => ({
+    countQuotes: (asker, since) => ({
       open: openOf.get(asker)?.n as number,
       since: sinceOf.get(asker, since)?.n as number,
     }),
-    bondsIn(token) {
+    sumBonds(token) {
       const sum = { promised: 0n, locked: 0n };
       for (const { status, bond, n } of selectBonds.all(token))
         sum[status === "quoted" ? "promised" : "locked"] += BigInt(bond as string) * BigInt(n as number);
@@ -337,7 +337,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
     },
     proven: ({ id }, proof) => void setProof.run(encodeState(proof), id),
     unproven: ({ id }) => void dropProof.run(id),
-    carriedBy: ({ id }, outboxKey) => void setOutbox.run(outboxKey ?? null, id),
+    setAnswerTransaction: ({ id }, outboxKey) => void setOutbox.run(outboxKey ?? null, id),
     expiring({ id }, outboxKey, reason) {
       setExpiring.run(outboxKey, id);
       if (reason !== undefined) auditReason.run(reason, id);
@@ -346,7 +346,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
     end({ id }, phase, at, giveBack) {
       overwrite.run(id);
       erase.run(phase, id);
-      if (giveBack) uses.giveBack(id);
+      if (giveBack) uses.release(id);
       auditEnded.run(phase, at, id);
     },
     refused({ subjectId, leaf, query, asker, consentHash, reason, quotedAt }) {

@@ -65,7 +65,7 @@ export type Records = {
  * @param body Stored part.
  * @throws FatalError `STATE_CORRUPT` when the dataset has no such attribute or scorecard.
  */
-export function recordDataOf(definition: DatasetDefinition, body: RecordBody): RecordData {
+export function toRecordData(definition: DatasetDefinition, body: RecordBody): RecordData {
   const { topic, values, validFrom, validUntil, budget } = body;
   const meta = { validFrom, validUntil, budget };
   const [value] = values;
@@ -81,7 +81,7 @@ export function recordDataOf(definition: DatasetDefinition, body: RecordBody): R
  *
  * @param record Whole record.
  */
-export function recordBodyOf(record: RecordData): RecordBody {
+export function toStoredBody(record: RecordData): RecordBody {
   const { validFrom, validUntil, budget } = record;
   return { topic: topicOf(record), values: valuesOf(record), validFrom, validUntil, budget };
 }
@@ -93,12 +93,12 @@ export function recordBodyOf(record: RecordData): RecordBody {
  * @param body Record.
  * @param keys Of its subject; without them there is no leaf.
  */
-export function leafOfBody(
+export function computeLeaf(
   definition: DatasetDefinition,
   body: RecordBody,
   keys: SubjectKeys | undefined,
 ): bigint | undefined {
-  return keys === undefined ? undefined : leafOf(recordDataOf(definition, body), keys);
+  return keys === undefined ? undefined : leafOf(toRecordData(definition, body), keys);
 }
 
 /** Leaf of an empty place. */
@@ -106,7 +106,7 @@ const EMPTY = 0n;
 
 const CAPACITY = TREE_ARITY ** TREE_DEPTH;
 /** Places of a small dataset: in so many, records seldom stand beside each other. */
-const FEWEST_PLACES = 4_096;
+const MIN_SLOTS = 4_096;
 
 /**
  * Records in a state.
@@ -151,10 +151,10 @@ export function createRecords({ db, vault }: State): Records {
    * were they given in the order of the import, it would know whose they are. A fifth of all places is kept free, so
    * that a single record has a choice too.
    */
-  const drawPlaces = (datasetId: number, count: number): number[] => {
+  const drawSlots = (datasetId: number, count: number): number[] => {
     const size = selectSize.get(datasetId)?.size as number;
     const taken = new Set(selectTaken.all(datasetId).map(({ slot }) => slot as number));
-    const wanted = Math.max(FEWEST_PLACES, Math.ceil((taken.size + count) * 1.25));
+    const wanted = Math.max(MIN_SLOTS, Math.ceil((taken.size + count) * 1.25));
     const places = Math.max(size, Math.min(CAPACITY, wanted));
     const free: number[] = [];
     for (let place = 0; place < places; place += 1) if (!taken.has(place)) free.push(place);
@@ -174,7 +174,7 @@ export function createRecords({ db, vault }: State): Records {
 
   return {
     of,
-    add(dataset, subject, body, leaf = leafOfBody(dataset.definition, body, subject.keys)) {
+    add(dataset, subject, body, leaf = computeLeaf(dataset.definition, body, subject.keys)) {
       const id = nextId.get()?.id as number;
       insert.run(id, dataset.id, subject.id, vault.seal(context(id), body), text(leaf));
       return id;
@@ -186,12 +186,12 @@ export function createRecords({ db, vault }: State): Records {
         return;
       }
       const ended = { ...body, validUntil };
-      setBody.run(vault.seal(context(id), ended), text(leafOfBody(dataset.definition, ended, subject.keys)), id);
+      setBody.run(vault.seal(context(id), ended), text(computeLeaf(dataset.definition, ended, subject.keys)), id);
     },
     rekey(datasets, subject) {
       for (const dataset of datasets) {
         for (const { id, body, leaf } of of(subject.id, dataset.id)) {
-          if (leaf !== EMPTY) setLeaf.run(text(leafOfBody(dataset.definition, body, subject.keys)), id);
+          if (leaf !== EMPTY) setLeaf.run(text(computeLeaf(dataset.definition, body, subject.keys)), id);
         }
       }
     },
@@ -208,7 +208,7 @@ export function createRecords({ db, vault }: State): Records {
         // Taken out before it ever came in.
         .filter(({ slot, after }) => slot !== null || after !== EMPTY);
       const added = pending.filter(({ slot }) => slot === null).length;
-      const places = added === 0 ? [] : drawPlaces(datasetId, added);
+      const places = added === 0 ? [] : drawSlots(datasetId, added);
       return pending.map(({ id, slot: own, before, after }) => {
         const slot = own ?? (places.pop() as number);
         setPlace.run(slot, id);

@@ -18,25 +18,25 @@ import { serveAdmin } from "./admin.ts";
 import type { ProverPort } from "./answerer.ts";
 import { type ChainReader, createChainReader } from "./chain-reader.ts";
 import { type DomainConfig, domainConfigError, parseDomainConfig } from "./config.ts";
-import { stateIn } from "./context.ts";
+import { openStateIn } from "./context.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
 import { createDomainApp, listen } from "./http.ts";
-import { createLull } from "./import/lull.ts";
+import { createMaintenanceWindow } from "./import/lull.ts";
 import { registerDomainMetrics } from "./metrics.ts";
 import {
-  type AuditOrder,
-  auditOf,
-  type ImportOrder,
-  importInto,
-  type RegisterOrder,
-  type RenameOrder,
-  registerIn,
-  renameIn,
-  summaryOf,
+  type AuditCommand,
+  applyImport,
+  applyRegistration,
+  applyRename,
+  type ImportCommand,
+  type RegisterCommand,
+  type RenameCommand,
+  readAuditEntries,
+  summarizeState,
 } from "./operations.ts";
-import { gasFor } from "./pledges.ts";
+import { getRequiredGasBalance } from "./pledges.ts";
 import { assertProfile } from "./profile.ts";
-import { provesOn } from "./workers.ts";
+import { createWorkerProver } from "./workers.ts";
 
 /** What may stand in for what {@link runDomain} makes itself. */
 export type RunDomainPorts = {
@@ -59,7 +59,7 @@ export type RunDomainPorts = {
 };
 
 /** Clients of the endpoints, each at the pace that it takes. */
-export function clientsOf({ rpcUrls, rpcLimits: limits }: DomainConfig): readonly PublicClient[] {
+export function createClients({ rpcUrls, rpcLimits: limits }: DomainConfig): readonly PublicClient[] {
   return rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
 }
 
@@ -83,7 +83,7 @@ export async function runDomain(input: unknown, signal: AbortSignal, ports: RunD
   const settings = parseDomainConfig(input);
   await assertProfile(settings);
   const { logger = silentLogger, onStandby } = ports;
-  const account = ports.account ?? (await accountOf(settings));
+  const account = ports.account ?? (await loadAccount(settings));
   const prover = ports.prover ?? (await createProver({ ...settings.prover, logger }));
   // A process that ends does not count as a reason for Node to wait.
   const awake = setInterval(() => {}, 60_000);
@@ -106,15 +106,15 @@ async function lead(
   const stop = new AbortController();
   const inner = AbortSignal.any([signal, stop.signal]);
   try {
-    const state = stateIn(ports.folder, account);
+    const state = openStateIn(ports.folder, account);
     let { prover } = ports;
     if (settings.workers !== undefined) {
       const workers = await connectWorkers({ url: settings.workers, logger });
       closers.push(() => workers.close());
       watchWorkers(workers, metrics);
-      prover = provesOn(workers, prover, logger);
+      prover = createWorkerProver(workers, prover, logger);
     }
-    const clients = clientsOf(settings);
+    const clients = createClients(settings);
     const sources = settings.rpcUrls.map((url) => viemBlockSource(url, { limits }));
     const { chain, pollIntervalMs } = await rhythmOf(chainId, sources, settings.pollIntervalMs, inner);
     const config = { ...settings, chain, pollIntervalMs };
@@ -140,16 +140,16 @@ async function lead(
     });
     const meters = registerDomainMetrics(metrics, () => domain.status());
     const imports = new Mutex();
-    const lull = createLull(domain, state, logger);
+    const maintenance = createMaintenanceWindow(domain, state, logger);
     const admin = await serveAdmin({
       dataDir: config.dataDir,
       account,
       handlers: {
-        import: (order: ImportOrder, ended) => imports.run(() => importInto(state, order, ended, lull)),
-        register: (order: RegisterOrder) => registerIn(state, order),
-        rename: (order: RenameOrder) => renameIn(state, order),
-        audit: (order: AuditOrder) => auditOf(state, order),
-        status: () => summaryOf(state),
+        import: (order: ImportCommand, ended) => imports.run(() => applyImport(state, order, ended, maintenance)),
+        register: (order: RegisterCommand) => applyRegistration(state, order),
+        rename: (order: RenameCommand) => applyRename(state, order),
+        audit: (order: AuditCommand) => readAuditEntries(state, order),
+        status: () => summarizeState(state),
       },
       now: () => clock.now(),
       logger,
@@ -167,7 +167,7 @@ async function lead(
         config,
         info: () => domain.info(),
         key: (request, source) => domain.key(request, source),
-        question: lull.question,
+        question: maintenance.question,
         subject: (action, message) => domain.subject(action, message),
         logger,
         onRequest: (route, status, seconds) => meters.request(route, status, seconds),
@@ -246,7 +246,7 @@ export function createDomainOutbox(
  * @param config Configuration with a keystore.
  * @throws FatalError `DOMAIN_CONFIG` without one, and what `loadKeystore` throws.
  */
-export async function accountOf({ keystore }: DomainConfig): Promise<KeyAccount> {
+export async function loadAccount({ keystore }: DomainConfig): Promise<KeyAccount> {
   if (keystore !== undefined) return loadKeystore(keystore.file, keystore.passphrase);
   throw domainConfigError("It has no key. Name its keystore file and passphrase.");
 }
@@ -324,7 +324,7 @@ function readyChecks(
     gas: async () => {
       const [balance, price] = await Promise.all([reader.gasBalance(address), reader.gasPrice()]);
       const { quoted, asked, proven, expiring } = domain.status().questions;
-      const needed = gasFor(quoted + asked + proven + expiring + 1, price, gas.maxFeePerGasWei);
+      const needed = getRequiredGasBalance(quoted + asked + proven + expiring + 1, price, gas.maxFeePerGasWei);
       funds.gas(balance, needed);
       const money = (wei: bigint): string => formatGasMoney(chainId, wei);
       const detail = `${money(balance)}, and the open questions and one more need ${money(needed)}`;

@@ -20,14 +20,14 @@ import { zeroAddress } from "viem";
 import type { Dataset, Identity } from "./context.ts";
 import type { Publications } from "./publications.ts";
 import type { Questions } from "./questions.ts";
-import { type Records, recordDataOf, type StoredRecord } from "./records.ts";
+import { type Records, type StoredRecord, toRecordData } from "./records.ts";
 import { refusal } from "./refusal.ts";
 import type { State } from "./state.ts";
-import { differenceWords, differingParts, type StoredSubject, type Subjects } from "./subjects.ts";
+import { describeDifference, differingParts, type StoredSubject, type Subjects } from "./subjects.ts";
 import type { Uses } from "./uses.ts";
 
-/** Ports of {@link createSubjectDesk}. */
-export type SubjectDeskPorts = {
+/** Ports of {@link createSubjectService}. */
+export type SubjectServicePorts = {
   readonly identity: Identity;
   readonly state: State;
   readonly datasets: readonly Dataset[];
@@ -42,7 +42,7 @@ export type SubjectDeskPorts = {
 };
 
 /** Speaks with subjects. */
-export type SubjectDesk = {
+export type SubjectService = {
   /** @throws `UNKNOWN_DATASET`; `CANNOT_ANSWER` for everybody who does not prove to be a subject */
   handle(action: SubjectAction, message: SubjectMessage): Promise<SealedReply>;
 };
@@ -54,7 +54,7 @@ const NK_BITS = 250n;
  *
  * @param ports State.
  */
-export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
+export function createSubjectService(ports: SubjectServicePorts): SubjectService {
   const { identity, state, datasets, subjects, records, publications, questions, uses, logger } = ports;
 
   const enrol = (request: SubjectRequest, now: number): SubjectReply | FatalError => {
@@ -69,7 +69,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
     if (code === undefined || found === undefined || (found.isUsed && known === undefined))
       throw refusal("CODE_UNKNOWN", "The code is unknown, used, or expired.");
     const { subject } = found;
-    const problem = problemOf(subject, papers);
+    const problem = describeMismatch(subject, papers);
     if (problem !== undefined) {
       if (!problem.isGuess) return refused("PAPERS_DIFFER", problem.message);
       const left = subjects.failCode(code);
@@ -79,7 +79,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
           : `The code takes ${left} more ${left === 1 ? "try" : "tries"}`;
       return refused("PAPERS_DIFFER", `${problem.message} ${next}.`);
     }
-    const claim = subjects.claimOf(subject.id, subjectKey, nk);
+    const claim = subjects.checkKeyClaim(subject.id, subjectKey, nk);
     if (claim === "bound" || found.isUsed)
       return refused("KEY_TAKEN", "This key is already linked to other records of yours. Enroll with a different key.");
     if (claim === "foreign") {
@@ -93,7 +93,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
       );
     }
     const done = inTransaction(state.db, () => {
-      const changed = subjects.enrol(subject.id, subjectKey, nk, papers);
+      const changed = subjects.enroll(subject.id, subjectKey, nk, papers);
       records.rekey(datasets, changed);
       return changed;
     });
@@ -103,7 +103,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
 
   const show = (dataset: Dataset, subject: StoredSubject): SubjectReply => {
     const root = publications.current(dataset.id)?.root;
-    const tree = root === undefined ? undefined : publications.askable(dataset.id, root, ports.now(), 0)?.tree;
+    const tree = root === undefined ? undefined : publications.findQueryable(dataset.id, root, ports.now(), 0)?.tree;
     const pathOf = ({ slot, leaf }: StoredRecord): ReturnType<NonNullable<typeof tree>["path"]> | undefined =>
       tree !== undefined && slot !== undefined && slot < tree.size && tree.get(slot) === leaf
         ? tree.path(slot)
@@ -118,7 +118,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
       ...(subject.papers === undefined ? {} : { papers: subject.papers }),
       ...(root === undefined ? {} : { root }),
       records: shown.map((record) => {
-        const data = recordDataOf(dataset.definition, record.body);
+        const data = toRecordData(dataset.definition, record.body);
         const { topic, values, validFrom, validUntil, budget } = record.body;
         const path = pathOf(record);
         return {
@@ -129,7 +129,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
           validFrom,
           validUntil,
           budget,
-          used: Math.min(uses.count(uses.laneOf(subject.id, topic, validFrom)), 65_535),
+          used: Math.min(uses.count(uses.getLane(subject.id, topic, validFrom)), 65_535),
           leaf: record.leaf as bigint,
           ...(path === undefined ? {} : { path }),
         };
@@ -151,7 +151,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
     const now = ports.now();
     const { encryptionKey } = message;
     const context: QueryContext = { ...identity, dataset: dataset.dataset, asker: zeroAddress };
-    const privateKey = questions.keyOf(encryptionKey, dataset.id, zeroAddress, now);
+    const privateKey = questions.findKey(encryptionKey, dataset.id, zeroAddress, now);
     if (privateKey === undefined) throw refusal("KEY_UNKNOWN", "The one-time key is unknown, or expired.");
     const request = await openSubjectRequest(message.sealed, privateKey, context);
     const { signature, ...draft } = request;
@@ -160,7 +160,7 @@ export function createSubjectDesk(ports: SubjectDeskPorts): SubjectDesk {
     if (!verifySignature(request.subjectKey, subjectRequestHash(draft, encryptionKey, context), signature))
       throw refusal("SIGNATURE_INVALID", "The message isn't signed with the person's key.");
     // Whoever waited for the key to open meanwhile finds it used: one key, one message.
-    if (questions.keyOf(encryptionKey, dataset.id, zeroAddress, now) === undefined)
+    if (questions.findKey(encryptionKey, dataset.id, zeroAddress, now) === undefined)
       throw refusal("KEY_USED", "The one-time key was used before.");
     const reply = inTransaction(state.db, () => {
       const made = answer(request, dataset, now);
@@ -196,7 +196,7 @@ function refused(code: string, message: string): SubjectReply {
 }
 
 /** Why the papers of somebody with a good code are not the subject's. What can't be anybody's papers is no guess. */
-function problemOf(
+function describeMismatch(
   { person, papers: known }: StoredSubject,
   papers: Papers | undefined,
 ): { readonly message: string; readonly isGuess: boolean } | undefined {
@@ -220,7 +220,7 @@ function problemOf(
   const differing = known && differingParts(known, papers);
   if (differing?.length === 0) return undefined;
   return {
-    message: `${differenceWords(differing)} not what the provider saw. Correct it, or ask the provider.`,
+    message: `${describeDifference(differing)} not what the provider saw. Correct it, or ask the provider.`,
     isGuess: true,
   };
 }

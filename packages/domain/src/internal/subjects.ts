@@ -42,7 +42,7 @@ export type SubjectKeys = {
 };
 
 /** A code with which somebody shows that it is the subject. */
-export type EnrolmentCode = {
+export type EnrollmentCode = {
   readonly code: string;
   /** Unix s. */
   readonly expiry: number;
@@ -95,7 +95,7 @@ export type Subjects = {
   /** Gives a subject another reference, which has to be free. */
   rename(subject: StoredSubject, reference: string): void;
   /** Makes a code, good once; earlier codes of the subject are void. */
-  makeCode(subjectId: number, now: number, lifeS: number): EnrolmentCode;
+  createCode(subjectId: number, now: number, lifeS: number): EnrollmentCode;
   /** Subject of a code that has not expired, and whether it enrolled with it. */
   byCode(code: string, now: number): { readonly subject: StoredSubject; readonly isUsed: boolean } | undefined;
   /**
@@ -107,13 +107,13 @@ export type Subjects = {
   /** Makes a code void. */
   dropCode(code: string): void;
   /** Whose the keys are that somebody with a good code of a subject brings. */
-  claimOf(subjectId: number, publicKey: PublicKey, nk: bigint): KeyClaim;
+  checkKeyClaim(subjectId: number, publicKey: PublicKey, nk: bigint): KeyClaim;
   /**
    * Gives a subject its keys, which have to be free, and uses up its codes.
    *
    * @returns The subject with its keys.
    */
-  enrol(subjectId: number, publicKey: PublicKey, nk: bigint, papers?: Papers): StoredSubject;
+  enroll(subjectId: number, publicKey: PublicKey, nk: bigint, papers?: Papers): StoredSubject;
   /** Those who had enrolled and whose papers are those of somebody else since: each needs a code. */
   cutOff(): readonly StoredSubject[];
   /** Groups of subjects who have one nullifier key, from a state of an earlier version. */
@@ -126,9 +126,9 @@ type Body = Omit<StoredSubject, "id">;
 /** Letters and digits that nobody confuses (Crockford's base 32). */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 /** 80 bits: nobody guesses one in its life. */
-const CODE_LETTERS = 16;
+const CODE_LENGTH = 16;
 /** Failures after which a code is void. */
-const MOST_FAILURES = 5;
+const MAX_FAILURES = 5;
 
 /**
  * Subjects in a state.
@@ -175,7 +175,7 @@ export function createSubjects({ db, vault }: State): Subjects {
       ? undefined
       : { id: row.id as number, ...vault.open<Body>(context(row.id as number), row.body as Uint8Array) };
   const { keyTag, nkTag } = keyTags(vault);
-  const nearTag = (reference: string): Uint8Array => nearTagOf(vault, reference);
+  const nearTag = (reference: string): Uint8Array => getFuzzyTag(vault, reference);
   const codeTag = (code: string): Uint8Array => vault.tag("code", code.toUpperCase().replaceAll("-", ""));
   const demand = (id: number): StoredSubject => {
     const subject = read(byId.get(id));
@@ -189,7 +189,7 @@ export function createSubjects({ db, vault }: State): Subjects {
   };
 
   /** Keys that go on because the papers are those of whoever had enrolled with them again. */
-  const keysOfOld = ({ id, keys, former }: StoredSubject, papers: Papers): SubjectKeys | undefined => {
+  const restoreFormerKeys = ({ id, keys, former }: StoredSubject, papers: Papers): SubjectKeys | undefined => {
     if (keys !== undefined || former === undefined) return undefined;
     const isBack =
       former.papers === undefined
@@ -233,16 +233,16 @@ export function createSubjects({ db, vault }: State): Subjects {
       if (hasNewPapers && !correct)
         throw new FatalError(
           "PAPERS_DIFFER",
-          `${differenceWords(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct (in code: the mode or option \`correct\`).`,
+          `${describeDifference(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct (in code: the mode or option \`correct\`).`,
           { docsPath: "operate/data-provider.md#subjects" },
         );
       const isKnown = differing !== undefined && differing.length <= 1;
       const { id, keys } = existing;
-      const old = keysOfOld(existing, papers);
+      const old = restoreFormerKeys(existing, papers);
       if (correct === "samePerson" && !isKnown && old === undefined && existing.person !== NOBODY)
         throw new FatalError(
           "PAPERS_DIFFER",
-          `"${reference}" would become somebody else: ${differenceWords(differing).replace(/^./, (letter) => letter.toLowerCase())} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference (in code: \`newPapers\`). To store the others meanwhile, use --leave-out.`,
+          `"${reference}" would become somebody else: ${describeDifference(differing).replace(/^./, (letter) => letter.toLowerCase())} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference (in code: \`newPapers\`). To store the others meanwhile, use --leave-out.`,
           { docsPath: "operate/data-provider.md#import" },
         );
       const isCutOff =
@@ -259,15 +259,15 @@ export function createSubjects({ db, vault }: State): Subjects {
       };
       write(subject);
       if (hasNewPapers && (!isKnown || old !== undefined)) dropCodes.run(id);
-      const changes = existing.person === NOBODY ? [] : (differing ?? (Object.keys(partWords) as PapersPart[]));
+      const changes = existing.person === NOBODY ? [] : (differing ?? (Object.keys(partLabels) as PapersPart[]));
       return { subject, isNew: false, hasNewPapers, isCutOff, changes };
     },
     rename(subject, reference) {
       write({ ...subject, reference });
       setReference.run(vault.tag("reference", reference), nearTag(reference), subject.id);
     },
-    makeCode(subjectId, now, lifeS) {
-      const letters = Array.from(randomBytes(CODE_LETTERS), (byte) => ALPHABET[byte & 31]).join("");
+    createCode(subjectId, now, lifeS) {
+      const letters = Array.from(randomBytes(CODE_LENGTH), (byte) => ALPHABET[byte & 31]).join("");
       dropCodes.run(subjectId);
       insertCode.run(codeTag(letters), subjectId, now + lifeS);
       return { code: letters.replace(/(.{4})(?=.)/g, "$1-"), expiry: now + lifeS };
@@ -278,17 +278,17 @@ export function createSubjects({ db, vault }: State): Subjects {
       return { subject: demand(row.subject_id as number), isUsed: row.used === 1 };
     },
     failCode(code) {
-      const failures = (failCode.get(codeTag(code))?.failures as number | undefined) ?? MOST_FAILURES;
-      voidCode.run(codeTag(code), MOST_FAILURES);
-      return MOST_FAILURES - failures;
+      const failures = (failCode.get(codeTag(code))?.failures as number | undefined) ?? MAX_FAILURES;
+      voidCode.run(codeTag(code), MAX_FAILURES);
+      return MAX_FAILURES - failures;
     },
     dropCode: (code) => void dropCode.run(codeTag(code)),
-    claimOf(subjectId, publicKey, nk) {
+    checkKeyClaim(subjectId, publicKey, nk) {
       if (othersWith.get(keyTag(publicKey), subjectId) !== undefined) return "bound";
       if (othersWith.get(nkTag(nk), subjectId) === undefined) return "free";
       return holds.get(nkTag(nk), subjectId) === undefined ? "foreign" : "bound";
     },
-    enrol(subjectId, publicKey, nk, papers) {
+    enroll(subjectId, publicKey, nk, papers) {
       const { id, former: _, ...body } = demand(subjectId);
       const keys = { publicKey, nk, subjectId: subjectIdOf(publicKey, body.person) };
       const isOpening = papers !== undefined && personOf(papers) === body.person;
@@ -325,7 +325,7 @@ export function differingParts(one: Papers, other: Papers): readonly PapersPart[
  * @param vault Of the state.
  * @param reference As somebody typed it.
  */
-export function nearTagOf(vault: Pick<Vault, "tag">, reference: string): Uint8Array {
+export function getFuzzyTag(vault: Pick<Vault, "tag">, reference: string): Uint8Array {
   const plain = reference
     .normalize("NFKC")
     .toUpperCase()
@@ -334,7 +334,7 @@ export function nearTagOf(vault: Pick<Vault, "tag">, reference: string): Uint8Ar
   return vault.tag("near-reference", plain);
 }
 
-const partWords: Readonly<Record<PapersPart, string>> = {
+const partLabels: Readonly<Record<PapersPart, string>> = {
   name: "name",
   birthDate: "birth date",
   documentNumber: "document number",
@@ -345,8 +345,8 @@ const partWords: Readonly<Record<PapersPart, string>> = {
  *
  * @param parts That differ; undefined where the state has no papers to compare with.
  */
-export function differenceWords(parts: readonly PapersPart[] | undefined): string {
-  const named = (parts ?? []).map((part) => partWords[part]);
+export function describeDifference(parts: readonly PapersPart[] | undefined): string {
+  const named = (parts ?? []).map((part) => partLabels[part]);
   if (named.length === 0) return "Name, birth date or document number are";
   return `The ${named.join(" and the ")} ${named.length === 1 ? "is" : "are"}`;
 }

@@ -4,7 +4,7 @@ import { nullifierOf, topicOf } from "@quorate/proofs";
 import { decodeState } from "@quorate/service";
 import type { QuestionBody } from "./questions.ts";
 import type { State } from "./state.ts";
-import { keyTags, nearTagOf, type StoredSubject } from "./subjects.ts";
+import { getFuzzyTag, keyTags, type StoredSubject } from "./subjects.ts";
 
 /**
  * Fills in what a migration of the schema cannot, because it follows from what is encrypted. Does nothing to a state
@@ -35,7 +35,7 @@ export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
     for (let page = withoutNear.all(); page.length > 0; page = withoutNear.all()) {
       for (const { id, body } of page) {
         const { reference } = vault.open<StoredSubject>(`subject/${id}`, body as Uint8Array);
-        setNear.run(nearTagOf(vault, reference), id as number);
+        setNear.run(getFuzzyTag(vault, reference), id as number);
       }
     }
     let last = 0;

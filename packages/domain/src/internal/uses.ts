@@ -3,7 +3,7 @@ import type { State } from "./state.ts";
 
 /** Answers that a record may give. */
 export type Budget = {
-  /** Subject, topic and period, whatever the record says otherwise; from {@link Uses.laneOf}. */
+  /** Subject, topic and period, whatever the record says otherwise; from {@link Uses.getLane}. */
   readonly lane: Uint8Array;
   /** Number of answers. */
   readonly budget: number;
@@ -25,7 +25,7 @@ export type Use = {
 /** Uses of budgets. An index has one question at most, and so has a nullifier, whoever's records give it. */
 export type Uses = {
   /** Name of a budget. */
-  laneOf(subjectId: number, topic: bigint, validFrom: number): Uint8Array;
+  getLane(subjectId: number, topic: bigint, validFrom: number): Uint8Array;
   /** Number of indexes of a lane that are used or reserved. */
   count(lane: Uint8Array): number;
   /** Uses that this agent has neither given nor promised, smallest first. */
@@ -38,13 +38,13 @@ export type Uses = {
    * Reserves the next free use in turn instead of that of a question, because a node refused its nullifier. The node
    * may be wrong, so the old one goes back.
    */
-  turn(questionId: number, budget: Budget): void;
+  rotate(questionId: number, budget: Budget): void;
   /** The chain has the nullifier of an index: it stays taken, by nobody's question. */
   spend(lane: Uint8Array, i: number): void;
   /** The same for the index of a question, which needs another one. */
-  spendOf(questionId: number): void;
+  spendReserved(questionId: number): void;
   /** Gives back the index of a question whose nullifier nobody saw. */
-  giveBack(questionId: number): void;
+  release(questionId: number): void;
 };
 
 /**
@@ -61,21 +61,21 @@ export function createUses({ db, vault }: Pick<State, "db" | "vault">): Uses {
   const selectIndex = db.prepare("SELECT i FROM use WHERE question_id = ?");
   const detach = db.prepare("UPDATE use SET question_id = NULL WHERE question_id = ?");
   const remove = db.prepare("DELETE FROM use WHERE question_id = ?");
-  const tagOf = (nullifier: bigint): Uint8Array => vault.tag("nullifier", nullifier.toString());
+  const getTag = (nullifier: bigint): Uint8Array => vault.tag("nullifier", nullifier.toString());
   const uses: Uses = {
-    laneOf: (subjectId, topic, validFrom) => vault.tag("lane", `${subjectId}/${topic}/${validFrom}`),
+    getLane: (subjectId, topic, validFrom) => vault.tag("lane", `${subjectId}/${topic}/${validFrom}`),
     count: (lane) => count.get(lane)?.n as number,
     *free({ lane, budget, nk, topic: nullifierTopic, validFrom }) {
       const taken = new Set(indexes.all(lane).map(({ i }) => i));
       for (let i = 0; i < budget; i += 1) {
         if (taken.has(i)) continue;
         const nullifier = nullifierOf({ nk, nullifierTopic, validFrom, i });
-        if (selectNullifier.get(tagOf(nullifier)) === undefined) yield { i, nullifier };
+        if (selectNullifier.get(getTag(nullifier)) === undefined) yield { i, nullifier };
       }
     },
-    reserve: (questionId, lane, { i, nullifier }) => void insert.run(lane, i, questionId, tagOf(nullifier)),
+    reserve: (questionId, lane, { i, nullifier }) => void insert.run(lane, i, questionId, getTag(nullifier)),
     of: (questionId) => selectIndex.get(questionId)?.i as number | undefined,
-    turn(questionId, budget) {
+    rotate(questionId, budget) {
       const present = uses.of(questionId) ?? -1;
       let next: Use | undefined;
       for (const use of uses.free(budget)) {
@@ -89,8 +89,8 @@ export function createUses({ db, vault }: Pick<State, "db" | "vault">): Uses {
       uses.reserve(questionId, budget.lane, next);
     },
     spend: (lane, i) => void insertSpent.run(lane, i),
-    spendOf: (questionId) => void detach.run(questionId),
-    giveBack: (questionId) => void remove.run(questionId),
+    spendReserved: (questionId) => void detach.run(questionId),
+    release: (questionId) => void remove.run(questionId),
   };
   return uses;
 }

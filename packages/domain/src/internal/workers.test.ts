@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@quorate/core";
 import type { ProverPort } from "./answerer.ts";
-import { proofTasks, provesOn } from "./workers.ts";
+import { createWorkerProver, proofTasks } from "./workers.ts";
 
 test("workers make the proofs, and the data provider makes those that they don't", async ({ signal }) => {
   const proverOf = (mark: bigint): ProverPort => ({
@@ -16,7 +16,7 @@ test("workers make the proofs, and the data provider makes those that they don't
     [4, failing, 2n],
     [0, working, 2n],
   ] as const) {
-    const prover = provesOn({ slots: () => slots, run }, proverOf(2n), silentLogger);
+    const prover = createWorkerProver({ slots: () => slots, run }, proverOf(2n), silentLogger);
     assert.deepEqual(await prover.prove("scorecard", 7n as never, { signal }), { proof: [mark], signals: [7n] });
     assert.equal(prover.slots?.(), slots || 1);
   }

@@ -12,7 +12,11 @@ type Task = readonly [circuit: Parameters<ProverPort["prove"]>[0], inputs: Param
 type Proved = Awaited<ReturnType<ProverPort["prove"]>>;
 
 /** The data provider's end. Whatever workers don't prove, it proves itself: a late answer costs the bond. */
-export function provesOn(workers: Pick<Workers, "slots" | "run">, own: ProverPort, logger: Logger): ProverPort {
+export function createWorkerProver(
+  workers: Pick<Workers, "slots" | "run">,
+  own: ProverPort,
+  logger: Logger,
+): ProverPort {
   return {
     slots: () => Math.max(1, workers.slots(KIND)),
     async prove(circuit, inputs, { signal }) {

@@ -21,7 +21,7 @@ export class Reverted extends Error {
   }
 }
 
-const hashOf = (number: number, fork: number): Hex => keccak256(toHex(`block ${number} of fork ${fork}`));
+const getBlockHash = (number: number, fork: number): Hex => keccak256(toHex(`block ${number} of fork ${fork}`));
 
 /** A fake chain with one query market; with a file, it outlives its process. */
 export class FakeMarket {
@@ -75,11 +75,11 @@ export class FakeMarket {
     const state = this.#state;
     state.time += seconds;
     const number = state.blocks.length;
-    const hash = hashOf(number, this.#fork);
+    const hash = getBlockHash(number, this.#fork);
     state.blocks.push({
       number,
       hash,
-      parentHash: state.blocks.at(-1)?.hash ?? hashOf(-1, 0),
+      parentHash: state.blocks.at(-1)?.hash ?? getBlockHash(-1, 0),
       timestamp: state.time,
       logs: logs.map((log, logIndex) => ({
         address: this.domain.market,

@@ -1,4 +1,4 @@
-import { createBudget, limitCalls, measure } from "@quorate/service";
+import { createRateLimiter, limitCalls, measure } from "@quorate/service";
 import { relayError, routes } from "@quorate/wire";
 import express, { type Express, type RequestHandler, type Response } from "express";
 import helmet from "helmet";
@@ -12,9 +12,9 @@ import { mountProfiles } from "./profiles.ts";
  * Builds the HTTP interface of a relay.
  *
  * @param context Stores and ports.
- * @param troubleOf Why nothing is accepted now; undefined when all is well.
+ * @param getProblem Why nothing is accepted now; undefined when all is well.
  */
-export function createApp(context: RelayContext, troubleOf: () => "closing" | "away" | "full" | undefined): Express {
+export function createApp(context: RelayContext, getProblem: () => "closing" | "away" | "full" | undefined): Express {
   const app = express();
   app.disable("x-powered-by");
   app.set("etag", false);
@@ -35,10 +35,10 @@ export function createApp(context: RelayContext, troubleOf: () => "closing" | "a
   app
     .route(routes.getReady.path)
     .get((_req, res) => {
-      const trouble = troubleOf();
-      if (trouble === "closing") throw relayError("RELAY_BUSY", "The relay is shutting down.");
-      if (trouble === "away") throw relayError("RELAY_BUSY", "The relay can't reach its storage.");
-      if (trouble === "full") throw relayError("RELAY_FULL", "The relay's disk is full. Use other relays.");
+      const problem = getProblem();
+      if (problem === "closing") throw relayError("RELAY_BUSY", "The relay is shutting down.");
+      if (problem === "away") throw relayError("RELAY_BUSY", "The relay can't reach its storage.");
+      if (problem === "full") throw relayError("RELAY_FULL", "The relay's disk is full. Use other relays.");
       res.set("Cache-Control", "no-store").json({ ok: true });
     })
     .all(methodNotAllowed("GET"));
@@ -84,10 +84,10 @@ const crossOrigin: RequestHandler = (req, res, next) => {
 };
 
 /** A budget a minute for each of writes, uploads and reads of one source. */
-function limitRates({ config, sourceOf }: RelayContext): RequestHandler {
-  const writes = createBudget(config.limits.writesPerMinute);
-  const uploads = createBudget(config.limits.uploadsPerMinute);
-  const reads = createBudget(config.limits.readsPerMinute);
+function limitRates({ config, getSource: sourceOf }: RelayContext): RequestHandler {
+  const writes = createRateLimiter(config.limits.writesPerMinute);
+  const uploads = createRateLimiter(config.limits.uploadsPerMinute);
+  const reads = createRateLimiter(config.limits.readsPerMinute);
   return limitCalls(
     ({ method, url }) => (method === "GET" || method === "HEAD" ? reads : url?.startsWith("/ipfs/") ? uploads : writes),
     sourceOf,

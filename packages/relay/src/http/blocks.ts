@@ -1,7 +1,7 @@
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { isCid, MAX_BLOCK_BYTES, unixSeconds } from "@quorate/core";
-import { createPlaces, readBody } from "@quorate/service";
+import { createConcurrencyLimiter, readBody } from "@quorate/service";
 import { relayError, routes } from "@quorate/wire";
 import type { Request, RequestHandler, Response, Router } from "express";
 import { type RelayContext, spendRead } from "./context.ts";
@@ -27,9 +27,9 @@ export function mountBlocks(router: Router, context: RelayContext): void {
     .route(routes.getBlock.path)
     .get((req, res) => download(req, res, context))
     .put(uploadSlots(context), async (req, res) => {
-      const cid = cidOf(req);
+      const cid = parseCidParam(req);
       const bytes = await readBody(req, res, { most: MAX_BLOCK_BYTES, types: UPLOAD_TYPES });
-      const isNew = await context.blocks.put(cid, bytes, context.sourceOf(req), unixSeconds(context.clock));
+      const isNew = await context.blocks.put(cid, bytes, context.getSource(req), unixSeconds(context.clock));
       context.metrics.blocks(isNew ? "stored" : "duplicate");
       res.status(isNew ? 201 : 200).json({ cid, size: bytes.byteLength, duplicate: !isNew });
     })
@@ -37,11 +37,11 @@ export function mountBlocks(router: Router, context: RelayContext): void {
   router
     .route(routes.getBlockState.path)
     .get(async (req, res) => {
-      const cid = cidOf(req);
+      const cid = parseCidParam(req);
       const found = context.blocks.find(cid, unixSeconds(context.clock));
       if (found === undefined) throw notFound(cid);
       // Requesters skip an upload, or pay, on the strength of this answer.
-      (await readWhole(req, cid, found.size, context)).destroy();
+      (await readVerified(req, cid, found.size, context)).destroy();
       res.set("Cache-Control", "no-store").json(found);
     })
     .all(methodNotAllowed("GET"));
@@ -52,7 +52,7 @@ function notFound(cid: string): Error {
 }
 
 /** A block that has a record, once its bytes have been checked. */
-async function readWhole(req: Request, cid: string, size: number, context: RelayContext): Promise<Readable> {
+async function readVerified(req: Request, cid: string, size: number, context: RelayContext): Promise<Readable> {
   spendRead(req, size, context);
   const file = await context.blocks.read(cid);
   if (file !== undefined) return file;
@@ -67,7 +67,7 @@ type Upload = { readonly req: Request; readonly bytesBefore: number; readonly st
 /** Bytes and time that every upload is given, so that the first packets do not decide which one is slow. */
 const HEAD_START = { bytes: 65_536, ms: 1_000 };
 
-function speedOf({ req, bytesBefore, startedAt }: Upload): number {
+function getSpeed({ req, bytesBefore, startedAt }: Upload): number {
   const bytes = req.socket.bytesRead - bytesBefore + HEAD_START.bytes;
   return bytes / (performance.now() - startedAt + HEAD_START.ms);
 }
@@ -76,19 +76,19 @@ function speedOf({ req, bytesBefore, startedAt }: Upload): number {
  * Uploads sit in memory until they are checked: so many at once, the rest is told to come back. Who has none takes the
  * place of the slowest, so that nobody keeps places by sending drop by drop.
  */
-function uploadSlots({ config, sourceOf }: RelayContext): RequestHandler {
-  const { concurrentUploads: most, sourceShare } = config.limits;
-  const places = createPlaces({ most, mostOfSource: (most * sourceShare) / 100 });
+function uploadSlots({ config, getSource: sourceOf }: RelayContext): RequestHandler {
+  const { concurrentUploads: max, sourceShare } = config.limits;
+  const places = createConcurrencyLimiter({ most: max, mostOfSource: (max * sourceShare) / 100 });
   const uploads = new Set<Upload>();
   const cutSlowest = (): void => {
-    const [slowest] = [...uploads].filter(({ req }) => !req.complete).sort((a, b) => speedOf(a) - speedOf(b));
+    const [slowest] = [...uploads].filter(({ req }) => !req.complete).sort((a, b) => getSpeed(a) - getSpeed(b));
     slowest?.leave();
     slowest?.req.destroy();
   };
   return (req, res, next) => {
-    cidOf(req);
+    parseCidParam(req);
     const source = sourceOf(req);
-    if (places.size >= most && places.of(source) === 0) cutSlowest();
+    if (places.size >= max && places.of(source) === 0) cutSlowest();
     const leave = places.take(source);
     if (leave === undefined) {
       throw relayError("RELAY_BUSY", "The relay is busy with other uploads. Try again soon.");
@@ -108,7 +108,7 @@ async function download(req: Request, res: Response, context: RelayContext): Pro
     throw relayError("NOT_ACCEPTABLE", `Only raw blocks are served: ask with ?format=raw or Accept: ${RAW_TYPE}.`);
   }
   if (req.params.cid === PROBE_CID) return void blockHead(res, PROBE_CID, 0).end();
-  const cid = cidOf(req);
+  const cid = parseCidParam(req);
   const size = context.blocks.find(cid, unixSeconds(context.clock))?.size;
   if (size === undefined) {
     if (/(^|[\s,])only-if-cached\b/i.test(req.get("cache-control") ?? "")) {
@@ -119,7 +119,7 @@ async function download(req: Request, res: Response, context: RelayContext): Pro
   if (isNotModified(req, cid)) return void blockHead(res, cid, undefined).status(304).end();
   if (req.method === "HEAD") return void blockHead(res, cid, size).end();
   // Opened before the answer begins, so that a lost file is an error and not a torn answer.
-  const file = await readWhole(req, cid, size, context);
+  const file = await readVerified(req, cid, size, context);
   try {
     await pipeline(file, blockHead(res, cid, size));
   } catch (error) {
@@ -138,10 +138,10 @@ function asksForRaw(req: Request): boolean {
 
 function isNotModified(req: Request, cid: string): boolean {
   const tags = (req.get("if-none-match") ?? "").split(",").map((tag) => tag.trim().replace(/^W\//, ""));
-  return tags.includes(etagOf(cid)) || tags.includes("*");
+  return tags.includes(toEtag(cid)) || tags.includes("*");
 }
 
-function etagOf(cid: string): string {
+function toEtag(cid: string): string {
   return `"${cid}.raw"`;
 }
 
@@ -151,7 +151,7 @@ function blockHead(res: Response, cid: string, size: number | undefined): Respon
     "Content-Type": RAW_TYPE,
     "Content-Disposition": attachment(typeof filename === "string" && filename !== "" ? filename : `${cid}.bin`),
     "Cache-Control": "public, max-age=29030400, immutable",
-    ETag: etagOf(cid),
+    ETag: toEtag(cid),
     "X-Ipfs-Path": `/ipfs/${cid}`,
     "X-Ipfs-Roots": cid,
     Vary: "Accept",
@@ -168,7 +168,7 @@ function attachment(name: string): string {
   return `attachment; filename="${plain}"${plain === short ? "" : `; filename*=UTF-8''${encoded}`}`;
 }
 
-function cidOf(req: Request): string {
+function parseCidParam(req: Request): string {
   const { cid } = req.params;
   if (typeof cid === "string" && isCid(cid)) return cid;
   throw relayError("INVALID_CID", "Blocks are named by CIDv1 in base32, codec raw or dag-pb, hash SHA-256.");

@@ -1,5 +1,5 @@
 import type { Address, Clock, Logger, MarketDomain } from "@quorate/core";
-import type { Budget, Call } from "@quorate/service";
+import type { Call, RateLimiter } from "@quorate/service";
 import { relayError } from "@quorate/wire";
 import type { BlockStore } from "../blocks.ts";
 import type { RelayConfig } from "../config.ts";
@@ -22,9 +22,9 @@ export type RelayContext = {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Pseudonym of the network that a request came from; addresses themselves are never stored. */
-  sourceOf(req: Call): string;
+  getSource(req: Call): string;
   /** Bytes that each source may still read. */
-  readonly readBytes: Budget;
+  readonly readBytes: RateLimiter;
   /** Whether the operator knows an account. */
   isTrusted(account: Address): boolean;
   /** Markets in the order of the configuration. */
@@ -39,7 +39,7 @@ export type RelayContext = {
  * @param context Budgets.
  * @throws RetryableError `RATE_LIMITED` when its source read as much as it may in a minute
  */
-export function spendRead(req: Call, bytes: number, { readBytes, sourceOf }: RelayContext): void {
+export function spendRead(req: Call, bytes: number, { readBytes, getSource: sourceOf }: RelayContext): void {
   if (readBytes.spend(sourceOf(req), bytes)) return;
   throw relayError("RATE_LIMITED", `Your address read ${readBytes.most} bytes within a minute. Slow down.`);
 }

@@ -75,11 +75,11 @@ export function errorHandler(logger: Logger): ErrorRequestHandler {
  *
  * @param req Request.
  * @param res Its response.
- * @param most Bytes.
+ * @param max Bytes.
  * @throws FatalError `MALFORMED_JSON`, and what `readBody` throws
  */
-export async function readJsonBody(req: Request, res: Response, most: number): Promise<unknown> {
-  const body = await readBody(req, res, { most, types: ["application/json"] });
+export async function readJsonBody(req: Request, res: Response, max: number): Promise<unknown> {
+  const body = await readBody(req, res, { most: max, types: ["application/json"] });
   try {
     return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(body));
   } catch (cause) {

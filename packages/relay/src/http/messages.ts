@@ -36,7 +36,7 @@ export function mountMessages(router: Router, context: RelayContext): void {
   router
     .route(routes.postMessage.path)
     .post(async (req, res) => {
-      const posted = await post(await readJsonBody(req, res, MAX_MESSAGE_BYTES), context.sourceOf(req), context);
+      const posted = await post(await readJsonBody(req, res, MAX_MESSAGE_BYTES), context.getSource(req), context);
       context.metrics.messages(posted.duplicate ? "duplicate" : "stored");
       res.status(posted.duplicate ? 200 : 201).json(posted);
     })
@@ -59,7 +59,7 @@ async function post(json: unknown, source: string, context: RelayContext): Promi
     const known = context.messages.find(envelopeDigest(envelope, market));
     if (known !== undefined) return known;
   }
-  const digest = await digestOfSigned(envelope, context.markets);
+  const digest = await verifyAndDigest(envelope, context.markets);
   if (digest === undefined) {
     throw relayError(
       "BAD_SIGNATURE",
@@ -70,7 +70,7 @@ async function post(json: unknown, source: string, context: RelayContext): Promi
   return context.messages.post({ envelope, digest, source, trusted: context.isTrusted(envelope.sender) });
 }
 
-async function digestOfSigned(envelope: Envelope, markets: readonly MarketDomain[]): Promise<Hex | undefined> {
+async function verifyAndDigest(envelope: Envelope, markets: readonly MarketDomain[]): Promise<Hex | undefined> {
   for (const market of markets) {
     const digest = await verifiedDigest(envelope, market);
     if (digest !== undefined) return digest;
@@ -79,12 +79,12 @@ async function digestOfSigned(envelope: Envelope, markets: readonly MarketDomain
 }
 
 async function longPoll(req: Request, res: Response, context: RelayContext): Promise<void> {
-  const topic = topicOf(req);
-  const after = cursorOf(req.query.after);
-  const waitMs = waitOf(req.query.waitMs);
+  const topic = parseTopic(req);
+  const after = parseCursor(req.query.after);
+  const waitMs = parseWait(req.query.waitMs);
   let page = context.messages.page(topic, after, unixSeconds(context.clock));
   if (page.messages.length === 0 && waitMs > 0 && !context.streams.closed) {
-    const leave = context.streams.enter(context.sourceOf(req));
+    const leave = context.streams.enter(context.getSource(req));
     const gone = new AbortController();
     res.once("close", () => gone.abort());
     try {
@@ -96,7 +96,7 @@ async function longPoll(req: Request, res: Response, context: RelayContext): Pro
     }
     if (gone.signal.aborted) return;
   }
-  const bytes = jsonOf(page);
+  const bytes = toJson(page);
   spendRead(req, bytes.length, context);
   res.set("Cache-Control", "no-store").type("application/json").send(bytes);
 }
@@ -112,30 +112,30 @@ function once<T extends object>(make: (of: T) => string): (of: T) => Buffer {
 }
 
 // The messages are JSON already: parsing them to print them again would double the work of every read.
-const itemOf = ({ seq, json }: StoredPage["messages"][number]): string => `{"seq":${seq},"message":${json}}`;
+const toItem = ({ seq, json }: StoredPage["messages"][number]): string => `{"seq":${seq},"message":${json}}`;
 
-const jsonOf = once<StoredPage>(
+const toJson = once<StoredPage>(
   ({ messages, cursor, more }) =>
-    `{"messages":[${messages.map(itemOf).join(",")}],"cursor":${JSON.stringify(cursor)},"more":${more}}`,
+    `{"messages":[${messages.map(toItem).join(",")}],"cursor":${JSON.stringify(cursor)},"more":${more}}`,
 );
 
-const eventsOf = once<StoredPage>(({ messages, cursor }) => {
+const toEvents = once<StoredPage>(({ messages, cursor }) => {
   const [epoch] = cursor.split("-");
-  return messages.map((one) => `id: ${epoch}-${one.seq}\nevent: message\ndata: ${itemOf(one)}\n\n`).join("");
+  return messages.map((one) => `id: ${epoch}-${one.seq}\nevent: message\ndata: ${toItem(one)}\n\n`).join("");
 });
 
 /**
  * Server-sent events (WHATWG HTML, section 9.2). Reads page after page, so that a slow reader costs one page of memory.
  */
 async function eventStream(req: Request, res: Response, context: RelayContext): Promise<void> {
-  const topic = topicOf(req);
-  let cursor = cursorOf(req.get("last-event-id") ?? req.query.after);
+  const topic = parseTopic(req);
+  let cursor = parseCursor(req.get("last-event-id") ?? req.query.after);
   const headers = { "Content-Type": "text/event-stream", "Cache-Control": "no-store", "X-Accel-Buffering": "no" };
   if (req.method === "HEAD") {
     res.set(headers).end();
     return;
   }
-  const leave = context.streams.enter(context.sourceOf(req));
+  const leave = context.streams.enter(context.getSource(req));
   const gone = new AbortController();
   res.once("close", () => gone.abort());
   const life = setTimeout(() => gone.abort(), context.config.limits.streamLifetimeS * 1000);
@@ -147,7 +147,7 @@ async function eventStream(req: Request, res: Response, context: RelayContext): 
       const page = context.messages.page(topic, cursor, unixSeconds(context.clock));
       cursor = page.cursor;
       if (page.messages.length > 0) {
-        const events = eventsOf(page);
+        const events = toEvents(page);
         spendRead(req, events.length, context);
         await write(res, events, gone.signal);
         // A reader that keeps up would have the relay for itself until the end of its topic.
@@ -172,7 +172,7 @@ async function write(res: Response, text: string | Buffer, signal: AbortSignal):
   await event(res, "drain", { signal: AbortSignal.any([signal, AbortSignal.timeout(STALLED_MS)]) });
 }
 
-function topicOf(req: Request): Hex {
+function parseTopic(req: Request): Hex {
   const { topic } = req.params;
   if (typeof topic !== "string" || !/^0x[0-9a-f]{64}$/.test(topic)) {
     throw relayError("INVALID_TOPIC", "A topic is 32 bytes in lower-case hex: a job id, or the topic of requests.");
@@ -180,14 +180,14 @@ function topicOf(req: Request): Hex {
   return topic as Hex;
 }
 
-function cursorOf(value: unknown): Cursor | undefined {
+function parseCursor(value: unknown): Cursor | undefined {
   if (value === undefined) return undefined;
   const parsed = cursorSchema.safeParse(value);
   if (parsed.success) return parsed.data;
   throw relayError("INVALID_QUERY", "The cursor isn't from this relay. Leave it out to read from the beginning.");
 }
 
-function waitOf(value: unknown): number {
+function parseWait(value: unknown): number {
   if (value === undefined) return 0;
   const waitMs = typeof value === "string" && /^[0-9]{1,6}$/.test(value) ? Number(value) : -1;
   if (waitMs >= 0 && waitMs <= MAX_WAIT_MS) return waitMs;

@@ -28,14 +28,14 @@ export function mountProfiles(router: Router, context: RelayContext): void {
   router
     .route(routes.getProfiles.path)
     .get((req, res) => {
-      const { records, next } = context.profiles.page(afterOf(req), unixSeconds(context.clock));
+      const { records, next } = context.profiles.page(parseAfter(req), unixSeconds(context.clock));
       sendPage(res, "profiles", records, next);
     })
     .all(methodNotAllowed("GET"));
   router
     .route(routes.getTerms.path)
     .get((req, res) => {
-      const { terms, next } = context.profiles.pageOfTerms(afterOf(req), unixSeconds(context.clock));
+      const { terms, next } = context.profiles.pageOfTerms(parseAfter(req), unixSeconds(context.clock));
       sendPage(res, "terms", terms, next);
     })
     .all(methodNotAllowed("GET"));
@@ -43,7 +43,7 @@ export function mountProfiles(router: Router, context: RelayContext): void {
   router
     .route(routes.getProfile.path)
     .get((req, res) => {
-      const provider = addressOf(req.params.provider);
+      const provider = parseAddress(req.params.provider);
       const json = context.profiles.get(provider, unixSeconds(context.clock));
       if (json === undefined) throw relayError("PROFILE_NOT_FOUND", `This relay has no profile for ${provider}.`);
       res.set("Cache-Control", "no-store").type("application/json").send(json);
@@ -54,7 +54,12 @@ export function mountProfiles(router: Router, context: RelayContext): void {
       for (const market of context.markets) {
         if (!(await verifyProfile(profile, market))) continue;
         const digest = profileDigest(profile, market);
-        const isNew = context.profiles.put(profile, digest, context.sourceOf(req), context.isTrusted(profile.provider));
+        const isNew = context.profiles.put(
+          profile,
+          digest,
+          context.getSource(req),
+          context.isTrusted(profile.provider),
+        );
         res.status(isNew ? 201 : 200).json({ stored: isNew });
         return;
       }
@@ -88,8 +93,8 @@ export function mountProfiles(router: Router, context: RelayContext): void {
     .all(methodNotAllowed("PUT"));
 }
 
-function afterOf({ query: { after } }: Request): Address | undefined {
-  return after === undefined ? undefined : addressOf(after);
+function parseAfter({ query: { after } }: Request): Address | undefined {
+  return after === undefined ? undefined : parseAddress(after);
 }
 
 function sendPage(res: Response, name: string, items: readonly string[], next: Address | undefined): void {
@@ -108,12 +113,12 @@ async function readOwn<T extends { readonly provider: Address }>(
   res: Response,
 ): Promise<T> {
   const body = parseWire(schema, await readJsonBody(req, res, MAX_PROFILE_BYTES), "INVALID_PROFILE", what);
-  const inPath = addressOf(req.params.provider);
+  const inPath = parseAddress(req.params.provider);
   if (isAddressEqual(body.provider, inPath)) return body;
   throw relayError("INVALID_PROFILE", `The body is for ${body.provider}, but the path names ${inPath}.`);
 }
 
-function addressOf(value: unknown): Address {
+function parseAddress(value: unknown): Address {
   if (typeof value === "string" && /^0x[0-9a-fA-F]{40}$/.test(value)) return getAddress(value);
   throw relayError("INVALID_QUERY", "A provider is a 20-byte hex address.");
 }

@@ -14,19 +14,19 @@ const encoder = new TextEncoder();
  *
  * @param entries In their order. A name of more than 100 bytes stands before its file, as POSIX says (pax).
  */
-export function archiveOf(entries: readonly Entry[]): Uint8Array {
+export function createArchive(entries: readonly Entry[]): Uint8Array {
   const whole = new Uint8Array(
     entries.reduce((sum, { name, content }) => sum + entryBytes(name, content.length), ARCHIVE_END_BYTES),
   );
   let offset = 0;
   const add = (name: Uint8Array, type: string, content: Uint8Array): void => {
-    whole.set(headerOf(name.subarray(0, MAX_NAME), type, content.length), offset);
+    whole.set(createHeader(name.subarray(0, MAX_NAME), type, content.length), offset);
     whole.set(content, offset + BLOCK);
-    offset += BLOCK + filled(content.length);
+    offset += BLOCK + padToBlock(content.length);
   };
   for (const { name, content } of entries) {
     const bytes = encoder.encode(name);
-    if (bytes.length > MAX_NAME) add(encoder.encode("name"), "x", longName(bytes));
+    if (bytes.length > MAX_NAME) add(encoder.encode("name"), "x", createPaxRecord(bytes));
     add(bytes, "0", content);
   }
   return whole;
@@ -43,23 +43,23 @@ export const ARCHIVE_END_BYTES: number = 2 * BLOCK;
  */
 export function entryBytes(name: string, length: number): number {
   const bytes = encoder.encode(name);
-  const named = bytes.length > MAX_NAME ? BLOCK + filled(longName(bytes).length) : 0;
-  return named + BLOCK + filled(length);
+  const named = bytes.length > MAX_NAME ? BLOCK + padToBlock(createPaxRecord(bytes).length) : 0;
+  return named + BLOCK + padToBlock(length);
 }
 
-function filled(length: number): number {
+function padToBlock(length: number): number {
   return Math.ceil(length / BLOCK) * BLOCK;
 }
 
 /** A record `LENGTH path=NAME` whose length counts its own digits. */
-function longName(name: Uint8Array): Uint8Array {
+function createPaxRecord(name: Uint8Array): Uint8Array {
   const rest = name.length + " path=\n".length;
   let length = rest + `${rest}`.length;
   length = rest + `${length}`.length;
   return Uint8Array.of(...encoder.encode(`${length} path=`), ...name, 0x0a);
 }
 
-function headerOf(name: Uint8Array, type: string, size: number): Uint8Array {
+function createHeader(name: Uint8Array, type: string, size: number): Uint8Array {
   const header = new Uint8Array(BLOCK);
   const write = (at: number, text: string): void => header.set(encoder.encode(text), at);
   header.set(name);

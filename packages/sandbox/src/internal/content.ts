@@ -1,7 +1,7 @@
 /** Size of the pieces of a file that has more than one, bytes. */
-const PIECE = 65_536;
+const CHUNK_BYTES = 65_536;
 /** Smallest piece, bytes. */
-const SMALLEST = 4_096;
+const MIN_CHUNK_BYTES = 4_096;
 
 /**
  * Bytes of a file: those that it came with until they change, then in pieces, so that the host takes little more than
@@ -9,15 +9,15 @@ const SMALLEST = 4_096;
  */
 export class FileContent {
   #length: number;
-  #pieces: Uint8Array[];
+  #chunks: Uint8Array[];
   /** Bytes of a piece; what the file came with is one, however long. */
-  #piece: number;
+  #chunkBytes: number;
 
   /** @param bytes What it came with; never changed. */
   constructor(bytes: Uint8Array) {
     this.#length = bytes.length;
-    this.#pieces = [bytes];
-    this.#piece = Number.POSITIVE_INFINITY;
+    this.#chunks = [bytes];
+    this.#chunkBytes = Number.POSITIVE_INFINITY;
   }
 
   get length(): number {
@@ -25,8 +25,8 @@ export class FileContent {
   }
 
   /** Whether these are still the bytes that it came with. */
-  get isGiven(): boolean {
-    return this.#piece === Number.POSITIVE_INFINITY;
+  get isUnchanged(): boolean {
+    return this.#chunkBytes === Number.POSITIVE_INFINITY;
   }
 
   /**
@@ -34,9 +34,9 @@ export class FileContent {
    *
    * @param length Of a file that was changed.
    */
-  static memoryOf(length: number): number {
-    if (length > PIECE) return Math.ceil(length / PIECE) * PIECE;
-    return length === 0 ? 0 : Math.max(SMALLEST, 2 ** Math.ceil(Math.log2(length)));
+  static getAllocatedBytes(length: number): number {
+    if (length > CHUNK_BYTES) return Math.ceil(length / CHUNK_BYTES) * CHUNK_BYTES;
+    return length === 0 ? 0 : Math.max(MIN_CHUNK_BYTES, 2 ** Math.ceil(Math.log2(length)));
   }
 
   /** Copies from a position into the target, and says how much there was. */
@@ -53,18 +53,18 @@ export class FileContent {
 
   /** Makes the file so long, with zeros for what it didn't have, and its bytes its own. */
   resize(length: number): void {
-    const kept = this.isGiven ? this.#pieces[0]?.subarray(0, length) : undefined;
+    const kept = this.isUnchanged ? this.#chunks[0]?.subarray(0, length) : undefined;
     if (kept !== undefined) {
-      this.#pieces = [];
-      this.#piece = PIECE;
+      this.#chunks = [];
+      this.#chunkBytes = CHUNK_BYTES;
       this.#length = 0;
     }
-    const count = Math.ceil(length / PIECE);
-    this.#pieces.length = Math.min(this.#pieces.length, count);
+    const count = Math.ceil(length / CHUNK_BYTES);
+    this.#chunks.length = Math.min(this.#chunks.length, count);
     // The first grows by doubling, until there are others.
-    this.#fitFirst(count > 1 ? PIECE : FileContent.memoryOf(length));
-    while (this.#pieces.length < count) this.#pieces.push(new Uint8Array(PIECE));
-    if (length < this.#length) this.#pieces.at(-1)?.fill(0, length - (count - 1) * PIECE);
+    this.#fitFirst(count > 1 ? CHUNK_BYTES : FileContent.getAllocatedBytes(length));
+    while (this.#chunks.length < count) this.#chunks.push(new Uint8Array(CHUNK_BYTES));
+    if (length < this.#length) this.#chunks.at(-1)?.fill(0, length - (count - 1) * CHUNK_BYTES);
     this.#length = length;
     if (kept !== undefined) this.write(0, kept);
   }
@@ -77,18 +77,18 @@ export class FileContent {
   }
 
   #fitFirst(size: number): void {
-    const [piece] = this.#pieces;
+    const [piece] = this.#chunks;
     if (size === 0 || piece?.length === size) return;
     const fitting = new Uint8Array(size);
     if (piece !== undefined) fitting.set(piece.subarray(0, size));
-    this.#pieces[0] = fitting;
+    this.#chunks[0] = fitting;
   }
 
   #each(position: number, count: number, use: (part: Uint8Array, done: number) => void): void {
     for (let done = 0; done < count; ) {
       const at = position + done;
-      const piece = this.#pieces[Math.floor(at / this.#piece)] as Uint8Array;
-      const from = at % this.#piece;
+      const piece = this.#chunks[Math.floor(at / this.#chunkBytes)] as Uint8Array;
+      const from = at % this.#chunkBytes;
       const part = piece.subarray(from, from + count - done);
       use(part, done);
       done += part.length;

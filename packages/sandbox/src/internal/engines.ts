@@ -26,14 +26,14 @@ export function isKnownEngine(engine: Engine): boolean {
 }
 
 /** Versions that hosts of earlier builds run too, so that their answers may not change. */
-const EARLIER: readonly string[] = ["0.32.0+1", "1.0.0"];
+const LEGACY_VERSIONS: readonly string[] = ["0.32.0+1", "1.0.0"];
 
 /**
  * Tells whether an engine keeps what later versions do otherwise: blocks of instructions cost fuel though they take no
  * time, and a JavaScript program finds the byte order mark of a file in its text.
  */
 export function isEarlier({ version }: Engine): boolean {
-  return EARLIER.includes(version);
+  return LEGACY_VERSIONS.includes(version);
 }
 
 /**
@@ -46,20 +46,20 @@ export function newestEngine(name: Engine["name"]): Engine {
 }
 
 /** Versions before programs could write files. */
-const BARE: readonly string[] = [...EARLIER, "1.1.0", "0.32.0+3"];
+const BARE_VERSIONS: readonly string[] = [...LEGACY_VERSIONS, "1.1.0", "0.32.0+3"];
 
 /**
  * Tells whether an engine's programs have less than those of later versions: they can only read files, JavaScript has
  * the language alone, without what pages and Node add to it, and WebAssembly counts its fuel more slowly.
  */
 export function isBare({ version }: Engine): boolean {
-  return BARE.includes(version);
+  return BARE_VERSIONS.includes(version);
 }
 
 /**
  * Tells whether an engine's JavaScript sorts texts as a dictionary does, and has more of `Intl` than numbers and dates.
  */
-export function hasLanguages(engine: Engine): boolean {
+export function hasIntl(engine: Engine): boolean {
   return !isBare(engine) && engine.version !== "0.32.0+4";
 }
 
@@ -68,11 +68,11 @@ export function hasLanguages(engine: Engine): boolean {
  * which is as fast as other calls, and doesn't depend on the limits.
  */
 export function isLikeNode(engine: Engine): boolean {
-  return engine.name === "quickjs" && hasLanguages(engine) && engine.version !== "0.32.0+5";
+  return engine.name === "quickjs" && hasIntl(engine) && engine.version !== "0.32.0+5";
 }
 
 /** Versions in which `/data` always means the package's root, which hides a file or folder named `data`. */
-const HIDES_DATA: readonly string[] = [...BARE, "1.2.0", "0.32.0+4", "0.32.0+5", "0.32.0+6"];
+const HIDES_DATA: readonly string[] = [...BARE_VERSIONS, "1.2.0", "0.32.0+4", "0.32.0+5", "0.32.0+6"];
 
 /**
  * Tells whether `out` is listed once it has entries, and `/dev/null` works in a package that has its own folder `dev`.

@@ -51,7 +51,7 @@ export async function randomSeed({ manifest, files, metered }: EngineInput): Pro
   const hashes: [string, number[]][] = [];
   for (const name of [...files.keys()].sort()) {
     const isMetered = name === manifest.program && metered !== undefined;
-    hashes.push([name, [...(isMetered ? bytesOf(metered.sha256) : await sha256(files.get(name) as Uint8Array))]]);
+    hashes.push([name, [...(isMetered ? toBytes(metered.sha256) : await sha256(files.get(name) as Uint8Array))]]);
   }
   const { engine, program, args, env, stdin, limits } = manifest;
   const facts = [
@@ -65,6 +65,6 @@ export async function randomSeed({ manifest, files, metered }: EngineInput): Pro
   return sha256(new TextEncoder().encode(JSON.stringify(facts)));
 }
 
-function bytesOf(hex: string): Uint8Array {
+function toBytes(hex: string): Uint8Array {
   return Uint8Array.from({ length: hex.length / 2 }, (_, at) => Number.parseInt(hex.slice(2 * at, 2 * at + 2), 16));
 }

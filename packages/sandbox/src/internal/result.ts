@@ -1,4 +1,4 @@
-import { ARCHIVE_END_BYTES, archiveOf, entryBytes } from "./archive.ts";
+import { ARCHIVE_END_BYTES, createArchive, entryBytes } from "./archive.ts";
 
 /** A file that a program wrote. */
 export type WrittenFile = {
@@ -14,17 +14,17 @@ export const SCRATCH = "tmp";
 export const MAX_NAME_BYTES = 255;
 
 /** What no name may hold: other systems couldn't store it, or would take it for a way. */
-export const NO_NAME: RegExp = /[\p{Cc}\\]/u;
+export const INVALID_NAME: RegExp = /[\p{Cc}\\]/u;
 
 /** Tells whether a file can have a name, with `/` between folders. */
 export function isFileName(name: string): boolean {
   const isPart = (part: string): boolean =>
     !["", ".", ".."].includes(part) && new TextEncoder().encode(part).length <= MAX_NAME_BYTES;
-  return !NO_NAME.test(name) && name.split("/").every(isPart);
+  return !INVALID_NAME.test(name) && name.split("/").every(isPart);
 }
 
 /** Tells whether a file that a program wrote comes back: neither a hidden nor a temporary one does. */
-export function comesBack(name: string): boolean {
+export function isReturned(name: string): boolean {
   const parts = name.split("/");
   return (parts.length === 1 || parts[0] !== SCRATCH) && !parts.some((part) => part.startsWith("."));
 }
@@ -38,7 +38,7 @@ export function comesBack(name: string): boolean {
  * @param limit Most bytes.
  * @returns Undefined if there are more.
  */
-export function resultOf(output: Uint8Array, files: readonly WrittenFile[], limit: number): Uint8Array | undefined {
+export function buildResult(output: Uint8Array, files: readonly WrittenFile[], limit: number): Uint8Array | undefined {
   if (files.length === 0) return output;
   const all = [
     ...(output.length === 0 ? [] : [{ name: "stdout", content: { length: output.length, bytes: () => output } }]),
@@ -50,5 +50,5 @@ export function resultOf(output: Uint8Array, files: readonly WrittenFile[], limi
     // Nobody needs the names of the rest.
     if (size > limit) return undefined;
   }
-  return archiveOf(all.map(({ name, content }) => ({ name, content: content.bytes() })));
+  return createArchive(all.map(({ name, content }) => ({ name, content: content.bytes() })));
 }

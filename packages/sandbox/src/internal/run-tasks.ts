@@ -1,5 +1,5 @@
 import type { Manifest } from "@quorate/core";
-import { ARCHIVE_END_BYTES, archiveOf, type Entry, entryBytes } from "./archive.ts";
+import { ARCHIVE_END_BYTES, createArchive, type Entry, entryBytes } from "./archive.ts";
 import { DIAGNOSTICS_BYTES, type EngineInput, type EngineResult, type EngineUsage, NO_USAGE } from "./engine.ts";
 
 type Run = (input: EngineInput) => Promise<EngineResult>;
@@ -15,7 +15,7 @@ type Run = (input: EngineInput) => Promise<EngineResult>;
  */
 export async function runTasks(input: EngineInput, run: Run): Promise<EngineResult> {
   const { tasks = [], ...rest } = input.manifest;
-  const limits = shareOf(rest, tasks.length);
+  const limits = getTaskLimits(rest, tasks.length);
   const entries: Entry[] = [];
   const said: string[] = [];
   let usage: EngineUsage = NO_USAGE;
@@ -38,7 +38,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
     }
     if (result.diagnostics !== "") said.push(`task ${index + 1}: ${result.diagnostics.trimEnd()}`);
   }
-  const output = archiveOf(entries);
+  const output = createArchive(entries);
   return {
     kind: "ok",
     output,
@@ -48,7 +48,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
 }
 
 /** What each task may use, so that all of them keep the limits of the whole. Memory is given back between them. */
-function shareOf({ limits }: Pick<Manifest, "limits">, count: number): Manifest["limits"] {
+function getTaskLimits({ limits }: Pick<Manifest, "limits">, count: number): Manifest["limits"] {
   // Each has a header and is filled up to a whole block.
   const outputBytes = Math.floor((limits.outputBytes - ARCHIVE_END_BYTES) / count) - entryBytes("", 1);
   return { ...limits, fuel: Math.max(1, Math.floor(limits.fuel / count)), outputBytes: Math.max(0, outputBytes) };

@@ -7,8 +7,8 @@ import type { MeteredProgram } from "../internal/engine.ts";
 import { engines, isEarlier } from "../internal/engines.ts";
 import { decodeInput, encodeMetered, encodeResult, frameLength, PREFIX_BYTES, READY } from "../internal/frames.ts";
 import { loadEngine, runEngine } from "../internal/run-engine.ts";
-import { takeMemoryOut } from "../internal/wasm/memory-image.ts";
-import { readKept } from "./kept-program.ts";
+import { extractMemoryImage } from "../internal/wasm/memory-image.ts";
+import { readCached } from "./kept-program.ts";
 import { rehearse } from "./rehearse.ts";
 
 /** Starts what would start late: the threads that hash, and the code that the interpreter loads with its first run. */
@@ -28,9 +28,9 @@ async function warmUp(name: string | undefined, version = ""): Promise<void> {
 /**
  * Has the program ready that the parent has opened. The parent checks meanwhile whether it is whole, and uses no other.
  */
-async function loadKept(): Promise<Omit<MeteredProgram, "sha256"> | undefined> {
+async function loadCached(): Promise<Omit<MeteredProgram, "sha256"> | undefined> {
   try {
-    const program = readKept();
+    const program = readCached();
     return { ...program, module: await WebAssembly.compile(program.code as Uint8Array<ArrayBuffer>) };
   } catch {
     return undefined;
@@ -69,7 +69,7 @@ function readInput(): Uint8Array {
 
 const [, , name, version, ...notes] = process.argv;
 await warmUp(name, version);
-const kept = notes.includes("kept") ? await loadKept() : undefined;
+const kept = notes.includes("kept") ? await loadCached() : undefined;
 // Nobody waits for a process that was started ahead. What it has compiled already comes with no metering.
 if (notes.includes("ahead") && name === "wasi-p1" && kept === undefined) await rehearse();
 writeAll(Uint8Array.of(READY));
@@ -77,7 +77,7 @@ const { metered, keeps, ...given } = decodeInput(readInput());
 const result = await runEngine({
   ...given,
   // What couldn't be made ready says why when it runs.
-  metered: metered === undefined ? undefined : { ...(kept ?? readKept()), sha256: metered },
-  onMetered: keeps ? (program) => encodeMetered(takeMemoryOut(program)).forEach(writeAll) : undefined,
+  metered: metered === undefined ? undefined : { ...(kept ?? readCached()), sha256: metered },
+  onMetered: keeps ? (program) => encodeMetered(extractMemoryImage(program)).forEach(writeAll) : undefined,
 });
 encodeResult(result).forEach(writeAll);

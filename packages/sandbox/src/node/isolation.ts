@@ -16,13 +16,13 @@ import { getNodePackageName, PINNED_NODE_VERSION } from "./pinned-node.ts";
  */
 export type Isolation = "bubblewrap" | "process";
 
-const SEARCH = ["/usr/bin", "/bin", "/usr/local/bin", "/usr/sbin", "/sbin", "/opt/homebrew/bin"];
+const SEARCH_PATHS = ["/usr/bin", "/bin", "/usr/local/bin", "/usr/sbin", "/sbin", "/opt/homebrew/bin"];
 
 /** Absolute path of a system tool; the environment's search path is not consulted. */
 export function findTool(name: string): string | undefined {
   // There these paths would be on the current drive, where any user can create them.
   if (process.platform === "win32") return undefined;
-  return SEARCH.map((directory) => join(directory, name)).find((path) => {
+  return SEARCH_PATHS.map((directory) => join(directory, name)).find((path) => {
     try {
       accessSync(path, constants.X_OK);
       return true;
@@ -36,7 +36,7 @@ export function findTool(name: string): string | undefined {
 const STACK_KIB = 65_520;
 
 /** Size of the JavaScript heap at which its garbage is first collected, MiB; V8 would take it from the heap's limit. */
-const FIRST_HEAP_MEBIBYTES = 128;
+const INITIAL_HEAP_MEBIBYTES = 128;
 
 /** What the process may use. */
 export type ProcessLimits = {
@@ -116,7 +116,7 @@ function installedPath(name: string, from: string): string | undefined {
  *
  * @throws FatalError `ISOLATION_UNAVAILABLE` naming the build.
  */
-function engineNode(): string {
+function findPinnedNode(): string {
   const version = PINNED_NODE_VERSION;
   if (process.versions.node === version) return realpathSync(process.execPath);
   const name = getNodePackageName();
@@ -132,7 +132,7 @@ function engineNode(): string {
 }
 
 /** Package descriptions that Node looks at on its way up from a file, beside those in the folders themselves. */
-function descriptions(): readonly string[] {
+function listPackageJsons(): readonly string[] {
   const found = new Set<string>();
   for (const path of readablePaths()) {
     const description = join(dirname(path), "package.json");
@@ -149,7 +149,7 @@ function descriptions(): readonly string[] {
  * @param limits Resource limits.
  * @throws FatalError `ISOLATION_UNAVAILABLE` naming what is missing.
  */
-export function commandFor(
+export function buildCommand(
   isolation: Isolation,
   entry: readonly string[],
   limits: ProcessLimits,
@@ -162,8 +162,8 @@ export function commandFor(
     );
   const shell = findTool("sh");
   if (shell === undefined) throw unavailable(isolation, "`sh` is not installed");
-  const nodePath = pinnedNode === undefined ? engineNode() : realpathSync(pinnedNode);
-  const paths = [...readablePaths(), ...descriptions()];
+  const nodePath = pinnedNode === undefined ? findPinnedNode() : realpathSync(pinnedNode);
+  const paths = [...readablePaths(), ...listPackageJsons()];
   const node = [
     nodePath,
     "--permission",
@@ -174,7 +174,7 @@ export function commandFor(
     "--disallow-code-generation-from-strings",
     "--disable-proto=delete",
     `--max-old-space-size=${limits.heapMebibytes}`,
-    `--initial-old-space-size=${FIRST_HEAP_MEBIBYTES}`,
+    `--initial-old-space-size=${INITIAL_HEAP_MEBIBYTES}`,
     `--wasm-max-mem-pages=${limits.memoryPages}`,
     `--stack-size=${limits.stackKib}`,
     ...(limits.inlines ? [] : ["--no-wasm-inlining"]),
@@ -183,7 +183,9 @@ export function commandFor(
   ];
   const setting = limits.sharesMemory ? ["MALLOC_ARENA_MAX", "1"] : [];
   const inner =
-    isolation === "bubblewrap" ? [...bubblewrapArguments(nodePath, paths, setting), ...node] : [...tether(), ...node];
+    isolation === "bubblewrap"
+      ? [...bubblewrapArguments(nodePath, paths, setting), ...node]
+      : [...dieWithParent(), ...node];
   // The shell sets its own limits and becomes the child. Where the system allows less, it says of what.
   const limit = (option: string, value: number, what: string): string =>
     `ulimit ${option} ${value} 2>/dev/null || { echo "this system allows no ${what}" >&2; exit ${LIMIT_REFUSED}; }`;
@@ -203,7 +205,7 @@ export function commandFor(
 }
 
 /** Ends the child with its parent, where the system can. */
-function tether(): string[] {
+function dieWithParent(): string[] {
   const setpriv = findTool("setpriv");
   return setpriv === undefined ? [] : [setpriv, "--pdeathsig", "KILL", "--no-new-privs", "--"];
 }

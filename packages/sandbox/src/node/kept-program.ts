@@ -8,16 +8,16 @@ export const HASH_BYTES = 32;
 export const FRAME_START: number = 2 * HASH_BYTES;
 
 /** Descriptor of the file, as the parent opened it: no path leads there. */
-export const KEPT_DESCRIPTOR = 3;
+export const CACHE_DESCRIPTOR = 3;
 
 /** Most buffers that the system fills in one call. */
-const MOST_BUFFERS = 1_024;
+const MAX_BUFFERS = 1_024;
 
 /**
  * Reads a program that an earlier run left. The contents of its memory go there from the file, without a stop on the
  * way.
  */
-export function readKept(): Omit<MeteredProgram, "sha256"> {
+export function readCached(): Omit<MeteredProgram, "sha256"> {
   const take = (at: number, length: number): Uint8Array => {
     const bytes = new Uint8Array(length);
     fill([bytes], at);
@@ -39,10 +39,10 @@ export function readKept(): Omit<MeteredProgram, "sha256"> {
 /** Fills buffers one after the other from a place of the file on. */
 function fill(buffers: readonly Uint8Array[], start: number): void {
   let at = start;
-  for (let first = 0; first < buffers.length; first += MOST_BUFFERS) {
-    const some = buffers.slice(first, first + MOST_BUFFERS);
+  for (let first = 0; first < buffers.length; first += MAX_BUFFERS) {
+    const some = buffers.slice(first, first + MAX_BUFFERS);
     const length = some.reduce((sum, buffer) => sum + buffer.length, 0);
-    if (readvSync(KEPT_DESCRIPTOR, some, at) !== length) throw new Error("the kept program is cut short");
+    if (readvSync(CACHE_DESCRIPTOR, some, at) !== length) throw new Error("the kept program is cut short");
     at += length;
   }
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Package } from "@quorate/core";
 import { writeFileAtomic } from "@quorate/core/node";
 import { PAGE_BYTES } from "../internal/engine.ts";
-import { functionNames } from "../internal/wasm/names.ts";
+import { readFunctionNames } from "../internal/wasm/names.ts";
 import { FRAME_START, HASH_BYTES } from "./kept-program.ts";
 
 /** A program that is the same in many jobs, such as an interpreter. */
@@ -12,13 +12,13 @@ export type SharedProgram = {
   /** File of the program with its metering, whether it is there or not. */
   readonly path: string;
   /** SHA-256 of the program, in hex, if a file has this program and every bit of it. */
-  check(kept: KeptProgram): Promise<string | undefined>;
+  check(kept: CachedProgram): Promise<string | undefined>;
   /** Keeps the program with its metering, as the child sent it, for later runs. What can't be kept is made again. */
   keep(frame: Uint8Array): Promise<void>;
 };
 
 /** What an earlier run left, open for reading. */
-export type KeptProgram = {
+export type CachedProgram = {
   readonly path: string;
   readonly descriptor: number;
   /**
@@ -29,7 +29,7 @@ export type KeptProgram = {
 };
 
 /** Each interpreter, with the limits of memory that people choose. */
-const MOST_FILES = 16;
+const MAX_FILES = 16;
 /** Hashed in one go: in less than a millisecond, so that whatever else this process does goes on. */
 const SLICE_BYTES = 2 ** 19;
 
@@ -48,13 +48,14 @@ export function findShared(folder: string, { manifest, files }: Package): Shared
   const source = files.get(program);
   const named = shared[program];
   if (engine.name !== "wasi-p1" || source === undefined || named === undefined) return undefined;
-  if ([manifest, ...tasks].some(({ stdin }) => stdin === program) || functionNames(source).size > 0) return undefined;
+  if ([manifest, ...tasks].some(({ stdin }) => stdin === program) || readFunctionNames(source).size > 0)
+    return undefined;
   // What the name promises is checked while the child starts.
-  const path = pathOf(folder, named.cid, manifest);
+  const path = getCachePath(folder, named.cid, manifest);
   return {
     path,
     check: async (kept) => {
-      const [program, own] = await Promise.all([kept.check(), hashOf(source)]);
+      const [program, own] = await Promise.all([kept.check(), hashBytes(source)]);
       return program === own ? program : undefined;
     },
     keep: (frame) => write(path, source, frame).catch(() => {}),
@@ -68,7 +69,7 @@ export function findShared(folder: string, { manifest, files }: Package): Shared
  * @param cid Of the program.
  * @param manifest Engine and limits that it is metered for.
  */
-export function pathOf(
+export function getCachePath(
   folder: string,
   cid: string,
   { engine, limits }: Pick<Package["manifest"], "engine" | "limits">,
@@ -78,7 +79,7 @@ export function pathOf(
 }
 
 /** Opens what an earlier run left; undefined if there is nothing. */
-export async function openKept(path: string): Promise<KeptProgram | undefined> {
+export async function openCached(path: string): Promise<CachedProgram | undefined> {
   const file = await open(path).catch(() => undefined);
   if (file === undefined) return undefined;
   let checking: Promise<string | undefined> | undefined;
@@ -104,7 +105,7 @@ async function checkFile(file: FileHandle): Promise<string | undefined> {
   }
 }
 
-async function hashOf(...parts: readonly Uint8Array[]): Promise<string> {
+async function hashBytes(...parts: readonly Uint8Array[]): Promise<string> {
   const hash = createHash("sha256");
   for (const part of parts) {
     for (let at = 0; at < part.length; at += SLICE_BYTES) {
@@ -118,11 +119,13 @@ async function hashOf(...parts: readonly Uint8Array[]): Promise<string> {
 async function write(path: string, source: Uint8Array, frame: Uint8Array): Promise<void> {
   const folder = join(path, "..");
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const program = Buffer.from(await hashOf(source), "hex");
-  await writeFileAtomic(path, [Buffer.from(await hashOf(program, frame), "hex"), program, frame], { durable: false });
+  const program = Buffer.from(await hashBytes(source), "hex");
+  await writeFileAtomic(path, [Buffer.from(await hashBytes(program, frame), "hex"), program, frame], {
+    durable: false,
+  });
   // The command line keeps its downloads in a folder here.
   const files = (await readdir(folder, { withFileTypes: true })).filter((entry) => entry.isFile());
   const paths = files.map(({ name }) => join(folder, name));
   const dated = await Promise.all(paths.map(async (path) => ({ path, at: (await stat(path)).mtimeMs })));
-  for (const { path } of dated.sort((a, b) => b.at - a.at).slice(MOST_FILES)) await rm(path, { force: true });
+  for (const { path } of dated.sort((a, b) => b.at - a.at).slice(MAX_FILES)) await rm(path, { force: true });
 }

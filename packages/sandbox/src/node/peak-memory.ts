@@ -9,9 +9,9 @@ import { readFileSync } from "node:fs";
  * @param pid Process that is still alive.
  * @returns Bytes; undefined where the system has no `/proc`.
  */
-export function peakMemory(pid: number): number | undefined {
+export function readPeakMemory(pid: number): number | undefined {
   let peak: number | undefined;
-  for (const each of [pid, ...processesBelow(pid)]) {
+  for (const each of [pid, ...listDescendants(pid)]) {
     const kibibytes = /^VmHWM:\s+(\d+) kB$/m.exec(read(`/proc/${each}/status`))?.[1];
     if (kibibytes !== undefined) peak = Math.max(peak ?? 0, Number(kibibytes) * 1_024);
   }
@@ -23,7 +23,7 @@ export function peakMemory(pid: number): number | undefined {
  *
  * @param pid Process that is still alive.
  */
-export function processesBelow(pid: number): readonly number[] {
+export function listDescendants(pid: number): readonly number[] {
   const found = [pid];
   for (const each of found)
     found.push(...(read(`/proc/${each}/task/${each}/children`).match(/\d+/g) ?? []).map(Number));

@@ -2,19 +2,19 @@ import type { Engine, Manifest, RunLimits } from "@quorate/core";
 import { isKnownEngine } from "../internal/engines.ts";
 import { childEntry, findTool, type Isolation } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
-import { type KeptProgram, openKept, pathOf } from "./metered-programs.ts";
+import { type CachedProgram, getCachePath, openCached } from "./metered-programs.ts";
 import { type Child, killProcess, processLimits, startProcess } from "./start-process.ts";
 
 /** What is known of a package before it is there, as its requirements say. */
-export type Coming = { readonly engine: Engine; readonly limits: RunLimits };
+export type PackageSpec = { readonly engine: Engine; readonly limits: RunLimits };
 
 /** A process that was started before its package was there, and has run none. */
 export type StartedProcess = {
   readonly child: Child;
   /** What it was started for. */
-  readonly coming: Coming;
+  readonly coming: PackageSpec;
   /** The interpreter that it has ready. */
-  readonly kept: KeptProgram | undefined;
+  readonly kept: CachedProgram | undefined;
   /** Waits for the package's own limits. */
   readonly limiter?: Limiter | undefined;
 };
@@ -34,7 +34,7 @@ export type ExpectedPackage = {
 };
 
 /** Largest package for such a process: some of its limits can't be changed later, and leave room for that. */
-export const MOST_BYTES_AHEAD: number = 2 ** 28;
+export const MAX_PRESTART_BYTES: number = 2 ** 28;
 
 /**
  * Starts the process for a package while the package is on its way: loading Node and the engine takes longer than many
@@ -44,8 +44,8 @@ export class ProcessesAhead {
   readonly #isolation: Isolation;
   readonly #keep: string | undefined;
   readonly #entryFor: (engine: Engine) => readonly string[];
-  readonly #expected = new Map<ExpectedPackage, Coming>();
-  #waiting: { readonly coming: Coming; readonly started: Promise<StartedProcess | undefined> } | undefined;
+  readonly #expected = new Map<ExpectedPackage, PackageSpec>();
+  #waiting: { readonly coming: PackageSpec; readonly started: Promise<StartedProcess | undefined> } | undefined;
   /** Names the shared program that ran last: who sends many jobs sends them for the same interpreter. */
   #lastProgram: string | undefined;
 
@@ -67,16 +67,16 @@ export class ProcessesAhead {
    *
    * @param coming Engine and limits of its manifest.
    */
-  expect(coming: Coming): ExpectedPackage {
+  expect(coming: PackageSpec): ExpectedPackage {
     const expected: ExpectedPackage = {
       ready: Promise.resolve().then(async () => {
         const started = await this.#waiting?.started;
-        if (started !== undefined) await hasSpoken(started.child);
+        if (started !== undefined) await waitUntilReady(started.child);
       }),
       take: async ({ program, shared = {} }) => {
         this.#lastProgram = shared[program]?.cid;
         const waiting = this.#waiting;
-        if (!this.#expected.delete(expected) || waiting === undefined || !isAlike(waiting.coming, coming))
+        if (!this.#expected.delete(expected) || waiting === undefined || !hasSameLimits(waiting.coming, coming))
           return undefined;
         this.#waiting = undefined;
         this.#startNext();
@@ -100,13 +100,13 @@ export class ProcessesAhead {
     this.#waiting = { coming, started: this.#start(coming).catch(() => undefined) };
   }
 
-  async #start(coming: Coming): Promise<StartedProcess | undefined> {
+  async #start(coming: PackageSpec): Promise<StartedProcess | undefined> {
     // Without that tool a package's own limits couldn't be set later.
     if (!isKnownEngine(coming.engine) || findTool("prlimit") === undefined) return undefined;
     const [folder, program] = [this.#keep, coming.engine.name === "wasi-p1" ? this.#lastProgram : undefined];
     const isKept = folder !== undefined && program !== undefined;
-    const kept = isKept ? await openKept(pathOf(folder, program, coming)) : undefined;
-    const most = processLimits(coming, MOST_BYTES_AHEAD, MOST_BYTES_AHEAD);
+    const kept = isKept ? await openCached(getCachePath(folder, program, coming)) : undefined;
+    const most = processLimits(coming, MAX_PRESTART_BYTES, MAX_PRESTART_BYTES);
     let limiter: Limiter | undefined;
     try {
       limiter = startLimiter();
@@ -131,7 +131,7 @@ export class ProcessesAhead {
  * @param one Engine and limits.
  * @param other The same of the other.
  */
-export function isAlike(one: Coming, other: Coming): boolean {
+export function hasSameLimits(one: PackageSpec, other: PackageSpec): boolean {
   return (
     one.engine.name === other.engine.name &&
     one.engine.version === other.engine.version &&
@@ -150,7 +150,7 @@ export function isAlive({ child }: StartedProcess): boolean {
 }
 
 /** Waits for the first byte of a process, and leaves it to whoever runs a package there. */
-function hasSpoken({ stdout }: Child): Promise<void> {
+function waitUntilReady({ stdout }: Child): Promise<void> {
   return new Promise((resolve) => {
     for (const event of ["readable", "end", "close"]) stdout.once(event, () => resolve());
   });

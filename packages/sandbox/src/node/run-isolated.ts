@@ -22,9 +22,9 @@ import type { RunResult } from "../result.ts";
 import { publishResult } from "../run-package.ts";
 import { childEntry, type Isolation, LIMIT_REFUSED, unavailable } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
-import { findShared, openKept } from "./metered-programs.ts";
-import { peakMemory, processesBelow } from "./peak-memory.ts";
-import { endProcess, isAlike, isAlive, MOST_BYTES_AHEAD, type StartedProcess } from "./processes-ahead.ts";
+import { findShared, openCached } from "./metered-programs.ts";
+import { listDescendants, readPeakMemory } from "./peak-memory.ts";
+import { endProcess, hasSameLimits, isAlive, MAX_PRESTART_BYTES, type StartedProcess } from "./processes-ahead.ts";
 import { type Child, killProcess, processLimits, START_TIMEOUT_MS, startProcess } from "./start-process.ts";
 
 /** The operator's own ceilings for one run. */
@@ -128,12 +128,12 @@ export async function runInChild(
   const isFitting =
     options.started !== undefined &&
     isAlive(options.started) &&
-    isAlike(options.started.coming, decoded.manifest) &&
+    hasSameLimits(options.started.coming, decoded.manifest) &&
     options.started.kept?.path === shared?.path &&
-    packageBytes <= MOST_BYTES_AHEAD;
+    packageBytes <= MAX_PRESTART_BYTES;
   if (!isFitting) endProcess(options.started);
   const started = isFitting ? options.started : undefined;
-  const kept = started === undefined ? shared && (await openKept(shared.path)) : started.kept;
+  const kept = started === undefined ? shared && (await openCached(shared.path)) : started.kept;
   let child: Child;
   try {
     child = started?.child ?? startProcess(isolation, entryFor(engine), needed, kept?.descriptor, options.pinnedNode);
@@ -182,7 +182,7 @@ export async function runInChild(
 }
 
 /** What a process loses before it gets its package. */
-type TakenRights = {
+type Restrictions = {
   /**
    * With `process`, the right to open any further descriptor and to start anything; namespaces keep that away already.
    */
@@ -206,7 +206,7 @@ type Ending =
 class ChildRun {
   readonly #child: Child;
   readonly #pkg: Package;
-  readonly #takes: TakenRights;
+  readonly #takes: Restrictions;
   readonly #onStart: (() => void) | undefined;
   readonly #chunks: Uint8Array[] = [];
   #received = 0;
@@ -232,7 +232,7 @@ class ChildRun {
       mayKeep,
       onStart,
     }: {
-      readonly takes: TakenRights;
+      readonly takes: Restrictions;
       /** SHA-256 of the program that the child has ready, if it is the package's. */
       readonly metered: Promise<string | undefined> | undefined;
       readonly mayKeep: boolean;
@@ -322,7 +322,7 @@ class ChildRun {
       const bytes = Buffer.concat(this.#chunks);
       const frame = bytes.subarray(0, this.#expected);
       if (this.#awaitsMetered && isMetered(frame)) this.#end({ kind: "metered", frame });
-      else this.#end({ kind: "result", bytes, peakProcessBytes: peakMemory(this.#child.pid ?? 0) });
+      else this.#end({ kind: "result", bytes, peakProcessBytes: readPeakMemory(this.#child.pid ?? 0) });
     }
   }
 
@@ -366,7 +366,7 @@ class ChildRun {
     if (limiter === undefined) return dataBytes === undefined;
     const { pid = 0 } = this.#child;
     // Bubblewrap starts the engine from a process of its own.
-    const engine = isolation === "process" ? pid : processesBelow(pid).at(-1);
+    const engine = isolation === "process" ? pid : listDescendants(pid).at(-1);
     return await limiter.set(["--pid", String(engine), ...limits]);
   }
 

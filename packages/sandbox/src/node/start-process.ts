@@ -2,7 +2,7 @@ import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
 import type { Engine, Manifest } from "@quorate/core";
 import { PAGE_BYTES } from "../internal/engine.ts";
-import { commandFor, type Isolation, type ProcessLimits } from "./isolation.ts";
+import { buildCommand, type Isolation, type ProcessLimits } from "./isolation.ts";
 
 /** Reads a package, and answers. */
 export type Child = ChildProcessByStdio<Writable, Readable, Readable>;
@@ -33,7 +33,7 @@ export const ENGINE_STACK_KIB: Readonly<Record<Engine["name"], number>> = { quic
  *
  * @param engine Its name.
  */
-export function stackOf(engine: Engine["name"]): Pick<ProcessLimits, "stackKib" | "inlines"> {
+export function getStackLimits(engine: Engine["name"]): Pick<ProcessLimits, "stackKib" | "inlines"> {
   return { stackKib: ENGINE_STACK_KIB[engine], inlines: engine !== "quickjs" };
 }
 
@@ -56,7 +56,7 @@ export function processLimits(
     memoryPages: Math.max(256, Math.ceil(limits.memoryBytes / PAGE_BYTES)),
     // V8 collects all garbage at each growth of memory once what lies beside the heap is half of the heap's limit.
     heapMebibytes: HEAP_MEBIBYTES + Math.ceil((2 * statedBytes) / 2 ** 20),
-    ...stackOf(engine.name),
+    ...getStackLimits(engine.name),
     // Its parser's stack leaves the compiler's thread little room.
     sharesMemory: engine.name === "quickjs",
   };
@@ -78,7 +78,7 @@ export function startProcess(
   kept: number | undefined,
   pinnedNode?: string,
 ): Child {
-  const command = commandFor(isolation, kept === undefined ? entry : [...entry, "kept"], limits, pinnedNode);
+  const command = buildCommand(isolation, kept === undefined ? entry : [...entry, "kept"], limits, pinnedNode);
   return spawn(command.file, command.args, {
     // The last is `KEPT_DESCRIPTOR`.
     stdio: ["pipe", "pipe", "pipe", ...(kept === undefined ? [] : [kept])],

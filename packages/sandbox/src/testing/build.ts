@@ -20,7 +20,7 @@ export function wasm(text: string): Uint8Array {
 }
 
 /** Limits that no test comes near by chance. */
-export const ample: Manifest["limits"] = {
+export const generousLimits: Manifest["limits"] = {
   fuel: 1_000_000_000,
   memoryBytes: 64 * 2 ** 20,
   outputBytes: 2 ** 20,
@@ -39,7 +39,7 @@ export type PackageOptions = {
   readonly tasks?: Manifest["tasks"];
 };
 
-function packageOf(name: Engine["name"], program: string, code: Uint8Array, options: PackageOptions): Package {
+function buildPackage(name: Engine["name"], program: string, code: Uint8Array, options: PackageOptions): Package {
   const encoder = new TextEncoder();
   const files = Object.entries(options.files ?? {}).map(
     ([name, content]) => [name, typeof content === "string" ? encoder.encode(content) : content] as const,
@@ -53,7 +53,7 @@ function packageOf(name: Engine["name"], program: string, code: Uint8Array, opti
       env: options.env ?? {},
       ...(options.stdin === undefined ? {} : { stdin: options.stdin }),
       ...(options.tasks === undefined ? {} : { tasks: options.tasks }),
-      limits: { ...ample, ...options.limits },
+      limits: { ...generousLimits, ...options.limits },
     },
     files: new Map([[program, code], ...files]),
   };
@@ -62,12 +62,12 @@ function packageOf(name: Engine["name"], program: string, code: Uint8Array, opti
 /** A package for the WASI engine; a text is compiled. */
 export function wasiPackage(code: string | Uint8Array, options: PackageOptions = {}): Package {
   const bytes = typeof code === "string" ? wasm(code) : code;
-  return packageOf("wasi-p1", "main.wasm", bytes, options);
+  return buildPackage("wasi-p1", "main.wasm", bytes, options);
 }
 
 /** A package for the QuickJS engine. */
 export function quickjsPackage(source: string, options: PackageOptions = {}): Package {
-  return packageOf("quickjs", "main.js", new TextEncoder().encode(source), options);
+  return buildPackage("quickjs", "main.js", new TextEncoder().encode(source), options);
 }
 
 /** A command that runs `body`; its memory has a page unless `memory` says otherwise. */

@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url";
 import type { Engine, Package } from "@quorate/core";
 import { type EngineResult, hostFailure, NO_USAGE } from "../internal/engine.ts";
 import { decodeResult, encodeInput, frameLength, PREFIX_BYTES } from "../internal/frames.ts";
-import { commandFor, type Isolation } from "../node/isolation.ts";
-import { stackOf } from "../node/start-process.ts";
+import { buildCommand, type Isolation } from "../node/isolation.ts";
+import { getStackLimits } from "../node/start-process.ts";
 
 const child = fileURLToPath(new URL("./batch-child.ts", import.meta.url));
 
@@ -45,12 +45,12 @@ async function runUntilEnd(
   engine: Engine["name"],
   node: readonly string[] | undefined,
 ): Promise<{ readonly answers: readonly EngineResult[]; readonly words: string }> {
-  const { file, args } = commandFor(isolation, [...flags, child], {
+  const { file, args } = buildCommand(isolation, [...flags, child], {
     dataBytes: 4 * 2 ** 30,
     cpuSeconds: 3_600,
     memoryPages: 65_536,
     heapMebibytes: 256,
-    ...stackOf(engine),
+    ...getStackLimits(engine),
     sharesMemory: false,
   });
   // Node's path stands right before its first switch.
@@ -79,7 +79,7 @@ async function runUntilEnd(
  *
  * @param result How a run ended; with causes by name or by number.
  */
-export function answerOf(
+export function summarizeResult(
   result: Pick<EngineResult, "usage"> &
     (
       | { readonly kind: "ok"; readonly output: Uint8Array }

@@ -22,7 +22,7 @@ const transient = /\.(lock|tmp)$|\.lock-journal$/;
 /** What SQLite keeps beside a database while it is open. */
 const companion = /-(wal|shm|journal)$/;
 
-async function filesOf(directory: string, prefix = ""): Promise<string[]> {
+async function listFiles(directory: string, prefix = ""): Promise<string[]> {
   const entries = await readdir(join(directory, prefix), { withFileTypes: true });
   const names = new Set(entries.map(({ name }) => name));
   const isState = (name: string): boolean =>
@@ -31,7 +31,7 @@ async function filesOf(directory: string, prefix = ""): Promise<string[]> {
     entries.map(async (entry) => {
       // The same on every system, so that a backup can be restored on another.
       const path = posix.join(prefix, entry.name);
-      if (entry.isDirectory()) return await filesOf(directory, path);
+      if (entry.isDirectory()) return await listFiles(directory, path);
       return entry.isFile() && isState(entry.name) ? [path] : [];
     }),
   );
@@ -80,8 +80,8 @@ async function finishCopy(original: string, copy: string): Promise<void> {
  * @throws `STATE_MISSING`.
  */
 export async function hasDatabase(directory: string): Promise<boolean> {
-  await demandDirectory(directory);
-  for (const file of await filesOf(directory)) if (await isDatabase(join(directory, file))) return true;
+  await assertDirectory(directory);
+  for (const file of await listFiles(directory)) if (await isDatabase(join(directory, file))) return true;
   return false;
 }
 
@@ -89,7 +89,7 @@ export async function hasDatabase(directory: string): Promise<boolean> {
 async function locked<R>(directory: string, work: () => Promise<R>): Promise<R> {
   const locks: DatabaseSync[] = [];
   try {
-    for (const file of await filesOf(directory)) {
+    for (const file of await listFiles(directory)) {
       const path = join(directory, file);
       if (await isDatabase(path)) locks.push(lockState(path));
     }
@@ -108,13 +108,13 @@ async function locked<R>(directory: string, work: () => Promise<R>): Promise<R> 
  * @throws `ALREADY_RUNNING` while a process uses a database in it; `FILE_EXISTS`; `STATE_MISSING`.
  */
 export async function backupState(directory: string, target: string): Promise<BackupManifest> {
-  await demandDirectory(directory);
-  return await intoPlace(
+  await assertDirectory(directory);
+  return await buildAtomically(
     target,
     async (temporary) =>
       await locked(directory, async () => {
         const files: Record<string, string> = {};
-        for (const file of await filesOf(directory)) {
+        for (const file of await listFiles(directory)) {
           const to = join(temporary, file);
           await mkdir(dirname(to), { recursive: true, mode: 0o700 });
           if (await isDatabase(join(directory, file))) await copyDatabase(join(directory, file), to);
@@ -159,12 +159,12 @@ async function copyDatabase(from: string, to: string): Promise<void> {
  * @throws `BACKUP_INVALID` when a file is missing, damaged or unexpected; `FILE_EXISTS`; `STATE_MISSING`.
  */
 export async function restoreState(source: string, directory: string): Promise<BackupManifest> {
-  await demandDirectory(source);
+  await assertDirectory(source);
   const manifest = await readManifest(source);
-  const found = (await filesOf(source)).filter((file) => file !== manifestName);
+  const found = (await listFiles(source)).filter((file) => file !== manifestName);
   const unexpected = found.find((file) => manifest.files[file] === undefined);
   if (unexpected !== undefined) throw invalid(source, `${unexpected} is not part of it`);
-  return await intoPlace(directory, async (temporary) => {
+  return await buildAtomically(directory, async (temporary) => {
     for (const [file, hash] of Object.entries(manifest.files)) {
       if (!found.includes(file)) throw invalid(source, `${file} is missing`);
       const to = join(temporary, file);
@@ -190,7 +190,7 @@ async function readManifest(source: string): Promise<BackupManifest> {
 }
 
 /** Builds a directory beside its place and moves it there when complete. */
-async function intoPlace<R>(target: string, build: (temporary: string) => Promise<R>): Promise<R> {
+async function buildAtomically<R>(target: string, build: (temporary: string) => Promise<R>): Promise<R> {
   const place = resolve(target);
   const existing = await readdir(place).catch((error: { code?: string }) => {
     if (error.code === "ENOENT") return [];
@@ -217,7 +217,7 @@ async function intoPlace<R>(target: string, build: (temporary: string) => Promis
   }
 }
 
-async function demandDirectory(path: string): Promise<void> {
+async function assertDirectory(path: string): Promise<void> {
   const found = await stat(path).catch(() => undefined);
   if (found?.isDirectory() !== true)
     throw new FatalError("STATE_MISSING", `There is no directory ${path}. Check the path.`, { details: { path } });

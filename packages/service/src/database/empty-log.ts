@@ -8,7 +8,7 @@ import type { DatabaseSync } from "node:sqlite";
  * @param db Open database.
  * @returns False when somebody reads it just now and the log stays: call again later. It waits for nobody.
  */
-export function emptyLog(db: DatabaseSync): boolean {
+export function checkpointWal(db: DatabaseSync): boolean {
   const { timeout } = db.prepare("PRAGMA busy_timeout").get() as { timeout: number };
   db.exec("PRAGMA busy_timeout = 0");
   try {

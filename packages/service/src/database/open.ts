@@ -4,7 +4,7 @@ import { DatabaseSync } from "node:sqlite";
 import { inTransaction } from "@quorate/chain/sqlite";
 import { FatalError } from "@quorate/core";
 import { explainSqliteError, lockWithSqlite } from "@quorate/core/node";
-import { emptyLog } from "./empty-log.ts";
+import { checkpointWal } from "./empty-log.ts";
 
 /** Settings of {@link openDatabase}. */
 export type OpenDatabaseOptions = {
@@ -67,12 +67,12 @@ export function openDatabase(path: string, options: OpenDatabaseOptions = {}): S
   let db: StateDatabase | undefined;
   try {
     db = options.openCopy?.(lock) ?? new StateDatabase(path, lock, false);
-    if (options.openCopy === undefined) refuseCopy(db);
+    if (options.openCopy === undefined) assertNotCopy(db);
     db.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;");
     // Who names no schema, like a tool that copies the file, has no opinion on its version.
     if (options.migrations !== undefined) migrate(db, options.migrations);
     // A process that was killed may have deleted secrets just before.
-    emptyLog(db);
+    checkpointWal(db);
     return db;
   } catch (error) {
     db?.close();
@@ -81,7 +81,7 @@ export function openDatabase(path: string, options: OpenDatabaseOptions = {}): S
   }
 }
 
-function refuseCopy(db: StateDatabase): void {
+function assertNotCopy(db: StateDatabase): void {
   if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = ?").get(COPY_TABLE) === undefined) return;
   throw new FatalError(
     "STATE_IS_A_COPY",

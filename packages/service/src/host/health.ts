@@ -30,9 +30,9 @@ export type HealthServer = { readonly url: string; close(): Promise<void> };
 
 const checkTimeoutMs = 5000;
 /** How long what the checks found is told to others who ask, milliseconds: each asks a node. */
-const keptMs = 2000;
+const cacheMs = 2000;
 /** The same for metrics, which are collected day and night: that mustn't use up a node's free plan. */
-const keptForMetricsMs = 120_000;
+const metricsCacheMs = 120_000;
 /** Whoever watches a service needs a few. */
 const limits = { connections: 64, connectionsPerSource: 16 };
 
@@ -82,14 +82,14 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
       case "/health":
         return send(200, { ok: true, uptimeMs: clock.now() - startedAt, ...options.info });
       case "/ready": {
-        const checks = await findings(keptMs);
+        const checks = await findings(cacheMs);
         const ok = Object.values(checks).every((result) => result.ok);
         return send(ok ? 200 : 503, { ok, checks });
       }
       case "/metrics": {
         if (options.metrics === undefined) return send(404, { error: "NOT_FOUND" });
         if (passed !== undefined)
-          for (const [check, { ok }] of Object.entries(await findings(keptForMetricsMs)))
+          for (const [check, { ok }] of Object.entries(await findings(metricsCacheMs)))
             passed.set({ check }, Number(ok));
         const text = await options.metrics.text();
         response.writeHead(200, { "content-type": options.metrics.contentType, "cache-control": "no-store" });

@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { FatalError, isQuorateError } from "@quorate/core";
 import * as z from "zod";
 import { startHealthServer } from "./health.ts";
-import { createLogger, limitInfo } from "./logger.ts";
+import { createLogger, throttleInfoLogs } from "./logger.ts";
 import { createMetrics } from "./metrics.ts";
 import { loadPolicyFile, PolicyError, parsePolicy } from "./policy-file.ts";
 import { endpointName, redact } from "./redact.ts";
@@ -85,7 +85,11 @@ test("no control character of a stranger reaches the terminal that shows a log",
 test("strangers do not fill a log", () => {
   const lines: string[] = [];
   let nowMs = 0;
-  const logger = limitInfo(createLogger({ stream: { write: (line: string) => lines.push(line) } }), 2, () => nowMs);
+  const logger = throttleInfoLogs(
+    createLogger({ stream: { write: (line: string) => lines.push(line) } }),
+    2,
+    () => nowMs,
+  );
   for (let n = 0; n < 5; n++) logger.info("refused", { n });
   logger.info("other");
   nowMs = 60_000;

@@ -1,6 +1,6 @@
 import { type LogFields, type Logger, visibleText } from "@quorate/core";
 import { pino, stdTimeFunctions } from "pino";
-import { createBudget } from "../http/places.ts";
+import { createRateLimiter } from "../http/places.ts";
 import { redact } from "./redact.ts";
 
 /** How grave an event is. */
@@ -45,11 +45,11 @@ export function createLogger(options: LoggerOptions = {}): Logger {
  * one says how many were left out.
  *
  * @param logger Where to.
- * @param most Of one sort in a minute.
+ * @param max Of one sort in a minute.
  * @param nowMs Time that only goes forward, milliseconds.
  */
-export function limitInfo(logger: Logger, most: number, nowMs?: () => number): Logger {
-  const lines = createBudget(most, nowMs);
+export function throttleInfoLogs(logger: Logger, max: number, nowMs?: () => number): Logger {
+  const lines = createRateLimiter(max, nowMs);
   const leftOut = new Map<string, number>();
   return {
     ...logger,

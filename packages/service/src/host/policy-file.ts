@@ -16,7 +16,7 @@ export type PolicyProblem = {
 };
 
 /** Problems that are told: whoever names a wrong file has thousands. */
-const MOST_PROBLEMS = 20;
+const MAX_PROBLEMS = 20;
 
 /** A policy file that cannot be used, with the first of its problems. */
 export class PolicyError extends FatalError {
@@ -57,7 +57,7 @@ export function parsePolicy<T>(text: string, file: string, schema: ZodType<T>): 
  * @param text Content of a file that `readWrittenJson` took.
  * @param members New ones come first.
  */
-export function withMembers(text: string, members: object): string {
+export function setJsonMembers(text: string, members: object): string {
   const options = { formattingOptions: { insertSpaces: true, tabSize: 2 }, getInsertionIndex: () => 0 };
   return Object.entries(members).reduce(
     (all, [name, value]) => applyEdits(all, modify(all, [name], value, options)),
@@ -71,14 +71,14 @@ function readPolicy<T>(text: string, file: string, schema: ZodType<T>): T {
   if (problems.length > 0 || tree === undefined) throw new PolicyError(file, problems);
   const repeated: PolicyProblem[] = [];
   const value = readJsonValue(tree, "", (path, node) => {
-    if (repeated.length < MOST_PROBLEMS) repeated.push({ path, ...at(node.offset), message: "appears twice" });
+    if (repeated.length < MAX_PROBLEMS) repeated.push({ path, ...at(node.offset), message: "appears twice" });
   });
   if (repeated.length > 0) throw new PolicyError(file, repeated);
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
   throw new PolicyError(
     file,
-    parsed.error.issues.slice(0, MOST_PROBLEMS).map((issue) => {
+    parsed.error.issues.slice(0, MAX_PROBLEMS).map((issue) => {
       const path = issue.path.map(String).join(".");
       return { path, ...at(findJsonMember(tree, issue.path)?.offset ?? 0), message: issue.message };
     }),

@@ -4,7 +4,7 @@ import { QuorateError } from "@quorate/core";
 const secretNames =
   /^(.*(privatekey|secret|passphrase|password|mnemonic|apikey|credential|keywrap|salts?|packagekey|contentkey|resultkey|leafkey|seed|seedphrase)|authorization|cookie|pass|pwd|raw|rawtransaction|plaintext|opening|preimage)$/;
 const hidden = "[redacted]";
-const deepest = 8;
+const maxDepth = 8;
 
 /**
  * The host of a URL: enough to know an endpoint, without the path and query in which providers put API keys.
@@ -48,7 +48,7 @@ function clean(value: unknown, depth: number, above: Set<object>): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array) return `[${value.length} bytes]`;
   if (value instanceof Date) return value.toISOString();
-  if (above.has(value) || depth >= deepest) return "[…]";
+  if (above.has(value) || depth >= maxDepth) return "[…]";
   above.add(value);
   try {
     if (value instanceof Error) return cleanError(value, depth, above);

@@ -19,7 +19,7 @@ export type BodyLimits = {
 export async function readBody(
   request: IncomingMessage,
   response: ServerResponse,
-  { most, types }: BodyLimits,
+  { most: max, types }: BodyLimits,
 ): Promise<Buffer> {
   const { "content-type": type = "", "content-encoding": encoding = "identity" } = request.headers;
   if (!types.includes(type.split(";", 1)[0]?.trim().toLowerCase() ?? ""))
@@ -29,16 +29,16 @@ export async function readBody(
   const refuse = (): FatalError => {
     request.pause();
     response.setHeader("Connection", "close");
-    return new FatalError("PAYLOAD_TOO_LARGE", `The body is larger than ${most} bytes, which is the limit here.`);
+    return new FatalError("PAYLOAD_TOO_LARGE", `The body is larger than ${max} bytes, which is the limit here.`);
   };
-  if (Number(request.headers["content-length"] ?? 0) > most) throw refuse();
+  if (Number(request.headers["content-length"] ?? 0) > max) throw refuse();
   return new Promise((resolve, reject) => {
     const onCut = (): void => reject(new FatalError("MALFORMED_URL", "The request ended before its body did."));
     const parts: Buffer[] = [];
     let size = 0;
     const onData = (part: Buffer): void => {
       size += part.length;
-      if (size <= most) return void parts.push(part);
+      if (size <= max) return void parts.push(part);
       request.off("data", onData);
       reject(refuse());
     };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { networkOf } from "./callers.ts";
+import { getNetwork } from "./callers.ts";
 
 test("a caller counts by its IPv4 address or IPv6 site, whatever a proxy writes around it", () => {
   for (const [given, address] of [
@@ -19,6 +19,6 @@ test("a caller counts by its IPv4 address or IPv6 site, whatever a proxy writes 
     ["", "0.0.0.0"],
     [undefined, "0.0.0.0"],
   ] as const) {
-    assert.equal(networkOf(given), address, given);
+    assert.equal(getNetwork(given), address, given);
   }
 });

@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { isIP } from "node:net";
-import type { Budget } from "./places.ts";
+import type { RateLimiter } from "./places.ts";
 
 /** A request as Express hands it on. */
 export type Call = IncomingMessage & {
@@ -20,7 +20,7 @@ export type Middleware = (request: Call, response: ServerResponse, next: () => v
  * @param address What the connection or `X-Forwarded-For` says. Some proxies write the port behind it.
  * @returns `0.0.0.0` for whatever is no address, so that all of it counts together.
  */
-export function networkOf(address: string | undefined): string {
+export function getNetwork(address: string | undefined): string {
   const [, inBrackets, v4] = /^(?:\[(.*)\]|(?:::ffff:)?([\d.]+))(?::\d+)?$/i.exec(address ?? "") ?? [];
   const plain = inBrackets ?? v4 ?? address ?? "";
   if (isIP(plain) !== 6) return isIP(plain) === 4 ? plain : "0.0.0.0";
@@ -35,8 +35,8 @@ export function networkOf(address: string | undefined): string {
  *
  * @param secret Key of the pseudonyms.
  */
-export function createSourceOf(secret: string | Uint8Array): (request: Call) => string {
-  return ({ ip }) => createHmac("sha256", secret).update(networkOf(ip)).digest("hex").slice(0, 24);
+export function createSourceResolver(secret: string | Uint8Array): (request: Call) => string {
+  return ({ ip }) => createHmac("sha256", secret).update(getNetwork(ip)).digest("hex").slice(0, 24);
 }
 
 /**
@@ -61,24 +61,24 @@ export function measure(onAnswer: (route: string, status: number, seconds: numbe
 /**
  * Lets each source make so many calls a minute, and tells it how many are left.
  *
- * @param budgetOf Budget of a call.
- * @param sourceOf Who calls.
+ * @param getLimiter Budget of a call.
+ * @param getSource Who calls.
  * @param refuse Answers a call for which there is no budget.
  */
 export function limitCalls(
-  budgetOf: (request: Call) => Budget,
-  sourceOf: (request: Call) => string,
+  getLimiter: (request: Call) => RateLimiter,
+  getSource: (request: Call) => string,
   refuse: (response: ServerResponse, message: string) => void,
 ): Middleware {
   return (request, response, next) => {
-    const [budget, source] = [budgetOf(request), sourceOf(request)];
+    const [budget, source] = [getLimiter(request), getSource(request)];
     const isAllowed = budget.spend(source);
-    const { most, resetS } = budget;
+    const { most: max, resetS } = budget;
     // https://datatracker.ietf.org/doc/draft-ietf-httpapi-ratelimit-headers/07/
-    response.setHeader("RateLimit-Policy", `${most};w=60`);
-    response.setHeader("RateLimit", `limit=${most}, remaining=${budget.left(source)}, reset=${resetS}`);
+    response.setHeader("RateLimit-Policy", `${max};w=60`);
+    response.setHeader("RateLimit", `limit=${max}, remaining=${budget.left(source)}, reset=${resetS}`);
     if (isAllowed) return next();
     response.setHeader("Retry-After", String(resetS));
-    refuse(response, `More than ${most} requests of this sort in a minute. Slow down.`);
+    refuse(response, `More than ${max} requests of this sort in a minute. Slow down.`);
   };
 }

@@ -1,8 +1,8 @@
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import { type AddressInfo, Socket } from "node:net";
 import { FatalError } from "@quorate/core";
-import { networkOf } from "./callers.ts";
-import { createPlaces } from "./places.ts";
+import { getNetwork } from "./callers.ts";
+import { createConcurrencyLimiter } from "./places.ts";
 
 /** Where a server listens and how many it serves. */
 export type ListenOptions = {
@@ -34,13 +34,13 @@ const CLOSE_MS = 5_000;
 const LINGER = { bytes: 1024 ** 2, steps: 20, stepMs: 50 };
 
 /** Ends the connection of a request that was answered before its body was read, unless the rest comes soon. */
-function cutUnread(request: IncomingMessage): void {
+function closeIfUnread(request: IncomingMessage): void {
   const { socket } = request;
-  const most = socket.bytesRead + LINGER.bytes;
+  const max = socket.bytesRead + LINGER.bytes;
   let steps = 0;
   const timer = setInterval(() => {
     steps += 1;
-    const isOver = request.complete ? socket.writableEnded : steps === LINGER.steps || socket.bytesRead > most;
+    const isOver = request.complete ? socket.writableEnded : steps === LINGER.steps || socket.bytesRead > max;
     if (isOver) socket.destroy();
     if (request.complete || socket.destroyed) clearInterval(timer);
   }, LINGER.stepMs);
@@ -64,7 +64,7 @@ export async function listenHttp(listener: RequestListener, options: ListenOptio
       else socket.end();
     };
     response.once("finish", () => {
-      if (!request.complete) cutUnread(request);
+      if (!request.complete) closeIfUnread(request);
     });
     listener(request, response);
   });
@@ -78,9 +78,9 @@ export async function listenHttp(listener: RequestListener, options: ListenOptio
   // Without a byte in either direction. Long polls are shorter, event streams send comments.
   server.setTimeout(90_000, (socket) => socket.destroy());
   if (connectionsPerSource !== undefined) {
-    const places = createPlaces({ most: connections, mostOfSource: connectionsPerSource });
+    const places = createConcurrencyLimiter({ most: connections, mostOfSource: connectionsPerSource });
     server.on("connection", (socket) => {
-      const leave = places.take(networkOf(socket.remoteAddress));
+      const leave = places.take(getNetwork(socket.remoteAddress));
       if (leave === undefined) socket.destroy();
       else socket.once("close", leave);
     });

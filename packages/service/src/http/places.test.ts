@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createBudget, createPlaces } from "./places.ts";
+import { createConcurrencyLimiter, createRateLimiter } from "./places.ts";
 
 test("a source alone gets its share; with every other one there is less, and something is left for the next", () => {
-  const places = createPlaces({ most: 100, mostOfSource: 25 });
+  const places = createConcurrencyLimiter({ most: 100, mostOfSource: 25 });
   const takeAll = (source: string): number => {
     while (places.take(source) !== undefined);
     return places.of(source);
@@ -22,7 +22,7 @@ test("a source alone gets its share; with every other one there is less, and som
 
 test("a budget is whole again after a minute, and each source has its own", () => {
   let nowMs = 5_000;
-  const bytes = createBudget(100, () => nowMs);
+  const bytes = createRateLimiter(100, () => nowMs);
   assert.deepEqual(
     [bytes.spend("a", 99), bytes.spend("a", 99), bytes.spend("a"), bytes.left("a")],
     [true, true, false, 0],

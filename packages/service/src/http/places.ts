@@ -1,5 +1,5 @@
 /** Something that callers share. */
-export type Shared = {
+export type SharedQuota = {
   /** In all. */
   readonly most: number;
   /** The most that one source gets, which it does while no other has any. */
@@ -15,14 +15,14 @@ export type Shared = {
  * @param own What this one holds.
  * @param size What it asks for.
  */
-export function hasShare({ most, mostOfSource }: Shared, taken: number, own: number, size = 1): boolean {
-  if (taken + size > most) return false;
-  const leftByOthers = Math.min(1, (most - taken + own) / most);
+export function hasShare({ most: max, mostOfSource }: SharedQuota, taken: number, own: number, size = 1): boolean {
+  if (taken + size > max) return false;
+  const leftByOthers = Math.min(1, (max - taken + own) / max);
   return own === 0 || own + size <= mostOfSource * leftByOthers ** 2;
 }
 
 /** Places that callers take for a while. */
-export type Places = {
+export type ConcurrencyLimiter = {
   /** Taken now. */
   readonly size: number;
   /** Taken now by one source. */
@@ -36,7 +36,7 @@ export type Places = {
  *
  * @param shared How many there are.
  */
-export function createPlaces(shared: Shared): Places {
+export function createConcurrencyLimiter(shared: SharedQuota): ConcurrencyLimiter {
   const bySource = new Map<string, number>();
   let size = 0;
   const of = (source: string): number => bySource.get(source) ?? 0;
@@ -63,7 +63,7 @@ export function createPlaces(shared: Shared): Places {
 }
 
 /** What each source may use up in a minute: calls, bytes. */
-export type Budget = {
+export type RateLimiter = {
   readonly most: number;
   /** Takes some of a source's budget; false when nothing was left of it. The last piece may pass the limit. */
   spend(source: string, amount?: number): boolean;
@@ -78,10 +78,10 @@ const MINUTE_MS = 60_000;
 /**
  * Makes a budget.
  *
- * @param most Of one source in a minute.
+ * @param max Of one source in a minute.
  * @param nowMs Time that only goes forward, milliseconds.
  */
-export function createBudget(most: number, nowMs: () => number = () => performance.now()): Budget {
+export function createRateLimiter(max: number, nowMs: () => number = () => performance.now()): RateLimiter {
   let endMs = 0;
   let spent = new Map<string, number>();
   const of = (source: string): number => {
@@ -92,14 +92,14 @@ export function createBudget(most: number, nowMs: () => number = () => performan
     return spent.get(source) ?? 0;
   };
   return {
-    most,
+    most: max,
     spend(source, amount = 1) {
       const before = of(source);
-      if (before >= most) return false;
+      if (before >= max) return false;
       spent.set(source, before + amount);
       return true;
     },
-    left: (source) => Math.max(0, most - of(source)),
+    left: (source) => Math.max(0, max - of(source)),
     get resetS() {
       return Math.max(1, Math.ceil((endMs - nowMs()) / 1000));
     },

@@ -9,7 +9,7 @@ const ORDER = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141
 const word = (number: bigint): Hex => numberToHex(number, { size: 32 });
 
 /** Everything that an account can say. */
-function sayings(account: PrivateKeyAccount, hash: Hex, nonce: number): Promise<readonly unknown[]> {
+function signEverything(account: PrivateKeyAccount, hash: Hex, nonce: number): Promise<readonly unknown[]> {
   const call = { chainId: 8_453, nonce, to: testAddress(1), data: hash, gas: 50_000n };
   const types = { T: [{ name: "hash", type: "bytes32" }] } as const;
   return Promise.all([
@@ -33,8 +33,8 @@ test("an account signs everything byte for byte as viem's does", async () => {
   for (const [nonce, key] of keys.entries()) {
     const hash = nonce === 0 ? word(0n) : keccak256(key);
     assert.deepEqual(
-      await sayings(fastAccount(key), hash, nonce),
-      await sayings(privateKeyToAccount(key), hash, nonce),
+      await signEverything(fastAccount(key), hash, nonce),
+      await signEverything(privateKeyToAccount(key), hash, nonce),
     );
   }
 });

@@ -15,7 +15,7 @@ import { privateKeyToAccount, publicKeyToAddress } from "viem/accounts";
 let loaded: Promise<typeof import("tiny-secp256k1") | undefined> | undefined;
 
 /** Undefined for what isn't a key, and where the platform lacks the curve. */
-function publicKeyOf(privateKey: Hex): Hex | undefined {
+function derivePublicKey(privateKey: Hex): Hex | undefined {
   if (!/^0x[0-9a-f]{64}$/i.test(privateKey)) return undefined;
   try {
     const curve = createECDH("secp256k1");
@@ -34,7 +34,7 @@ function publicKeyOf(privateKey: Hex): Hex | undefined {
  * @param privateKey 32 bytes.
  */
 export function fastAccount(privateKey: Hex): PrivateKeyAccount {
-  const publicKey = publicKeyOf(privateKey);
+  const publicKey = derivePublicKey(privateKey);
   if (publicKey === undefined) return privateKeyToAccount(privateKey);
   const viem = (): PrivateKeyAccount => privateKeyToAccount(privateKey);
   const sign = async ({ hash }: { readonly hash: Hex }): Promise<Hex> => {

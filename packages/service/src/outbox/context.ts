@@ -15,7 +15,7 @@ export class OutboxContext {
   readonly store: OutboxStore;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Tells that an item has ended, under {@link endOf} its key. */
+  /** Tells that an item has ended, under {@link getEndEvent} its key. */
   readonly ended: EventEmitter = new EventEmitter().setMaxListeners(0);
   /** By item: passes in a row that saw what would end the call or take its nonce. One alone may be mistaken. */
   readonly doubts: Map<number, number> = new Map();
@@ -24,7 +24,7 @@ export class OutboxContext {
   /**
    * Lowest priority fee that nodes of the chain take, wei per unit of gas: what is known of it, or what a refusal said.
    */
-  leastTip: bigint;
+  minTip: bigint;
   /** Since when the lowest open nonce is next in line; bumping counts from there. */
   front: { readonly nonce: number; readonly since: number } | undefined;
 
@@ -32,7 +32,7 @@ export class OutboxContext {
     const { clients, policy } = options;
     const chain = chainOf(options.chainId);
     const gwei = (amount: number): bigint => BigInt(Math.round(amount * 1e9));
-    this.leastTip = gwei(chain?.leastTipGwei ?? 0);
+    this.minTip = gwei(chain?.leastTipGwei ?? 0);
     this.options = options;
     this.policy = {
       confirmations: 12,
@@ -87,7 +87,7 @@ export class OutboxContext {
       reason: reason?.message,
     });
     this.step("outcome-stored", stored);
-    this.ended.emit(endOf(item.key));
+    this.ended.emit(getEndEvent(item.key));
   }
 }
 
@@ -96,6 +96,6 @@ export class OutboxContext {
  *
  * @param key Key of the item.
  */
-export function endOf(key: string): string {
+export function getEndEvent(key: string): string {
   return `end of ${key}`;
 }

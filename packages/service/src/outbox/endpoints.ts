@@ -30,7 +30,7 @@ export type Answer<T> =
   | { readonly endpoint: Endpoint; readonly error: unknown };
 
 /** Longest time that an endpoint is left alone, milliseconds. */
-const MAX_REST_MS = 30_000;
+const MAX_BACKOFF_MS = 30_000;
 
 /**
  * Whether a pause is over. A time that lies further ahead than the pause is long was noted before the clock was set
@@ -40,7 +40,7 @@ const MAX_REST_MS = 30_000;
  * @param pauseMs Length of the pause.
  * @param now Milliseconds since the epoch.
  */
-export function isOver(since: number, pauseMs: number, now: number): boolean {
+export function hasElapsed(since: number, pauseMs: number, now: number): boolean {
   return now - since >= pauseMs || since - now > pauseMs;
 }
 
@@ -52,7 +52,7 @@ export class Endpoint {
   #chainId: number | undefined;
   #streak = 0;
   /** Milliseconds since the epoch until which it need not be asked. */
-  #restUntil = 0;
+  #backoffUntil = 0;
 
   constructor(client: PublicClient, index: number, timeoutMs: number) {
     this.name = `${client.name}-${index}`;
@@ -61,14 +61,14 @@ export class Endpoint {
   }
 
   /** Notes whether the endpoint answered; one that does not is left alone for up to half a minute. */
-  rest(failed: boolean, now: number): void {
+  recordOutcome(failed: boolean, now: number): void {
     this.#streak = failed ? this.#streak + 1 : 0;
-    this.#restUntil = failed ? now + Math.min(MAX_REST_MS, 1000 * 2 ** Math.min(this.#streak, 5)) : 0;
+    this.#backoffUntil = failed ? now + Math.min(MAX_BACKOFF_MS, 1000 * 2 ** Math.min(this.#streak, 5)) : 0;
   }
 
   /** Whether it may be asked. */
-  isAwake(now: number): boolean {
-    return this.#restUntil <= now || this.#restUntil - now > MAX_REST_MS;
+  isAvailable(now: number): boolean {
+    return this.#backoffUntil <= now || this.#backoffUntil - now > MAX_BACKOFF_MS;
   }
 
   /** Asks; rejects with the client's error or a `TimeoutError`. */

@@ -2,13 +2,13 @@ import { type Hex, numberToHex } from "viem";
 import type { OutboxContext } from "./context.ts";
 import { askAll, type EndpointView, type ReceiptView } from "./endpoints.ts";
 import { isExpired, type Pass } from "./look.ts";
-import { push, send } from "./send.ts";
+import { send, sendIfDue } from "./send.ts";
 import { sign } from "./sign.ts";
-import { whyReverted } from "./simulate.ts";
+import { findRevertReason } from "./simulate.ts";
 import type { StoredItem, StoredTransaction } from "./store.ts";
 
 /** Passes over which a nonce must be seen as used by a stranger before the call gets a new one. */
-const STRANGER_ROUNDS = 3;
+const FOREIGN_NONCE_ROUNDS = 3;
 
 /** A receipt, and which endpoint showed it. */
 type FoundReceipt = {
@@ -24,17 +24,17 @@ type FoundReceipt = {
  * @param item What has a nonce.
  * @param pass What the chain says.
  */
-export async function follow(context: OutboxContext, item: StoredItem, pass: Pass): Promise<void> {
+export async function track(context: OutboxContext, item: StoredItem, pass: Pass): Promise<void> {
   const nonce = item.nonce as number;
   const kind = isExpired(item, pass) ? "cancel" : "call";
   const signed = item.status === "assigned" ? await sign(context, item, pass, kind) : item;
   if (signed === undefined) return;
   const transactions = context.store.transactions(item.id, nonce);
-  if (pass.nonce <= nonce && signed.minedHash === undefined) return push(context, signed, transactions, pass);
+  if (pass.nonce <= nonce && signed.minedHash === undefined) return sendIfDue(context, signed, transactions, pass);
   const { found, isComplete } = await findReceipts(context, transactions, pass);
   if (found.length > 0) await settle(context, signed, found, pass);
-  else if (signed.minedHash === undefined) await doubtNonce(context, signed, transactions, isComplete, pass);
-  else if (isComplete) await takeBack(context, signed, transactions, pass);
+  else if (signed.minedHash === undefined) await checkForeignNonce(context, signed, transactions, isComplete, pass);
+  else if (isComplete) await handleReorg(context, signed, transactions, pass);
 }
 
 /** Receipts of the newest transaction that has any, and whether every endpoint answered. */
@@ -93,11 +93,11 @@ async function settle(
       message: `Chain time passed ${item.validUntil}, so a canceling transfer used up the nonce.`,
     });
   else if (receipt.succeeded) context.finish(current, "mined");
-  else context.finish(current, "reverted", await whyReverted(context, current, receipt, pass));
+  else context.finish(current, "reverted", await findRevertReason(context, current, receipt, pass));
 }
 
 /** The transaction is in no block any more: every endpoint gets it again at once. */
-async function takeBack(
+async function handleReorg(
   context: OutboxContext,
   item: StoredItem,
   transactions: readonly StoredTransaction[],
@@ -114,7 +114,7 @@ async function takeBack(
  * The nonce is used, and no endpoint knows a receipt of ours: somebody else signs with this key, or receipts lag.
  * Only when it stays so, deep enough for finality and by every endpoint's word, the call gets another nonce.
  */
-async function doubtNonce(
+async function checkForeignNonce(
   context: OutboxContext,
   item: StoredItem,
   transactions: readonly StoredTransaction[],
@@ -123,10 +123,10 @@ async function doubtNonce(
 ): Promise<void> {
   const { address, doubts, endpoints, logger, store } = context;
   const isSure =
-    isComplete && pass.views.length === endpoints.length && (await isStrangers(context, item, transactions, pass));
+    isComplete && pass.views.length === endpoints.length && (await isForeignNonce(context, item, transactions, pass));
   const rounds = isSure ? (doubts.get(item.id) ?? 0) + 1 : 0;
   doubts.set(item.id, rounds);
-  if (rounds < STRANGER_ROUNDS)
+  if (rounds < FOREIGN_NONCE_ROUNDS)
     return context.waitFor(item, {
       code: "NONCE_USED",
       message: `Nonce ${item.nonce} is used, but no endpoint shows yet which of our transactions used it. It may be another program with this key.`,
@@ -144,7 +144,7 @@ async function doubtNonce(
 }
 
 /** Whether every endpoint says that the nonce was used long ago, and by none of these transactions. */
-async function isStrangers(
+async function isForeignNonce(
   { address, logger, policy }: OutboxContext,
   item: StoredItem,
   transactions: readonly StoredTransaction[],

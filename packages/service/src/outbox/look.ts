@@ -22,13 +22,13 @@ export type Pass = {
  * @param signal Ends the pass.
  * @throws RetryableError `SOURCE_UNAVAILABLE` when too few answer.
  */
-export async function look(context: OutboxContext, signal: AbortSignal): Promise<Pass> {
+export async function readChain(context: OutboxContext, signal: AbortSignal): Promise<Pass> {
   const { address, clock, endpoints, logger, options, policy } = context;
-  const awake = endpoints.filter((endpoint) => endpoint.isAwake(clock.now()));
+  const awake = endpoints.filter((endpoint) => endpoint.isAvailable(clock.now()));
   const asked = awake.length >= policy.agreement ? awake : endpoints;
   const answers = await askAll(asked, signal, logger, (endpoint) => endpoint.view(options.chainId, address, signal));
   const views = answers.flatMap((answer) => ("value" in answer ? [answer.value] : []));
-  for (const answer of answers) answer.endpoint.rest("error" in answer, clock.now());
+  for (const answer of answers) answer.endpoint.recordOutcome("error" in answer, clock.now());
   if (views.length < policy.agreement) {
     const cause = answers.find((answer) => "error" in answer);
     throw new RetryableError(

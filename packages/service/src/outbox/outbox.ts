@@ -3,10 +3,10 @@ import { sleep } from "@quorate/chain";
 import { afterCommit } from "@quorate/chain/sqlite";
 import { FatalError, Mutex, QuorateError, RetryableError } from "@quorate/core";
 import type { Hex, TransactionReceipt } from "viem";
-import { endOf, OutboxContext } from "./context.ts";
-import { follow } from "./follow.ts";
-import { look } from "./look.ts";
-import { byUrgency, healGap, plan } from "./plan.ts";
+import { getEndEvent, OutboxContext } from "./context.ts";
+import { track } from "./follow.ts";
+import { readChain } from "./look.ts";
+import { assignNonces, byUrgency, fillNonceGap } from "./plan.ts";
 import { isFinal } from "./store.ts";
 import type { Intent, Outbox, OutboxItem, OutboxOptions, OutboxResult } from "./types.ts";
 
@@ -41,7 +41,7 @@ export function createOutbox(options: OutboxOptions): Outbox {
 
   async function tick(signal: AbortSignal = new AbortController().signal): Promise<void> {
     try {
-      await passes.run(() => onePass(context, signal));
+      await passes.run(() => runPass(context, signal));
       lastError = undefined;
     } catch (error) {
       if (!signal.aborted) {
@@ -77,9 +77,9 @@ export function createOutbox(options: OutboxOptions): Outbox {
           throw new FatalError("OUTBOX_UNKNOWN_KEY", `Nothing was submitted under the key ${key}.`, {
             details: { key },
           });
-        if (isFinal(item.status)) return await resultOf(options, item, item.status, signal);
+        if (isFinal(item.status)) return await toResult(options, item, item.status, signal);
         // Only an abort rejects, with another error than the signal's.
-        await once(ended, endOf(key), { signal }).catch(() => {});
+        await once(ended, getEndEvent(key), { signal }).catch(() => {});
       }
     },
     async run(signal) {
@@ -114,20 +114,20 @@ export function createOutbox(options: OutboxOptions): Outbox {
 }
 
 /** Looks at the chain, gives numbers to what waits, and brings everything with a number on. */
-async function onePass(context: OutboxContext, signal: AbortSignal): Promise<void> {
+async function runPass(context: OutboxContext, signal: AbortSignal): Promise<void> {
   const { store } = context;
   if (store.open().length === 0) return;
-  const pass = await look(context, signal);
-  await healGap(context, pass);
-  await plan(context, pass);
+  const pass = await readChain(context, signal);
+  await fillNonceGap(context, pass);
+  await assignNonces(context, pass);
   // Each has a number of its own: where a node is slow, one after the other would take minutes. All end before the next
   // pass begins.
   const numbered = store.open().filter(({ nonce }) => nonce !== undefined);
-  const done = await Promise.allSettled(numbered.sort(byUrgency).map((item) => follow(context, item, pass)));
+  const done = await Promise.allSettled(numbered.sort(byUrgency).map((item) => track(context, item, pass)));
   for (const outcome of done) if (outcome.status === "rejected") throw outcome.reason;
 }
 
-async function resultOf(
+async function toResult(
   { clients }: OutboxOptions,
   item: OutboxItem,
   status: OutboxResult["status"],

@@ -68,8 +68,8 @@ export function readGasCosts(db: DatabaseSync): readonly GasCost[] {
       SELECT updated_at, gas_used, ${fee} AS fee, max_fee FROM outbox_item
       JOIN outbox_transaction ON hash = mined_hash WHERE gas_used IS NOT NULL`)
     .all()
-    .map(({ updated_at: at, gas_used: gas, fee: paid, max_fee: most }) => ({
+    .map(({ updated_at: at, gas_used: gas, fee: paid, max_fee: max }) => ({
       at: at as number,
-      wei: paid === null ? BigInt(gas as string) * BigInt(most as string) : BigInt(paid as string),
+      wei: paid === null ? BigInt(gas as string) * BigInt(max as string) : BigInt(paid as string),
     }));
 }

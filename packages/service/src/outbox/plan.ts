@@ -25,7 +25,7 @@ export function byUrgency(a: OutboxItem, b: OutboxItem): number {
  * @param context Of the outbox.
  * @param pass What the chain says.
  */
-export async function plan(context: OutboxContext, pass: Pass): Promise<void> {
+export async function assignNonces(context: OutboxContext, pass: Pass): Promise<void> {
   const { options, store } = context;
   const waiting = store.open().filter(({ status }) => status === "queued");
   const expired = waiting.filter((item) => isExpired(item, pass));
@@ -60,7 +60,7 @@ export async function plan(context: OutboxContext, pass: Pass): Promise<void> {
  * @param context Of the outbox.
  * @param pass What the chain says.
  */
-export async function healGap(context: OutboxContext, pass: Pass): Promise<void> {
+export async function fillNonceGap(context: OutboxContext, pass: Pass): Promise<void> {
   const { address, logger, store } = context;
   const held = store.open().flatMap((item) => (item.nonce === undefined ? [] : [item.nonce]));
   const lowest = Math.min(...held);

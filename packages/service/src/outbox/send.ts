@@ -1,6 +1,6 @@
 import { errorText, judgeBroadcast, leastTipIn } from "@quorate/chain";
 import type { OutboxContext } from "./context.ts";
-import { type Endpoint, isOver } from "./endpoints.ts";
+import { type Endpoint, hasElapsed } from "./endpoints.ts";
 import { isExpired, type Pass } from "./look.ts";
 import { sign } from "./sign.ts";
 import { isFinal, type StoredItem, type StoredTransaction } from "./store.ts";
@@ -13,7 +13,7 @@ import { isFinal, type StoredItem, type StoredTransaction } from "./store.ts";
  * @param known Its transactions, oldest first.
  * @param pass What the chain says.
  */
-export async function push(
+export async function sendIfDue(
   context: OutboxContext,
   item: StoredItem,
   known: readonly StoredTransaction[],
@@ -28,9 +28,9 @@ export async function push(
   // The clock was set back.
   if (context.front !== undefined && context.front.since > now) context.front = { ...context.front, since: now };
   const waitingSince = Math.max(newest.signedAt, context.front?.since ?? now);
-  const isDue = newest.sentAt === undefined || isOver(newest.sentAt, policy.rebroadcastMs, now);
+  const isDue = newest.sentAt === undefined || hasElapsed(newest.sentAt, policy.rebroadcastMs, now);
   const cancel = newest.kind === "call" && isExpired(item, pass);
-  const bump = isFront && newest.sentAt !== undefined && isOver(waitingSince, policy.bumpAfterMs, now);
+  const bump = isFront && newest.sentAt !== undefined && hasElapsed(waitingSince, policy.bumpAfterMs, now);
   const signed = cancel || bump ? await sign(context, item, pass, cancel ? "cancel" : newest.kind) : undefined;
   if (signed === undefined && !isDue) return;
   const verdict = await send(context, signed === undefined ? known : store.transactions(item.id, nonce), pass);
@@ -55,7 +55,9 @@ export async function send(
 ): Promise<"sent" | "underpriced" | "refused"> {
   const { address, store } = context;
   const newest = transactions.at(-1) as StoredTransaction;
-  const verdicts = await Promise.all(pass.views.map(({ endpoint }) => offer(context, endpoint, transactions, pass)));
+  const verdicts = await Promise.all(
+    pass.views.map(({ endpoint }) => sendToEndpoint(context, endpoint, transactions, pass)),
+  );
   const item = store.byId(newest.itemId);
   if (isFinal(item.status)) return "sent";
   context.step("broadcast-sent", item);
@@ -91,7 +93,7 @@ export async function send(
 type Verdict = ReturnType<typeof judgeBroadcast> | "accepted" | "early";
 
 /** Offers one endpoint the newest transaction, and older ones where that one is refused. */
-async function offer(
+async function sendToEndpoint(
   context: OutboxContext,
   endpoint: Endpoint,
   transactions: readonly StoredTransaction[],
@@ -109,7 +111,7 @@ async function offer(
       logger.debug("outbox.broadcast-answer", { endpoint: endpoint.name, hash, verdict, error });
       const least = leastTipIn(error) ?? 0n;
       // What one node names is followed up to what is ever offered for a call.
-      if (least > context.leastTip && least <= context.policy.maxFeeCap / 2n) context.leastTip = least;
+      if (least > context.minTip && least <= context.policy.maxFeeCap / 2n) context.minTip = least;
       // Some nodes keep nothing that overtook the transaction before it.
       if (/nonce too high/i.test(errorText(error))) return "early";
       if (verdict !== "insufficient-funds" && verdict !== "underpriced") return verdict;

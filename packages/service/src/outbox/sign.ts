@@ -2,11 +2,11 @@ import { type Fees, isEnough, planFees } from "@quorate/chain";
 import { formatGwei, type Hex, hexToBigInt, keccak256 } from "viem";
 import type { OutboxContext } from "./context.ts";
 import type { Pass } from "./look.ts";
-import { plainGas } from "./simulate.ts";
+import { estimateTransferGas } from "./simulate.ts";
 import type { StoredItem, StoredTransaction } from "./store.ts";
 
 /** Versions that are signed while today's fees ask for no more: a pool may have lost one. */
-const VERSIONS = 4;
+const MAX_RESIGNS = 4;
 
 /**
  * Signs and stores; the next line that could broadcast comes after the raw transaction is on disk.
@@ -26,7 +26,7 @@ export async function sign(
   const { address, clock, logger, options, store } = context;
   const nonce = item.nonce as number;
   const earlier = store.transactions(item.id, nonce);
-  const fees = await feesOf(context, item, earlier, pass, kind);
+  const fees = await computeFees(context, item, earlier, pass, kind);
   if (fees === undefined) return undefined;
   const gas = item.gasLimit ?? item.gas;
   const isPlain = kind === "cancel" || gas === undefined || (item.data === "0x" && item.to === address);
@@ -34,7 +34,7 @@ export async function sign(
     ...(kind === "call"
       ? { to: item.to, data: item.data, value: item.value ?? 0n }
       : { to: address, data: "0x" as const, value: 0n }),
-    gas: isPlain ? await plainGas(context, pass) : gas,
+    gas: isPlain ? await estimateTransferGas(context, pass) : gas,
   };
   const raw = await options.account.signTransaction({
     type: "eip1559",
@@ -52,7 +52,7 @@ export async function sign(
 }
 
 /** Today's fees, enough to replace what was signed before; `undefined` when the policy does not allow them. */
-async function feesOf(
+async function computeFees(
   context: OutboxContext,
   item: StoredItem,
   earlier: readonly StoredTransaction[],
@@ -70,7 +70,7 @@ async function feesOf(
   }
   // Each signature offered more than the one before.
   const previous = earlier.at(-1);
-  pass.priorityFee ??= suggestedPriority(context, pass);
+  pass.priorityFee ??= suggestPriorityFee(context, pass);
   // Nodes replace a transaction by one that offers more. Calls leave room for that below the cap; where one of an
   // earlier version left none, the transfer that cancels it passes the cap by as much, or its nonce would be blocked
   // for good.
@@ -82,11 +82,11 @@ async function feesOf(
     suggested: await pass.priorityFee,
     cap,
     maxPriorityFee,
-    leastPriorityFee: context.leastTip,
+    leastPriorityFee: context.minTip,
     ...(previous === undefined ? {} : { previous }),
   };
   const isTaken = previous?.kind === kind && !context.underpriced.has(item.id);
-  if (isTaken && earlier.length >= VERSIONS && isEnough(previous, input)) return undefined;
+  if (isTaken && earlier.length >= MAX_RESIGNS && isEnough(previous, input)) return undefined;
   const fees = planFees(input);
   if (fees === undefined)
     context.waitFor(item, {
@@ -96,7 +96,7 @@ async function feesOf(
   return fees;
 }
 
-async function suggestedPriority({ policy }: OutboxContext, pass: Pass): Promise<bigint> {
+async function suggestPriorityFee({ policy }: OutboxContext, pass: Pass): Promise<bigint> {
   for (const { endpoint } of pass.views) {
     try {
       return hexToBigInt(await endpoint.request<Hex>("eth_maxPriorityFeePerGas", [], pass.signal));

@@ -21,7 +21,7 @@ const ROUNDS = 3;
 export async function findGasLimit(context: OutboxContext, item: StoredItem, pass: Pass): Promise<bigint | undefined> {
   const { gas } = item;
   if (gas !== undefined && item.simulate !== true) return gas;
-  const call = callOf(context, item, gas);
+  const call = toCall(context, item, gas);
   let reverted: Hex | undefined;
   for (const { endpoint } of pass.views) {
     try {
@@ -54,7 +54,7 @@ export async function findGasLimit(context: OutboxContext, item: StoredItem, pas
 }
 
 /** What a transfer of nothing costs on chains that charge for execution alone. */
-const PLAIN_GAS = 21_000n;
+const TRANSFER_GAS = 21_000n;
 
 /**
  * Gas limit of a transfer of nothing. Some chains charge for data too, at a price that moves: there it is twice the
@@ -63,17 +63,17 @@ const PLAIN_GAS = 21_000n;
  * @param context Of the outbox.
  * @param pass What the chain says.
  */
-export async function plainGas({ address }: OutboxContext, { views, signal }: Pass): Promise<bigint> {
+export async function estimateTransferGas({ address }: OutboxContext, { views, signal }: Pass): Promise<bigint> {
   for (const { endpoint } of views) {
     try {
       const call = { from: address, to: address, data: "0x", value: "0x0" };
       const estimate = hexToBigInt(await endpoint.request<Hex>("eth_estimateGas", [call], signal));
-      return estimate <= PLAIN_GAS ? PLAIN_GAS : 2n * estimate;
+      return estimate <= TRANSFER_GAS ? TRANSFER_GAS : 2n * estimate;
     } catch {
       signal.throwIfAborted();
     }
   }
-  return PLAIN_GAS;
+  return TRANSFER_GAS;
 }
 
 /**
@@ -84,13 +84,13 @@ export async function plainGas({ address }: OutboxContext, { views, signal }: Pa
  * @param receipt Of its transaction.
  * @param pass What the chain says.
  */
-export async function whyReverted(
+export async function findRevertReason(
   context: OutboxContext,
   item: StoredItem,
   receipt: ReceiptView,
   pass: Pass,
 ): Promise<OutboxReason> {
-  const call = callOf(context, item, item.gasLimit ?? item.gas ?? 30_000_000n);
+  const call = toCall(context, item, item.gasLimit ?? item.gas ?? 30_000_000n);
   for (const { endpoint } of pass.views) {
     try {
       await endpoint.request("eth_call", [call, numberToHex(receipt.blockNumber)], pass.signal);
@@ -106,7 +106,7 @@ export async function whyReverted(
   };
 }
 
-function callOf({ address }: OutboxContext, { to, data, value = 0n }: StoredItem, gas: bigint | undefined): object {
+function toCall({ address }: OutboxContext, { to, data, value = 0n }: StoredItem, gas: bigint | undefined): object {
   return {
     from: address,
     to,

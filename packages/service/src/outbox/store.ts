@@ -76,7 +76,7 @@ export type OutboxStore = {
   open(): StoredItem[];
   change(id: number, change: ItemChange): StoredItem;
   /** Gives the item the next nonce: the larger of `least` and one above every nonce ever used here. */
-  assignNonce(id: number, least: number): StoredItem;
+  assignNonce(id: number, minNonce: number): StoredItem;
   addTransaction(transaction: Omit<StoredTransaction, "sentAt">): StoredItem;
   /** Transactions of an item for a nonce, oldest first. */
   transactions(itemId: number, nonce: number): StoredTransaction[];
@@ -249,10 +249,10 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
       return row === undefined ? undefined : itemOf(row);
     },
     open: () => (selectOpen.all(chainId, signer) as Row[]).map(itemOf),
-    assignNonce(id, least) {
+    assignNonce(id, minNonce) {
       return inTransaction(db, () => {
         const highest = highestNonce();
-        const nonce = Math.max(least, highest === undefined ? 0 : highest + 1);
+        const nonce = Math.max(minNonce, highest === undefined ? 0 : highest + 1);
         return change(id, { nonce, status: "assigned", problem: null });
       });
     },

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { FailureCause, nameOf, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { build } from "esbuild";
-import { answerOf } from "../../../../packages/sandbox/src/testing/run-batch.ts";
+import { summarizeResult } from "../../../../packages/sandbox/src/testing/run-batch.ts";
 import { launchChromium } from "../../../../scripts/lib/chromium.ts";
 import { root } from "../../../../scripts/lib/workspace.ts";
 
@@ -40,10 +40,10 @@ export async function runInPage(packages: readonly Package[]): Promise<readonly 
     for (const { manifest, files } of packages) {
       const encoded = [...files].map(([name, bytes]) => [name, Buffer.from(bytes).toString("base64")] as const);
       const { output, ...result } = await page.evaluate(tryPackage, { manifest, files: encoded });
-      if (result.kind === "ok") answers.push(answerOf({ ...result, output: Buffer.from(output, "base64") }));
+      if (result.kind === "ok") answers.push(summarizeResult({ ...result, output: Buffer.from(output, "base64") }));
       else
         answers.push(
-          answerOf(result.kind === "failed" ? { ...result, cause: nameOf(FailureCause, result.cause) } : result),
+          summarizeResult(result.kind === "failed" ? { ...result, cause: nameOf(FailureCause, result.cause) } : result),
         );
     }
     return answers;

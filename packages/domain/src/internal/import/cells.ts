@@ -7,7 +7,7 @@ import { parseTimestamp, resolveTimestamp, type Timestamp, type TimestampSetting
 
 const DAY_S = 86_400;
 /** What is left of a long number after a spreadsheet showed it: `1.23457E+11`. */
-const SHORTENED = /^\d([.,]\d+)?E\+?\d+$/i;
+const TRUNCATED_NUMBER = /^\d([.,]\d+)?E\+?\d+$/i;
 const LIKE_THOUSANDS = /^\D*[1-9]\d{0,2}([.,])\d{3}\D*$/;
 /** The hour of a day that has none: databases and programs write it all the same, in some zone. */
 const MIDNIGHT = /T00:00:00.*$/;
@@ -28,7 +28,7 @@ export function rowError(code: string, message: string): FatalError {
  * @param column Its name.
  * @returns Undefined for one that is empty.
  */
-export function textIn(row: Row, column: string): string | undefined {
+export function readText(row: Row, column: string): string | undefined {
   if (row.nested?.has(column) === true)
     throw rowError(
       "CELL_NESTED",
@@ -46,9 +46,9 @@ export function textIn(row: Row, column: string): string | undefined {
  * @param column Its name.
  * @param code Rule that a shortened one breaks.
  */
-export function codeIn(row: Row, column: string, code: string): string | undefined {
-  const text = textIn(row, column);
-  if (text === undefined || !SHORTENED.test(text)) return text;
+export function readIdentifier(row: Row, column: string, code: string): string | undefined {
+  const text = readText(row, column);
+  if (text === undefined || !TRUNCATED_NUMBER.test(text)) return text;
   throw rowError(
     code,
     `A spreadsheet shortened the number in the column "${column}". Format the column as text and save the file again.`,
@@ -65,9 +65,9 @@ const WITH_EXPONENT = /^([+-]?\d)(?:[.,](\d+))?E([+-]?\d{1,2})$/i;
  * @param mark Decimal mark of the file, if it was said.
  * @returns Undefined for an empty cell.
  */
-export function numberIn(row: Row, column: string, mark: "." | "," | undefined): NumberReadings | undefined {
+export function readNumber(row: Row, column: string, mark: "." | "," | undefined): NumberReadings | undefined {
   // East Asian keyboards write digits and signs in a wide form.
-  const text = textIn(row, column)?.replace(/[\uff0b-\uff19]/g, (sign) => sign.normalize("NFKC"));
+  const text = readText(row, column)?.replace(/[\uff0b-\uff19]/g, (sign) => sign.normalize("NFKC"));
   if (text === undefined) return undefined;
   const isExact = row.numbers?.has(column) === true;
   const [, first = "", digits = "", exponent] = WITH_EXPONENT.exec(text) ?? [];
@@ -88,22 +88,22 @@ export function numberIn(row: Row, column: string, mark: "." | "," | undefined):
  * @returns Undefined for an empty cell.
  * @throws FatalError `VALUE_INVALID`
  */
-export function valueIn(
+export function readValue(
   row: Row,
   { column, times }: FromValue,
   attribute: AttributeDefinition,
   mark: "." | "," | undefined,
 ): bigint | undefined {
-  const found = numberIn(row, column, mark);
+  const found = readNumber(row, column, mark);
   if (found === undefined) return undefined;
   const { readings, unit } = found;
   const [reading, other] = readings;
-  if (reading === undefined && WITH_EXPONENT.test(textIn(row, column) ?? ""))
+  if (reading === undefined && WITH_EXPONENT.test(readText(row, column) ?? ""))
     throw rowError(
       "VALUE_INVALID",
       `A spreadsheet shortened the number in the column "${column}". Format the column as a number and save the file again.`,
     );
-  if (reading === undefined && textIn(row, column)?.startsWith("=") === true)
+  if (reading === undefined && readText(row, column)?.startsWith("=") === true)
     throw rowError(
       "VALUE_INVALID",
       `The column "${column}" has a formula that wasn't calculated. Open the file in a spreadsheet and save it again.`,
@@ -111,7 +111,7 @@ export function valueIn(
   if (reading === undefined) throw rowError("VALUE_INVALID", `The column "${column}" holds no plain number.`);
   // What other cells say doesn't make three decimals of thousands, where values never have so many.
   const [, sign] =
-    mark === undefined && attribute.scale < 3 ? (LIKE_THOUSANDS.exec(textIn(row, column) ?? "") ?? []) : [];
+    mark === undefined && attribute.scale < 3 ? (LIKE_THOUSANDS.exec(readText(row, column) ?? "") ?? []) : [];
   const isDoubtful = sign !== undefined && sign === row.notation?.decimal.get(column) && !row.numbers?.has(column);
   if (other !== undefined || isDoubtful) {
     throw rowError(
@@ -123,7 +123,7 @@ export function valueIn(
     const expected = attribute.unit === "" ? "has none" : `is in ${attribute.unit}`;
     throw rowError("VALUE_INVALID", `The column "${column}" has another unit: "${attribute.name}" ${expected}.`);
   }
-  return encodeValue(multiplied(reading, times), attribute);
+  return encodeValue(multiply(reading, times), attribute);
 }
 
 /**
@@ -132,7 +132,7 @@ export function valueIn(
  * @param decimal Exact, such as `1234.5`.
  * @param times How often; once unless it was said.
  */
-export function multiplied(decimal: string, times = 1): string {
+export function multiply(decimal: string, times = 1): string {
   const [one, other] = times === 1 ? [] : [parseDecimal(decimal), parseDecimal(String(times))];
   if (one === undefined || other === undefined) return decimal;
   return formatDecimal({ digits: one.digits * other.digits, scale: one.scale + other.scale });
@@ -143,8 +143,8 @@ export function multiplied(decimal: string, times = 1): string {
  *
  * @param column Its name.
  */
-export function wholeIn(row: Row, column: string): number {
-  const { readings, unit } = numberReadings(textIn(row, column) ?? "");
+export function readInteger(row: Row, column: string): number {
+  const { readings, unit } = numberReadings(readText(row, column) ?? "");
   return readings.length === 1 && unit === "" && /^\d{1,15}$/.test(readings[0] ?? "")
     ? Number(readings[0])
     : Number.NaN;
@@ -154,7 +154,7 @@ export function wholeIn(row: Row, column: string): number {
  * The days or moments that a date can mean, as the table writes them: `YYYY-MM-DD`, with a time and a zone if there are
  * some.
  */
-export function datesIn(text: string, known: DateOrder | undefined): readonly string[] {
+export function readDates(text: string, known: DateOrder | undefined): readonly string[] {
   // Eight digits are a day here.
   if (/^\d{8}$/.test(text)) return dayReadings(text);
   const readings = dateReadings(text);
@@ -171,9 +171,9 @@ export function datesIn(text: string, known: DateOrder | undefined): readonly st
  * @returns `YYYY-MM-DD`; empty for an empty cell.
  * @throws FatalError `PAPERS_INVALID`
  */
-export function birthDateIn(row: Row, column: string, said: Pick<ImportMapping, "dates" | "timeZone">): string {
-  const text = textIn(row, column) ?? "";
-  const [day, other] = datesIn(text, row.notation?.dates.get(column) ?? said.dates).map((date) =>
+export function readBirthDateCell(row: Row, column: string, said: Pick<ImportMapping, "dates" | "timeZone">): string {
+  const text = readText(row, column) ?? "";
+  const [day, other] = readDates(text, row.notation?.dates.get(column) ?? said.dates).map((date) =>
     toBirthDay(date, said.timeZone),
   );
   if (text === "" || (day !== undefined && other === undefined && !day.includes("T"))) return day ?? "";
@@ -201,16 +201,16 @@ export function toBirthDay(date: string, timeZone: string | undefined): string {
 }
 
 /** The timestamp in a cell; undefined for anything else, a plain day or an ambiguous one too. */
-export function timestampIn(row: Row, column: string, order: DateOrder | undefined): Timestamp | undefined {
+export function readTimestamp(row: Row, column: string, order: DateOrder | undefined): Timestamp | undefined {
   const text = row.values.get(column)?.trim() ?? "";
   // Most cells hold a plain day, and reading dates takes time.
   if (text.length <= 10 && !isUnixTime(text)) return undefined;
-  const [date = "", other] = momentsIn(text, row.notation?.dates.get(column) ?? order);
+  const [date = "", other] = listMoments(text, row.notation?.dates.get(column) ?? order);
   return other === undefined ? parseTimestamp(date) : undefined;
 }
 
-function momentsIn(text: string, order: DateOrder | undefined): readonly string[] {
-  return isUnixTime(text) ? [new Date(Number(text) * 1_000).toISOString().replace(".000", "")] : datesIn(text, order);
+function listMoments(text: string, order: DateOrder | undefined): readonly string[] {
+  return isUnixTime(text) ? [new Date(Number(text) * 1_000).toISOString().replace(".000", "")] : readDates(text, order);
 }
 
 /** Seconds, but not `202601010000`. */
@@ -229,14 +229,14 @@ function isUnixTime(text: string): boolean {
  * @returns Unix s.
  * @throws FatalError `DATE_INVALID`
  */
-export function momentOf(
+export function parseMoment(
   text: string,
   where: string,
   isEnd: boolean,
   order?: DateOrder,
   settings: TimestampSettings = {},
 ): number {
-  const [date, other] = momentsIn(text, order);
+  const [date, other] = listMoments(text, order);
   const timestamp = parseTimestamp(date ?? "");
   // Seconds reach beyond the year 9999.
   if (timestamp === undefined && isUnixTime(text)) return Number(text);

@@ -13,12 +13,12 @@ export type NamedColumns = {
 };
 
 /** Objects of JSON after which another layout is refused without reading on. */
-const TELLING_OBJECTS = 1_000;
+const SAMPLE_OBJECTS = 1_000;
 
 /**
  * Holds the columns that a mapping names against those of a source, so that a misspelt one is no empty one.
  *
- * @param named From {@link columnsOf}.
+ * @param named From {@link listMappedColumns}.
  * @param format Of the source. Objects of JSON may leave out what is empty, so only the last one tells for sure.
  */
 export function createColumnCheck(
@@ -34,7 +34,7 @@ export function createColumnCheck(
   const seen = new Set<string>();
   const refuse = (): void => {
     const [name] = missing;
-    if (name !== undefined) throw absent(name, [...seen], mapped, format);
+    if (name !== undefined) throw describeMissing(name, [...seen], mapped, format);
   };
   const mapped = new Set(missing);
   let isFirst = true;
@@ -50,24 +50,25 @@ export function createColumnCheck(
         refuse();
         const twice = columns.find((name, n) => (needed.has(name) || values.has(name)) && columns.indexOf(name) < n);
         if (twice !== undefined)
-          throw misfit(
+          throw mappingError(
             `there are two columns "${twice}"; ${format === "csv" ? "rename one" : "name each one with AS"}`,
           );
       }
       isFirst = false;
       count += 1;
-      if (count !== TELLING_OBJECTS) return;
+      if (count !== SAMPLE_OBJECTS) return;
       // Nobody is without a number, and a value that nobody has so far may go by another name.
       const [subject = ""] = needed;
-      const isRenamed = (name: string): boolean => missing.has(name) && meantBy(name, [...seen], mapped) !== undefined;
+      const isRenamed = (name: string): boolean =>
+        missing.has(name) && suggestColumn(name, [...seen], mapped) !== undefined;
       const wrong = missing.has(subject) ? subject : [...values].every(isRenamed) ? [...values][0] : undefined;
-      if (wrong !== undefined) throw absent(wrong, [...seen], mapped, format);
+      if (wrong !== undefined) throw describeMissing(wrong, [...seen], mapped, format);
     },
     end() {
       if (isFirst || format !== "json") return;
       for (const name of missing) {
         const isOptional = values.has(name) && [...values].some((other) => !missing.has(other));
-        if (isOptional && alike(name, [...seen]) === undefined) missing.delete(name);
+        if (isOptional && findSimilar(name, [...seen]) === undefined) missing.delete(name);
       }
       refuse();
     },
@@ -75,7 +76,7 @@ export function createColumnCheck(
 }
 
 /** Columns that a mapping names. */
-export function columnsOf({ subject, papers, records }: ImportMapping): NamedColumns {
+export function listMappedColumns({ subject, papers, records }: ImportMapping): NamedColumns {
   const named = (items: readonly unknown[]): readonly string[] =>
     items.flatMap((item) => {
       if (typeof item !== "object" || item === null) return [];
@@ -96,32 +97,32 @@ export function columnsOf({ subject, papers, records }: ImportMapping): NamedCol
   };
 }
 
-function absent(
+function describeMissing(
   name: string,
   columns: readonly string[],
   mapped: ReadonlySet<string>,
   format: ImportSource["format"],
 ): FatalError {
-  const lacking = (why: string): FatalError => misfit(why, { column: name });
-  const other = alike(name, columns);
+  const lacking = (why: string): FatalError => mappingError(why, { column: name });
+  const other = findSimilar(name, columns);
   if (other !== undefined) return lacking(`there is no column "${name}", but "${other}"`);
   const missing = `there is no column "${name}"`;
-  const near = meantBy(name, columns, mapped);
+  const near = suggestColumn(name, columns, mapped);
   if (near !== undefined) return lacking(`${missing}. Did you mean "${near}"?`);
   // A file without a header: its first row is somebody's.
   if (columns.some((column) => /^\P{L}*\d\P{L}*$/u.test(column)))
-    return misfit(`${missing}, and the first line looks like data. Put the names of the columns above it`);
+    return mappingError(`${missing}, and the first line looks like data. Put the names of the columns above it`);
   const hint = columns.length === 1 ? ". Delete titles above the names of the columns, or name the delimiter" : "";
   return lacking(`${missing}. ${listColumns(columns, format !== "csv")}${hint}`);
 }
 
 /** A column that differs in capitals, spaces or signs alone. */
-function alike(name: string, columns: readonly string[]): string | undefined {
+function findSimilar(name: string, columns: readonly string[]): string | undefined {
   return columns.find((column) => isSameColumn(column, name));
 }
 
 /** The one column that a mapping leaves out and may have meant. */
-function meantBy(name: string, columns: readonly string[], mapped: ReadonlySet<string>): string | undefined {
+function suggestColumn(name: string, columns: readonly string[], mapped: ReadonlySet<string>): string | undefined {
   const free = columns.filter((column) => !mapped.has(column));
   const found = [isMistyped, isLike, isSynonym].map((fits) => free.filter((column) => fits(column, name)));
   return found.find(({ length }) => length === 1)?.[0];
@@ -145,7 +146,7 @@ function isLike(column: string, name: string): boolean {
   return short !== undefined && short.length > 3 && long?.includes(short) === true && /\p{L}/u.test(column);
 }
 
-function misfit(why: string, details?: { readonly column: string }): FatalError {
+function mappingError(why: string, details?: { readonly column: string }): FatalError {
   return new FatalError("MAPPING_INVALID", `The mapping does not fit: ${why}${why.endsWith("?") ? "" : "."}`, {
     docsPath: "operate/data-provider.md#import",
     ...(details === undefined ? {} : { details }),

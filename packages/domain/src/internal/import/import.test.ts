@@ -133,7 +133,7 @@ const good = {
   debt: "100",
   score: "-3",
 };
-const rowOf = (changes: Record<string, string | undefined>): Row => ({
+const toRow = (changes: Record<string, string | undefined>): Row => ({
   line: 7,
   columns: Object.keys(good),
   values: new Map(
@@ -145,7 +145,7 @@ describe("a mapping", () => {
   const map = createRowMapper(mapping, payroll);
 
   it("makes records: scaled values, first and last seconds of days, fields in their order", () => {
-    const mapped = map(rowOf({}));
+    const mapped = map(toRow({}));
     assert.ok("records" in mapped);
     assert.equal(mapped.reference, "E1");
     assert.deepEqual(
@@ -163,13 +163,13 @@ describe("a mapping", () => {
   });
 
   it("makes no record of what is empty", () => {
-    const mapped = map(rowOf({ income: undefined, debt: undefined, score: undefined }));
+    const mapped = map(toRow({ income: undefined, debt: undefined, score: undefined }));
     assert.ok("records" in mapped);
     assert.deepEqual(mapped.records, []);
   });
 
   it("takes an empty last day for one that isn't known yet, and dots for days that come first", () => {
-    const mapped = map(rowOf({ until: undefined, from: "01.02.2026" }));
+    const mapped = map(toRow({ until: undefined, from: "01.02.2026" }));
     assert.ok("records" in mapped);
     const [{ validFrom, validUntil } = { validFrom: 0, validUntil: 0 }] = mapped.records;
     assert.deepEqual([validFrom, validUntil], [Date.UTC(2026, 1, 1) / 1_000, Date.UTC(10_000, 0, 1) / 1_000 - 1]);
@@ -198,7 +198,7 @@ describe("a mapping", () => {
       [{ passport: undefined }, "PAPERS_INVALID"],
     ];
     for (const [changes, rule] of cases) {
-      const mapped = map(rowOf(changes));
+      const mapped = map(toRow(changes));
       assert.ok("problems" in mapped, JSON.stringify(changes));
       assert.deepEqual(
         mapped.problems.map((problem: RowProblem) => [problem.line, problem.rule]),

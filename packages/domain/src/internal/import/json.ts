@@ -13,11 +13,11 @@ import type { Token } from "stream-json/core/parser.js";
 import { parser } from "stream-json/parser.js";
 import { streamValues } from "stream-json/streamers/stream-values.js";
 import { withParser } from "stream-json/utils/with-parser.js";
-import { type Row, rowOf, SourceNumber } from "./row.ts";
+import { type Row, SourceNumber, toRow } from "./row.ts";
 import type { ImportSource, TableWatcher } from "./source.ts";
-import { type Habits, lookThrough, refuseDoubts, spelledAs } from "./table.ts";
+import { assertUnambiguous, type FormatHints, normalizeNames, scanTable } from "./table.ts";
 
-type JsonSource = Extract<ImportSource, { format: "json" }> & { readonly habits?: Habits };
+type JsonSource = Extract<ImportSource, { format: "json" }> & { readonly habits?: FormatHints };
 
 type Step = ReturnType<typeof streamValues>;
 
@@ -36,8 +36,8 @@ const NOTHING = Symbol.for("object-stream.none");
  */
 export async function* readJson(source: JsonSource, watcher: TableWatcher): AsyncGenerator<Row, void> {
   const text = await openJson(source);
-  refuseDoubts(text.doubts);
-  const { notation } = await lookThroughJson(source, text);
+  assertUnambiguous(text.doubts);
+  const { notation } = await scanJson(source, text);
   const remarks: string[] = [];
   for await (const row of readObjects(source, text, remarks)) yield { ...row, notation };
   watcher.onAsides?.(remarks, []);
@@ -61,11 +61,11 @@ export async function openJson({ path, encoding, habits }: JsonSource): Promise<
  * @param text From {@link openJson}.
  * @param decimal What marks decimals, if that was said.
  */
-export async function lookThroughJson(
+export async function scanJson(
   source: JsonSource,
   text: OpenText,
   decimal?: DecimalMark,
-): ReturnType<typeof lookThrough> {
+): ReturnType<typeof scanTable> {
   const { columns: names = [], dates } = source.habits ?? {};
   const first: RawRow[] = [];
   for await (const { line, values, numbers } of readObjects(source, text)) {
@@ -75,7 +75,7 @@ export async function lookThroughJson(
     )
       break;
   }
-  return await lookThrough({ names, rows: () => [first] }, { decimal, dates });
+  return await scanTable({ names, rows: () => [first] }, { decimal, dates });
 }
 
 async function* readObjects(
@@ -83,20 +83,20 @@ async function* readObjects(
   text: OpenText,
   remarks: string[] = [],
 ): AsyncGenerator<Row, void> {
-  const spell = createSpelling(habits.columns);
+  const spell = createKeyNormalizer(habits.columns);
   let line = 0;
   try {
     const list = said ?? (await findList(text, habits.columns?.[0]));
     const objects = pipeline(
       text.pieces(),
-      withParser.asStream(objectsOf(list, said === undefined, remarks), OPTIONS),
+      withParser.asStream(assembleObjects(list, said === undefined, remarks), OPTIONS),
       () => {},
     );
     for await (const { value } of objects as unknown as AsyncIterable<{ value: unknown }>) {
       line += 1;
       if (typeof value !== "object" || value === null || Array.isArray(value) || value instanceof SourceNumber)
         throw new TableProblem(`number ${line} is no object`);
-      yield rowOf(line, spell(value as Record<string, unknown>));
+      yield toRow(line, spell(value as Record<string, unknown>));
     }
   } catch (error) {
     // The parser's own words repeat what it could not read.
@@ -107,7 +107,7 @@ async function* readObjects(
 }
 
 /** Where the parser stands in a file. */
-class Place {
+class JsonPosition {
   /** Members that lead to the outermost list, or to here. */
   readonly #keys: string[] = [];
   /** Of the outermost list, such as `d.results`, while the last token stood between its brackets. */
@@ -136,12 +136,12 @@ class Place {
   }
 }
 
-const lengthOf = (token: Token): number =>
+const getLength = (token: Token): number =>
   token.name.endsWith("Chunk") ? String((token as { value: unknown }).value).length : 1;
 
 /** The path of the list of people: empty if the file is one, undefined if its objects are people themselves. */
 async function findList(text: OpenText, subject: string | undefined): Promise<string | undefined> {
-  const place = new Place();
+  const place = new JsonPosition();
   let list: string | undefined;
   let length = 0;
   for await (const token of pipeline(text.pieces(), parser.asStream(OPTIONS), () => {}) as AsyncIterable<Token>) {
@@ -150,7 +150,7 @@ async function findList(text: OpenText, subject: string | undefined): Promise<st
     place.see(token);
     if (place.list === undefined && subject !== undefined && isSameColumn(place.path, subject)) return undefined;
     if (token.name === "startObject") list ??= place.list;
-    length += lengthOf(token);
+    length += getLength(token);
     if (length > MAX_ROW_LENGTH) break;
   }
   if (length === 0) throw new TableProblem("it's empty");
@@ -161,10 +161,10 @@ async function findList(text: OpenText, subject: string | undefined): Promise<st
  * Puts objects together. The parser tells numbers from texts, what it makes of them does not. And it would hold an
  * object of any size.
  */
-function objectsOf(list: string | undefined, mustBeAlone: boolean, remarks: string[]): () => Step {
+function assembleObjects(list: string | undefined, mustBeAlone: boolean, remarks: string[]): () => Step {
   return (() => {
     const take = streamValues(OPTIONS) as (token: Token) => unknown;
-    const place = new Place();
+    const place = new JsonPosition();
     let length = 0;
     return (token: Token) => {
       const isAnother = place.isOutside && token.name === "startObject" && list === "";
@@ -178,7 +178,7 @@ function objectsOf(list: string | undefined, mustBeAlone: boolean, remarks: stri
           remarks.push(`${place.path}: ${token.value.slice(0, 200)}`);
         return NOTHING;
       }
-      length += lengthOf(token);
+      length += getLength(token);
       if (length > MAX_ROW_LENGTH) throw new TableProblem(`an object has more than ${MAX_ROW_LENGTH} characters`);
       const row = take(
         token.name === "numberValue" ? ({ ...token, value: new SourceNumber(token.value) } as never) : token,
@@ -190,14 +190,16 @@ function objectsOf(list: string | undefined, mustBeAlone: boolean, remarks: stri
 }
 
 /** Names the members of an object as a mapping spells them: `Income` is its `income`, if there is one only. */
-function createSpelling(wanted: readonly string[] = []): (cells: Record<string, unknown>) => Record<string, unknown> {
+function createKeyNormalizer(
+  wanted: readonly string[] = [],
+): (cells: Record<string, unknown>) => Record<string, unknown> {
   let before: readonly string[] = [];
   let names = before;
   return (cells) => {
     const keys = Object.keys(cells);
     // Most objects have the members of the one before.
     if (keys.length !== before.length || keys.some((key, n) => key !== before[n]))
-      [before, names] = [keys, spelledAs(wanted, keys)];
+      [before, names] = [keys, normalizeNames(wanted, keys)];
     return Object.fromEntries(keys.map((key, n) => [names[n], cells[key]]));
   };
 }

@@ -20,11 +20,13 @@ export function createKnownPeople(
   let index: BigUint64Array | undefined;
   // Everybody is read once, and only if somebody is new. Eight bytes of each are kept: a checksum, and their number.
   const withMark = (mark: string): readonly StoredSubject[] => {
-    index ??= BigUint64Array.from({ length: last }, (_, n) => entryOf(markOf(subjects.byId(n + 1)), n + 1)).sort();
-    const entries = index.subarray(placeOf(index, entryOf(mark, 0)), placeOf(index, entryOf(mark, 2 ** 32)));
+    index ??= BigUint64Array.from({ length: last }, (_, n) =>
+      toEntry(computeChecksum(subjects.byId(n + 1)), n + 1),
+    ).sort();
+    const entries = index.subarray(lowerBound(index, toEntry(mark, 0)), lowerBound(index, toEntry(mark, 2 ** 32)));
     return [...entries]
       .map((entry) => subjects.byId(Number(BigInt.asUintN(32, entry))))
-      .filter((one) => markOf(one) === mark);
+      .filter((one) => computeChecksum(one) === mark);
   };
   return {
     like(reference, papers) {
@@ -34,21 +36,22 @@ export function createKnownPeople(
       if (papers === undefined) return undefined;
       const same =
         withMark(String(personOf(papers)))[0] ??
-        withMark(certainOf(papers)).find((one) => differingParts(one.papers as Papers, papers).length === 0);
+        withMark(getStableFields(papers)).find((one) => differingParts(one.papers as Papers, papers).length === 0);
       return same === undefined ? undefined : { reference: same.reference, by: "papers" };
     },
   };
 }
 
 /** What is equal in all papers of one person, however a name is spelled. */
-const certainOf = ({ birthDate, documentNumber }: Papers): string => `${birthDate}/${documentNumberOf(documentNumber)}`;
+const getStableFields = ({ birthDate, documentNumber }: Papers): string =>
+  `${birthDate}/${documentNumberOf(documentNumber)}`;
 
-const markOf = ({ papers, person }: StoredSubject): string =>
-  papers === undefined ? String(person) : certainOf(papers);
-const entryOf = (mark: string, id: number): bigint => (BigInt(crc32(mark)) << 32n) + BigInt(id);
+const computeChecksum = ({ papers, person }: StoredSubject): string =>
+  papers === undefined ? String(person) : getStableFields(papers);
+const toEntry = (mark: string, id: number): bigint => (BigInt(crc32(mark)) << 32n) + BigInt(id);
 
 /** How many of some sorted numbers are below another one. */
-function placeOf(sorted: BigUint64Array, value: bigint): number {
+function lowerBound(sorted: BigUint64Array, value: bigint): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
@@ -64,7 +67,7 @@ function placeOf(sorted: BigUint64Array, value: bigint): number {
  * @param reference New one.
  * @param known Whom it may mean.
  */
-export function alike(reference: string, known: Lookalike): FatalError {
+export function describeLookalike(reference: string, known: Lookalike): FatalError {
   const why =
     known.by === "papers"
       ? `has the ID details of "${known.reference}"`

@@ -7,15 +7,17 @@ import { assertCode, until } from "@quorate/testkit";
 import { mapping, World } from "../../testing/world.ts";
 import { type AdminHandlers, serveAdmin } from "../admin.ts";
 import { importRecords } from "../offline.ts";
-import { type ImportOrder, importInto } from "../operations.ts";
-import { createLull } from "./lull.ts";
+import { applyImport, type ImportCommand } from "../operations.ts";
+import { createMaintenanceWindow } from "./lull.ts";
 
 it("a large import waits for open questions and lets no new one in; a small one doesn't wait", async (t) => {
   using world = await World.start();
   const { dataDir, account, state, domain } = world;
   let waits = (): void => {};
-  const lull = createLull(domain, state, { ...silentLogger, info: () => waits() });
-  const handlers = { import: (order: ImportOrder, signal: AbortSignal) => importInto(state, order, signal, lull) };
+  const maintenance = createMaintenanceWindow(domain, state, { ...silentLogger, info: () => waits() });
+  const handlers = {
+    import: (order: ImportCommand, signal: AbortSignal) => applyImport(state, order, signal, maintenance),
+  };
   const served = { dataDir, account, handlers: handlers as unknown as AdminHandlers, now: Date.now };
   const admin = await serveAdmin({ ...served, logger: silentLogger });
   t.after(() => admin?.close());
@@ -34,10 +36,10 @@ it("a large import waits for open questions and lets no new one in; a small one 
   const stopped = take("gone", 2_001, stop.signal);
   await waiting();
   const { message } = await world.prepare();
-  await assertCode(lull.question(message), "DOMAIN_BUSY");
+  await assertCode(maintenance.question(message), "DOMAIN_BUSY");
   stop.abort();
   await assert.rejects(stopped);
-  const second = await until(() => lull.question(message).catch(() => undefined), {
+  const second = await until(() => maintenance.question(message).catch(() => undefined), {
     timeoutMs: 10_000,
     what: "a quote",
   });

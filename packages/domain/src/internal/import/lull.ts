@@ -8,7 +8,7 @@ import type { State } from "../state.ts";
 /**
  * A time without open questions, for work during which the agent can do nothing else: a missed deadline costs a bond.
  */
-export type Lull = {
+export type MaintenanceWindow = {
   /** Stops new quotes, waits until no question is open, does the work and publishes what it changed. */
   during<T>(work: () => T, signal: AbortSignal): Promise<T>;
   /** The agent's own `question`, which says `DOMAIN_BUSY` meanwhile. */
@@ -16,7 +16,7 @@ export type Lull = {
 };
 
 /** Between two looks at the questions, ms. */
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 /**
  * Makes lulls for a running agent, one at a time.
@@ -24,7 +24,11 @@ const LOOK_MS = 250;
  * @param domain Agent.
  * @param logger Told when work has to wait.
  */
-export function createLull(domain: Pick<Domain, "question" | "publishDue">, state: State, logger: Logger): Lull {
+export function createMaintenanceWindow(
+  domain: Pick<Domain, "question" | "publishDue">,
+  state: State,
+  logger: Logger,
+): MaintenanceWindow {
   const questions = createQuestions(state);
   let isWanted = false;
   const open = (): number => {
@@ -36,7 +40,7 @@ export function createLull(domain: Pick<Domain, "question" | "publishDue">, stat
       isWanted = true;
       try {
         if (open() > 0) logger.info("import_waits", { questions: open() });
-        while (open() > 0) await setTimeout(LOOK_MS, undefined, { signal }).catch(() => signal.throwIfAborted());
+        while (open() > 0) await setTimeout(POLL_MS, undefined, { signal }).catch(() => signal.throwIfAborted());
         const result = work();
         // Building the tree takes long as well. If it fails, the work is done all the same, and the next round
         // publishes.

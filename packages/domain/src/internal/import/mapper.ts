@@ -10,10 +10,10 @@ import {
   SCORECARD_FIELDS,
   type ScorecardDefinition,
 } from "@quorate/proofs";
-import { type RecordBody, recordBodyOf } from "../records.ts";
-import { birthDateIn, codeIn, momentOf, rowError, textIn, valueIn, wholeIn } from "./cells.ts";
+import { type RecordBody, toStoredBody } from "../records.ts";
+import { parseMoment, readBirthDateCell, readIdentifier, readInteger, readText, readValue, rowError } from "./cells.ts";
 import type { FromColumn, FromColumns, ImportMapping, RecordMapping } from "./mapping.ts";
-import { refuseOtherMeasures } from "./measures.ts";
+import { assertSameMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
 
 /** What a row says. */
@@ -37,10 +37,12 @@ export type RowMapper = (row: Row) => MappedRow | { readonly problems: readonly 
  * @throws FatalError `MAPPING_INVALID` when it names what the dataset does not define, or defines otherwise.
  */
 export function createRowMapper(mapping: ImportMapping, definition: DatasetDefinition): RowMapper {
-  const makers = mapping.records.map((record) =>
-    "attribute" in record ? attributeMaker(record, definition, mapping) : scorecardMaker(record, definition, mapping),
+  const builders = mapping.records.map((record) =>
+    "attribute" in record
+      ? createAttributeBuilder(record, definition, mapping)
+      : createScorecardBuilder(record, definition, mapping),
   );
-  refuseOtherMeasures(mapping, definition);
+  assertSameMeasures(mapping, definition);
   return (row) => {
     const problems: RowProblem[] = [];
     const attempt = <T>(work: () => T): T | undefined => {
@@ -52,21 +54,25 @@ export function createRowMapper(mapping: ImportMapping, definition: DatasetDefin
         return undefined;
       }
     };
-    const reference = attempt(() => referenceOf(row, mapping.subject));
+    const reference = attempt(() => getReference(row, mapping.subject));
     const { papers: columns } = mapping;
-    const papers = columns === undefined ? undefined : attempt(() => papersOf(row, columns, mapping));
-    const records = makers.flatMap((make) => attempt(() => make(row)) ?? []);
+    const papers = columns === undefined ? undefined : attempt(() => readIdentity(row, columns, mapping));
+    const records = builders.flatMap((make) => attempt(() => make(row)) ?? []);
     if (problems.length > 0 || reference === undefined) return { problems };
     return { line: row.line, reference, papers, records };
   };
 }
 
-type Maker = (row: Row) => RecordBody | undefined;
+type RecordBuilder = (row: Row) => RecordBody | undefined;
 /** What was said of numbers and dates. */
 type Notation = Pick<ImportMapping, "decimal" | "dates" | "timestamps" | "timeZone">;
 type Of<K extends string> = Extract<ImportMapping["records"][number], Record<K, unknown>>;
 
-function attributeMaker(mapping: Of<"attribute">, definition: DatasetDefinition, said: Notation): Maker {
+function createAttributeBuilder(
+  mapping: Of<"attribute">,
+  definition: DatasetDefinition,
+  said: Notation,
+): RecordBuilder {
   const { unit, scale, signed } = mapping;
   const candidates = definition.attributes.filter(
     (attribute) =>
@@ -82,24 +88,28 @@ function attributeMaker(mapping: Of<"attribute">, definition: DatasetDefinition,
     );
   const attributeIn = (row: Row): AttributeDefinition | undefined => {
     if (typeof unit !== "object") return candidates[0];
-    const text = textIn(row, unit.column) ?? "";
+    const text = readText(row, unit.column) ?? "";
     return candidates.find((attribute) => (text === "" ? attribute.unit === "" : isSameUnit(text, attribute.unit)));
   };
   return (row) => {
     // No value, no record: not everybody has everything.
-    if (textIn(row, mapping.value.column) === undefined) return undefined;
+    if (readText(row, mapping.value.column) === undefined) return undefined;
     const attribute = attributeIn(row);
     if (attribute === undefined)
       throw rowError(
         "VALUE_INVALID",
         `The column "${(unit as FromColumn).column}" names a unit in which the dataset has no "${mapping.attribute}".`,
       );
-    const value = valueIn(row, mapping.value, attribute, said.decimal) as bigint;
-    return bodyOf({ kind: "attribute", attribute, value, ...metaOf(row, mapping, said) });
+    const value = readValue(row, mapping.value, attribute, said.decimal) as bigint;
+    return toRecordBody({ kind: "attribute", attribute, value, ...readMeta(row, mapping, said) });
   };
 }
 
-function scorecardMaker(mapping: Of<"scorecard">, definition: DatasetDefinition, said: Notation): Maker {
+function createScorecardBuilder(
+  mapping: Of<"scorecard">,
+  definition: DatasetDefinition,
+  said: Notation,
+): RecordBuilder {
   const candidates = definition.scorecards.filter(({ name }) => name === mapping.scorecard);
   const [scorecard] = candidates;
   if (scorecard === undefined || candidates.length !== 1)
@@ -107,14 +117,14 @@ function scorecardMaker(mapping: Of<"scorecard">, definition: DatasetDefinition,
   checkFields(mapping, scorecard);
   return (row) => {
     const columns = scorecard.fields.map((field) => mapping.values[field.name] ?? { column: "" });
-    if (columns.every(({ column }) => textIn(row, column) === undefined)) return undefined;
+    if (columns.every(({ column }) => readText(row, column) === undefined)) return undefined;
     const values = scorecard.fields.map((field, n) => {
-      const value = valueIn(row, columns[n] ?? { column: "" }, field, said.decimal);
+      const value = readValue(row, columns[n] ?? { column: "" }, field, said.decimal);
       if (value !== undefined) return value;
       throw rowError("VALUE_MISSING", `The field "${field.name}" of "${scorecard.name}" is empty, others are not.`);
     });
     const padded = [...values, ...Array.from({ length: SCORECARD_FIELDS - values.length }, () => 0n)];
-    return bodyOf({ kind: "scorecard", scorecard, values: padded, ...metaOf(row, mapping, said) });
+    return toRecordBody({ kind: "scorecard", scorecard, values: padded, ...readMeta(row, mapping, said) });
   };
 }
 
@@ -128,13 +138,13 @@ function checkFields(mapping: Of<"scorecard">, scorecard: ScorecardDefinition): 
     );
 }
 
-function bodyOf(record: RecordData): RecordBody {
+function toRecordBody(record: RecordData): RecordBody {
   checkRecord(record);
-  return recordBodyOf(record);
+  return toStoredBody(record);
 }
 
-function referenceOf(row: Row, { column }: FromColumn): string {
-  const text = codeIn(row, column, "SUBJECT_MISSING")?.normalize("NFC");
+function getReference(row: Row, { column }: FromColumn): string {
+  const text = readIdentifier(row, column, "SUBJECT_MISSING")?.normalize("NFC");
   if (text !== undefined && text.length <= 200) return text;
   throw rowError(
     "SUBJECT_MISSING",
@@ -142,48 +152,48 @@ function referenceOf(row: Row, { column }: FromColumn): string {
   );
 }
 
-function nameIn(row: Row, from: FromColumn | FromColumns): string {
+function readName(row: Row, from: FromColumn | FromColumns): string {
   const columns = "columns" in from ? from.columns : [from.column];
-  return columns.flatMap((column) => textIn(row, column) ?? []).join(" ");
+  return columns.flatMap((column) => readText(row, column) ?? []).join(" ");
 }
 
-function papersOf(row: Row, papers: NonNullable<ImportMapping["papers"]>, said: Notation): Papers {
+function readIdentity(row: Row, papers: NonNullable<ImportMapping["papers"]>, said: Notation): Papers {
   const found = {
-    name: nameIn(row, papers.name),
-    birthDate: birthDateIn(row, papers.birthDate.column, said),
-    documentNumber: codeIn(row, papers.documentNumber.column, "PAPERS_INVALID") ?? "",
+    name: readName(row, papers.name),
+    birthDate: readBirthDateCell(row, papers.birthDate.column, said),
+    documentNumber: readIdentifier(row, papers.documentNumber.column, "PAPERS_INVALID") ?? "",
   };
   // Refuses what is none, by its own code.
   normalPapers(found);
   return found;
 }
 
-function metaOf(
+function readMeta(
   row: Row,
   mapping: RecordMapping,
   said: Notation,
 ): { validFrom: number; validUntil: number; budget: number } {
-  const validFrom = timeOf(row, mapping.validFrom, "validFrom", said);
-  const validUntil = timeOf(row, mapping.validUntil, "validUntil", said);
+  const validFrom = readTime(row, mapping.validFrom, "validFrom", said);
+  const validUntil = readTime(row, mapping.validUntil, "validUntil", said);
   if (validUntil < validFrom) throw rowError("VALIDITY_EMPTY", "The record ends before it begins.");
-  return { validFrom, validUntil, budget: budgetOf(row, mapping.budget) };
+  return { validFrom, validUntil, budget: readBudget(row, mapping.budget) };
 }
 
-function timeOf(row: Row, from: FromColumn | string, which: "validFrom" | "validUntil", said: Notation): number {
-  const text = typeof from === "string" ? from : textIn(row, from.column);
+function readTime(row: Row, from: FromColumn | string, which: "validFrom" | "validUntil", said: Notation): number {
+  const text = typeof from === "string" ? from : readText(row, from.column);
   // Whoever has no last day yet is still employed.
   if (text === undefined && which === "validUntil") return NO_END;
   const where = typeof from === "string" ? which : `column "${from.column}" (${which})`;
   if (text === undefined) throw rowError("DATE_MISSING", `The ${where} is empty.`);
   const isEnd = which === "validUntil";
   // What the mapping says of its source doesn't apply to the mapping's own dates.
-  if (typeof from === "string") return momentOf(text, where, isEnd);
-  return momentOf(text, where, isEnd, row.notation?.dates.get(from.column) ?? said.dates, said);
+  if (typeof from === "string") return parseMoment(text, where, isEnd);
+  return parseMoment(text, where, isEnd, row.notation?.dates.get(from.column) ?? said.dates, said);
 }
 
-function budgetOf(row: Row, from: FromColumn | number): number {
+function readBudget(row: Row, from: FromColumn | number): number {
   if (typeof from === "number") return from;
-  const budget = wholeIn(row, from.column);
+  const budget = readInteger(row, from.column);
   if (budget >= 1 && budget <= 65_535) return budget;
   throw rowError("BUDGET_INVALID", `The column "${from.column}" (budget) isn't a whole number from 1 to 65535.`);
 }

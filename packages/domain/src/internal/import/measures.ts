@@ -36,9 +36,9 @@ const COUNT = /(?<!\b(?:in|en|x) ?(?:\p{Sc}|[A-Z]{3})? ?)\b1[ .,']?000\b(?! ?(?:
 type Aspect = "period" | "pay" | "multiple";
 
 /** What a text says of its numbers. */
-type Said = { readonly [A in Aspect]: readonly string[] };
+type Measures = { readonly [A in Aspect]: readonly string[] };
 
-function saidIn(text: string): Said {
+function detectMeasures(text: string): Measures {
   let rest = text
     .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
     .normalize("NFD")
@@ -61,7 +61,7 @@ function saidIn(text: string): Said {
  * @param column Its name.
  */
 export function isYearly(column: string): boolean {
-  const { period, pay, multiple } = saidIn(column);
+  const { period, pay, multiple } = detectMeasures(column);
   return period.join() === "year" && pay.join() !== "net" && multiple.length === 0;
 }
 
@@ -85,7 +85,7 @@ const TIMES: Readonly<Record<string, number>> = {
  * @param titles What stands above and below the table.
  * @throws FatalError `MAPPING_INVALID`
  */
-export function refuseOtherMeasures(
+export function assertSameMeasures(
   { records }: ImportMapping,
   { attributes, scorecards }: DatasetDefinition,
   titles: readonly string[] = [],
@@ -107,8 +107,8 @@ export function refuseOtherMeasures(
       const isUnitKnown =
         times === 1 || ("unit" in record && record.unit !== undefined && record.unit !== attribute.unit);
       const other =
-        (isUnitKnown ? undefined : otherCurrency(column, titles, attribute)) ??
-        (times === undefined ? otherMeasure(column, titles, attribute) : undefined);
+        (isUnitKnown ? undefined : findCurrencyMismatch(column, titles, attribute)) ??
+        (times === undefined ? findMeasureMismatch(column, titles, attribute) : undefined);
       if (other === undefined) continue;
       const { why, factor } = other;
       const write = (count: number): string => `"value": { "column": "${column}", "times": ${count} }`;
@@ -127,12 +127,12 @@ export function refuseOtherMeasures(
  * What is wrong with a column, as the end of a sentence that begins with it, and how often its numbers count if that's
  * known.
  */
-function otherMeasure(
+function findMeasureMismatch(
   column: string,
   titles: readonly string[],
   { name, unit, description }: AttributeDefinition,
 ): { readonly why: string; readonly factor: number | undefined } | undefined {
-  const [own, meant] = [saidIn(column), saidIn(`${name} ${unit} ${description}`)];
+  const [own, meant] = [detectMeasures(column), detectMeasures(`${name} ${unit} ${description}`)];
   const differs = (aspect: Aspect): boolean =>
     own[aspect].length > 0 && meant[aspect].length > 0 && !own[aspect].some((one) => meant[aspect].includes(one));
   if (differs("pay")) return { why: `is ${own.pay[0]}, and "${name}" ${meant.pay[0]}`, factor: undefined };
@@ -141,17 +141,17 @@ function otherMeasure(
       why: `is for ${article(own.period)}, and "${name}" for ${article(meant.period)}`,
       factor: meant.period.includes("year") ? TIMES[own.period[0] ?? ""] : undefined,
     };
-  const [multiple] = [...own.multiple, ...titles.flatMap((title) => saidIn(title.replace(COUNT, "")).multiple)];
+  const [multiple] = [...own.multiple, ...titles.flatMap((title) => detectMeasures(title.replace(COUNT, "")).multiple)];
   if (multiple === undefined || meant.multiple.includes(multiple)) return undefined;
   return { why: `is in ${multiple}`, factor: TIMES[multiple] };
 }
 
 /** The same for a column whose name, or else a title, says that its amounts are in another currency. */
-function otherCurrency(
+function findCurrencyMismatch(
   column: string,
   titles: readonly string[],
   { name, unit }: AttributeDefinition,
-): ReturnType<typeof otherMeasure> {
+): ReturnType<typeof findMeasureMismatch> {
   const currenciesIn = (text: string, pattern: RegExp): readonly string[] =>
     (text.match(pattern) ?? []).filter((word) => word.length === 1 || isCurrency(word));
   const own = currenciesIn(column, /(?<!\p{L})[A-Z]{3}(?!\p{L})|\p{Sc}/gu);
@@ -174,11 +174,11 @@ function article([period = ""]: readonly string[]): string {
  *
  * @param text Name of a column, or a cell beside an amount.
  */
-export function periodIn(text: string): string | undefined {
-  return saidIn(text).period[0];
+export function detectPeriod(text: string): string | undefined {
+  return detectMeasures(text).period[0];
 }
 
 /** The times that an attribute's values are for, as its definition says. */
-export function periodsOf({ name, description }: AttributeDefinition): readonly string[] {
-  return saidIn(`${name} ${description}`).period;
+export function listPeriods({ name, description }: AttributeDefinition): readonly string[] {
+  return detectMeasures(`${name} ${description}`).period;
 }

@@ -1,22 +1,22 @@
 import type { DatasetDefinition } from "@quorate/proofs";
-import { numberIn } from "./cells.ts";
-import { columnsOf } from "./columns.ts";
+import { readNumber } from "./cells.ts";
+import { listMappedColumns } from "./columns.ts";
 import type { MappedRow } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
-import { periodIn, periodsOf } from "./measures.ts";
+import { detectPeriod, listPeriods } from "./measures.ts";
 import { isHireDate, isLastDay } from "./presets.ts";
 import type { Row } from "./row.ts";
 
-const MOST_NAMED = 10;
+const MAX_LISTED = 10;
 /** An amount whose thousands separator was taken for the end of its cell. */
 const SPLIT = /^\d{1,3},\d{3}(\.\d+)?$/;
 /** Objects of JSON may each bring new ones. */
-const MOST_COLUMNS = 1_000;
+const MAX_COLUMNS = 1_000;
 
 /** The first of some lines or references, and how many more there are. */
-export function firstOf(items: readonly (number | string)[]): string {
+export function listFirst(items: readonly (number | string)[]): string {
   return (
-    items.slice(0, MOST_NAMED).join(", ") + (items.length > MOST_NAMED ? ` and ${items.length - MOST_NAMED} more` : "")
+    items.slice(0, MAX_LISTED).join(", ") + (items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : "")
   );
 }
 
@@ -43,7 +43,7 @@ export function createNotes(
         `These values count from "${validFrom.column}" on, and your dataset answers about the past. If somebody had a raise since, those answers are wrong. Set "validFrom" in the mapping to the day that the values are from.`,
       );
   const [empty, swallowing, hidden]: [number[], number[], number[]] = [[], [], []];
-  const { needed, values } = columnsOf(mapping);
+  const { needed, values } = listMappedColumns(mapping);
   /** Characters of the shortest value so far in the last column. */
   let shortest: number | undefined;
   /** Lines whose value and next cell look like one number, and whether that cell is a number in all lines. */
@@ -53,16 +53,16 @@ export function createNotes(
   const leavers = new Map<string, number[] | undefined>();
   let totals: readonly Row[] = [];
   const amountIn = (row: Row, column: string): number =>
-    row.flaws?.has(column) ? 0 : Number(numberIn(row, column, mapping.decimal)?.readings[0] ?? 0);
+    row.flaws?.has(column) ? 0 : Number(readNumber(row, column, mapping.decimal)?.readings[0] ?? 0);
   return {
     seeAsides(remarks, found) {
       totals = found;
       if (found.length > 0) for (const column of values) sums.set(column, 0);
-      const period = periodIn(remarks.join(" "));
+      const period = detectPeriod(remarks.join(" "));
       for (const record of mapping.records) {
         if (period === undefined || !("value" in record) || record.value.times !== undefined) continue;
-        const meant = attributes.filter(({ name }) => name === record.attribute).flatMap(periodsOf);
-        if (meant.length > 0 && !meant.includes(period) && periodIn(record.value.column) === undefined)
+        const meant = attributes.filter(({ name }) => name === record.attribute).flatMap(listPeriods);
+        if (meant.length > 0 && !meant.includes(period) && detectPeriod(record.value.column) === undefined)
           notes.push(
             `A title or remark names another period (${period}) than "${record.attribute}" has (${meant[0]}). Check the amounts.`,
           );
@@ -88,7 +88,7 @@ export function createNotes(
       for (const [column, sum] of sums) sums.set(column, sum + amountIn(row, column));
       for (const [column, text] of row.values) {
         if (text.includes("\n") && text.split(/[,;\t|]/).length >= row.columns.length) swallowing.push(row.line);
-        if (!leavers.has(column) && leavers.size < MOST_COLUMNS)
+        if (!leavers.has(column) && leavers.size < MAX_COLUMNS)
           leavers.set(column, !needed.has(column) && isLastDay(column) ? [] : undefined);
         if (mapped !== undefined && text.trim() !== "") leavers.get(column)?.push(row.line);
       }
@@ -106,21 +106,21 @@ export function createNotes(
       for (const [column, lines = []] of leavers)
         if (lines.length > 0)
           notes.push(
-            `The mapping ignores the column "${column}", which has a last day in these lines: ${firstOf(lines)}. To end their records on that day, write "validUntil": { "column": "${column}" } in the mapping.`,
+            `The mapping ignores the column "${column}", which has a last day in these lines: ${listFirst(lines)}. To end their records on that day, write "validUntil": { "column": "${column}" } in the mapping.`,
           );
       if (split.lines.length > 0 && !split.isUsual)
         notes.push(
-          `A comma may have split an amount into two columns in these lines: ${firstOf(split.lines)}. Put it in quotes, or leave the comma out.`,
+          `A comma may have split an amount into two columns in these lines: ${listFirst(split.lines)}. Put it in quotes, or leave the comma out.`,
         );
       if (empty.length > 0)
-        notes.push(`These lines have no value, so they make no record and earlier ones stay: ${firstOf(empty)}.`);
+        notes.push(`These lines have no value, so they make no record and earlier ones stay: ${listFirst(empty)}.`);
       if (hidden.length > 0)
         notes.push(
-          `The workbook hides the values in these lines, but they count: ${firstOf(hidden)}. Unhide its rows and columns to check them.`,
+          `The workbook hides the values in these lines, but they count: ${listFirst(hidden)}. Unhide its rows and columns to check them.`,
         );
       if (swallowing.length > 0)
         notes.push(
-          `A cell in these lines seems to hold whole rows: ${firstOf(swallowing)}. Look for a stray quotation mark.`,
+          `A cell in these lines seems to hold whole rows: ${listFirst(swallowing)}. Look for a stray quotation mark.`,
         );
       return notes;
     },

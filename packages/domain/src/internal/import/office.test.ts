@@ -73,11 +73,11 @@ async function take(world: World, bytes: string | Uint8Array, how: Try = {}): Pr
     isNew: how.isNew,
     leaveOut: how.leaveOut,
   });
-  return valuesIn(world);
+  return readValues(world);
 }
 
 /** Every value that is in force, by reference. */
-function valuesIn(world: World): readonly string[] {
+function readValues(world: World): readonly string[] {
   const state = openState(world.dataDir, world.account);
   try {
     const [subjects, records] = [createSubjects(state), createRecords(state)];
@@ -398,7 +398,7 @@ describe("a file of an office", () => {
           assert.deepEqual(told, []);
           return true;
         });
-        assert.deepEqual(valuesIn(world), []);
+        assert.deepEqual(readValues(world), []);
       });
     });
   }
@@ -413,7 +413,7 @@ describe("a file of an office", () => {
       );
       await take(world, euros("30000"));
       await assert.rejects(take(world, both, { mode: "correct" }), /line 3: VALIDITY_OVERLAPS/);
-      assert.deepEqual(valuesIn(world), ["E1 30000"]);
+      assert.deepEqual(readValues(world), ["E1 30000"]);
       const papers = `${people}\nE1,Ada,1990-05-17,X1,5\nE1,Lou,1985-02-03,P2,6\n`;
       await assert.rejects(take(world, papers, { mode: "correct", mapping: withPapers }), /line 3: PAPERS_DIFFER/);
     });
@@ -484,15 +484,15 @@ describe("papers", () => {
           state.close();
         }
       };
-      const leavesOf = (state: State): readonly unknown[] =>
+      const computeLeaves = (state: State): readonly unknown[] =>
         createRecords(state)
           .of(1, 1)
           .map(({ leaf }) => leaf);
       const { code } = inState((state) => {
         const subjects = createSubjects(state);
-        createRecords(state).rekey(readDatasets(state.db), subjects.enrol(1, publicKey, nk));
-        assert.equal(typeof leavesOf(state)[0], "bigint");
-        return subjects.makeCode(1, 0, 100);
+        createRecords(state).rekey(readDatasets(state.db), subjects.enroll(1, publicKey, nk));
+        assert.equal(typeof computeLeaves(state)[0], "bigint");
+        return subjects.createCode(1, 0, 100);
       });
       const path = join(dir, "renewed.csv");
       writeFileSync(path, row("Anna", "L2"));
@@ -505,8 +505,8 @@ describe("papers", () => {
       inState((state) => {
         const subjects = createSubjects(state);
         assert.deepEqual([subjects.byKey(publicKey), subjects.byCode(code, 1)], [undefined, undefined]);
-        assert.deepEqual(leavesOf(state), [undefined]);
-        assert.equal(subjects.claimOf(1, publicKey, nk), "free");
+        assert.deepEqual(computeLeaves(state), [undefined]);
+        assert.equal(subjects.checkKeyClaim(1, publicKey, nk), "free");
       });
     });
   });

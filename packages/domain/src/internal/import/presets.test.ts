@@ -64,7 +64,7 @@ it("exports of known systems get their mapping from the names of their columns",
   );
 });
 
-const recordOf = (columns: string): unknown[] => {
+const mapRecord = (columns: string): unknown[] => {
   const days = { validFrom: "2026-01-01", validUntil: "2026-12-31" };
   const { records, papers } = proposeMapping(columns.split(";"), { attribute: "income", ...days, times: 1 }).mapping;
   const [record] = records;
@@ -79,13 +79,13 @@ it("a leaver's record ends, whichever system names the day", () => {
       ["Eintritt", "Austritt"],
       ["Start Date", "End Date"],
     ])
-      assert.deepEqual(recordOf(`${id};income;${from};${until}`), ["income", from, until, undefined]);
+      assert.deepEqual(mapRecord(`${id};income;${from};${until}`), ["income", from, until, undefined]);
 });
 
 it("columns are found inside objects and before a currency or a year, unless two fit", () => {
   const person =
     "id;person.firstName;person.lastName;person.dateOfBirth;person.passport.number;person.passport.validUntil";
-  assert.deepEqual(recordOf(`${person};pay.bonus.amount;pay.annualGross.amount;job.terminationDate`), [
+  assert.deepEqual(mapRecord(`${person};pay.bonus.amount;pay.annualGross.amount;job.terminationDate`), [
     "pay.annualGross.amount",
     "2026-01-01",
     "job.terminationDate",
@@ -98,7 +98,7 @@ it("columns are found inside objects and before a currency or a year, unless two
     "Jahresbrutto 2026",
     "Monatsbrutto",
   ])
-    assert.equal(recordOf(`Personalnummer;${value}`)[0], value);
+    assert.equal(mapRecord(`Personalnummer;${value}`)[0], value);
   for (const values of ["Jahresbrutto 2025;Jahresbrutto 2026", "Annual Salary YTD", "bonus.amount"])
-    assert.throws(() => recordOf(`id;${values}`), /Rename the right one to "income"/);
+    assert.throws(() => mapRecord(`id;${values}`), /Rename the right one to "income"/);
 });

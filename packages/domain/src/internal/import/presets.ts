@@ -109,7 +109,7 @@ const LEFT = [
 ];
 
 /** A column's name without the objects of JSON around it, and without a currency or a year behind it. */
-function coreOf(column: string): string {
+function getBaseName(column: string): string {
   if (/^\w+(?:\.\w+)+$/.test(column)) return column.replace(/\.(?:amount|value|number)$/i, "").replace(/^.*\./, "");
   const [, name = column, last = ""] = /^(.+?)(?: in)? \(?([A-Z]{3}|\p{Sc}|20\d\d)\)?$/u.exec(column) ?? [];
   return /^[A-Z]/.test(last) && !isCurrency(last) ? column : name;
@@ -121,7 +121,7 @@ function coreOf(column: string): string {
  * @param column Its name.
  */
 export function isLastDay(column: string): boolean {
-  return LEFT.some((name) => isSameColumn(name, coreOf(column)));
+  return LEFT.some((name) => isSameColumn(name, getBaseName(column)));
 }
 
 /**
@@ -130,7 +130,7 @@ export function isLastDay(column: string): boolean {
  * @param column Its name.
  */
 export function isHireDate(column: string): boolean {
-  return JOINED.some((name) => isSameColumn(name, coreOf(column)));
+  return JOINED.some((name) => isSameColumn(name, getBaseName(column)));
 }
 
 /**
@@ -146,7 +146,7 @@ export function isSynonym(one: string, other: string): boolean {
 }
 
 /** Names that a message lists. */
-const MOST_NAMES = 20;
+const MAX_NAMES = 20;
 
 /**
  * Names columns in a message. In a file without names the first line is somebody's, so only what a system calls a
@@ -158,7 +158,7 @@ const MOST_NAMES = 20;
 export function listColumns(columns: readonly string[], areNames: boolean): string {
   const usual = Object.values(presets).flatMap((names) => Object.values(names).flat());
   const known = columns.filter((column) => areNames || usual.some((name) => isSameColumn(name, column)));
-  const listed = known.slice(0, MOST_NAMES).map((column) => `"${column.slice(0, 40)}"`);
+  const listed = known.slice(0, MAX_NAMES).map((column) => `"${column.slice(0, 40)}"`);
   const rest = columns.length - listed.length;
   if (listed.length === 0)
     return "The file's first line has none of the usual names. Check that it holds the names of the columns";
@@ -194,7 +194,7 @@ export function proposeMapping(
   };
   /** By a name itself, or else the one column that has it as its core. */
   const findLike = (names: readonly string[]): FromColumn | undefined => {
-    const like = names.map((name) => columns.filter((one) => isSameColumn(coreOf(one), name)));
+    const like = names.map((name) => columns.filter((one) => isSameColumn(getBaseName(one), name)));
     const [column, ...others] = like.find(({ length }) => length > 0) ?? [];
     return find(names) ?? (column === undefined || others.length > 0 ? undefined : { column });
   };

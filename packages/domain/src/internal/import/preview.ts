@@ -1,15 +1,15 @@
 import { FatalError } from "@quorate/core";
 import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs";
 import type { Doubt, LeftOut, OpenTable } from "@quorate/tables";
-import { datesIn, multiplied, numberIn, timestampIn, toBirthDay } from "./cells.ts";
-import { columnsOf, createColumnCheck } from "./columns.ts";
-import { lookThroughJson, openJson } from "./json.ts";
+import { multiply, readDates, readNumber, readTimestamp, toBirthDay } from "./cells.ts";
+import { createColumnCheck, listMappedColumns } from "./columns.ts";
+import { openJson, scanJson } from "./json.ts";
 import type { FromValue, ImportMapping } from "./mapping.ts";
-import { refuseOtherMeasures } from "./measures.ts";
+import { assertSameMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
-import { type ImportSource, readable, readRows } from "./rows.ts";
+import { type ImportSource, readRows, withSourceErrors } from "./rows.ts";
 import { createSourceReport, type SourceReport } from "./source-report.ts";
-import { lookThrough, openFile, refuseDoubts, rowOfTable, withHabits } from "./table.ts";
+import { assertUnambiguous, openFile, scanTable, toNamedRow, withFormatHints } from "./table.ts";
 import { createTimestampCheck, type ImportDoubt } from "./timestamp-check.ts";
 import { resolveTimestamp } from "./timestamps.ts";
 
@@ -68,9 +68,9 @@ export type ColumnSummary = {
  */
 export async function readColumns(source: ImportSource): Promise<readonly string[]> {
   if (source.format === "csv") {
-    const { names } = await readable(source, async () => {
+    const { names } = await withSourceErrors(source, async () => {
       const table = await openFile(source);
-      refuseDoubts(table.doubts.filter(({ option }) => option !== "encoding"));
+      assertUnambiguous(table.doubts.filter(({ option }) => option !== "encoding"));
       return table;
     });
     return names.filter((name) => name !== "");
@@ -85,11 +85,11 @@ export async function readColumns(source: ImportSource): Promise<readonly string
  * @throws FatalError `SOURCE_UNREADABLE`
  */
 export async function readDoubts(source: ImportSource): Promise<readonly Doubt[]> {
-  if (source.format === "csv") return (await readable(source, () => openFile(source))).doubts;
-  return source.format === "json" ? (await readable(source, () => openJson(source))).doubts : [];
+  if (source.format === "csv") return (await withSourceErrors(source, () => openFile(source))).doubts;
+  return source.format === "json" ? (await withSourceErrors(source, () => openJson(source))).doubts : [];
 }
 
-const MOST_PEOPLE = 5;
+const MAX_PEOPLE = 5;
 const DIGITS = 18;
 
 /**
@@ -126,11 +126,11 @@ export async function inspectRecords(
   signal: AbortSignal = new AbortController().signal,
 ): Promise<ImportInspection> {
   const { mapping, definition } = input;
-  const source = withHabits(input.source, mapping);
-  const named = columnsOf(mapping);
-  const sums = valuesIn(mapping, definition).map((value) => ({ ...value, sum: createSum() }));
+  const source = withFormatHints(input.source, mapping);
+  const named = listMappedColumns(mapping);
+  const sums = listValueColumns(mapping, definition).map((value) => ({ ...value, sum: createSum() }));
   const refuseMeasures = (titles?: readonly string[]): void => {
-    if (definition !== undefined) refuseOtherMeasures(mapping, definition, titles);
+    if (definition !== undefined) assertSameMeasures(mapping, definition, titles);
   };
   const people: Readonly<Record<string, string>>[] = [];
   const timestamps = createTimestampCheck(mapping);
@@ -141,11 +141,11 @@ export async function inspectRecords(
     rows += 1;
     report.see(row);
     timestamps.see(row);
-    if (people.length < MOST_PEOPLE) people.push(personIn(row, mapping));
+    if (people.length < MAX_PEOPLE) people.push(previewPerson(row, mapping));
     for (const { column, times, sum } of sums) {
       const found =
-        row.nested?.has(column) || row.flaws?.has(column) ? undefined : numberIn(row, column, mapping.decimal);
-      if (found !== undefined) sum.add(found.readings.map((reading) => multiplied(reading, times)));
+        row.nested?.has(column) || row.flaws?.has(column) ? undefined : readNumber(row, column, mapping.decimal);
+      if (found !== undefined) sum.add(found.readings.map((reading) => multiply(reading, times)));
     }
   };
   const result = (rest: Pick<ImportInspection, "table" | "doubts" | "read" | "leftOut">): ImportInspection => ({
@@ -158,7 +158,7 @@ export async function inspectRecords(
   const understood = (
     known: NonNullable<ImportInspection["table"]>["known"],
     evidence: OpenTable["evidence"],
-    { found, notation }: Awaited<ReturnType<typeof lookThrough>>,
+    { found, notation }: Awaited<ReturnType<typeof scanTable>>,
   ): Pick<ImportInspection, "table" | "doubts"> => ({
     table: {
       known,
@@ -180,9 +180,9 @@ export async function inspectRecords(
     columns.end();
   };
   if (source.format === "json") {
-    const text = await readable(source, () => openJson(source));
+    const text = await withSourceErrors(source, () => openJson(source));
     if (text.doubts.length > 0) return result({ doubts: text.doubts, leftOut: [] });
-    const seen = await readable(source, () => lookThroughJson(source, text, mapping.decimal));
+    const seen = await withSourceErrors(source, () => scanJson(source, text, mapping.decimal));
     await seeAll();
     const known = { format: "json", encoding: text.encoding } as const;
     return result({ ...understood(known, { encoding: text.evidence }, seen), read: report.end(), leftOut: [] });
@@ -191,13 +191,13 @@ export async function inspectRecords(
     await seeAll();
     return result({ doubts: [], read: report.end(), leftOut: [] });
   }
-  const table = await readable(source, () => openFile(source));
+  const table = await withSourceErrors(source, () => openFile(source));
   if (table.doubts.length > 0) return result({ doubts: table.doubts, leftOut: [] });
   columns.see({ columns: table.names.filter((name) => name !== "") });
   refuseMeasures(table.titles);
-  const seen = await readable(source, async () => {
-    const looked = await lookThrough(table, { ...source, decimal: mapping.decimal ?? source.decimal });
-    for await (const page of table.rows()) for (const row of page) see(rowOfTable(row, table, looked.notation));
+  const seen = await withSourceErrors(source, async () => {
+    const looked = await scanTable(table, { ...source, decimal: mapping.decimal ?? source.decimal });
+    for await (const page of table.rows()) for (const row of page) see(toNamedRow(row, table, looked.notation));
     return looked;
   });
   if (table.rowDoubts.length > 0) return result({ doubts: table.rowDoubts, leftOut: table.leftOut });
@@ -205,7 +205,7 @@ export async function inspectRecords(
 }
 
 /** Columns of values, each with what its numbers become. */
-function valuesIn(
+function listValueColumns(
   { records }: ImportMapping,
   { attributes, scorecards }: Pick<DatasetDefinition, "attributes" | "scorecards"> = { attributes: [], scorecards: [] },
 ): readonly Pick<ColumnSummary, "column" | "times" | "attribute">[] {
@@ -224,8 +224,8 @@ function valuesIn(
 }
 
 /** Cells that the mapping names, with numbers and dates as they were understood; others as they stand there. */
-function personIn(row: Row, mapping: ImportMapping): Readonly<Record<string, string>> {
-  const { needed, values } = columnsOf(mapping);
+function previewPerson(row: Row, mapping: ImportMapping): Readonly<Record<string, string>> {
+  const { needed, values } = listMappedColumns(mapping);
   const dates = [
     mapping.papers?.birthDate,
     ...mapping.records.flatMap(({ validFrom, validUntil }) => [validFrom, validUntil]),
@@ -239,11 +239,13 @@ function personIn(row: Row, mapping: ImportMapping): Readonly<Record<string, str
     const isBirth = column === mapping.papers?.birthDate.column;
     const isDate = dates.some((from) => typeof from === "object" && from.column === column);
     const isDay = isDate && !isBirth && mapping.timestamps !== undefined && mapping.timestamps !== "exact";
-    const timestamp = isDay ? timestampIn(row, column, mapping.dates) : undefined;
+    const timestamp = isDay ? readTimestamp(row, column, mapping.dates) : undefined;
     if (timestamp !== undefined)
       return new Date(resolveTimestamp(timestamp, isEnd, mapping) * 1_000).toISOString().slice(0, 10);
-    const numbers = values.has(column) ? numberIn(row, column, mapping.decimal)?.readings : undefined;
-    const [reading, other] = isDate ? datesIn(text, row.notation?.dates.get(column) ?? mapping.dates) : (numbers ?? []);
+    const numbers = values.has(column) ? readNumber(row, column, mapping.decimal)?.readings : undefined;
+    const [reading, other] = isDate
+      ? readDates(text, row.notation?.dates.get(column) ?? mapping.dates)
+      : (numbers ?? []);
     if (reading === undefined || other !== undefined) return text;
     return isBirth ? toBirthDay(reading, mapping.timeZone) : reading.replace(/T00:00:00$/, "");
   };

@@ -53,7 +53,7 @@ export class SourceNumber {
  * @param cells Values by column.
  * @param columns Names of all columns.
  */
-export function rowOf(
+export function toRow(
   line: number,
   cells: Readonly<Record<string, unknown>>,
   columns: readonly string[] = Object.keys(cells),
@@ -67,8 +67,7 @@ export function rowOf(
     else if (typeof value === "object") {
       nested.add(name);
       // What stands within is a column by its path, such as `name.first`.
-      if (depth < MOST_NESTED)
-        for (const [key, inner] of Object.entries(value)) put(`${name}.${key}`, inner, depth + 1);
+      if (depth < MAX_DEPTH) for (const [key, inner] of Object.entries(value)) put(`${name}.${key}`, inner, depth + 1);
       return;
     }
     values.set(name, String(value));
@@ -79,4 +78,4 @@ export function rowOf(
 }
 
 /** How deep a column may lie in an object. */
-const MOST_NESTED = 8;
+const MAX_DEPTH = 8;

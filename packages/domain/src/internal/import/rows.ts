@@ -4,7 +4,7 @@ import { FatalError, isQuorateError } from "@quorate/core";
 import { TableProblem } from "@quorate/tables";
 import Cursor from "pg-cursor";
 import { readJson } from "./json.ts";
-import { type Row, rowOf, SourceNumber } from "./row.ts";
+import { type Row, SourceNumber, toRow } from "./row.ts";
 import type { ImportSource, TableWatcher } from "./source.ts";
 import { readTableRows } from "./table.ts";
 
@@ -26,7 +26,7 @@ export async function* readRows(source: ImportSource, watcher: TableWatcher = {}
   const rows = readers[source.format](source as never, watcher);
   try {
     for (;;) {
-      const next = await readable(source, () => rows.next());
+      const next = await withSourceErrors(source, () => rows.next());
       if (next.done === true) return;
       yield next.value;
     }
@@ -54,8 +54,8 @@ async function* readSqlite({ path, query }: Extract<ImportSource, { format: "sql
     for (const row of statement.iterate()) {
       line += 1;
       if (Object.values(row).some((value) => value instanceof Uint8Array))
-        throw plain(`row ${line} has bytes where a text or number is expected`);
-      yield rowOf(line, row, columns);
+        throw describeError(`row ${line} has bytes where a text or number is expected`);
+      yield toRow(line, row, columns);
     }
   } finally {
     db.close();
@@ -88,7 +88,7 @@ async function* readPostgres({ url, query }: Extract<ImportSource, { format: "po
       if (rows.length === 0) return;
       for (const row of rows) {
         line += 1;
-        yield rowOf(line, row, columns);
+        yield toRow(line, row, columns);
       }
     }
   } finally {
@@ -101,7 +101,7 @@ async function* readPostgres({ url, query }: Extract<ImportSource, { format: "po
  *
  * @throws FatalError `SOURCE_UNREADABLE`
  */
-export async function readable<T>(source: ImportSource, work: () => Promise<T>): Promise<T> {
+export async function withSourceErrors<T>(source: ImportSource, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
@@ -110,7 +110,7 @@ export async function readable<T>(source: ImportSource, work: () => Promise<T>):
 }
 
 /** What is wrong, in words that hold no value of a row. */
-function plain(message: string): FatalError {
+function describeError(message: string): FatalError {
   return new FatalError("SOURCE_UNREADABLE", message);
 }
 

@@ -4,19 +4,19 @@ import { FatalError, isQuorateError } from "@quorate/core";
 import { attributeOf, type DatasetDefinition, type PapersPart, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
 import type { LeftOut } from "@quorate/tables";
 import { type Dataset, readDatasets } from "../context.ts";
-import { leafOfBody, type RecordBody, type Records, type StoredRecord } from "../records.ts";
+import { computeLeaf, type RecordBody, type Records, type StoredRecord } from "../records.ts";
 import type { State } from "../state.ts";
 import type { StoredSubject, Subjects } from "../subjects.ts";
-import { columnsOf, createColumnCheck } from "./columns.ts";
+import { createColumnCheck, listMappedColumns } from "./columns.ts";
 import { collectGarbage } from "./garbage.ts";
-import { alike, createKnownPeople } from "./known-people.ts";
-import type { Lull } from "./lull.ts";
+import { createKnownPeople, describeLookalike } from "./known-people.ts";
+import type { MaintenanceWindow } from "./lull.ts";
 import { createRowMapper, type MappedRow, type RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
-import { refuseOtherMeasures } from "./measures.ts";
-import { createNotes, firstOf } from "./notes.ts";
+import { assertSameMeasures } from "./measures.ts";
+import { createNotes, listFirst } from "./notes.ts";
 import { type ImportSource, readRows, type TableWatcher } from "./rows.ts";
-import { withHabits } from "./table.ts";
+import { withFormatHints } from "./table.ts";
 import { createTimestampCheck } from "./timestamp-check.ts";
 import { createUnmappedCheck } from "./unmapped.ts";
 
@@ -106,11 +106,11 @@ type Import = ImportSettings & {
   readonly source: ImportSource;
   readonly mapping: ImportMapping;
   /** Of the agent that holds the state, if one does. */
-  readonly lull?: Lull | undefined;
+  readonly maintenance?: MaintenanceWindow | undefined;
 };
 
 /** References as they are stored. */
-const referencesIn = (typed: readonly string[] = []): ReadonlySet<string> =>
+const normalizeReferences = (typed: readonly string[] = []): ReadonlySet<string> =>
   new Set(typed.map((reference) => reference.trim().normalize("NFC")));
 
 type Staged = MappedRow & {
@@ -122,21 +122,21 @@ type Staged = MappedRow & {
 };
 
 /** Problems that are kept; the rest is counted. */
-const MOST_PROBLEMS = 1_000;
+const MAX_PROBLEMS = 1_000;
 /** Rows that are encrypted as one: few enough to be forgotten soon. */
 const STAGE_ROWS = 50;
 /** Such chunks that go to the disk together. */
 const STAGE_CHUNKS = 40;
 /** Chunks between two collections of garbage. */
-const TIDY_CHUNKS = 1_000;
+const CHUNKS_PER_GC = 1_000;
 /** Memory for pages of the database, KiB: people are found by random marks, so each one lies elsewhere. */
 const CACHE_KIB = 24_576;
 /** Records that are stored and published in a few seconds: an open question can wait that long. */
-const FEW_RECORDS = 2_000;
+const SMALL_IMPORT_RECORDS = 2_000;
 /** People who are looked through in such a time, as they are when somebody is new. */
-const FEW_PEOPLE = 100_000;
+const SMALL_IMPORT_PEOPLE = 100_000;
 /** Stands in for leaves in a trial, which is undone before anybody could read one. */
-const ANY_LEAF = 1n;
+const PLACEHOLDER_LEAF = 1n;
 
 /**
  * Imports records, all or nothing: rows are read and checked one after the other into a staging table, encrypted, and
@@ -147,12 +147,12 @@ const ANY_LEAF = 1n;
  * @throws ImportError `IMPORT_REFUSED`; FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`.
  */
 export async function runImport(input: Import, signal: AbortSignal): Promise<ImportReport> {
-  const { state, dataset, subjects, mapping, lull } = input;
-  const source = withHabits(input.source, mapping);
+  const { state, dataset, subjects, mapping, maintenance } = input;
+  const source = withFormatHints(input.source, mapping);
   const { db, vault } = state;
   const insert = db.prepare("INSERT INTO staged (line, body) VALUES (?, ?)");
   const mapRow = createRowMapper(mapping, dataset.definition);
-  const named = columnsOf(mapping);
+  const named = listMappedColumns(mapping);
   const columns = createColumnCheck(named, source.format);
   const unmapped = createUnmappedCheck(dataset.definition, mapping, new Set([...named.needed, ...named.values]));
   const timestamps = createTimestampCheck(mapping);
@@ -164,16 +164,16 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   let isAnybodyNew = false;
   const people = subjects.counts();
   const { cache_size: cacheSize } = db.prepare("PRAGMA cache_size").get() as { cache_size: number };
-  const unwanted = referencesIn(input.leaveOut);
+  const unwanted = normalizeReferences(input.leaveOut);
   const leftOut: LeftOut[] = [];
   const noted = createNotes(mapping, dataset.definition);
   const watcher: TableWatcher = {
     onColumns: (names, titles) => {
       columns.see({ columns: names });
-      refuseOtherMeasures(mapping, dataset.definition, titles);
+      assertSameMeasures(mapping, dataset.definition, titles);
     },
     onAsides: (remarks, totals) => {
-      refuseOtherMeasures(mapping, dataset.definition, remarks);
+      assertSameMeasures(mapping, dataset.definition, remarks);
       noted.seeAsides(remarks, totals);
     },
     onLeftOut: (lines) => void leftOut.push(...lines),
@@ -193,7 +193,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       sealed.push([chunks, vault.seal(`staged/${chunks}`, chunk)]);
       if (sealed.length >= STAGE_CHUNKS) store();
       chunk = [];
-      if (chunks % TIDY_CHUNKS === 0) collectGarbage();
+      if (chunks % CHUNKS_PER_GC === 0) collectGarbage();
       input.onProgress?.("read", rows);
       // Lets a running agent breathe.
       await setImmediate();
@@ -211,13 +211,13 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       const mapped = mapRow(row);
       if ("problems" in mapped) {
         total += mapped.problems.length;
-        problems.push(...mapped.problems.slice(0, MOST_PROBLEMS - problems.length));
+        problems.push(...mapped.problems.slice(0, MAX_PROBLEMS - problems.length));
         continue;
       }
       noted.see(row, mapped);
       const subject = people.enrolled > 0 ? subjects.byReference(mapped.reference) : undefined;
       const { subjectId, nk } = subject?.keys ?? {};
-      chunk.push({ ...mapped, leaves: leavesOf(input, subject, mapped.records), subjectId, nk });
+      chunk.push({ ...mapped, leaves: computeLeaves(input, subject, mapped.records), subjectId, nk });
       size += Math.max(1, mapped.records.length);
       isAnybodyNew ||= subject === undefined;
       if (chunk.length >= STAGE_ROWS) await flush();
@@ -230,9 +230,9 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     problems.unshift(...ofColumns);
     if (total > 0) throw new ImportError(problems, total);
     const finish = (): ImportReport =>
-      input.isTrial === true ? onTrial(input, rows) : inTransaction(db, () => takeOver(input, rows));
-    const isLong = size > FEW_RECORDS || (isAnybodyNew && people.subjects > FEW_PEOPLE);
-    const report = isLong && lull !== undefined ? await lull.during(finish, signal) : finish();
+      input.isTrial === true ? dryRun(input, rows) : inTransaction(db, () => commitStaged(input, rows));
+    const isLong = size > SMALL_IMPORT_RECORDS || (isAnybodyNew && people.subjects > SMALL_IMPORT_PEOPLE);
+    const report = isLong && maintenance !== undefined ? await maintenance.during(finish, signal) : finish();
     leftOut.sort((a, b) => a.line - b.line);
     const notes = [...noted.end(), ...(report.notes ?? [])];
     return { ...report, ...(leftOut.length === 0 ? {} : { leftOut }), ...(notes.length === 0 ? {} : { notes }) };
@@ -242,27 +242,27 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
 }
 
 /** A leaf costs several times as much as all else of a row, so there's none for a record that's stored already. */
-function leavesOf(
+function computeLeaves(
   { dataset, records, isTrial }: Import,
   subject: StoredSubject | undefined,
   bodies: readonly RecordBody[],
 ): Staged["leaves"] {
   if (subject?.keys === undefined) return [];
-  if (isTrial === true) return bodies.map(() => ANY_LEAF);
+  if (isTrial === true) return bodies.map(() => PLACEHOLDER_LEAF);
   const stored = records.of(subject.id, dataset.id);
   return bodies.map((body) =>
     stored.some((record) => overlaps(record, body) && isSame(record.body, body))
       ? undefined
-      : leafOfBody(dataset.definition, body, subject.keys),
+      : computeLeaf(dataset.definition, body, subject.keys),
   );
 }
 
-function onTrial(input: Import, rows: number): ImportReport {
+function dryRun(input: Import, rows: number): ImportReport {
   let report: ImportReport | undefined;
   const undo = new Error("undone");
   try {
     inTransaction(input.state.db, () => {
-      report = takeOver(input, rows);
+      report = commitStaged(input, rows);
       throw undo;
     });
   } catch (error) {
@@ -272,7 +272,7 @@ function onTrial(input: Import, rows: number): ImportReport {
 }
 
 /** Moves what was staged to the records; throws, and so changes nothing, when a row breaks a rule. */
-function takeOver(
+function commitStaged(
   {
     state: { db, vault },
     dataset,
@@ -292,11 +292,11 @@ function takeOver(
   const toEnrol: string[] = [];
   const similar: { reference: string; known: string }[] = [];
   const changed: { reference: string; parts: readonly PapersPart[] }[] = [];
-  const said = referencesIn(newPapers);
-  const newOnes = typeof isNew === "boolean" ? undefined : referencesIn(isNew);
+  const said = normalizeReferences(newPapers);
+  const newOnes = typeof isNew === "boolean" ? undefined : normalizeReferences(isNew);
   const report = { rows, subjects: 0, added: 0, corrected: 0, unchanged: 0 };
   /** Records that this source named: a second row about them corrects nothing. New ones have higher numbers. */
-  const named = { records: new Set<number>(), ...lastOf(db) };
+  const named = { records: new Set<number>(), ...readLastIds(db) };
   const known = createKnownPeople(subjects, named.lastPerson);
   /** By the number of a person who was known before. */
   const isPresent = new Uint8Array(named.lastPerson + 1);
@@ -315,13 +315,13 @@ function takeOver(
         problems.push({ line: staged.line, rule: error.code, message: error.message });
       }
     }
-    if (chunk % TIDY_CHUNKS === 0) collectGarbage();
+    if (chunk % CHUNKS_PER_GC === 0) collectGarbage();
     onProgress?.("taken", taken);
   }
-  if (problems.length > 0) throw new ImportError(problems.slice(0, MOST_PROBLEMS), problems.length);
+  if (problems.length > 0) throw new ImportError(problems.slice(0, MAX_PROBLEMS), problems.length);
   const absent = findAbsent();
-  const note = `These people aren't in this file, and their records stay valid: ${firstOf(absent)}. If somebody has left, import their row with its last day and --correct.`;
-  const added = `These people have rows with different dates, which are added up where they overlap: ${firstOf([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
+  const note = `These people aren't in this file, and their records stay valid: ${listFirst(absent)}. If somebody has left, import their row with its last day and --correct.`;
+  const added = `These people have rows with different dates, which are added up where they overlap: ${listFirst([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
   const notes = [...(absent.length === 0 ? [] : [note]), ...(staggered.size === 0 ? [] : [added])];
   return {
     ...report,
@@ -338,7 +338,7 @@ function takeOver(
     const goesOn = ({ body, leaf }: StoredRecord): boolean => leaf !== 0n && body.validUntil >= lastEnd;
     for (let id = 1; id <= named.lastPerson; id += 1)
       if (isPresent[id] === 0 && records.of(id, dataset.id).some(goesOn)) found.push(subjects.byId(id).reference);
-    const unwanted = referencesIn(leaveOut);
+    const unwanted = normalizeReferences(leaveOut);
     return found.filter((reference) => !unwanted.has(reference));
   }
 
@@ -353,7 +353,7 @@ function takeOver(
     if (found.isNew) {
       report.subjects += 1;
       const other = known.like(reference, papers);
-      if (other !== undefined && !(newOnes?.has(reference) ?? isNew)) throw alike(reference, other);
+      if (other !== undefined && !(newOnes?.has(reference) ?? isNew)) throw describeLookalike(reference, other);
       if (other !== undefined) similar.push({ reference, known: other.reference });
     }
     if (changes.length > 0) changed.push({ reference, parts: changes });
@@ -406,7 +406,7 @@ function takeOver(
   /** What takes the place of a row and of the earlier ones that it overlaps. */
   function addedUp(earlier: readonly StoredRecord[], body: RecordBody): readonly RecordBody[] {
     const bodies = earlier.map((record) => record.body);
-    const sums = addUp === true ? sumsOf(dataset.definition, [...bodies, body]) : undefined;
+    const sums = addUp === true ? sumOverlaps(dataset.definition, [...bodies, body]) : undefined;
     if (sums !== undefined) return sums;
     if (bodies.some((one) => isSame(one, body)))
       throw new FatalError("VALIDITY_OVERLAPS", "An earlier row says the same about the same person. Leave one out.", {
@@ -420,7 +420,7 @@ function takeOver(
   }
 }
 
-function lastOf(db: State["db"]): { readonly lastPerson: number; readonly lastRecord: number } {
+function readLastIds(db: State["db"]): { readonly lastPerson: number; readonly lastRecord: number } {
   const last = (table: string): number =>
     db.prepare(`SELECT coalesce(max(id), 0) AS id FROM ${table}`).get()?.id as number;
   return { lastPerson: last("subject"), lastRecord: last("record") };
@@ -430,7 +430,10 @@ function lastOf(db: State["db"]): { readonly lastPerson: number; readonly lastRe
  * Values of an attribute as one for each stretch of time in which the same ones count; undefined where they can't be
  * added.
  */
-function sumsOf({ attributes }: DatasetDefinition, bodies: readonly RecordBody[]): readonly RecordBody[] | undefined {
+function sumOverlaps(
+  { attributes }: DatasetDefinition,
+  bodies: readonly RecordBody[],
+): readonly RecordBody[] | undefined {
   const attribute = attributes.find((candidate) => attributeOf(candidate) === bodies[0]?.topic);
   if (attribute === undefined) return undefined;
   const zero = attribute.signed ? SIGN_SHIFT : 0n;

@@ -13,7 +13,7 @@ import { payroll } from "../../testing/world.ts";
 import { createRowMapper, type MappedRow } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { type ImportSource, readRows } from "./rows.ts";
-import { withHabits } from "./table.ts";
+import { withFormatHints } from "./table.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-saved-"));
 after(() => rmSync(dir, { recursive: true, force: true }));
@@ -41,7 +41,7 @@ async function take(bytes: string | Uint8Array, format: "csv" | "json" = "csv", 
   const map = createRowMapper(by, payroll);
   const found: unknown[] = [];
   try {
-    for await (const row of readRows(withHabits({ format, path } as ImportSource, by))) {
+    for await (const row of readRows(withFormatHints({ format, path } as ImportSource, by))) {
       const mapped = map(row);
       if ("problems" in mapped) return mapped.problems.map(({ message }) => message).join(" ");
       found.push({ ...mapped, line: 0 });

@@ -13,12 +13,12 @@ import {
   TableProblem,
   toFlag,
 } from "@quorate/tables";
-import { columnsOf } from "./columns.ts";
+import { listMappedColumns } from "./columns.ts";
 import type { ImportMapping } from "./mapping.ts";
 import type { Notation, Row } from "./row.ts";
 import type { ImportSource, TableWatcher } from "./source.ts";
 
-type TableSource = Extract<ImportSource, { format: "csv" }> & { readonly habits?: Habits };
+type TableSource = Extract<ImportSource, { format: "csv" }> & { readonly habits?: FormatHints };
 
 /**
  * Reads the rows of a table in a file. It's read twice: once for how numbers and dates are written, once for the rows.
@@ -29,15 +29,15 @@ type TableSource = Extract<ImportSource, { format: "csv" }> & { readonly habits?
  */
 export async function* readTableRows(source: TableSource, watcher: TableWatcher): AsyncGenerator<Row, void> {
   const table = await openFile(source);
-  refuseDoubts(table.doubts);
-  watcher.onColumns?.(namesOf(table), table.titles);
-  const { notation } = await lookThrough(table, source);
-  refuseDoubts(table.rowDoubts);
+  assertUnambiguous(table.doubts);
+  watcher.onColumns?.(getColumnNames(table), table.titles);
+  const { notation } = await scanTable(table, source);
+  assertUnambiguous(table.rowDoubts);
   watcher.onAsides?.(
     [...table.titles, ...table.asides.flatMap(({ cells, isTotal }) => (isTotal ? [] : cells))],
-    table.asides.filter(({ isTotal }) => isTotal).map((row) => rowOfTable(row, table, notation)),
+    table.asides.filter(({ isTotal }) => isTotal).map((row) => toNamedRow(row, table, notation)),
   );
-  for await (const rows of table.rows()) for (const row of rows) yield rowOfTable(row, table, notation);
+  for await (const rows of table.rows()) for (const row of rows) yield toNamedRow(row, table, notation);
   watcher.onLeftOut?.(table.leftOut);
 }
 
@@ -45,16 +45,16 @@ export async function* readTableRows(source: TableSource, watcher: TableWatcher)
  * What a mapping says of the files that it's for. It decides what a file leaves open, and nothing else: next month's
  * may differ.
  */
-export type Habits = Pick<ImportMapping, "encoding" | "delimiter" | "sheet" | "dates"> & {
+export type FormatHints = Pick<ImportMapping, "encoding" | "delimiter" | "sheet" | "dates"> & {
   /** Columns that it names, the subject's first. */
   readonly columns?: readonly string[];
 };
 
 /** Adds what a mapping says of its files to a source. */
-export function withHabits(source: ImportSource, mapping: ImportMapping): ImportSource {
+export function withFormatHints(source: ImportSource, mapping: ImportMapping): ImportSource {
   const { encoding, delimiter, sheet, dates, header, list } = mapping;
-  const { needed, values } = columnsOf(mapping);
-  const habits: Habits = { encoding, delimiter, sheet, dates, columns: [...needed, ...values] };
+  const { needed, values } = listMappedColumns(mapping);
+  const habits: FormatHints = { encoding, delimiter, sheet, dates, columns: [...needed, ...values] };
   if (source.format === "json") return { ...source, list: source.list ?? list, habits } as ImportSource;
   if (source.format !== "csv") return source;
   return { ...source, header: source.header ?? header, dates: source.dates ?? dates, habits } as ImportSource;
@@ -72,11 +72,11 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
   const table = await inspectTable(bytes, options);
   const decided: (readonly [string, unknown])[] = [];
   for (const { option, readings } of table.doubts) {
-    const said = habits[option as keyof Habits];
+    const said = habits[option as keyof FormatHints];
     const sheets = readings.map(({ value }) => String(value));
     const value =
       option === "sheet" && !sheets.includes(said as string)
-        ? await sheetWith(habits.columns, sheets, bytes, options)
+        ? await findSheet(habits.columns, sheets, bytes, options)
         : said;
     if (readings.some((reading) => reading.value === value)) decided.push([option, value]);
   }
@@ -84,12 +84,14 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
   if (open.known.headerLine === 0 && options.header === undefined && open.doubts.length === 0)
     throw new TableProblem(NO_HEADING);
   const names =
-    options.header === 0 ? open.names.map((_, n) => `Column ${n + 1}`) : spelledAs(habits.columns ?? [], open.names);
+    options.header === 0
+      ? open.names.map((_, n) => `Column ${n + 1}`)
+      : normalizeNames(habits.columns ?? [], open.names);
   return { ...open, names };
 }
 
 /** The one sheet that has all columns of a mapping; undefined if it's none or several. */
-async function sheetWith(
+async function findSheet(
   columns: readonly string[] = [],
   sheets: readonly string[],
   bytes: Parameters<typeof inspectTable>[0],
@@ -104,7 +106,7 @@ async function sheetWith(
 }
 
 /** Names of columns as a mapping spells them: `Income` is its `income`, if there is one only. */
-export function spelledAs(wanted: readonly string[], names: readonly string[]): readonly string[] {
+export function normalizeNames(wanted: readonly string[], names: readonly string[]): readonly string[] {
   const spelled = new Map(
     wanted.flatMap((name) => {
       const alike = names.includes(name)
@@ -122,7 +124,7 @@ export function spelledAs(wanted: readonly string[], names: readonly string[]): 
  * @param doubts Of a table.
  * @throws TableProblem that names the option which decides.
  */
-export function refuseDoubts([doubt]: readonly TableDoubt[]): void {
+export function assertUnambiguous([doubt]: readonly TableDoubt[]): void {
   if (doubt === undefined) return;
   if (doubt.option === "header") {
     const lines = doubt.readings.flatMap(({ value }) => (value === 0 ? [] : `--header ${value}`));
@@ -151,7 +153,7 @@ const WHAT: Readonly<Record<Exclude<DecidingOption, "header">, string>> = {
   dates: "the order of its dates",
 };
 
-function namesOf({ names }: OpenTable): readonly string[] {
+function getColumnNames({ names }: OpenTable): readonly string[] {
   return names.filter((name) => name !== "");
 }
 
@@ -160,7 +162,7 @@ function namesOf({ names }: OpenTable): readonly string[] {
  *
  * @param said What is known.
  */
-export async function lookThrough(
+export async function scanTable(
   table: Pick<OpenTable, "names"> & { rows(): AsyncIterable<readonly RawRow[]> | Iterable<readonly RawRow[]> },
   said: Pick<TableSource, "decimal" | "dates">,
 ): Promise<{ readonly notation: Notation; readonly found: ReturnType<ReturnType<typeof createEvidence>["end"]> }> {
@@ -182,7 +184,7 @@ export async function lookThrough(
  * @param table Whose row it is.
  * @param notation Of the table.
  */
-export function rowOfTable(
+export function toNamedRow(
   { line, cells, typed, hidden, isHidden, flaws, isUnended }: RawRow,
   table: OpenTable,
   notation: Notation,

@@ -1,5 +1,5 @@
 import type { TableDoubt } from "@quorate/tables";
-import { timestampIn } from "./cells.ts";
+import { readTimestamp } from "./cells.ts";
 import type { RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import type { Row } from "./row.ts";
@@ -70,7 +70,7 @@ export function createTimestampCheck(mapping: ImportMapping): {
     see(row) {
       for (const tally of tallies) {
         const { column, isEnd } = tally;
-        const timestamp = timestampIn(row, column, dates);
+        const timestamp = readTimestamp(row, column, dates);
         if (timestamp === undefined || isEndless(timestamp)) continue;
         const found = { line: row.line, column, text: row.values.get(column) ?? "", isEnd, timestamp };
         const isConverted = mayBeConverted(timestamp, isEnd);

@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { payroll } from "../../testing/world.ts";
 import { createRowMapper } from "./mapper.ts";
 import { type ImportMapping, importMappingSchema } from "./mapping.ts";
-import { rowOf } from "./row.ts";
+import { toRow } from "./row.ts";
 import { createTimestampCheck } from "./timestamp-check.ts";
 import type { TimestampSettings } from "./timestamps.ts";
 
@@ -25,7 +25,7 @@ function read(periods: readonly Period[], settings: Partial<ImportMapping> = {})
   const map = createRowMapper({ ...mapping, ...settings }, payroll);
   const check = createTimestampCheck({ ...mapping, ...settings });
   const results = periods.map(([from, until], n) => {
-    const row = rowOf(n + 1, { id: "E1", pay: 5, from, until });
+    const row = toRow(n + 1, { id: "E1", pay: 5, from, until });
     check.see(row);
     const mapped = map(row);
     if ("problems" in mapped) return mapped.problems[0]?.message;
@@ -104,7 +104,7 @@ describe("a birth date with a time", () => {
   const papers = { name: column("name"), birthDate: column("born"), documentNumber: column("passport") };
   const readBirthDate = (born: string, settings: TimestampSettings = {}): string | undefined => {
     const map = createRowMapper({ ...mapping, papers, ...settings }, payroll);
-    const mapped = map(rowOf(1, { id: "E1", name: "Ada Lund", born, passport: "X1" }));
+    const mapped = map(toRow(1, { id: "E1", name: "Ada Lund", born, passport: "X1" }));
     return "problems" in mapped ? mapped.problems[0]?.message : mapped.papers?.birthDate;
   };
 

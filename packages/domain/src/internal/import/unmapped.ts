@@ -2,7 +2,7 @@ import type { DatasetDefinition } from "@quorate/proofs";
 import { isCurrency } from "@quorate/tables";
 import type { RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
-import { periodIn, periodsOf } from "./measures.ts";
+import { detectPeriod, listPeriods } from "./measures.ts";
 import type { Row } from "./row.ts";
 
 /** What a cell says of the amounts beside it: `true` for what the dataset means, `false` for something else. */
@@ -68,9 +68,9 @@ function currencies({ attributes, scorecards }: DatasetDefinition): Check | unde
 function periods({ attributes }: DatasetDefinition, { records }: ImportMapping): Check | undefined {
   const open = records.flatMap((record) => {
     if (!("attribute" in record) || record.value.times !== undefined) return [];
-    const meant = attributes.filter(({ name }) => name === record.attribute).flatMap(periodsOf);
+    const meant = attributes.filter(({ name }) => name === record.attribute).flatMap(listPeriods);
     // What says its own period needs no column beside it: somebody may be paid each week, and have a yearly salary.
-    return meant.length === 0 || periodIn(record.value.column) !== undefined ? [] : [{ record, meant }];
+    return meant.length === 0 || detectPeriod(record.value.column) !== undefined ? [] : [{ record, meant }];
   });
   const [first] = open;
   if (first === undefined) return undefined;
@@ -79,7 +79,7 @@ function periods({ attributes }: DatasetDefinition, { records }: ImportMapping):
   return {
     judge(cell) {
       if (known.has(cell)) return known.get(cell);
-      const period = cell.length > 30 ? undefined : periodIn(cell);
+      const period = cell.length > 30 ? undefined : detectPeriod(cell);
       const isOwn = period === undefined ? undefined : meant.includes(period);
       if (known.size < 100) known.set(cell, isOwn);
       return isOwn;

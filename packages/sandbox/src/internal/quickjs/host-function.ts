@@ -6,7 +6,7 @@ import type { DeterministicRandom } from "../random.ts";
 import type { WrittenFile } from "../result.ts";
 import { HostFailed, MemoryExceeded, ProgramExit } from "../stops.ts";
 import { builtinModule } from "./builtin-modules.ts";
-import { type HostCalls, type Interpreter, textAt } from "./module.ts";
+import { type HostCalls, type Interpreter, readCString } from "./module.ts";
 import { Operation } from "./operations.ts";
 import type { ReasonKeeper } from "./rejections.ts";
 import { isUtf8, readSource } from "./source.ts";
@@ -16,7 +16,7 @@ import { WrittenFiles } from "./written-files.ts";
  * Fuel of the host's work. The interpreter runs ten units in the time of two of a WebAssembly program's, so that calls
  * cost more here than there; the bench `fuel` holds each to the time that a plain loop takes for the same fuel.
  */
-const Price = {
+const FuelCost = {
   call: 20_000,
   /** Loading a module, and most of all the error when there is none. */
   module: 100_000,
@@ -31,7 +31,7 @@ const Price = {
 /** Bytes of a value in the interpreter's memory. */
 const VALUE_BYTES = 8;
 /** Most bytes that cross into the interpreter as text at once. */
-const TEXT_PIECE_BYTES = 2 ** 20;
+const TEXT_CHUNK_BYTES = 2 ** 20;
 /** Streams below it are standard output and standard error. */
 const FIRST_FILE_STREAM = 3;
 /** Bits of what is asked of a decoded text. */
@@ -101,17 +101,17 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
   call(context: number, _count: number, values: number): number {
     if (this.hasEnded) return 0;
-    this.#interpreter.charge(Price.call);
+    this.#interpreter.charge(FuelCost.call);
     const number = (index: number): number =>
       this.#ffi.QTS_GetFloat64(context as never, (values + index * VALUE_BYTES) as never);
     const operation = number(0);
     switch (operation) {
       case Operation.Exit:
-        throw new ProgramExit(this.#isEarlier ? number(1) >>> 0 : exitCodeOf(number(1)));
+        throw new ProgramExit(this.#isEarlier ? number(1) >>> 0 : toExitCode(number(1)));
       case Operation.Bytes:
         return this.#newBuffer(context, this.#content(number(1)));
       case Operation.OpenText:
-        this.#pieces = piecesOf(this.#content(number(1)), this.#isEarlier);
+        this.#pieces = decodeInChunks(this.#content(number(1)), this.#isEarlier);
         return 0;
       case Operation.NextText:
         return this.#nextText(context);
@@ -149,7 +149,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   }
 
   loadModule(context: number, name: string): number {
-    this.#interpreter.charge(Price.module);
+    this.#interpreter.charge(FuelCost.module);
     const bytes = this.#files.get(name);
     const builtin = bytes === undefined && !this.#isBare ? builtinModule(name) : undefined;
     const source =
@@ -170,10 +170,10 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   }
 
   keep(context: number, reason: bigint): number {
-    this.#interpreter.charge(Price.rejection);
+    this.#interpreter.charge(FuelCost.rejection);
     const address = this.#interpreter.allocate(VALUE_BYTES);
     new DataView(this.#interpreter.memory.buffer).setBigInt64(address, reason, true);
-    const kept = made(this.#ffi.QTS_DupValuePointer(context as never, address as never));
+    const kept = assertAllocated(this.#ffi.QTS_DupValuePointer(context as never, address as never));
     this.#interpreter.free(address);
     return kept;
   }
@@ -191,7 +191,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
   #randomNumbers(): Uint8Array {
     const bytes = new Uint8Array(RANDOM_NUMBERS * 8);
-    this.#interpreter.charge(bytes.length * Price.randomByte);
+    this.#interpreter.charge(bytes.length * FuelCost.randomByte);
     this.#streams.random.fill(bytes);
     const view = new DataView(bytes.buffer);
     for (let at = 0; at < bytes.length; at += 8) {
@@ -205,13 +205,13 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     if (piece === undefined || piece.done === true) return 0;
     // A text crosses up to its first NUL: one that holds any is sent as JSON.
     const isPlain = !piece.value.includes("\0");
-    this.#interpreter.charge(piece.value.length * Price.textByte);
+    this.#interpreter.charge(piece.value.length * FuelCost.textByte);
     return this.#newString(context, isPlain ? `=${piece.value}` : JSON.stringify(piece.value));
   }
 
   /** Address of a copy that ends in NUL, for the interpreter to free. */
   #newText(bytes: Uint8Array): number {
-    this.#interpreter.charge(bytes.length * Price.copiedByte);
+    this.#interpreter.charge(bytes.length * FuelCost.copiedByte);
     const address = this.#interpreter.allocate(bytes.length + 1);
     const heap = this.#interpreter.heap();
     heap.set(bytes, address);
@@ -221,26 +221,26 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
   #newString(context: number, text: string): number {
     const address = this.#newText(new TextEncoder().encode(text));
-    const value = made(this.#ffi.QTS_NewString(context as never, address as never));
+    const value = assertAllocated(this.#ffi.QTS_NewString(context as never, address as never));
     this.#interpreter.free(address);
     return value;
   }
 
   #newBuffer(context: number, bytes: Uint8Array): number {
-    this.#interpreter.charge(bytes.length * Price.copiedByte);
+    this.#interpreter.charge(bytes.length * FuelCost.copiedByte);
     const address = this.#interpreter.allocate(bytes.length);
     this.#interpreter.heap().set(bytes, address);
-    return made(this.#ffi.QTS_NewArrayBuffer(context as never, address as never, bytes.length));
+    return assertAllocated(this.#ffi.QTS_NewArrayBuffer(context as never, address as never, bytes.length));
   }
 
   #newNumber(context: number, value: number): number {
-    return made(this.#ffi.QTS_NewFloat64(context as never, value));
+    return assertAllocated(this.#ffi.QTS_NewFloat64(context as never, value));
   }
 
   /** Hands a text of the interpreter on, which is gone afterwards. */
   #takeText<T>(context: number, value: number, use: (text: Uint8Array) => T): T {
-    const text = made(this.#ffi.QTS_GetString(context as never, value as never));
-    const result = use(textAt(this.#interpreter.heap(), text));
+    const text = assertAllocated(this.#ffi.QTS_GetString(context as never, value as never));
+    const result = use(readCString(this.#interpreter.heap(), text));
     this.#ffi.QTS_FreeCString(context as never, text as never);
     return result;
   }
@@ -252,7 +252,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   /** Hands bytes of the interpreter on, which are gone afterwards. */
   #takeBytes<T>(context: number, value: number, use: (bytes: Uint8Array) => T): T {
     const length = this.#ffi.QTS_GetArrayBufferLength(context as never, value as never);
-    const copy = made(this.#ffi.QTS_GetArrayBuffer(context as never, value as never));
+    const copy = assertAllocated(this.#ffi.QTS_GetArrayBuffer(context as never, value as never));
     const result = use(this.#interpreter.heap().subarray(copy, copy + length));
     this.#interpreter.free(copy);
     return result;
@@ -260,7 +260,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
   /** UTF-8 of a text that came as JSON. */
   #parseText(json: Uint8Array): Uint8Array {
-    this.#interpreter.charge(json.length * Price.textByte);
+    this.#interpreter.charge(json.length * FuelCost.textByte);
     return new TextEncoder().encode(JSON.parse(new TextDecoder().decode(json)) as string);
   }
 
@@ -279,14 +279,14 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
   #decode(context: number, value: number, how: number): number {
     const bytes = this.#takeBytes(context, value, (given) => given.slice());
-    this.#interpreter.charge(bytes.length * Price.textByte);
+    this.#interpreter.charge(bytes.length * FuelCost.textByte);
     if ((how & Decoding.MustBeUtf8) !== 0 && !isUtf8(bytes)) return this.#newNumber(context, 0);
-    this.#pieces = piecesOf(bytes, (how & Decoding.KeepsMark) !== 0);
+    this.#pieces = decodeInChunks(bytes, (how & Decoding.KeepsMark) !== 0);
     return 0;
   }
 
   #write(stream: number, bytes: Uint8Array): void {
-    this.#interpreter.charge(bytes.length * Price.copiedByte);
+    this.#interpreter.charge(bytes.length * FuelCost.copiedByte);
     if (stream >= FIRST_FILE_STREAM) this.#written.write(stream - FIRST_FILE_STREAM, bytes);
     else (stream === 1 ? this.#streams.output : this.#streams.diagnostics).write(bytes);
   }
@@ -295,21 +295,21 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 /**
  * Status of a program that ends by itself. What is no number of 32 bits counts as a failure, not as what is left of it.
  */
-function exitCodeOf(code: number): number {
+function toExitCode(code: number): number {
   return code === code >>> 0 || code === (code | 0) ? code >>> 0 : 1;
 }
 
 /** An address that the interpreter gave; 0 says that it has no memory left. */
-function made(address: number): number {
+function assertAllocated(address: number): number {
   if (address === 0) throw new MemoryExceeded();
   return address;
 }
 
 /** A file as text, with U+FFFD for what is no UTF-8, piece by piece: the host need not hold it all. */
-function* piecesOf(bytes: Uint8Array, keepsMark: boolean): Generator<string, void> {
+function* decodeInChunks(bytes: Uint8Array, keepsMark: boolean): Generator<string, void> {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: keepsMark });
-  for (let at = 0; at < bytes.length; at += TEXT_PIECE_BYTES) {
-    const end = at + TEXT_PIECE_BYTES;
+  for (let at = 0; at < bytes.length; at += TEXT_CHUNK_BYTES) {
+    const end = at + TEXT_CHUNK_BYTES;
     yield decoder.decode(bytes.subarray(at, end), { stream: end < bytes.length });
   }
 }

@@ -59,7 +59,7 @@ const compiled = new Map<boolean, Promise<WebAssembly.Module>>();
 /** Makes bytes of a text in base64 and zlib's format. */
 type Unpack = (text: string) => Uint8Array | Promise<ArrayBuffer>;
 
-function unpackAnywhere(text: string): Promise<ArrayBuffer> {
+function unpackPortably(text: string): Promise<ArrayBuffer> {
   const letters = atob(text);
   const packed = new Uint8Array(letters.length);
   for (let at = 0; at < packed.length; at += 1) packed[at] = letters.charCodeAt(at);
@@ -72,7 +72,7 @@ function unpackAnywhere(text: string): Promise<ArrayBuffer> {
  * @param isEarlier Whether it counts fuel as earlier versions do.
  * @param unpack A faster way than the one that browsers have too: for that one, Node loads its whole HTTP client.
  */
-export function compileInterpreter(isEarlier: boolean, unpack: Unpack = unpackAnywhere): Promise<WebAssembly.Module> {
+export function compileInterpreter(isEarlier: boolean, unpack: Unpack = unpackPortably): Promise<WebAssembly.Module> {
   const compile = async (): Promise<WebAssembly.Module> => {
     const text = isEarlier
       ? (await import("../../generated/quickjs-module-earlier.ts")).QUICKJS_MODULE
@@ -140,7 +140,7 @@ export async function startInterpreter(maxMemoryBytes: number, isEarlier: boolea
       },
       // Source of a module that the program imports.
       h: (_runtime: number, context: number, name: number) =>
-        served().loadModule(context, new TextDecoder().decode(textAt(new Uint8Array(memory.buffer), name))),
+        served().loadModule(context, new TextDecoder().decode(readCString(new Uint8Array(memory.buffer), name))),
       // _setitimer_js: no timers.
       j: () => 0,
       // emscripten_resize_heap
@@ -224,7 +224,7 @@ export async function startInterpreter(maxMemoryBytes: number, isEarlier: boolea
 }
 
 /** Bytes of a text that ends in NUL. */
-export function textAt(heap: Uint8Array, address: number): Uint8Array {
+export function readCString(heap: Uint8Array, address: number): Uint8Array {
   return heap.subarray(address, heap.indexOf(0, address));
 }
 

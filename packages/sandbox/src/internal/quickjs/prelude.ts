@@ -1,6 +1,6 @@
 import type { Engine } from "@quorate/core";
 import { ADDITIONS, PLATFORM } from "../../generated/platform.ts";
-import { hasLanguages, hasOwnDataPath, isBare, isEarlier, isLikeNode } from "../engines.ts";
+import { hasIntl, hasOwnDataPath, isBare, isEarlier, isLikeNode } from "../engines.ts";
 import { Operation } from "./operations.ts";
 
 /**
@@ -17,7 +17,7 @@ export function preludeOf(engine: Engine, names: readonly string[]): string {
   if (hasOwnDataPath(engine, names)) return PRELUDE.replace('.startsWith("data/")', '.startsWith("/")');
   if (isBare(engine)) return isEarlier(engine) ? EARLIER_PRELUDE : BARE_PRELUDE;
   if (isLikeNode(engine)) return PRELUDE;
-  return hasLanguages(engine) ? LANGUAGES_PRELUDE : PLATFORM_PRELUDE;
+  return hasIntl(engine) ? LANGUAGES_PRELUDE : PLATFORM_PRELUDE;
 }
 
 /** Bytes of a view, whatever the program made of its properties. */

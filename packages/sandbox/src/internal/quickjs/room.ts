@@ -17,7 +17,7 @@ const BARE_STACK_BYTES = 256 * 1_024;
  */
 const MEMORY_PER_STACK_BYTE = 39;
 /** Of a program's memory limit, an eighth of what the interpreter leaves pays for more stack, up to this. */
-const MOST_FOR_STACK = 30 * 2 ** 20;
+const MAX_MEMORY_FOR_STACK = 30 * 2 ** 20;
 
 /**
  * Shares a JavaScript program's memory limit out. More stack is taken from it, so that a process needs no more than
@@ -25,12 +25,12 @@ const MOST_FOR_STACK = 30 * 2 ** 20;
  *
  * @param manifest Engine and limits; the memory is at least what the interpreter needs.
  */
-export function roomOf({ engine, limits: { memoryBytes } }: Manifest): {
+export function splitMemoryLimit({ engine, limits: { memoryBytes } }: Manifest): {
   readonly memoryBytes: number;
   readonly stackBytes: number;
 } {
   if (!isLikeNode(engine)) return { memoryBytes, stackBytes: isBare(engine) ? BARE_STACK_BYTES : STACK_BYTES };
-  const forStack = Math.min(MOST_FOR_STACK, Math.floor((memoryBytes - QUICKJS_INITIAL_PAGES * PAGE_BYTES) / 8));
+  const forStack = Math.min(MAX_MEMORY_FOR_STACK, Math.floor((memoryBytes - QUICKJS_INITIAL_PAGES * PAGE_BYTES) / 8));
   return {
     memoryBytes: memoryBytes - forStack,
     stackBytes: STACK_BYTES + Math.floor(forStack / MEMORY_PER_STACK_BYTE),

@@ -11,12 +11,12 @@ import {
 import { isBare, isEarlier, isLikeNode } from "../engines.ts";
 import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
-import { resultOf, type WrittenFile } from "../result.ts";
+import { buildResult, type WrittenFile } from "../result.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
 import { HostFunction } from "./host-function.ts";
 import { type Interpreter, QUICKJS_INITIAL_PAGES, startInterpreter } from "./module.ts";
 import { preludeOf } from "./prelude.ts";
-import { roomOf } from "./room.ts";
+import { splitMemoryLimit } from "./room.ts";
 import { readSource } from "./source.ts";
 
 /**
@@ -30,7 +30,7 @@ const EXIT_UNCAUGHT = 1;
 const EXIT_UNSETTLED = 13;
 
 /** Lines of an uncaught error that are shown below the first. */
-const MAX_CALLS = 20;
+const MAX_STACK_LINES = 20;
 
 /** What describing an uncaught error may cost. */
 const DESCRIBE_FUEL = 100_000_000n;
@@ -62,7 +62,7 @@ export async function runQuickjs(input: EngineInput): Promise<EngineResult> {
   const seed = await randomSeed(input);
   let interpreter: Interpreter;
   try {
-    interpreter = await startInterpreter(roomOf(manifest).memoryBytes, isEarlier(manifest.engine));
+    interpreter = await startInterpreter(splitMemoryLimit(manifest).memoryBytes, isEarlier(manifest.engine));
   } catch (error) {
     return hostFailure(error, NO_USAGE);
   }
@@ -111,7 +111,7 @@ class Run {
     }
     const diagnostics = this.#diagnostics.text();
     if (cause === undefined) {
-      const output = resultOf(this.#output.bytes(), this.#written(), this.#input.manifest.limits.outputBytes);
+      const output = buildResult(this.#output.bytes(), this.#written(), this.#input.manifest.limits.outputBytes);
       if (output !== undefined)
         return { kind: "ok", output, usage: { ...usage, outputBytes: output.length }, diagnostics };
       cause = "OutputExceeded";
@@ -136,7 +136,7 @@ class Run {
     const { quickjs, rejections, fuel } = this.#interpreter;
     const { engine } = this.#input.manifest;
     const hasPlatform = !isBare(engine);
-    const runtime = quickjs.newRuntime({ maxStackSizeBytes: roomOf(this.#input.manifest).stackBytes });
+    const runtime = quickjs.newRuntime({ maxStackSizeBytes: splitMemoryLimit(this.#input.manifest).stackBytes });
     const context = runtime.newContext();
     if (isLikeNode(engine)) this.#seed(context);
     const host = new HostFunction(this.#interpreter, this.#input, {
@@ -158,7 +158,7 @@ class Run {
     ) as [QuickJSHandle, QuickJSHandle, QuickJSHandle];
     // Looking for what earlier versions lack would change what they count.
     const tick = hasPlatform ? context.getProp(parts, "tick") : undefined;
-    rejections.listen(this.#interpreter.memory, addressOf(runtime), host);
+    rejections.listen(this.#interpreter.memory, getRuntimeAddress(runtime), host);
     fuel.value = BigInt(this.#input.manifest.limits.fuel);
 
     const uncaught = (error: QuickJSHandle): Ending => ({
@@ -232,12 +232,12 @@ class Run {
 function shorten(description: string): string {
   const [first = "", ...calls] = description.split("\n");
   const advice = first === "InternalError: stack overflow" ? ": the program calls itself too deeply" : "";
-  const left = calls.length - MAX_CALLS;
+  const left = calls.length - MAX_STACK_LINES;
   const rest = left > 0 ? [`    and ${left} more`] : [];
-  return [first + advice, ...calls.slice(0, MAX_CALLS), ...rest].join("\n");
+  return [first + advice, ...calls.slice(0, MAX_STACK_LINES), ...rest].join("\n");
 }
 
 /** Address of a runtime, which the binding keeps to itself. */
-function addressOf(runtime: QuickJSRuntime): number {
+function getRuntimeAddress(runtime: QuickJSRuntime): number {
   return (runtime as unknown as { readonly rt: { readonly value: number } }).rt.value;
 }

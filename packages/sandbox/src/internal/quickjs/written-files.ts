@@ -1,6 +1,6 @@
 import { entryBytes } from "../archive.ts";
 import { FileContent } from "../content.ts";
-import { comesBack, isFileName, type WrittenFile } from "../result.ts";
+import { isFileName, isReturned, type WrittenFile } from "../result.ts";
 import { OutputExceeded } from "../stops.ts";
 
 /** Files that a program writes. */
@@ -61,7 +61,7 @@ export class WrittenFiles {
   /** Those that come back, by name. */
   written(): readonly WrittenFile[] {
     return [...this.#numbers]
-      .filter(([name]) => comesBack(name))
+      .filter(([name]) => isReturned(name))
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([name, number]) => ({ name, content: this.#content(number) }));
   }

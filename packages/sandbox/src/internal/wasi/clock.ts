@@ -1,6 +1,6 @@
 import { Errno } from "./abi.ts";
 import type { DescriptorTable } from "./descriptors.ts";
-import { type Guest, Price, unsigned } from "./guest.ts";
+import { FuelCost, type Guest, unsigned } from "./guest.ts";
 
 /** The virtual clock starts at 2000-01-01T00:00:00Z. */
 export const CLOCK_START_NS = 946_684_800_000_000_000n;
@@ -53,7 +53,7 @@ export class VirtualClock {
     const source = this.#guest.view(subscriptions, length * 48);
     const target = this.#guest.view(events, length * 32);
     const view = this.#guest.view(result, 4);
-    this.#guest.charge(length * Price.subscription);
+    this.#guest.charge(length * FuelCost.subscription);
     // Subscriptions and events may overlap in memory: read all before the first is written.
     const parsed = Array.from({ length }, (_, index) => this.#subscription(source, index * 48));
     const streams = parsed.filter(({ kind }) => kind !== "clock");

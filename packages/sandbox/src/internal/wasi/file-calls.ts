@@ -2,7 +2,7 @@ import { DescriptorFlag, Errno, FileType, Right } from "./abi.ts";
 import { CLOCK_START_NS } from "./clock.ts";
 import type { Descriptor, DescriptorTable } from "./descriptors.ts";
 import type { File, Node } from "./files.ts";
-import { type Guest, Price, unsigned } from "./guest.ts";
+import { FuelCost, type Guest, unsigned } from "./guest.ts";
 import type { FileTree } from "./tree.ts";
 
 const FILE_RIGHTS = Right.FdRead | Right.FdSeek | Right.FdTell | Right.FdAdvise | Right.FdFilestatGet;
@@ -180,13 +180,13 @@ export class FileCalls {
     const directory = this.#descriptors.getDirectory(fd);
     const target = this.#guest.bytes(buffer, length);
     const view = this.#guest.view(result, 4);
-    if (cookie === 0n) directory.listing = this.#tree.listingOf(directory.node);
-    const listing = directory.listing ?? this.#tree.listingOf(directory.node);
+    if (cookie === 0n) directory.listing = this.#tree.list(directory.node);
+    const listing = directory.listing ?? this.#tree.list(directory.node);
     let used = 0;
     for (let index = cookie < BigInt(listing.length) ? Number(cookie) : listing.length; ; index += 1) {
       const entry = listing[index];
       if (entry === undefined || used === target.length) break;
-      this.#guest.charge(Price.entry);
+      this.#guest.charge(FuelCost.entry);
       const { name } = entry;
       const record = new Uint8Array(24 + name.length);
       const fields = new DataView(record.buffer);

@@ -35,7 +35,7 @@ export type Node = File | Directory;
 export type Listing = readonly { readonly name: Uint8Array; readonly node: Node }[];
 
 /** Where something is, or could be. */
-export type Place = {
+export type Location = {
   readonly folder: Directory;
   readonly name: string;
   /** The path ends in `/`: it names a folder. */
@@ -114,8 +114,8 @@ export function list(directory: Directory): Listing {
  * number, with the place if only the last part is missing.
  */
 export type Lookup =
-  | { readonly node: Node; readonly place: Place | undefined }
-  | { readonly errno: number; readonly place: Place | undefined };
+  | { readonly node: Node; readonly place: Location | undefined }
+  | { readonly errno: number; readonly place: Location | undefined };
 
 /**
  * Looks a path up below a folder. A path can never leave the folder that it starts from: neither an absolute path nor
@@ -125,7 +125,7 @@ export type Lookup =
  * @param path Path as the program gave it.
  */
 export function lookUp(start: Node, path: Uint8Array): Lookup {
-  const refuse = (errno: number, place?: Place): Lookup => ({ errno, place });
+  const refuse = (errno: number, place?: Location): Lookup => ({ errno, place });
   if (path.length > MAX_PATH_BYTES) return refuse(Errno.NameTooLong);
   let text: string;
   try {
@@ -139,7 +139,7 @@ export function lookUp(start: Node, path: Uint8Array): Lookup {
   if (text.includes("\0")) return refuse(Errno.Invalid);
   if (text.startsWith("/")) return refuse(Errno.NotCapable);
   const isFolder = text.endsWith("/");
-  const trail: { readonly node: Node; readonly place: Place | undefined }[] = [{ node: start, place: undefined }];
+  const trail: { readonly node: Node; readonly place: Location | undefined }[] = [{ node: start, place: undefined }];
   const parts = text.split("/");
   const lastNamed = parts.findLastIndex((part) => part !== "");
   for (const [index, part] of parts.entries()) {
@@ -157,5 +157,5 @@ export function lookUp(start: Node, path: Uint8Array): Lookup {
     if (node === undefined) return refuse(Errno.NoEntry, index === lastNamed ? place : undefined);
     trail.push({ node, place });
   }
-  return trail.at(-1) as { readonly node: Node; readonly place: Place | undefined };
+  return trail.at(-1) as { readonly node: Node; readonly place: Location | undefined };
 }

@@ -14,7 +14,7 @@ const MAX_IO_VECTORS = 1_024;
  * Fuel cost of host calls. Copying also costs one unit per 8 bytes, like bulk memory instructions. The `fuel` benchmark
  * compares each call's time with a plain loop that uses the same fuel.
  */
-export const Price = {
+export const FuelCost = {
   call: 2_000,
   /** Per I/O vector, argument or environment variable. */
   item: 200,
@@ -70,7 +70,7 @@ export class Guest {
   vectors(pointer: number, count: number): Uint8Array[] {
     const length = unsigned(count);
     if (length > MAX_IO_VECTORS) fail(Errno.Invalid);
-    this.charge(length * Price.item);
+    this.charge(length * FuelCost.item);
     const view = this.view(pointer, length * 8);
     const vectors: Uint8Array[] = [];
     for (let index = 0; index < length; index += 1) {

@@ -10,7 +10,7 @@ import { VirtualClock } from "./clock.ts";
 import { DescriptorTable, FIRST_FREE_DESCRIPTOR, fileDescriptor } from "./descriptors.ts";
 import { FileCalls } from "./file-calls.ts";
 import { makeFile } from "./files.ts";
-import { Guest, type HostPort, Price, unsigned } from "./guest.ts";
+import { FuelCost, Guest, type HostPort, unsigned } from "./guest.ts";
 import { PathCalls, PREOPENED } from "./path-calls.ts";
 import { FileTree } from "./tree.ts";
 
@@ -168,7 +168,7 @@ export class WasiHost {
       const serve = served[name] ?? (() => Errno.NotSupported);
       imports[name] = (...args: never[]) => {
         try {
-          this.#guest.charge(Price.call);
+          this.#guest.charge(FuelCost.call);
           return serve(...args);
         } catch (error) {
           if (error instanceof CallFailed) return error.errno;
@@ -184,7 +184,7 @@ export class WasiHost {
   }
 
   #writeSizes(strings: readonly Uint8Array[], count: number, size: number): number {
-    this.#guest.charge(strings.length * Price.item);
+    this.#guest.charge(strings.length * FuelCost.item);
     this.#guest.view(count, 4).setUint32(0, strings.length, true);
     const total = strings.reduce((sum, bytes) => sum + bytes.length, 0);
     this.#guest.view(size, 4).setUint32(0, total, true);
@@ -193,7 +193,7 @@ export class WasiHost {
 
   #writeStrings(strings: readonly Uint8Array[], pointers: number, buffer: number): number {
     const total = strings.reduce((sum, bytes) => sum + bytes.length, 0);
-    this.#guest.charge(strings.length * Price.item);
+    this.#guest.charge(strings.length * FuelCost.item);
     this.#guest.chargeCopy(total);
     const target = this.#guest.bytes(buffer, total);
     const view = this.#guest.view(pointers, strings.length * 4);
@@ -208,7 +208,7 @@ export class WasiHost {
 
   #fillRandom(buffer: number, length: number): number {
     const target = this.#guest.bytes(buffer, length);
-    this.#guest.charge(target.length * Price.randomByte);
+    this.#guest.charge(target.length * FuelCost.randomByte);
     this.#random.fill(target);
     return Errno.Success;
   }

@@ -3,7 +3,7 @@ import { fail } from "./call-failed.ts";
 import { type Descriptor, type DescriptorTable, fileDescriptor } from "./descriptors.ts";
 import type { FileCalls } from "./file-calls.ts";
 import { type Lookup, lookUp, MAX_PATH_BYTES, type Node } from "./files.ts";
-import { type Guest, Price, unsigned } from "./guest.ts";
+import { FuelCost, type Guest, unsigned } from "./guest.ts";
 import type { FileTree } from "./tree.ts";
 
 /**
@@ -42,7 +42,7 @@ export class PathCalls {
   }
 
   rejectLink(fd: number): number {
-    this.#refuseReadOnly(fd);
+    this.#assertWritable(fd);
     return Errno.NotPermitted;
   }
 
@@ -52,7 +52,7 @@ export class PathCalls {
   }
 
   createDirectory(fd: number, path: number, length: number): number {
-    this.#refuseReadOnly(fd);
+    this.#assertWritable(fd);
     const found = this.#lookUp(fd, path, length);
     if ("node" in found) {
       if (found.node.kind !== "directory" || !found.node.isHidden) return Errno.Exists;
@@ -63,7 +63,7 @@ export class PathCalls {
   }
 
   remove(fd: number, path: number, length: number, kind: Node["kind"]): number {
-    this.#refuseReadOnly(fd);
+    this.#assertWritable(fd);
     const { node, place } = this.#existing(fd, path, length);
     if (node.kind !== kind) return kind === "file" ? Errno.IsDirectory : Errno.NotDirectory;
     if (place === undefined) return Errno.Busy;
@@ -72,7 +72,7 @@ export class PathCalls {
   }
 
   rename(fd: number, path: number, length: number, toFd: number, toPath: number, toLength: number): number {
-    this.#refuseReadOnly(fd);
+    this.#assertWritable(fd);
     const from = this.#existing(fd, path, length);
     const to = this.#lookUp(toFd, toPath, toLength);
     if (from.place === undefined || ("node" in to && to.place === undefined)) return Errno.Busy;
@@ -131,7 +131,7 @@ export class PathCalls {
   }
 
   /** Fails the call if the file system is read-only. */
-  #refuseReadOnly(fd: number): void {
+  #assertWritable(fd: number): void {
     this.#descriptors.getDirectory(fd);
     if (!this.#features.canWrite) fail(Errno.ReadOnlyFileSystem);
   }
@@ -139,7 +139,7 @@ export class PathCalls {
   #lookUp(fd: number, path: number, length: number): Lookup {
     const { node, preopened } = this.#descriptors.getDirectory(fd);
     const bytes = this.#guest.bytes(path, length);
-    this.#guest.charge(bytes.length * Price.pathByte);
+    this.#guest.charge(bytes.length * FuelCost.pathByte);
     if (!this.#features.hasOwnDataPath || preopened !== PREOPENED[0]) return lookUp(node, bytes);
     if (bytes.length === 0 || bytes.length > MAX_PATH_BYTES || bytes[0] === SLASH) return lookUp(node, bytes);
     // From the root, so that `data/../x` works, and `data` itself can be a file or be renamed.
@@ -154,7 +154,7 @@ export class PathCalls {
   }
 
   setTimes(fd: number, path: number, length: number): number {
-    this.#refuseReadOnly(fd);
+    this.#assertWritable(fd);
     this.#existing(fd, path, length);
     return Errno.Success;
   }

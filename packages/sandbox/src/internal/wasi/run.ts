@@ -10,9 +10,9 @@ import {
 } from "../engine.ts";
 import { isBare, isEarlier } from "../engines.ts";
 import { randomSeed } from "../random.ts";
-import { resultOf } from "../result.ts";
+import { buildResult } from "../result.ts";
 import { FuelExhausted, HostFailed, OutputExceeded, ProgramExit } from "../stops.ts";
-import { ModuleRefused } from "../wasm/bytes.ts";
+import { ModuleRejected } from "../wasm/bytes.ts";
 import {
   FUEL_EXPORT,
   type InstrumentedModule,
@@ -20,7 +20,7 @@ import {
   instrumentModule,
   STATE_EXPORT,
 } from "../wasm/instrument.ts";
-import { functionNames } from "../wasm/names.ts";
+import { readFunctionNames } from "../wasm/names.ts";
 import { HELD_PAGES_SHIFT, StateBit } from "../wasm/rewrite-function.ts";
 import { signatures } from "./abi.ts";
 import { WasiHost } from "./host.ts";
@@ -29,7 +29,7 @@ const WASI_MODULE = "wasi_snapshot_preview1";
 /** Bits of the state below the pages that files take. */
 const STATE_BITS = 2 ** HELD_PAGES_SHIFT - 1;
 /** A module up to this size is compiled in less time than it would wait for another thread. */
-const AT_ONCE_BYTES = 2 ** 18;
+const SYNC_COMPILE_BYTES = 2 ** 18;
 /** A handler that was meant for bad data also catches the lack of memory. */
 const MEMORY_REFUSED =
   "The program was refused memory and went on, so its result may be incomplete. Check it with a higher memory limit.\n";
@@ -65,7 +65,7 @@ async function compile(program: Uint8Array, input: EngineInput): Promise<WebAsse
   if (!(metered instanceof Uint8Array)) return metered;
   try {
     const bytes = metered as Uint8Array<ArrayBuffer>;
-    return bytes.length <= AT_ONCE_BYTES ? new WebAssembly.Module(bytes) : await WebAssembly.compile(bytes);
+    return bytes.length <= SYNC_COMPILE_BYTES ? new WebAssembly.Module(bytes) : await WebAssembly.compile(bytes);
   } catch (error) {
     if (!(error instanceof WebAssembly.CompileError)) return hostFailure(error, NO_USAGE);
     if (!hasVectors()) {
@@ -77,7 +77,7 @@ async function compile(program: Uint8Array, input: EngineInput): Promise<WebAsse
 }
 
 /** How a program is metered, by its engine and limits. */
-export function meteringOf({ engine, limits }: Manifest): InstrumentPolicy {
+export function getMeteringPolicy({ engine, limits }: Manifest): InstrumentPolicy {
   return {
     maxMemoryPages: Math.floor(limits.memoryBytes / PAGE_BYTES),
     isEarlier: isEarlier(engine),
@@ -87,13 +87,13 @@ export function meteringOf({ engine, limits }: Manifest): InstrumentPolicy {
 
 /** Builds the metering into a program; the result of the run where that can't be done. */
 function meter(program: Uint8Array, { manifest, onMetered }: EngineInput): Uint8Array | EngineResult {
-  const metering = meteringOf(manifest);
+  const metering = getMeteringPolicy(manifest);
   let module: InstrumentedModule;
   try {
     module = instrumentModule(program, metering);
     checkInterface(module);
   } catch (error) {
-    if (error instanceof ModuleRefused) return failed("ProgramInvalid", error.message);
+    if (error instanceof ModuleRejected) return failed("ProgramInvalid", error.message);
     throw error;
   }
   if ((module.initialPages ?? 0) > metering.maxMemoryPages) {
@@ -119,17 +119,17 @@ function hasVectors(): boolean {
 function checkInterface(module: InstrumentedModule): void {
   for (const { module: from, name, params, results } of module.imports) {
     const signature = from === WASI_MODULE && Object.hasOwn(signatures, name) ? signatures[name] : undefined;
-    if (signature === undefined) throw new ModuleRefused(`import ${from}.${name} is not known`);
+    if (signature === undefined) throw new ModuleRejected(`import ${from}.${name} is not known`);
     const expected = [...signature].map((letter) => (letter === "i" ? I32 : I64));
     const returned = name === "proc_exit" ? [] : [I32];
     if (params.join() !== expected.join() || results.join() !== returned.join()) {
       const takes = [...signature].map((letter) => (letter === "i" ? "i32" : "i64")).join(", ");
       const gives = returned.length === 0 ? "" : " -> i32";
-      throw new ModuleRefused(`import ${from}.${name} has another signature than (${takes})${gives}`);
+      throw new ModuleRejected(`import ${from}.${name} has another signature than (${takes})${gives}`);
     }
   }
-  if (module.exports.get("memory") !== "memory") throw new ModuleRefused("no memory is exported");
-  if (module.exports.get("_start") !== "function") throw new ModuleRefused("no function `_start` is exported");
+  if (module.exports.get("memory") !== "memory") throw new ModuleRejected("no memory is exported");
+  if (module.exports.get("_start") !== "function") throw new ModuleRejected("no function `_start` is exported");
 }
 
 async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: Uint8Array): Promise<EngineResult> {
@@ -195,7 +195,7 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
       const program = input.files.get(input.manifest.program) as Uint8Array;
       // The end of the fuel is a trap of the engine's own making, whose words say nothing.
       const why = fuel.value < 0n ? "" : `${error.message}\n`;
-      host.diagnostics.write(new TextEncoder().encode(`${why}${placeOf(error, program)}`));
+      host.diagnostics.write(new TextEncoder().encode(`${why}${formatStackTrace(error, program)}`));
     } else {
       // Above all the end of the host's own stack, which is deeper here and shallower there.
       return hostFailure(error, usage());
@@ -210,7 +210,7 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
     return trapped ? ended("Trap") : ended("NonZeroExit", exitCode);
   }
   const files = host.written();
-  const output = files && resultOf(host.output.bytes(), files, limits.outputBytes);
+  const output = files && buildResult(host.output.bytes(), files, limits.outputBytes);
   if (output === undefined) {
     host.diagnostics.write(
       new TextEncoder().encode("The files that the program wrote are more than its output may be.\n"),
@@ -227,8 +227,8 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
 }
 
 /** The functions that a trap ended, innermost first, where the compiler left their names: `clang -g` does. */
-function placeOf({ stack = "" }: WebAssembly.RuntimeError, program: Uint8Array): string {
-  const names = functionNames(program);
+function formatStackTrace({ stack = "" }: WebAssembly.RuntimeError, program: Uint8Array): string {
+  const names = readFunctionNames(program);
   const indices = [...stack.matchAll(/wasm-function\[(\d+)\]/g)].map(([, index]) => Number(index));
   return indices.map((index) => (names.has(index) ? `    at ${names.get(index)}\n` : "")).join("");
 }

@@ -1,7 +1,7 @@
 import type { Engine } from "@quorate/core";
 import { FileContent } from "../content.ts";
 import { hasOrdinaryFolders, isBare } from "../engines.ts";
-import { MAX_NAME_BYTES, NO_NAME, SCRATCH, type WrittenFile } from "../result.ts";
+import { INVALID_NAME, MAX_NAME_BYTES, SCRATCH, type WrittenFile } from "../result.ts";
 import { Errno } from "./abi.ts";
 import { fail } from "./call-failed.ts";
 import {
@@ -9,12 +9,12 @@ import {
   type Directory,
   type File,
   type Listing,
+  type Location,
   list,
   MAX_PATH_BYTES,
   makeDirectory,
   makeFile,
   type Node,
-  type Place,
 } from "./files.ts";
 
 /** What changing the tree takes of the run. */
@@ -34,7 +34,7 @@ const FOLDERS = [SCRATCH, OUT, DEVICES];
 const NODE_BYTES = 4_096;
 
 /** Fuel of the host's work; the bench `fuel` holds it to the time of a plain loop. */
-const Price = {
+const FuelCost = {
   node: 20_000,
   /** An entry of a folder that is sorted again. */
   entry: 1_000,
@@ -79,27 +79,27 @@ export class FileTree {
   }
 
   /** The device that a free place in the package's own folder `dev` stands for. */
-  findDevice({ folder, name, isFolder }: Place): File | undefined {
+  findDevice({ folder, name, isFolder }: Location): File | undefined {
     return !isFolder && folder === this.root.entries.get(DEVICES) ? this.#devices.get(name) : undefined;
   }
 
   /** Entries of a folder. */
-  listingOf(directory: Directory): Listing {
+  list(directory: Directory): Listing {
     if (directory.listing === undefined) {
-      this.#port.charge(directory.entries.size * Price.entry);
+      this.#port.charge(directory.entries.size * FuelCost.entry);
       directory.listing = list(directory);
     }
     return directory.listing;
   }
 
-  makeFile(place: Place): File {
+  makeFile(place: Location): File {
     const made = makeFile(this.#nextInode);
     this.#add(place, made);
     made.isWritten = true;
     return made;
   }
 
-  makeFolder(place: Place): void {
+  makeFolder(place: Location): void {
     this.#add(place, makeDirectory(place.folder, this.#nextInode));
   }
 
@@ -109,7 +109,7 @@ export class FileTree {
     if (directory.parent !== undefined) directory.parent.listing = undefined;
   }
 
-  remove(place: Place, node: Node): void {
+  remove(place: Location, node: Node): void {
     if (node.kind === "directory") {
       if (node.entries.size > 0) fail(Errno.NotEmpty);
       node.parent = undefined;
@@ -120,7 +120,7 @@ export class FileTree {
   }
 
   /** Gives a file or folder another place, where `there` gives way. */
-  move(from: Place, node: Node, to: Place, there: Node | undefined): void {
+  move(from: Location, node: Node, to: Location, there: Node | undefined): void {
     if (node === there) return;
     checkName(to.name);
     this.#requireFolder(to.folder);
@@ -131,7 +131,7 @@ export class FileTree {
     } else {
       if (there?.kind === "file") fail(Errno.NotDirectory);
       for (let above: Directory | undefined = to.folder; above !== undefined; above = above.parent) {
-        this.#port.charge(Price.step);
+        this.#port.charge(FuelCost.step);
         if (above === node) fail(Errno.Invalid);
       }
     }
@@ -147,10 +147,10 @@ export class FileTree {
   /** Makes a file so long; its bytes are its own afterwards. */
   resize(file: File, length: number): void {
     const { content } = file;
-    const room = FileContent.memoryOf(length);
-    const more = room - (content.isGiven ? 0 : FileContent.memoryOf(content.length));
+    const room = FileContent.getAllocatedBytes(length);
+    const more = room - (content.isUnchanged ? 0 : FileContent.getAllocatedBytes(content.length));
     this.#count(file, NODE_BYTES + room);
-    if (more !== 0) this.#port.charge(Price.room + Math.max(0, more));
+    if (more !== 0) this.#port.charge(FuelCost.room + Math.max(0, more));
     content.resize(length);
     file.isWritten = true;
   }
@@ -159,7 +159,7 @@ export class FileTree {
   write(file: File, position: number, parts: readonly Uint8Array[], length: number): void {
     const { content } = file;
     if (length === 0) return;
-    if (content.isGiven || position + length > content.length) {
+    if (content.isUnchanged || position + length > content.length) {
       this.resize(file, Math.max(content.length, position + length));
     }
     let at = position;
@@ -201,23 +201,23 @@ export class FileTree {
     return found;
   }
 
-  #add(place: Place, node: Node): void {
+  #add(place: Location, node: Node): void {
     checkName(place.name);
     this.#requireFolder(place.folder);
-    this.#port.charge(Price.node);
+    this.#port.charge(FuelCost.node);
     this.#count(node, NODE_BYTES);
     this.#nextInode += 1n;
     this.#put(place, node);
   }
 
-  #put({ folder, name }: Place, node: Node): void {
+  #put({ folder, name }: Location, node: Node): void {
     folder.entries.set(name, node);
     folder.listing = undefined;
     // A program that finds it there doesn't create it, and would miss its own files when it walks the tree.
     if (this.#hasOrdinaryFolders && folder.isHidden && folder === this.root.entries.get(OUT)) this.show(folder);
   }
 
-  #take({ folder, name }: Place): void {
+  #take({ folder, name }: Location): void {
     folder.entries.delete(name);
     folder.listing = undefined;
   }
@@ -239,5 +239,5 @@ export class FileTree {
 /** What comes back has to have a name that every system can store. */
 function checkName(name: string): void {
   if (new TextEncoder().encode(name).length > MAX_NAME_BYTES) fail(Errno.NameTooLong);
-  if (NO_NAME.test(name)) fail(Errno.IllegalBytes);
+  if (INVALID_NAME.test(name)) fail(Errno.IllegalBytes);
 }

@@ -1,7 +1,7 @@
 /** The bytes are not a module of the accepted subset of WebAssembly. */
-export class ModuleRefused extends Error {}
+export class ModuleRejected extends Error {}
 
-const CUT_OFF = "unexpected end: the file is empty, cut off or damaged";
+const TRUNCATED = "unexpected end: the file is empty, cut off or damaged";
 
 /** Reads the WebAssembly binary format; every read checks its bounds. */
 export class ByteReader {
@@ -20,12 +20,12 @@ export class ByteReader {
   }
 
   byte(): number {
-    if (this.pos >= this.end) throw new ModuleRefused(CUT_OFF);
+    if (this.pos >= this.end) throw new ModuleRejected(TRUNCATED);
     return this.bytes[this.pos++] as number;
   }
 
   skip(count: number): void {
-    if (count > this.end - this.pos) throw new ModuleRefused(CUT_OFF);
+    if (count > this.end - this.pos) throw new ModuleRejected(TRUNCATED);
     this.pos += count;
   }
 
@@ -40,11 +40,11 @@ export class ByteReader {
     let result = 0;
     for (let shift = 0; shift < 35; shift += 7) {
       const byte = this.byte();
-      if (shift === 28 && byte > 0x0f) throw new ModuleRefused("integer too large");
+      if (shift === 28 && byte > 0x0f) throw new ModuleRejected("integer too large");
       result += (byte & 0x7f) * 2 ** shift;
       if (byte < 0x80) return result;
     }
-    throw new ModuleRefused("integer too long");
+    throw new ModuleRejected("integer too long");
   }
 
   /** Skips a signed LEB128 of at most `maxBytes` bytes; the compiler checks its unused bits. */
@@ -52,13 +52,13 @@ export class ByteReader {
     for (let count = 0; count < maxBytes; count += 1) {
       if (this.byte() < 0x80) return;
     }
-    throw new ModuleRefused("integer too long");
+    throw new ModuleRejected("integer too long");
   }
 
   /** A length-prefixed UTF-8 name. */
   name(): string {
     const length = this.u32();
-    if (length > 100_000) throw new ModuleRefused("name too long");
+    if (length > 100_000) throw new ModuleRejected("name too long");
     const start = this.pos;
     this.skip(length);
     try {
@@ -66,7 +66,7 @@ export class ByteReader {
         this.bytes.subarray(start, start + length),
       );
     } catch {
-      throw new ModuleRefused("name is not UTF-8");
+      throw new ModuleRejected("name is not UTF-8");
     }
   }
 }

@@ -1,4 +1,4 @@
-import { ABS_AND_NEG, COPYSIGN, nanOf, operandsOf, REINTERPRET } from "./nan.ts";
+import { ABS_AND_NEG, COPYSIGN, countOperands, getCanonicalNan, REINTERPRET } from "./nan.ts";
 
 const LOCAL_GET = 0x20;
 const LOCAL_SET = 0x21;
@@ -48,14 +48,14 @@ export class FloatFlow {
     } else if (COPYSIGN.includes(op)) {
       this.#join(pop(), SEEN);
     } else if (!ABS_AND_NEG.includes(op)) {
-      const operands = REINTERPRET.includes(op) ? undefined : operandsOf(op);
+      const operands = REINTERPRET.includes(op) ? undefined : countOperands(op);
       if (operands === undefined) {
         while (stack.length > 0) this.#join(pop(), SEEN);
         return;
       }
       stack.length = Math.max(0, stack.length - operands);
       const group = this.#newGroup();
-      if (nanOf(op) !== undefined) this.#ofResult.set(end, group);
+      if (getCanonicalNan(op) !== undefined) this.#ofResult.set(end, group);
       stack.push(group);
     }
   }

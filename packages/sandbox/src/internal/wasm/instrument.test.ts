@@ -3,7 +3,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { binaryModule, exportsModule, name, section } from "../../testing/binary.ts";
 import { command, wasm } from "../../testing/build.ts";
-import { ModuleRefused } from "./bytes.ts";
+import { ModuleRejected } from "./bytes.ts";
 import { FUEL_EXPORT, type InstrumentedModule, instrumentModule } from "./instrument.ts";
 
 const samples = [
@@ -28,7 +28,7 @@ function instrument(bytes: Uint8Array): InstrumentedModule | undefined {
   try {
     return instrumentModule(bytes, { maxMemoryPages: 100, inLocals: true });
   } catch (error) {
-    assert.ok(error instanceof ModuleRefused, error as Error);
+    assert.ok(error instanceof ModuleRejected, error as Error);
     return undefined;
   }
 }
@@ -52,7 +52,7 @@ test("a damaged module is refused, or is as valid with metering as without", () 
 });
 
 /** Code of a function without parameters and results, by the way that leads out of it. */
-const waysOut: Readonly<Record<string, readonly number[]>> = {
+const exitPaths: Readonly<Record<string, readonly number[]>> = {
   "its end": [0x01, 0x01, 0x0b],
   "a return": [0x01, 0x0f, 0x0b],
   "a branch": [0x01, 0x0c, 0, 0x0b],
@@ -64,7 +64,7 @@ const waysOut: Readonly<Record<string, readonly number[]>> = {
   "a table's default": [0x02, 0x40, 0x41, 9, 0x0e, 1, 0, 1, 0x0b, 0x0b],
 };
 
-for (const [way, code] of Object.entries(waysOut)) {
+for (const [way, code] of Object.entries(exitPaths)) {
   test(`a function that is left by ${way} brings back the count that it made in a local`, () => {
     const body = [0, ...code];
     const caller = [0, 0x10, 0, 0x10, 0, 0x0b];

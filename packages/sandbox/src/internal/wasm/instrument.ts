@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, ModuleRefused } from "./bytes.ts";
+import { ByteReader, ByteWriter, ModuleRejected } from "./bytes.ts";
 import { limit, moduleLimits } from "./limits.ts";
 import { FunctionRewriter } from "./rewrite-function.ts";
 import { I32, I64, readLimits, referenceType, valueType, valueTypes } from "./types.ts";
@@ -17,7 +17,7 @@ import { I32, I64, readLimits, referenceType, valueType, valueTypes } from "./ty
  *
  * @param source Module in the binary format.
  * @param policy What to accept beside the instruction set.
- * @throws {ModuleRefused} If the module is malformed as far as it is read, or outside the subset.
+ * @throws {ModuleRejected} If the module is malformed as far as it is read, or outside the subset.
  */
 export function instrumentModule(source: Uint8Array, policy: InstrumentPolicy): InstrumentedModule {
   return new Instrumenter(source, policy).run();
@@ -101,7 +101,7 @@ class Instrumenter {
     const reader = new ByteReader(source);
     for (const expected of [0x00, 0x61, 0x73, 0x6d, 0x01, 0x00, 0x00, 0x00]) {
       if (reader.byte() !== expected)
-        throw new ModuleRefused(
+        throw new ModuleRejected(
           "not a WebAssembly module of version 1: assemble text first, and build for wasip1 in place of a component",
         );
     }
@@ -120,12 +120,12 @@ class Instrumenter {
       }
       // Data count (12) stands between element (9) and code (10).
       const order = id === 12 ? 9.5 : id;
-      if (order <= lastOrder) throw new ModuleRefused(`section ${id} out of order or twice`);
+      if (order <= lastOrder) throw new ModuleRejected(`section ${id} out of order or twice`);
       lastOrder = order;
       if (id > 6) this.#ensureGlobals();
       if (id > 7) this.#ensureExports();
       const rewritten = this.#readSection(id, section);
-      if (!section.done) throw new ModuleRefused(`section ${id} has bytes left over`);
+      if (!section.done) throw new ModuleRejected(`section ${id} has bytes left over`);
       this.#out.byte(id);
       if (rewritten) {
         this.#out.u32(this.#section.length);
@@ -139,7 +139,7 @@ class Instrumenter {
     this.#ensureGlobals();
     this.#ensureExports();
     if (!this.#codeSeen && this.#functionTypes.length > this.#imports.length) {
-      throw new ModuleRefused("functions without code");
+      throw new ModuleRejected("functions without code");
     }
     return {
       bytes: this.#out.view(),
@@ -175,7 +175,7 @@ class Instrumenter {
         return true;
       case 8:
         // It would run before the host can serve its imports; command modules start at `_start`.
-        if (this.#policy.trusted !== true) throw new ModuleRefused("a start function is not accepted");
+        if (this.#policy.trusted !== true) throw new ModuleRejected("a start function is not accepted");
         section.u32();
         return false;
       case 9:
@@ -191,16 +191,16 @@ class Instrumenter {
         this.#readData(section);
         return false;
       case 13:
-        throw new ModuleRefused("exceptions are not accepted: build without them");
+        throw new ModuleRejected("exceptions are not accepted: build without them");
       default:
-        throw new ModuleRefused(`section ${id} is not accepted`);
+        throw new ModuleRejected(`section ${id} is not accepted`);
     }
   }
 
   #readTypes(section: ByteReader): void {
     const count = limit(section.u32(), moduleLimits.types, "types");
     for (let index = 0; index < count; index += 1) {
-      if (section.byte() !== 0x60) throw new ModuleRefused("only function types are accepted");
+      if (section.byte() !== 0x60) throw new ModuleRejected("only function types are accepted");
       const params = valueTypes(section, moduleLimits.parameters, "parameters");
       const results = valueTypes(section, moduleLimits.results, "results");
       this.#types.push({ params, results });
@@ -209,7 +209,7 @@ class Instrumenter {
 
   #typeAt(index: number): FunctionType {
     const type = this.#types[index];
-    if (type === undefined) throw new ModuleRefused(`unknown type ${index}`);
+    if (type === undefined) throw new ModuleRejected(`unknown type ${index}`);
     return type;
   }
 
@@ -227,7 +227,7 @@ class Instrumenter {
         this.#memoryMax = Math.min(readLimits(section, "memory").max ?? 65_536, this.#policy.maxMemoryPages);
       } else {
         const why = "only functions can be imported; memory and tables have to be the module's own";
-        throw new ModuleRefused(`import ${module}.${name} is no function: ${why}`);
+        throw new ModuleRejected(`import ${module}.${name} is no function: ${why}`);
       }
     }
   }
@@ -267,7 +267,7 @@ class Instrumenter {
     const out = this.#section;
     const count = section.u32();
     if (count > 1 || (count === 1 && this.#memoryMax !== undefined)) {
-      throw new ModuleRefused("more than one memory is not accepted");
+      throw new ModuleRejected("more than one memory is not accepted");
     }
     out.u32(count);
     if (count === 0) return;
@@ -288,7 +288,7 @@ class Instrumenter {
     const start = section.pos;
     for (let index = 0; index < count; index += 1) {
       valueType(section);
-      if (section.byte() > 1) throw new ModuleRefused("a shared global is not accepted");
+      if (section.byte() > 1) throw new ModuleRejected("a shared global is not accepted");
       this.#skipConstant(section);
       this.#globals += 1;
     }
@@ -323,12 +323,12 @@ class Instrumenter {
     for (let index = 0; index < count; index += 1) {
       const name = section.name();
       const kind = (["function", "table", "memory", "global"] as const)[section.byte()];
-      if (kind === undefined) throw new ModuleRefused(`export ${name} is of an unknown kind`);
+      if (kind === undefined) throw new ModuleRejected(`export ${name} is of an unknown kind`);
       if (this.#exports.has(name) || name === FUEL_EXPORT || name === STATE_EXPORT) {
-        throw new ModuleRefused(`export ${name} is there twice or reserved`);
+        throw new ModuleRejected(`export ${name} is there twice or reserved`);
       }
       const target = section.u32();
-      if (kind === "global" && target >= this.#globals) throw new ModuleRefused(`unknown global ${target}`);
+      if (kind === "global" && target >= this.#globals) throw new ModuleRejected(`unknown global ${target}`);
       this.#exports.set(name, kind);
     }
     out.u32(count + this.#ownExports);
@@ -369,7 +369,7 @@ class Instrumenter {
     const count = limit(section.u32(), moduleLimits.elementSegments, "element segments");
     for (let index = 0; index < count; index += 1) {
       const flags = section.u32();
-      if (flags > 7) throw new ModuleRefused(`element segment with flags ${flags}`);
+      if (flags > 7) throw new ModuleRejected(`element segment with flags ${flags}`);
       const passiveOrDeclared = (flags & 1) !== 0;
       const explicit = (flags & 2) !== 0;
       const expressions = (flags & 4) !== 0;
@@ -379,7 +379,7 @@ class Instrumenter {
       }
       if (passiveOrDeclared || explicit) {
         if (expressions) referenceType(section);
-        else if (section.byte() !== 0) throw new ModuleRefused("element kind is not accepted");
+        else if (section.byte() !== 0) throw new ModuleRejected("element kind is not accepted");
       }
       const entries = limit(section.u32(), moduleLimits.tableEntries, "entries of an element segment");
       for (let entry = 0; entry < entries; entry += 1) {
@@ -393,8 +393,8 @@ class Instrumenter {
     const count = limit(section.u32(), moduleLimits.dataSegments, "data segments");
     for (let index = 0; index < count; index += 1) {
       const flags = section.u32();
-      if (flags > 2) throw new ModuleRefused(`data segment with flags ${flags}`);
-      if (flags === 2 && section.u32() !== 0) throw new ModuleRefused("more than one memory is not accepted");
+      if (flags > 2) throw new ModuleRejected(`data segment with flags ${flags}`);
+      if (flags === 2 && section.u32() !== 0) throw new ModuleRejected("more than one memory is not accepted");
       if (flags !== 1) this.#skipConstant(section);
       section.skip(section.u32());
     }
@@ -423,20 +423,20 @@ class Instrumenter {
         section.u32();
         break;
       case 0xfd:
-        if (section.u32() !== 12) throw new ModuleRefused("constant expression is not accepted");
+        if (section.u32() !== 12) throw new ModuleRejected("constant expression is not accepted");
         section.skip(16);
         break;
       default:
-        throw new ModuleRefused(`constant expression with 0x${op.toString(16)} is not accepted`);
+        throw new ModuleRejected(`constant expression with 0x${op.toString(16)} is not accepted`);
     }
-    if (section.byte() !== 0x0b) throw new ModuleRefused("constant expression of more than one constant");
+    if (section.byte() !== 0x0b) throw new ModuleRejected("constant expression of more than one constant");
   }
 
   #rewriteCode(section: ByteReader): void {
     const out = this.#section;
     const count = section.u32();
     if (count !== this.#functionTypes.length - this.#imports.length) {
-      throw new ModuleRefused("functions and code do not match");
+      throw new ModuleRejected("functions and code do not match");
     }
     out.reserve(3 * (section.end - section.pos));
     out.u32(count);

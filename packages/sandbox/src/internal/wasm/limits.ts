@@ -1,4 +1,4 @@
-import { ModuleRefused } from "./bytes.ts";
+import { ModuleRejected } from "./bytes.ts";
 
 /**
  * Limits of the accepted subset. Each is at or below what every engine that follows the "Implementation-defined
@@ -28,6 +28,6 @@ export const moduleLimits = {
 } as const;
 
 export function limit(value: number, most: number, what: string): number {
-  if (value > most) throw new ModuleRefused(`${what}: ${value} is above the limit of ${most}`);
+  if (value > most) throw new ModuleRejected(`${what}: ${value} is above the limit of ${most}`);
   return value;
 }

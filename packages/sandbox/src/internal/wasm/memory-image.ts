@@ -20,7 +20,7 @@ const END = 0x0b;
  * @returns The module as it was, and nothing beside it, where a part may not fit its memory: how that ends is up to the
  *   compiler.
  */
-export function takeMemoryOut(module: Uint8Array): ModuleWithImage {
+export function extractMemoryImage(module: Uint8Array): ModuleWithImage {
   const unchanged = { code: module, memory: [] };
   const out = new ByteWriter(module.length);
   const memory: MemoryPart[] = [];

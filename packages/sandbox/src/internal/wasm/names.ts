@@ -9,7 +9,7 @@ const FUNCTIONS = 1;
  *
  * @param module Module as it was built.
  */
-export function functionNames(module: Uint8Array): ReadonlyMap<number, string> {
+export function readFunctionNames(module: Uint8Array): ReadonlyMap<number, string> {
   const names = new Map<number, string>();
   try {
     for (const section of parts(new ByteReader(module, 8))) {

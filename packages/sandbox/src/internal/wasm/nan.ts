@@ -25,13 +25,13 @@ function ofVector(lanes: readonly (readonly number[])[], equal: number): Canonic
 }
 
 /** The canonical NaN for an instruction whose result may be one of unspecified bits. */
-export function nanOf(op: number): CanonicalNan | undefined {
+export function getCanonicalNan(op: number): CanonicalNan | undefined {
   if ((op >= 0x8d && op <= 0x97) || op === 0xb6) return OF_F32;
   return (op >= 0x9b && op <= 0xa5) || op === 0xbb ? OF_F64 : undefined;
 }
 
 /** The same for a vector instruction. */
-export function nanOfVector(op: number): CanonicalNan | undefined {
+export function getCanonicalVectorNan(op: number): CanonicalNan | undefined {
   if (op === 0x5e || (op >= 0x67 && op <= 0x6a) || (op >= 0xe3 && op <= 0xe9)) return OF_F32X4;
   const isDouble =
     op === 0x5f || op === 0x74 || op === 0x75 || op === 0x7a || op === 0x94 || (op >= 0xef && op <= 0xf5);
@@ -75,7 +75,7 @@ export class ArithmeticResults {
    * @param end Where it ends.
    */
   follow(op: number, end: number): void {
-    const canonical = nanOf(op);
+    const canonical = getCanonicalNan(op);
     if (canonical === undefined && this.#results.length === 0) return;
     const stack = this.#stack;
     // The result stays what it was, but for its sign. copysign sees that of the second operand.
@@ -84,7 +84,7 @@ export class ArithmeticResults {
       stack.pop();
       return;
     }
-    const operands = operandsOf(op);
+    const operands = countOperands(op);
     if (operands === undefined) {
       stack.length = 0;
       return;
@@ -103,7 +103,7 @@ export const COPYSIGN: readonly number[] = [0x98, 0xa6];
 export const REINTERPRET: readonly number[] = [0xbc, 0xbd];
 
 /** How many values an instruction takes that pushes one; undefined for all others. */
-export function operandsOf(op: number): 0 | 1 | 2 | undefined {
+export function countOperands(op: number): 0 | 1 | 2 | undefined {
   // Locals, globals and constants; local.tee and loads.
   if (op === 0x20 || op === 0x23 || (op >= 0x41 && op <= 0x44)) return 0;
   if (op === 0x22 || (op >= 0x28 && op <= 0x35)) return 1;

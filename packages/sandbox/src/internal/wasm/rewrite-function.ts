@@ -1,7 +1,7 @@
-import { type ByteReader, ByteWriter, ModuleRefused } from "./bytes.ts";
+import { type ByteReader, ByteWriter, ModuleRejected } from "./bytes.ts";
 import { FloatFlow } from "./float-flow.ts";
 import { limit, moduleLimits } from "./limits.ts";
-import { ArithmeticResults, type CanonicalNan, nanOfVector } from "./nan.ts";
+import { ArithmeticResults, type CanonicalNan, getCanonicalVectorNan } from "./nan.ts";
 import { F32, F64, I32, I64, referenceType, valueType } from "./types.ts";
 
 /** Bits of the exported state. */
@@ -16,7 +16,7 @@ export const StateBit = {
 export const HELD_PAGES_SHIFT = 8;
 
 /** What growing costs. */
-type GrowthPrice = {
+type GrowthCost = {
   /** Fuel of asking, whatever comes of it. */
   readonly call: number;
   /** Fuel of each page or entry, as a power of two. */
@@ -24,9 +24,9 @@ type GrowthPrice = {
 };
 
 /** Each growth makes a new buffer, which the host's collector looks at; each page is cleared where it is first used. */
-const MEMORY_GROWTH: GrowthPrice = { call: 240_000, shift: 14 };
+const MEMORY_GROWTH: GrowthCost = { call: 240_000, shift: 14 };
 
-const EARLIER_MEMORY_GROWTH: GrowthPrice = { call: 20_000, shift: 12 };
+const EARLIER_MEMORY_GROWTH: GrowthCost = { call: 20_000, shift: 12 };
 
 /** Fuel of making a reference to a function, and of putting one into a table. */
 const FUEL_PER_REFERENCE = 200;
@@ -34,18 +34,18 @@ const FUEL_PER_REFERENCE = 200;
 /** Fuel of each entry of a table that is made or written, as a power of two. */
 const FUEL_PER_ENTRY_SHIFT = 5;
 
-const TABLE_GROWTH: GrowthPrice = { call: 20_000, shift: FUEL_PER_ENTRY_SHIFT };
+const TABLE_GROWTH: GrowthCost = { call: 20_000, shift: FUEL_PER_ENTRY_SHIFT };
 
 /** Bulk operations cost a unit for so many bytes, as a power of two. */
 const FUEL_BULK_BYTES_SHIFT = 3;
 
 /** The floats of a longer function aren't followed through its locals, which takes memory for each instruction. */
-const FOLLOWED_BYTES = 2 ** 17;
+const MAX_ANALYZED_BYTES = 2 ** 17;
 const BLOCK = 0x02;
 const END = 0x0b;
 
 /** What the instructions of a module refer to. */
-type ModuleFacts = {
+type ModuleInfo = {
   /** Globals of the module itself; fuel and state stand behind them. */
   readonly globals: number;
   readonly tableMaxima: readonly number[];
@@ -59,7 +59,7 @@ type ModuleFacts = {
 
 /** Builds metering into functions, one after the other. */
 export class FunctionRewriter {
-  readonly #module: ModuleFacts;
+  readonly #module: ModuleInfo;
   readonly #body: ByteWriter;
   /** End of the instructions that were written: those that stay as they are follow in one piece. */
   #written = 0;
@@ -76,7 +76,7 @@ export class FunctionRewriter {
    * @param module What its instructions refer to.
    * @param codeBytes Size of all its functions.
    */
-  constructor(module: ModuleFacts, codeBytes: number) {
+  constructor(module: ModuleInfo, codeBytes: number) {
     this.#module = module;
     // Room that isn't written to takes no memory, but each smaller buffer that a growing one leaves behind does.
     this.#body = new ByteWriter(Math.min(moduleLimits.bodyBytes, 64 * codeBytes));
@@ -95,7 +95,7 @@ export class FunctionRewriter {
     let locals = parameters;
     const floats: number[] = [];
     const bytes = reader.end - reader.pos;
-    const isFollowed = this.#module.inLocals && bytes <= FOLLOWED_BYTES;
+    const isFollowed = this.#module.inLocals && bytes <= MAX_ANALYZED_BYTES;
     for (let group = 0; group < groupCount; group += 1) {
       const first = locals;
       locals += reader.u32();
@@ -257,7 +257,7 @@ export class FunctionRewriter {
    *
    * @param together Ceiling with what the host holds beside it.
    */
-  #grow(emit: (opcode: "size" | "grow") => void, max: number, price: GrowthPrice, together?: number): void {
+  #grow(emit: (opcode: "size" | "grow") => void, max: number, price: GrowthCost, together?: number): void {
     const body = this.#body;
     const delta = this.#temporary(I32, 0);
     const result = this.#temporary(I32, 1);
@@ -324,7 +324,7 @@ export class FunctionRewriter {
 
   #memoryMaximum(): number {
     const { memoryMax } = this.#module;
-    if (memoryMax === undefined) throw new ModuleRefused("no memory");
+    if (memoryMax === undefined) throw new ModuleRejected("no memory");
     return memoryMax;
   }
 
@@ -411,12 +411,12 @@ export class FunctionRewriter {
         case 0x21: // local.set
         case 0x22: // local.tee
           local = reader.u32();
-          if (local >= this.#localCount) throw new ModuleRefused("unknown local");
+          if (local >= this.#localCount) throw new ModuleRejected("unknown local");
           break;
         case 0x23: // global.get
         case 0x24: // global.set
           // The engine's own globals stand behind the module's and must stay out of its reach.
-          if (reader.u32() >= this.#module.globals) throw new ModuleRefused("unknown global");
+          if (reader.u32() >= this.#module.globals) throw new ModuleRejected("unknown global");
           break;
         case 0x26: // table.set
         case 0xd2: // ref.func
@@ -465,7 +465,7 @@ export class FunctionRewriter {
           if (op >= 0x28 && op <= 0x3e) {
             memoryArgument(reader);
           } else if (op !== 0x01 && op !== 0x1a && op !== 0x1b && (op < 0x45 || op > 0xc4) && op !== 0xd1) {
-            refuseInstruction(op);
+            rejectInstruction(op);
           }
       }
       this.#results.follow(op, reader.pos);
@@ -474,7 +474,7 @@ export class FunctionRewriter {
       if (this.#module.isEarlier) this.#writeTo(source, reader.pos);
     }
     this.#writeTo(source, reader.pos);
-    if (!reader.done) throw new ModuleRefused("code after the end of a function");
+    if (!reader.done) throw new ModuleRejected("code after the end of a function");
     if (!this.#module.isEarlier)
       limit(this.#localCount * branches, moduleLimits.localsByBranches, "locals times branches of a function");
   }
@@ -517,7 +517,7 @@ export class FunctionRewriter {
         // table.grow
         const table = reader.u32();
         const max = this.#module.tableMaxima[table];
-        if (max === undefined) throw new ModuleRefused(`unknown table ${table}`);
+        if (max === undefined) throw new ModuleRejected(`unknown table ${table}`);
         this.#grow(
           (kind) => {
             body.byte(0xfc);
@@ -531,14 +531,14 @@ export class FunctionRewriter {
         return;
       }
       default:
-        if (op > 17) throw new ModuleRefused(`instruction 0xfc ${op} is not accepted`);
+        if (op > 17) throw new ModuleRejected(`instruction 0xfc ${op} is not accepted`);
     }
   }
 
   #rewriteVector(reader: ByteReader): void {
     const op = reader.u32();
-    if (op > 0xff) throw new ModuleRefused("relaxed vector instructions are not accepted");
-    if (VECTOR_HOLES.has(op)) throw new ModuleRefused(`instruction 0xfd ${op} is not accepted`);
+    if (op > 0xff) throw new ModuleRejected("relaxed vector instructions are not accepted");
+    if (VECTOR_HOLES.has(op)) throw new ModuleRejected(`instruction 0xfd ${op} is not accepted`);
     if (op <= 11 || op === 0x5c || op === 0x5d) {
       memoryArgument(reader);
     } else if (op === 12 || op === 13) {
@@ -549,7 +549,7 @@ export class FunctionRewriter {
       memoryArgument(reader);
       reader.byte();
     }
-    const canonical = nanOfVector(op);
+    const canonical = getCanonicalVectorNan(op);
     if (canonical === undefined) return;
     this.#writeTo(reader.bytes, reader.pos);
     this.#canonicalize(canonical);
@@ -570,12 +570,12 @@ function blockType(reader: ByteReader): void {
 
 function memoryArgument(reader: ByteReader): void {
   // Bit 6 of the alignment would name another memory.
-  if (reader.u32() >= 64) throw new ModuleRefused("more than one memory is not accepted");
+  if (reader.u32() >= 64) throw new ModuleRejected("more than one memory is not accepted");
   reader.u32();
 }
 
 function zeroIndex(reader: ByteReader): void {
-  if (reader.byte() !== 0) throw new ModuleRefused("more than one memory is not accepted");
+  if (reader.byte() !== 0) throw new ModuleRejected("more than one memory is not accepted");
 }
 
 /** Vector instructions that the standard leaves unassigned in the fixed-width range. */
@@ -592,9 +592,9 @@ const FEATURES: readonly (readonly [name: string, opcodes: readonly number[]])[]
   ["threads", [0xfe]],
 ];
 
-function refuseInstruction(op: number): never {
+function rejectInstruction(op: number): never {
   const feature = FEATURES.find(([, opcodes]) => opcodes.includes(op))?.[0];
-  throw new ModuleRefused(
+  throw new ModuleRejected(
     `instruction 0x${op.toString(16)} is not accepted${feature === undefined ? "" : `: build without ${feature}`}`,
   );
 }

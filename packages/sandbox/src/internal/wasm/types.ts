@@ -1,4 +1,4 @@
-import { type ByteReader, ModuleRefused } from "./bytes.ts";
+import { type ByteReader, ModuleRejected } from "./bytes.ts";
 import { limit } from "./limits.ts";
 
 /** Value types of the binary format. */
@@ -15,7 +15,7 @@ export function valueType(reader: ByteReader): number {
   const type = reader.byte();
   if (type === I32 || type === I64 || type === F32 || type === F64 || type === V128) return type;
   if (type === FUNCREF || type === EXTERNREF) return type;
-  throw new ModuleRefused(`value type 0x${type.toString(16)} ${NO_TYPE}`);
+  throw new ModuleRejected(`value type 0x${type.toString(16)} ${NO_TYPE}`);
 }
 
 /** Value types as they stand in the module, which may hold nothing but a hundred megabytes of them. */
@@ -29,7 +29,7 @@ export function valueTypes(reader: ByteReader, most: number, what: string): Uint
 export function referenceType(reader: ByteReader): number {
   const type = reader.byte();
   if (type !== FUNCREF && type !== EXTERNREF) {
-    throw new ModuleRefused(`reference type 0x${type.toString(16)} ${NO_TYPE}`);
+    throw new ModuleRejected(`reference type 0x${type.toString(16)} ${NO_TYPE}`);
   }
   return type;
 }
@@ -39,10 +39,10 @@ type Limits = { readonly min: number; readonly max: number | undefined };
 /** Limits with 32-bit indices, not shared: flags 0 and 1 only. */
 export function readLimits(reader: ByteReader, what: string): Limits {
   const flags = reader.byte();
-  if (flags > 3) throw new ModuleRefused(`a 64-bit ${what} is not accepted: build for wasm32`);
-  if (flags > 1) throw new ModuleRefused(`a shared ${what} is not accepted: build without threads`);
+  if (flags > 3) throw new ModuleRejected(`a 64-bit ${what} is not accepted: build for wasm32`);
+  if (flags > 1) throw new ModuleRejected(`a shared ${what} is not accepted: build without threads`);
   const min = reader.u32();
   const max = flags === 1 ? reader.u32() : undefined;
-  if (max !== undefined && max < min) throw new ModuleRefused(`${what} with a maximum below its minimum`);
+  if (max !== undefined && max < min) throw new ModuleRejected(`${what} with a maximum below its minimum`);
   return { min, max };
 }
