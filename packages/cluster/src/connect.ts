@@ -1,14 +1,12 @@
 import type { Client, ClientConfig, Pool, PoolConfig } from "pg";
 
 /**
- * Connects to PostgreSQL with the TLS modes of `psql`, from the URL's `sslmode`. `prefer`, the default, encrypts if the
- * server can. `require` encrypts and believes any certificate, `verify-full` checks it.
+ * Connects to PostgreSQL, honoring the URL's `sslmode` as `psql` does. The default, `prefer`, encrypts if the server
+ * can. `require` encrypts without verifying the certificate, and `verify-full` verifies it.
  *
- * A connection that breaks between two queries throws nothing: the next query tells.
+ * If the connection breaks while idle, the next query throws.
  *
- * @param url `postgres://…`
- * @param options Anything else that the client takes.
- * @throws The client's error, whose message may repeat parts of the URL.
+ * @throws The client's error, whose message may contain parts of the URL.
  */
 export async function connectPostgres(url: string, options: ClientConfig = {}): Promise<Client> {
   const { Client } = await import("pg");
@@ -19,12 +17,7 @@ export async function connectPostgres(url: string, options: ClientConfig = {}): 
   );
 }
 
-/**
- * Opens connections as {@link connectPostgres} does, as many as are needed. One has worked when it returns.
- *
- * @param url `postgres://…`
- * @param options Anything else that the pool takes.
- */
+/** Opens a pool that connects like {@link connectPostgres}. It resolves after the first successful connection. */
 export async function openPool(url: string, options: PoolConfig = {}): Promise<Pool> {
   const { Pool } = await import("pg");
   const make = (config: ClientConfig): Pool =>
@@ -32,7 +25,7 @@ export async function openPool(url: string, options: PoolConfig = {}): Promise<P
   return await connectToFirst(url, make, (pool) => pool.query("SELECT 1"));
 }
 
-/** What each mode of `psql` tries, in this order. `no-verify` is the client's own name for `require`. */
+/** What each `sslmode` tries, in order. `no-verify` is node-postgres's name for `require`. */
 const SSL_ATTEMPTS: ReadonlyMap<string, readonly string[]> = new Map([
   ["disable", ["disable"]],
   ["allow", ["disable", "require"]],
@@ -43,18 +36,18 @@ const SSL_ATTEMPTS: ReadonlyMap<string, readonly string[]> = new Map([
   ["verify-full", ["verify-full"]],
 ]);
 
-/** The URL once for each way of connecting that its mode allows. */
+/** Returns one URL for each connection attempt that the `sslmode` allows. */
 async function listConnectionUrls(url: string): Promise<readonly string[]> {
   const { Client } = await import("pg");
   const { searchParams: given, hostname } = new URL(url);
-  // Whoever asks for TLS in another way, such as a certificate or PGSSLMODE, must not end up without it or its check.
+  // If TLS is configured another way, such as with a certificate or PGSSLMODE, it must not be weakened.
   if (!given.has("sslmode") && (given.has("ssl") || new Client({ connectionString: url }).ssl)) return [url];
   const mode = given.getAll("sslmode").at(-1) || "prefer";
   const tries = SSL_ATTEMPTS.get(mode);
   if (tries === undefined)
     throw new Error("sslmode isn't valid. Use disable, allow, prefer, require, verify-ca or verify-full");
   const isSocket = /^(\/|%2f)/i.test(given.get("host") ?? hostname);
-  // Of two parameters with one name the client takes the last.
+  // For duplicate parameters, the client uses the last.
   return (isSocket ? ["disable"] : tries).map(
     (one) => `${url}${url.includes("?") ? "&" : "?"}sslmode=${one}&uselibpqcompat=true`,
   );
@@ -76,7 +69,7 @@ async function connectToFirst<T extends { on(event: "error", listener: () => voi
       await made.end().catch(() => {});
       const { code = "", message } = error as NodeJS.ErrnoException;
       const hasNoTls = /not support SSL/.test(message);
-      // The other way cures none but these: no TLS, a failed handshake, or a server that admits only the other way.
+      // The fallback only helps with missing TLS, a failed handshake, or a server that only allows the other mode.
       if (!hasNoTls && !/^(ERR_SSL_|EPROTO)/.test(code) && !message.includes("pg_hba.conf")) throw error;
       if (!hasNoTls || failure === undefined) failure = error;
     }

@@ -3,7 +3,7 @@ import * as z from "zod";
 
 export const docsPath = "operate/cluster.md";
 
-/** A setting that names a database. */
+/** The schema of a PostgreSQL URL setting. */
 export const postgresSetting: z.ZodType<string, string> = z
   .string()
   .refine(
@@ -11,17 +11,13 @@ export const postgresSetting: z.ZodType<string, string> = z
     "write it like postgres://user@host:5432/database",
   );
 
-/**
- * Server and database of a URL, without user and password.
- *
- * @param url `postgres://…`
- */
+/** Returns a PostgreSQL URL's server and database, without the credentials. */
 export function databaseName(url: string): string {
   const { host, pathname } = new URL(url);
   return `${host}${pathname}`;
 }
 
-/** What waiting doesn't cure, by PostgreSQL's code or the client's words, and what does. */
+/** Errors that a retry can't fix, by PostgreSQL code or client message, with their remedies. */
 const FATAL_ERRORS: readonly (readonly [RegExp, string])[] = [
   [/^28|SASL/, "Check the user and the password."],
   [/^3D/, "Check its name, or make it with createdb."],
@@ -29,12 +25,7 @@ const FATAL_ERRORS: readonly (readonly [RegExp, string])[] = [
   [/not support SSL|certificate|sslmode/, "Check sslmode and sslrootcert in the URL, and the server's certificate."],
 ];
 
-/**
- * What went wrong with a database, for people.
- *
- * @param url `postgres://…`
- * @param cause What the client threw.
- */
+/** Converts a PostgreSQL client error into a readable one. */
 export function databaseError(url: string, cause: unknown): QuorateError {
   const { code = "", message } = cause as { readonly code?: string; readonly message?: string };
   const [name, why] = [databaseName(url), /^SASL/.test(message ?? "") ? "it wants a password" : message || code];

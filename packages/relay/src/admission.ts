@@ -3,20 +3,16 @@ import { hasShare } from "@quorate/service";
 import { type Envelope, relayError } from "@quorate/wire";
 import type { RelayLimits } from "./config.ts";
 
-/** Count and bytes under a key of the table `usage`. */
+/** Returns the count and bytes for a key of the `usage` table. */
 export type UsageReader = (key: string) => { items: number; bytes: number };
 
-/**
- * Reads the counters that triggers keep.
- *
- * @param db Database with the tables of `schema.ts`.
- */
+/** Reads the usage counters, which triggers maintain. */
 export function usageReader(db: DatabaseSync): UsageReader {
   const select = db.prepare("SELECT items, bytes FROM usage WHERE key = ?");
   return (key) => (select.get(key) as { items: number; bytes: number } | undefined) ?? { items: 0, bytes: 0 };
 }
 
-/** A message at the door, as the quotas see it. */
+/** The fields of an incoming message that quotas depend on. */
 export type Candidate = {
   readonly topic: string;
   readonly kind: Envelope["kind"];
@@ -27,20 +23,16 @@ export type Candidate = {
   readonly bytes: number;
 };
 
-/** Messages of a kind for which whoever takes part in a job has room in its topic, however full that is. */
+/** Messages per kind that a job's participant can always post in its topic, even if that is full. */
 const RESERVED_MESSAGES = 2;
 
-/** Strangers fill the limits at most; senders who are expected find half as much again. */
+/** Unknown senders can only fill the limits. Expected senders get 50% more. */
 const EXPECTED_SENDER_HEADROOM = 1.5;
 
 /**
- * The quotas. Nothing that was accepted is ever put out for something newer: whoever floods a pool runs into its own
- * share of it and leaves the rest to others. Room is kept for senders who are expected: the operator knows them, a
- * profile names them, or they take part in the job.
- *
- * @param db Database with the tables of `schema.ts`.
- * @param limits What the relay grants.
- * @returns Whether the sender is expected; throws when there is no room.
+ * Creates the quota check. Accepted messages are never evicted: a flooder hits their own share and leaves the rest to
+ * others. Capacity is reserved for expected senders, who are trusted by the operator, named in a profile, or part of
+ * the job. The check returns whether the sender is expected, and throws if there is no room.
  */
 export function createAdmission(db: DatabaseSync, limits: RelayLimits): (candidate: Candidate) => boolean {
   const usage = usageReader(db);

@@ -6,9 +6,9 @@ import type { Blobs } from "@quorate/cluster";
 import { Mutex, verifyBlockAsync } from "@quorate/core";
 import { syncDirectory, writeFileAtomic } from "@quorate/core/node";
 
-/** The bytes of blocks, by their CID. */
+/** Block contents by CID. */
 export type BlockBytes = Blobs & {
-  /** For a download. Undefined for what was lost or damaged. */
+  /** Opens a block for download. Returns undefined if it's lost or corrupt. */
   stream(cid: string): Promise<Readable | undefined>;
 };
 
@@ -16,15 +16,10 @@ const ignoreMissing = (error: NodeJS.ErrnoException): undefined => {
   if (error.code !== "ENOENT") throw error;
 };
 
-/**
- * Blocks as files. One is written to a temporary file, flushed, renamed, and its folder flushed: what was acknowledged
- * is whole.
- *
- * @param dir Folder of the blocks.
- */
+/** Stores blocks as files. Writes are atomic and synced, so an acknowledged block survives a crash. */
 export function blockFiles(dir: string): BlockBytes {
   const get = (cid: string) => readFile(getBlockPath(dir, cid)).catch(ignoreMissing);
-  /** One block is in memory for its check, however many are downloaded, and however slowly. */
+  /** Only one block is in memory for verification, however many slow downloads are running. */
   const checks = new Mutex();
   return {
     get,
@@ -37,7 +32,7 @@ export function blockFiles(dir: string): BlockBytes {
   };
 }
 
-/** Whether a store gave back what it was given. */
+/** Whether the bytes match their CID. */
 export async function isIntact(cid: string, bytes: Uint8Array | undefined): Promise<boolean> {
   return bytes !== undefined && (await verifyBlockAsync(cid, bytes));
 }
@@ -51,7 +46,7 @@ export function listRecordedBlocks(db: DatabaseSync): readonly string[] {
     .map(({ cid }) => cid as string);
 }
 
-/** Two characters near the end of a CID spread blocks over 1,024 folders, as IPFS stores do. */
+/** Shards blocks over 1,024 folders by two characters near the end of the CID, as IPFS stores do. */
 function getBlockPath(dir: string, cid: string): string {
   return join(dir, cid.slice(-3, -1), cid);
 }
@@ -63,7 +58,9 @@ async function writeDurably(temporary: string, file: string, bytes: Uint8Array):
   await writeFileAtomic(file, bytes, { temporaryDirectory: temporary });
 }
 
-/** Clears what a kill left behind: files without a record (never acknowledged) and records without a file. */
+/**
+ * Cleans up after a crash: removes files without a record, which were never acknowledged, and records without a file.
+ */
 export async function sweep(db: DatabaseSync, dir: string): Promise<void> {
   await rm(join(dir, "tmp"), { recursive: true, force: true });
   await mkdir(join(dir, "tmp"), { recursive: true });

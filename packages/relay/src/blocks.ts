@@ -7,21 +7,20 @@ import { isIntact } from "./block-files.ts";
 import type { RelayLimits } from "./config.ts";
 import type { Storage } from "./storage.ts";
 
-/** Blocks of a relay. */
+/** A relay's block store. */
 export type BlockStore = {
   /**
-   * Stores a block. Resolves once bytes and record are on disk. An upload of a block that is there makes it live
-   * longer.
+   * Stores a block durably. Uploading an existing block extends its lifetime.
    *
-   * @returns True when it was not there before
+   * @returns True if it's new.
    * @throws QuorateError `BLOCK_MISMATCH`, `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
    */
   put(cid: string, bytes: Uint8Array, source: string, nowS: number): Promise<boolean>;
-  /** A block that is there and has not expired. */
+  /** Finds an unexpired block. */
   find(cid: string, nowS: number): BlockState | undefined;
-  /** Bytes of a block that `find` found; undefined when they were lost or damaged. */
+  /** Reads a block that `find` returned. Undefined if it's lost or corrupt. */
   read(cid: string): Promise<Readable | undefined>;
-  /** Removes what has expired, at most so many; returns how many were removed. */
+  /** Removes a limited number of expired blocks, and returns the count. */
   removeExpired(nowS: number, max: number): Promise<number>;
   /** Blocks and their bytes. */
   totals(): { items: number; bytes: number };
@@ -29,18 +28,13 @@ export type BlockStore = {
 
 type Row = { cid: string; size: number; source: string; expires_at: number };
 
-/** What a file takes on a disk beside its bytes: a flood of tiny blocks would fill it unseen. */
+/** Disk overhead per file, without which a flood of tiny blocks could fill the disk unnoticed. */
 const FILE_OVERHEAD_BYTES = 4_096;
 
 const getDiskBytes = ({ items, bytes }: { readonly items: number; readonly bytes: number }): number =>
   bytes + items * FILE_OVERHEAD_BYTES;
 
-/**
- * Opens the blocks of a relay. A block is recorded only once its bytes are durable.
- *
- * @param storage Records and bytes.
- * @param limits Quotas.
- */
+/** Opens a relay's block store. A block is only recorded once its bytes are durable. */
 export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: RelayLimits): BlockStore {
   const select = db.prepare("SELECT cid, size, source, expires_at FROM blocks WHERE cid = ?");
   const insert = db.prepare("INSERT INTO blocks (cid, size, source, expires_at) VALUES (?, ?, ?, ?)");
@@ -83,7 +77,7 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
       return exclusively(cid, async () => {
         const expiresAt = nowS + limits.blockLifetimeS;
         if (select.get(cid) !== undefined) {
-          // the disk may have spoiled it since: an upload heals it
+          // The file may have been corrupted since, and an upload repairs it.
           if (!(await isIntact(cid, await kept.get(cid).catch(() => undefined)))) await kept.put(cid, bytes);
           prolong.run(expiresAt, cid);
           return false;
@@ -110,7 +104,7 @@ export function openBlocks({ db, bytes: kept, exclusively }: Storage, limits: Re
         await exclusively(cid, async () => {
           const row = select.get(cid) as Row | undefined;
           if (row === undefined || row.expires_at > nowS) return;
-          // The bytes go first: a kill in between leaves a record that has expired, and is removed next time.
+          // Delete the bytes first. A crash in between leaves an expired record, which is removed next time.
           await kept.remove(cid);
           remove.run(cid);
           removed++;

@@ -8,7 +8,7 @@ import { openCollector, openWithReserve } from "./collector.ts";
 
 const diskFull = Object.assign(new Error("database or disk is full"), { code: "ERR_SQLITE_ERROR", errcode: 13 });
 
-test("all that has ended goes at once, in steps, and on a full disk by the room that was kept for it", async (t) => {
+test("removes everything expired in batches, using the reserve on a full disk", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-collector-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const reserve = join(folder, "reserve");
@@ -17,7 +17,7 @@ test("all that has ended goes at once, in steps, and on a full disk by the room 
   const { collect, isFull } = await openCollector(
     reserve,
     async (max) => {
-      // SQLite writes before it removes.
+      // SQLite needs to write in order to delete.
       if (isDiskFull && existsSync(reserve)) throw diskFull;
       const messages = Math.min(max, left);
       left -= messages;
@@ -34,7 +34,7 @@ test("all that has ended goes at once, in steps, and on a full disk by the room 
   assert.equal(isFull(), false);
 });
 
-test("a relay that was stopped on a full disk opens again with the room that was kept, and says so when there is none", (t) => {
+test("reopens on a full disk using the reserve, and says so if there is none", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-reserve-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const reserve = join(folder, "reserve");

@@ -3,34 +3,32 @@ import { open, rm, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isDiskFull, type Logger } from "@quorate/core";
 
-/** Expired things that are removed of each sort before others have a turn. */
+/** Expired items of each kind that are removed before yielding. */
 const BATCH_SIZE = 1_000;
 
-/**
- * Kept free on the disk, unless it is small: what has ended cannot be removed without writing to the database first.
- */
+/** Disk space held in reserve, since deleting expired data requires writing to the database. */
 const RESERVE_BYTES = 8 * 1024 ** 2;
-/** Most of a small disk that is kept free. */
+/** The maximum fraction of a small disk to reserve. */
 const RESERVE_SHARE = 1 / 16;
 
-/** With less nothing can be taken any more. */
+/** Below this, the relay accepts nothing. */
 const MIN_FREE_BYTES = 64 * 1024;
 
-/** What was removed. */
+/** Counts of removed items. */
 export type Collected = { readonly messages: number; readonly blocks: number; readonly profiles: number };
 
-/** Removes what has expired, and knows whether the disk has room. */
+/** Removes expired data, and tracks whether the disk is full. */
 export type Collector = {
-  /** Removes all that has expired, in steps. On a full disk it begins by giving up the reserve. */
+  /** Removes all expired data in batches. On a full disk, it releases the reserve first. */
   collect(): Promise<Collected>;
-  /** Whether the disk has no room. */
+  /** Whether the disk is full. */
   isFull(): boolean;
 };
 
 /**
- * Opens what needs room on the disk: on a full one, the room of the reserve.
+ * Opens something that needs disk space, releasing the reserve if the disk is full.
  *
- * @param reserve Path of the file that holds room.
+ * @param reserve Path of the placeholder file.
  */
 export function openWithReserve<T>(reserve: string, open: () => T): T {
   try {
@@ -43,11 +41,10 @@ export function openWithReserve<T>(reserve: string, open: () => T): T {
 }
 
 /**
- * Makes the collector of a relay.
+ * Creates a relay's garbage collector.
  *
- * @param reserve Path of the file that holds room on the disk.
- * @param removeExpired Removes at most so many of each sort.
- * @param logger Told when the disk fills and when it has room again.
+ * @param reserve Path of the placeholder file that reserves disk space.
+ * @param removeExpired Removes a limited number of each kind.
  */
 export async function openCollector(
   reserve: string,

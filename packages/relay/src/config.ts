@@ -143,10 +143,9 @@ export const relayConfigSchema: z.ZodType<RelayConfig, unknown> = z.strictObject
 });
 
 /**
- * Checks settings and fills in defaults.
+ * Validates a relay's settings and applies defaults.
  *
- * @param input What the operator wrote.
- * @throws FatalError `RELAY_CONFIG_INVALID` naming every setting that is wrong
+ * @throws FatalError `RELAY_CONFIG_INVALID`, listing every invalid setting.
  */
 export function parseRelayConfig(input: unknown): RelayConfig {
   const parsed = relayConfigSchema.safeParse(input);

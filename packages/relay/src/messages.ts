@@ -12,7 +12,7 @@ import {
 import { createAdmission, usageReader } from "./admission.ts";
 import type { RelayLimits } from "./config.ts";
 
-/** A verified message at the door of the store. */
+/** A verified message that is about to be stored. */
 export type Delivery = {
   readonly envelope: Envelope;
   /** EIP-712 digest of the envelope. */
@@ -23,36 +23,37 @@ export type Delivery = {
   readonly trusted: boolean;
 };
 
-/** Messages of a topic, ready to send: the JSON was made when they were stored. */
+/** A page of a topic's messages, already serialized. */
 export type StoredPage = {
   readonly messages: readonly { readonly seq: number; readonly json: string }[];
   readonly cursor: Cursor;
   readonly more: boolean;
 };
 
-/** Messages of a relay. */
+/** A relay's message store. */
 export type MessageStore = {
   /**
-   * Stores a message. Resolves once it is on disk; a message that is there already keeps its number.
+   * Stores a message durably. A duplicate keeps its sequence number.
+   *
    * @throws RetryableError `TOPIC_FULL`, `SENDER_QUOTA_EXCEEDED`, `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
    */
   post(delivery: Delivery): Promise<PostedMessage>;
-  /** The number of a message that is stored, by its digest. */
+  /** Returns a stored message's sequence number by digest. */
   find(digest: Hex): PostedMessage | undefined;
-  /** Messages after a cursor that have not expired. A cursor of another database reads from the beginning. */
+  /** Lists unexpired messages after a cursor. A cursor from another database starts at the beginning. */
   page(topic: Hex, after: Cursor | undefined, nowS: number): StoredPage;
-  /** Removes what has expired, at most so many; returns how many were removed. */
+  /** Removes a limited number of expired messages, and returns the count. */
   removeExpired(nowS: number, max: number): number;
-  /** Tells readers of what has been stored since they were last told, by whichever process. */
+  /** Notifies readers of messages that any process has stored since the last call. */
   announce(): void;
   /** Live messages and their bytes. */
   totals(): { items: number; bytes: number };
 };
 
-/** Writes that go to disk together, at most. */
+/** Maximum writes per transaction. */
 const MAX_BATCH = 256;
 
-/** Expired messages that are removed at most to make room for a new one. */
+/** Maximum expired messages removed to make room for a new one. */
 const MAX_EVICTIONS = 1_000;
 
 type Waiting = Delivery & {
@@ -61,15 +62,12 @@ type Waiting = Delivery & {
 };
 
 /**
- * Opens the messages of a relay.
+ * Opens a relay's message store.
  *
- * Writes that arrive in one turn of the event loop share one transaction, hence one flush to disk: each is acknowledged
- * after it, so that what was acknowledged survives a kill.
+ * Writes in the same event loop turn share one transaction and one fsync. They're acknowledged after it, so they
+ * survive a crash.
  *
- * @param db Database with the tables of `schema.ts`.
- * @param limits Quotas.
- * @param onStored Called after a batch is on disk with the topics that got something.
- * @param nowS The time, unix s.
+ * @param onStored Called with the affected topics once a batch is on disk.
  */
 export function openMessages(
   db: DatabaseSync,
@@ -117,7 +115,7 @@ export function openMessages(
     try {
       isExpected = admit(candidate);
     } catch (error) {
-      // What has expired counts until it is removed.
+      // Expired messages count until they're removed.
       if (expired.run(nowS(), MAX_EVICTIONS).changes === 0) throw error;
       isExpected = admit(candidate);
     }
@@ -132,7 +130,7 @@ export function openMessages(
       bytes,
       json,
     );
-    // The requester speaks in the topic of its job long after the request has ended.
+    // The requester keeps posting in the job's topic long after the request has expired.
     if (envelope.kind === "request") name.run(sender, jobIdOf(envelope.body.request, envelope.body), envelope.expiry);
     return { seq: Number(lastInsertRowid), digest, duplicate: false };
   }
@@ -191,7 +189,7 @@ export function openMessages(
       }),
     page: (topic, after, nowS) => {
       const start = getStartSeq(after, epoch, last);
-      // All readers who wait in a topic ask for the same page at once.
+      // All of a topic's waiting readers request the same page at once.
       const key = `${topic}/${start}/${nowS}/${last}`;
       if (recent?.key !== key) recent = { key, page: readPage(topic, start, nowS) };
       return recent.page;
@@ -208,7 +206,7 @@ export function openMessages(
   };
 }
 
-/** Name of this database in its cursors: a relay that lost its data is read again from the beginning. */
+/** This database's ID in cursors, so that clients start over if the relay has lost its data. */
 function readEpoch(db: DatabaseSync): string {
   db.prepare("INSERT INTO meta (name, value) VALUES ('epoch', ?) ON CONFLICT DO NOTHING").run(
     randomBytes(8).toString("hex"),
@@ -219,6 +217,6 @@ function readEpoch(db: DatabaseSync): string {
 function getStartSeq(after: Cursor | undefined, epoch: string, last: number): number {
   const [from, seq] = after?.split("-") ?? [];
   const start = Number(seq ?? 0);
-  // a number that was never given out comes from a newer copy of this database
+  // A sequence number that was never issued comes from a newer copy of this database.
   return from === epoch && Number.isSafeInteger(start) && start <= last ? start : 0;
 }

@@ -1,27 +1,23 @@
 import { createMetrics } from "@quorate/service";
 
-/** What a relay counts, for Prometheus. */
+/** A relay's Prometheus metrics. */
 export type RelayMetrics = {
-  /** A request was answered. */
+  /** Counts a handled request. */
   request(route: string, status: number, seconds: number): void;
   messages(what: "stored" | "duplicate"): void;
   blocks(what: "stored" | "duplicate"): void;
-  /** A block that was asked for turned out to be lost or damaged. */
+  /** Counts a requested block that was lost or corrupt. */
   damaged(): void;
   readonly contentType: string;
   text(): Promise<string>;
 };
 
-/** What is held at present. */
+/** Current totals. */
 export type RelayGauges = () => Readonly<
   Record<"messages" | "messageBytes" | "blocks" | "blockBytes" | "profiles" | "streams", number>
 >;
 
-/**
- * Makes the counters of a relay.
- *
- * @param gauges Read whenever the metrics are.
- */
+/** Creates a relay's metrics. The gauges are read at each scrape. */
 export function createRelayMetrics(gauges: RelayGauges): RelayMetrics {
   const metrics = createMetrics({ prefix: "quorate_relay_" });
   const requests = metrics.counter("requests_total", "Requests answered", ["route", "status"]);

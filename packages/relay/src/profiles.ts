@@ -19,31 +19,34 @@ import {
 import { getAddress } from "viem";
 import type { RelayLimits } from "./config.ts";
 
-/** Profiles of a relay; at most one a provider, the newest. */
+/** A relay's profile store, which keeps each provider's newest profile. */
 export type ProfileStore = {
   /**
-   * Stores a verified profile. On disk on return.
-   * @returns True when it was not there before
+   * Stores a verified profile durably.
+   *
+   * @returns True if it's new.
    * @throws QuorateError `OUTDATED`, `SOURCE_QUOTA_EXCEEDED`, `RELAY_FULL`
    */
   put(profile: Profile, digest: Hex, source: string, trusted: boolean): boolean;
   /**
-   * Stores a sign of life of a provider whose profile is here.
+   * Stores a heartbeat of a provider with a stored profile.
+   *
    * @throws QuorateError `PROFILE_NOT_FOUND`, `BAD_SIGNATURE`, `OUTDATED`
    */
   putPresence(presence: Presence, markets: readonly MarketDomain[], nowS: number): Promise<void>;
   /**
-   * Stores the terms of a provider whose profile is here.
+   * Stores the terms of a provider with a stored profile.
+   *
    * @throws QuorateError `PROFILE_NOT_FOUND`, `BAD_SIGNATURE`, `OUTDATED`
    */
   putTerms(terms: TermsStatement, markets: readonly MarketDomain[], nowS: number): Promise<void>;
-  /** JSON of a provider's record. */
+  /** A provider's record as JSON. */
   get(provider: Address, nowS: number): string | undefined;
-  /** JSON of the records behind a provider, in the order of providers. */
+  /** A page of records after a provider, as JSON, ordered by address. */
   page(after: Address | undefined, nowS: number): { records: readonly string[]; next: Address | undefined };
-  /** JSON of the terms in force of the providers behind one, in their order. */
+  /** A page of current terms after a provider, as JSON, ordered by address. */
   pageOfTerms(after: Address | undefined, nowS: number): { terms: readonly string[]; next: Address | undefined };
-  /** Removes what has expired; returns how many were removed. */
+  /** Removes expired profiles, and returns the count. */
   removeExpired(nowS: number): number;
   /** Number of profiles. */
   total(): number;
@@ -60,12 +63,7 @@ type Row = {
   terms: string | null;
 };
 
-/**
- * Opens the profiles of a relay.
- *
- * @param db Database with the tables of `schema.ts`.
- * @param limits Quotas.
- */
+/** Opens a relay's profile store. */
 export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStore {
   const select = db.prepare("SELECT * FROM profiles WHERE provider = ?");
   const selectLive = db.prepare("SELECT * FROM profiles WHERE provider = ? AND expiry > ?");
@@ -88,7 +86,7 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
   const setPresence = db.prepare("UPDATE profiles SET presence = ?, presence_at = ? WHERE provider = ?");
   const dropTerms = db.prepare("UPDATE profiles SET terms = NULL, terms_at = NULL WHERE provider = ?");
   const setTerms = db.prepare("UPDATE profiles SET terms = ?, terms_at = ?, terms_until = ? WHERE provider = ?");
-  // One that has ended is kept for as long as an older one may live, or anybody could put that back.
+  // Keep an expired profile as long as an older one could be valid, or anyone could replay that one.
   const expired = db.prepare(`DELETE FROM profiles WHERE created_at <= ? - ${MAX_PROFILE_LIFETIME_S}`);
 
   const number = (row: unknown): number => (row as { items: number }).items;
@@ -105,7 +103,7 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
     throw relayError("SOURCE_QUOTA_EXCEEDED", "Your address has reached its limit of profiles.");
   }
 
-  /** Stores what an agent says of its provider, if the profile that is here names the agent. */
+  /** Stores an agent's statement about its provider, if the stored profile lists that agent. */
   async function keepStatement<T extends Presence | TermsStatement>(
     statement: T,
     { markets, nowS }: { readonly markets: readonly MarketDomain[]; readonly nowS: number },
@@ -137,7 +135,7 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
       keep(provider);
       return true;
     });
-    // the profile changed while the signature was checked: its agents may be others now
+    // The profile changed during signature verification, so its agents may be different now.
     if (!isKept) await keepStatement(statement, { markets, nowS }, verify, latestOf, keep);
   }
 
@@ -198,7 +196,7 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
   return store;
 }
 
-/** Takes away the row that only tells that there are more, and says after which provider they come. */
+/** Drops the lookahead row, and returns the cursor for the next page. */
 function toPage<T extends { readonly provider: string }>(
   found: readonly T[],
 ): { readonly rows: readonly T[]; readonly next: Address | undefined } {

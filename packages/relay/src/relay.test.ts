@@ -111,7 +111,7 @@ describe("messages", () => {
     base = (await world()).relay.url;
   });
 
-  it("are stored once, numbered upwards, and read after a cursor", async () => {
+  it("are stored once, numbered in order, and read after a cursor", async () => {
     // Other tests post to this topic on the shared relay.
     const base = (await world()).relay.url;
     const [a, b] = [await message(), await message()];
@@ -137,7 +137,7 @@ describe("messages", () => {
     assert.deepEqual((await page(base, "", testHash(1))).json.messages, [], "topics are apart");
   });
 
-  it("are one message whatever the spelling of their signature", async () => {
+  it("are deduplicated regardless of signature encoding", async () => {
     const envelope = await message();
     const first = await post(base, envelope);
     const v = envelope.signature.slice(-2) === "1b" ? "00" : "01";
@@ -146,7 +146,7 @@ describe("messages", () => {
     assert.deepEqual([again.status, again.json.seq], [200, first.json.seq]);
   });
 
-  it("wake a long poll, and an empty one ends after its wait", async () => {
+  it("wake a long poll, which otherwise ends after its timeout", async () => {
     const of = testHash(0x71);
     const cursor = (await page(base, "", of)).json.cursor;
     const waiting = page(base, `?after=${cursor}&waitMs=${MAX_WAIT_MS}`, of);
@@ -160,7 +160,7 @@ describe("messages", () => {
     assert.ok(performance.now() - startedAt >= 140);
   });
 
-  it("come as server-sent events that resume at the last id", async () => {
+  it("stream as server-sent events that resume from the last ID", async () => {
     const of = testHash(0x73);
     const [a, b] = [await message({ topic: of }), await message({ topic: of })];
     await post(base, a);
@@ -171,7 +171,7 @@ describe("messages", () => {
     assert.deepEqual((await later)[0]?.message, encodeEnvelope(b));
   });
 
-  it("are refused at the door when anything about them is wrong", async () => {
+  it("are rejected if anything about them is invalid", async () => {
     const good = await message();
     const json = encodeEnvelope(good);
     const cases: Record<string, [unknown, number, string]> = {
@@ -219,7 +219,7 @@ describe("messages", () => {
     assert.equal((await post(base, good)).status, 201, "the genuine message still goes in");
   });
 
-  it("are read with queries that make sense only", async () => {
+  it("can only be read with valid queries", async () => {
     for (const [path, code] of [
       ["/v1/topics/0x12/messages", "INVALID_TOPIC"],
       [`/v1/topics/${topic.toUpperCase()}/messages`, "INVALID_TOPIC"],
@@ -241,7 +241,7 @@ describe("messages", () => {
     assert.deepEqual([nowhere.status, nowhere.code], [404, "NOT_FOUND"]);
   });
 
-  it("go away with their expiry, before the collection and after", async () => {
+  it("disappear when they expire, before and after garbage collection", async () => {
     const { relay, clock } = await world();
     const [short, long] = [await message({ expiry: nowS + 10 }), await message({ expiry: nowS + 600 })];
     for (const envelope of [short, long]) await post(relay.url, envelope);
@@ -252,7 +252,7 @@ describe("messages", () => {
     assert.equal(await metric(relay.url, 'held{what="messages"}'), 1);
   });
 
-  it("come in pages", async () => {
+  it("are paginated", async () => {
     const { relay } = await world({ perSenderAndTopic: 1_000, othersPerTopic: 1_000 });
     const all = await Promise.all(Array.from({ length: 230 }, () => message()));
     await Promise.all(all.map((envelope) => post(relay.url, envelope)));
@@ -269,7 +269,7 @@ describe("messages", () => {
 });
 
 describe("quotas", () => {
-  it("stop a sender that floods, and leave the others alone", async () => {
+  it("stop a flooding sender without affecting others", async () => {
     const { relay } = await world({ perSenderAndTopic: 3, othersPerTopic: 100, messagesPerSender: 5 });
     const statuses = async (count: number, of: Hex, signer: PrivateKeyAccount): Promise<string[]> => {
       const got: string[] = [];
@@ -288,7 +288,7 @@ describe("quotas", () => {
     assert.deepEqual(await statuses(1, topic, key(2)), ["201"]);
   });
 
-  it("stop one address with many keys at its share of a topic, without evicting anybody", async () => {
+  it("limit one address with many keys to its share of a topic, without evictions", async () => {
     const { relay } = await world({ othersPerTopic: 12, sourceShare: 25 }, { trustProxy: 1 });
     const from = async (ip: string, signer: PrivateKeyAccount): Promise<string> => {
       const body = encodeEnvelope(await message({}, signer));
@@ -297,7 +297,7 @@ describe("quotas", () => {
     };
     assert.equal(await from("192.0.2.9", key(0)), "201", "an honest message is there first");
     const flood: string[] = [];
-    // A port that a proxy writes behind the address makes no other address of it.
+    // A port that a proxy appends doesn't make it a different address.
     for (let index = 1; index <= 5; index++) flood.push(await from(`198.51.100.7:${4_000 + index}`, key(index)));
     assert.deepEqual(flood, ["201", "201", ...Array(3).fill("SOURCE_QUOTA_EXCEEDED")]);
     assert.equal(await from("2001:db8:1:100::1", key(6)), "201");
@@ -307,7 +307,7 @@ describe("quotas", () => {
     assert.equal(held[0]?.message.sender, key(0).address.toLowerCase(), "the honest message was not put out");
   });
 
-  it("fill a topic kind by kind, and keep room for senders whom the operator knows", async () => {
+  it("apply per kind in a topic, and reserve room for trusted senders", async () => {
     const limits = { othersPerTopic: 4, offersPerTopic: 2, sourceShare: 100, strangerShare: 50 };
     const { relay } = await world(limits, { trustedSenders: [key(9).address] });
     const codes: string[] = [];
@@ -320,7 +320,7 @@ describe("quotas", () => {
     assert.equal((await post(relay.url, await signEnvelope(offer, key(1), testDomain))).status, 201);
   });
 
-  it("bound the relay as a whole, and free their room when messages expire", async () => {
+  it("limit the whole relay, and free up as messages expire", async () => {
     const { relay, clock } = await world({ messages: 2, sourceShare: 100 });
     const send = async (changes: object): Promise<string> => {
       const { code } = await post(relay.url, await message({ topic: testHash(nonce + 1), ...changes }));
@@ -328,11 +328,11 @@ describe("quotas", () => {
     };
     assert.deepEqual([await send({ expiry: nowS + 5 }), await send({}), await send({})], ["ok", "ok", "RELAY_FULL"]);
     clock.advance(6_000);
-    // Before any collection: what is over takes no room.
+    // Expired messages take no room, even before garbage collection.
     assert.equal(await send({}), "ok");
   });
 
-  it("bound rates by address with an answer that says when to come back", async () => {
+  it("rate-limit each address, and say when to retry", async () => {
     const { relay } = await world({ writesPerMinute: 2, readsPerMinute: 50 });
     const envelopes = [await message(), await message(), await message()];
     const answers: Answer[] = [];
@@ -345,7 +345,7 @@ describe("quotas", () => {
     assert.equal((await page(relay.url)).status, 200, "reads have a budget of their own");
   });
 
-  it("bound readers that wait, and give places back when they leave", async () => {
+  it("limit waiting readers, and release their slots when they leave", async () => {
     const { relay } = await world({ streamsPerSource: 2 });
     const leave = new AbortController();
     const pending = [1, 2].map(() =>
@@ -372,7 +372,7 @@ describe("quotas", () => {
     return signEnvelope(draft, signer, testDomain);
   };
 
-  it("keep room in a full topic for the requester, for whoever offered, and for providers with a profile", async () => {
+  it("reserve room in a full topic for the requester, offering providers and providers with a profile", async () => {
     const { relay, clock, options } = await world({ othersPerTopic: 2, offersPerTopic: 2, sourceShare: 100 });
     const [requester, provider, agent] = [key(20), key(21), key(22)];
     const request = await requestOf(requester);
@@ -417,7 +417,7 @@ describe("quotas", () => {
     }
   });
 
-  it("bound what one address reads", async () => {
+  it("limit how much one address reads", async () => {
     const { relay } = await world({ readBytesPerMinute: 1_000 });
     await post(relay.url, await message({ body: { reason: "x".repeat(280) } }));
     const codes: (string | undefined)[] = [];
@@ -425,7 +425,7 @@ describe("quotas", () => {
     assert.deepEqual(codes, [undefined, undefined, "RATE_LIMITED"]);
   });
 
-  it("keep requests of the whole market in one topic of their own", async () => {
+  it("keep the market's requests in their own topic", async () => {
     const { relay } = await world({ requests: 4, sourceShare: 100, requestsPerSender: 1 });
     const send = async (signer: PrivateKeyAccount): Promise<string> =>
       (await post(relay.url, await requestOf(signer))).code ?? "ok";
@@ -446,7 +446,7 @@ describe("blocks", () => {
     base = running.relay.url;
   });
 
-  it("go in under their CID and come out as an IPFS gateway gives them", async () => {
+  it("are uploaded by CID and served as by an IPFS gateway", async () => {
     assert.equal((await putBlock(base, cid, bytes)).status, 201);
     assert.equal((await putBlock(base, cid, bytes)).status, 200);
     const response = await fetch(`${base}/ipfs/${cid}?format=raw`);
@@ -479,7 +479,7 @@ describe("blocks", () => {
     assert.equal((await fetch(`${base}/ipfs/bafkqaaa?format=raw`)).status, 200, "the probe of IPFS clients");
   });
 
-  it("of every allowed sort are taken: dag-pb, empty, of the largest size", async () => {
+  it("are accepted in every allowed form: dag-pb, empty and maximum size", async () => {
     const root = cidOf(DAG_PB_CODEC, bytes).toString();
     assert.equal((await putBlock(base, root, bytes, "application/octet-stream")).status, 201);
     const empty = blocksOf(new Uint8Array())[0] as { cid: string };
@@ -489,7 +489,7 @@ describe("blocks", () => {
     assert.equal((await putBlock(base, largest.cid, largest.bytes)).status, 201);
   });
 
-  it("are refused when they are too large, do not match, or are named in another way", async () => {
+  it("are rejected if they're too large, don't match, or have an unsupported CID", async () => {
     const large = new Uint8Array(MAX_BLOCK_BYTES + 1);
     for (const [what, path, body, type, status, code] of [
       ["too large", cid, large, undefined, 413, "PAYLOAD_TOO_LARGE"],
@@ -534,7 +534,7 @@ describe("blocks", () => {
     );
   });
 
-  it("live until their time is over, and longer after another upload", async () => {
+  it("expire on time, and live longer after another upload", async () => {
     const { relay, clock, dataDir } = await world({ blockLifetimeS: 100 });
     const get = async (): Promise<number> => (await fetch(`${relay.url}/ipfs/${cid}?format=raw`)).status;
     const state = async (): Promise<unknown> => (await fetch(`${relay.url}/v1/blocks/${cid}`)).json();
@@ -552,8 +552,8 @@ describe("blocks", () => {
     await assert.rejects(readFile(join(dataDir, "blocks", cid.slice(-3, -1), cid)));
   });
 
-  it("leave no file open when a reader hangs up before the answer, or only asks for them", async (t) => {
-    // That's how Node tells of a file that the garbage collector had to close.
+  it("leak no file handle on an early disconnect or a HEAD request", async (t) => {
+    // This is how Node reports a file that the garbage collector had to close.
     const collected: string[] = [];
     const warned = ({ message }: Error) => message.includes("garbage collection") && collected.push(message);
     process.on("warning", warned);
@@ -587,7 +587,7 @@ describe("blocks", () => {
     "cut short": (file: string) => writeFile(file, bytes.slice(1)),
     lost: (file: string) => rm(file),
   })) {
-    it(`that the disk ${harm} are logged, neither served nor promised, and healed by the next requester`, async () => {
+    it(`that the disk ${harm} are logged, reported as missing, and repaired by the next upload`, async () => {
       const logger = recordingLogger();
       const { relay, clock, dataDir } = await world({}, { logger });
       const client = createRelayClient({ urls: [relay.url], domain: testDomain, clock });
@@ -622,7 +622,7 @@ describe("profiles", () => {
     signProfile({ body: { ...body, ...changes }, createdAt, expiry: nowS + 900 }, key(0), testDomain);
   const path = `/v1/profiles/${key(0).address}`;
 
-  it("are replaced by newer ones only, and carry the newest sign of life of an agent", async () => {
+  it("are only replaced by newer ones, and include an agent's latest heartbeat", async () => {
     const { relay, clock } = await world();
     const put = async (profile: object, to = path): Promise<string> => {
       const { status, code } = await call(relay.url, "PUT", to, profile);
@@ -651,7 +651,7 @@ describe("profiles", () => {
     assert.equal(await put(presence, `${path}/presence`), "MESSAGE_EXPIRED");
   });
 
-  it("have the newest terms of an agent beside them, listed while they're in force", async () => {
+  it("include an agent's latest terms, which are listed while valid", async () => {
     const { relay, clock } = await world();
     const put = async (statement: object, of = path): Promise<string> => {
       const { status, code } = await call(relay.url, "PUT", `${of}/terms`, statement);
@@ -679,7 +679,7 @@ describe("profiles", () => {
     assert.deepEqual(await listed(), [], "a dismissed agent does not speak");
   });
 
-  it("that ended are not followed by older ones that would live longer", async () => {
+  it("can't be replaced by older, longer-lived ones after expiring", async () => {
     const { relay, clock } = await world();
     const put = async (createdAt: number, lifeS: number): Promise<string> => {
       const draft = { body, createdAt, expiry: createdAt + lifeS };
@@ -699,7 +699,7 @@ describe("profiles", () => {
     assert.equal((await relay.collect()).profiles, 1, "by now every older one has ended too");
   });
 
-  it("come in pages ordered by provider", async () => {
+  it("are paginated by provider", async () => {
     const { relay } = await world({ sourceShare: 100 });
     const providers: string[] = [];
     for (let index = 0; index < 53; index++) {
@@ -722,7 +722,7 @@ describe("profiles", () => {
 });
 
 describe("the server", () => {
-  it("tells about itself, and lets pages of any origin in", async () => {
+  it("describes itself, and allows any origin", async () => {
     const { relay } = await world();
     const info = await call(relay.url, "GET", "/v1/info");
     assert.equal(info.json.name, "quorate-relay");
@@ -738,7 +738,7 @@ describe("the server", () => {
     assert.equal(preflight.headers.get("access-control-allow-credentials"), null);
   });
 
-  it("ends a look at a stream at once, and makes no label of a method that a route does not have", async () => {
+  it("ends a HEAD request for a stream at once, and adds no metric label for unsupported methods", async () => {
     const { relay } = await world();
     const topic = `0x${"ab".repeat(32)}`;
     const head = await fetch(`${relay.url}/v1/topics/${topic}/events`, { method: "HEAD" });
@@ -750,7 +750,7 @@ describe("the server", () => {
     assert.equal(head.headers.get("strict-transport-security"), null);
   });
 
-  it("shows its clients, pages of other origins too, that their clock is wrong", async () => {
+  it("lets clients detect clock skew, including cross-origin pages", async () => {
     const { relay } = await world();
     const answer = await fetch(`${relay.url}/v1/info`);
     assert.match(answer.headers.get("access-control-expose-headers") ?? "", /\bDate\b/);
@@ -760,7 +760,7 @@ describe("the server", () => {
     assert.ok(Math.abs((client.clockBehindS?.() ?? 0) - 540) < 60);
   });
 
-  it("cuts clients that send too many or too large headers, or more than they said", async () => {
+  it("disconnects clients that send oversized headers or more than they declared", async () => {
     const { relay } = await world();
     const { port } = new URL(relay.url);
     const raw = async (text: string): Promise<string> => {
@@ -784,7 +784,7 @@ describe("the server", () => {
     assert.match(await raw(`GET /health HTTP/1.1\r\nHost: x\r\n${close}`), / 200 /, "and goes on serving");
   });
 
-  it("takes only so many connections of one address", async () => {
+  it("limits connections per address", async () => {
     const { relay } = await world({ connectionsPerSource: 3 });
     const { port } = new URL(relay.url);
     const sockets = Array.from({ length: 5 }, () => connect(Number(port), "127.0.0.1").on("error", () => {}));
@@ -794,7 +794,7 @@ describe("the server", () => {
     for (const socket of sockets) socket.destroy();
   });
 
-  it("takes only so many uploads at once", async () => {
+  it("limits concurrent uploads", async () => {
     const { relay } = await world({ concurrentUploads: 1 });
     const { cid, bytes } = blocksOf(new Uint8Array(100).fill(5))[0] as { cid: string; bytes: Uint8Array<ArrayBuffer> };
     const slow = httpRequest(`${relay.url}/ipfs/${cid}`, {
@@ -811,7 +811,7 @@ describe("the server", () => {
     await until(async () => (await putBlock(relay.url, cid, bytes)).code === undefined);
   });
 
-  it("leaves places for uploads to others while one address sends slowly", async () => {
+  it("keeps upload slots for others while one address sends slowly", async () => {
     const { relay } = await world({ concurrentUploads: 8 }, { trustProxy: 1 });
     const { cid, bytes } = blocksOf(new Uint8Array(100).fill(5))[0] as { cid: string; bytes: Uint8Array<ArrayBuffer> };
     const headers = { "content-type": "application/vnd.ipld.raw", "x-forwarded-for": "198.51.100.7" };
@@ -829,7 +829,7 @@ describe("the server", () => {
     for (const request of slow) request.destroy();
   });
 
-  it("gives the place of the slowest upload to whoever has none, however many addresses send slowly", async () => {
+  it("evicts the slowest upload for an address without a slot, however many send slowly", async () => {
     const { relay } = await world({ concurrentUploads: 3 }, { trustProxy: 1 });
     const { cid, bytes } = blocksOf(new Uint8Array(600_000).fill(5))[0] as {
       cid: string;
@@ -854,7 +854,7 @@ describe("the server", () => {
     const fast = begin("198.51.100.3", 500_000);
     const put = (address: string): ReturnType<typeof call> =>
       call(relay.url, "PUT", `/ipfs/${cid}`, bytes, headersOf(address));
-    // Who has a place gets no second one.
+    // An address that has a slot can't evict for a second one.
     for (const index of [1, 2, 3]) await until(async () => (await put(`198.51.100.${index}`)).code === "RELAY_BUSY");
     assert.equal((await put("203.0.113.1")).code, undefined);
     assert.equal(await Promise.race(slow.map(({ ended }) => ended)), undefined, "one was cut");
@@ -863,7 +863,7 @@ describe("the server", () => {
     for (const { request } of slow) request.destroy();
   });
 
-  it("answers waiting readers when it closes, and frees folder and port", async () => {
+  it("responds to waiting readers on close, and releases its folder and port", async () => {
     const { relay, options } = await world();
     const waiting = page(relay.url, "?waitMs=20000");
     await until(async () => (await metric(relay.url, 'held{what="streams"}')) === 1);
@@ -877,7 +877,7 @@ describe("the server", () => {
     await rm(other, { recursive: true });
   });
 
-  it("keeps messages, profiles, blocks and their numbers over a restart, and clears what is no record", async () => {
+  it("keeps messages, profiles, blocks and sequence numbers across a restart, and removes orphaned files", async () => {
     const { relay, options, dataDir } = await world();
     const envelope = await message();
     const { json } = await post(relay.url, envelope);
@@ -898,7 +898,7 @@ describe("the server", () => {
     assert.deepEqual(await readdir(join(dataDir, "blocks", "tmp")), []);
   });
 
-  it("opens what the first version stored, and knows whom its profiles name", async () => {
+  it("opens the first version's data, and recognizes the accounts in its profiles", async () => {
     const dataDir = await mkdtemp(join(tmpdir(), "quorate-relay-"));
     const body = { name: "Quorum Labs", agents: [key(1).address], engines: [], endpoints: [] };
     const profile = encodeProfile(await signProfile({ body, createdAt: nowS, expiry: nowS + 900 }, key(0), testDomain));
@@ -924,7 +924,7 @@ describe("the server", () => {
     );
   });
 
-  it("names every setting that is wrong", async () => {
+  it("lists every invalid setting", async () => {
     const error = await assertCode(
       startRelay({ dataDir: "", markets: [], port: 70_000, limits: { sourceShare: 101 } }),
       "RELAY_CONFIG_INVALID",

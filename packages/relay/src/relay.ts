@@ -15,23 +15,23 @@ import { openProfiles } from "./profiles.ts";
 import { getReservePath, openStorage, type Storage } from "./storage.ts";
 import { createStreams } from "./streams.ts";
 
-/** Version that a relay tells its clients. */
+/** The version reported to clients. */
 const VERSION = "0.2.0";
 
-/** Pause between collections of what has expired, milliseconds. */
+/** How often expired data is removed. */
 const COLLECT_EVERY_MS = 60_000;
 
-/** A relay that runs. */
+/** A running relay. */
 export type RunningRelay = {
-  /** Base URL with the port that was taken. */
+  /** The base URL, with the actual port. */
   readonly url: string;
-  /** Answers what waits, ends every connection and closes the database. Safe to call twice. */
+  /** Responds to waiting readers, ends all connections and closes the database. Idempotent. */
   close(): Promise<void>;
-  /** Removes what has expired; the relay does so by itself every minute. */
+  /** Removes expired data now. This also runs automatically every minute. */
   collect(): Promise<Collected>;
 };
 
-/** Settings and ports of {@link startRelay}. */
+/** Settings and dependencies of {@link startRelay}. */
 export type StartRelayOptions = RelayConfigInput & {
   readonly clock?: Clock | undefined;
   readonly logger?: Logger | undefined;
@@ -40,11 +40,10 @@ export type StartRelayOptions = RelayConfigInput & {
 };
 
 /**
- * Starts a relay: opens or makes its folder, clears what a kill left behind, and listens.
+ * Starts a relay: opens or creates its data folder, cleans up after any crash, and listens.
  *
- * @param options Settings as in {@link RelayConfigInput}, clock and logger.
- * @throws FatalError `RELAY_CONFIG_INVALID`; `PORT_IN_USE` or `CANNOT_LISTEN`; `ALREADY_RUNNING` when another relay
- *   uses the folder
+ * @throws FatalError `RELAY_CONFIG_INVALID`, `PORT_IN_USE`, `CANNOT_LISTEN`, or `ALREADY_RUNNING` if another relay uses
+ *   the folder.
  */
 export async function startRelay(options: StartRelayOptions): Promise<RunningRelay> {
   const { clock = systemClock, logger = silentLogger, middleware = (next) => next, ...input } = options;
@@ -161,7 +160,7 @@ async function listen(
   };
 }
 
-/** Key of the pseudonyms of addresses; made once, kept with the data. */
+/** The key for address pseudonyms. It's generated once and stored with the data. */
 function readSecret(db: DatabaseSync): string {
   db.prepare("INSERT INTO meta (name, value) VALUES ('secret', ?) ON CONFLICT DO NOTHING").run(
     randomBytes(32).toString("hex"),
@@ -172,8 +171,6 @@ function readSecret(db: DatabaseSync): string {
 /**
  * Runs a relay until the signal aborts.
  *
- * @param options As {@link startRelay}.
- * @param signal Ends the relay.
  * @param onListening Called with the URL once requests are accepted.
  */
 export async function runRelay(

@@ -1,7 +1,6 @@
 /**
- * Tables of a relay. `usage` counts live things by key and is kept by triggers, so that it can never differ from what
- * it counts: `t` totals, `s` by sender, `i` by source, `p` by topic and kind; for messages of strangers (0) and trusted
- * senders (1).
+ * A relay's schema. Triggers keep the `usage` counters in sync with the data. Its keys are `t` for totals, `s` by
+ * sender, `i` by source and `p` by topic and kind, for unknown (0) and trusted (1) senders.
  */
 export const migrations: readonly string[] = [
   `

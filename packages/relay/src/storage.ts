@@ -1,4 +1,4 @@
-// Where a relay keeps things: in its folder, or in PostgreSQL together with other relay processes.
+// A relay's storage: its own folder, or PostgreSQL shared with other relay processes.
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import {
@@ -19,17 +19,13 @@ import { migrations } from "./schema.ts";
 /** Database and blocks of a relay. */
 export type Storage = SharedDatabase & Pick<SharedBlobs, "exclusively"> & { readonly bytes: BlockBytes };
 
-/** Pause between looks at whether the blocks can be reached, milliseconds. */
+/** How often to check that block storage is reachable. */
 const PROBE_MS = 10_000;
 const FILE = "relay.sqlite";
 const getBlocksDir = (dataDir: string): string => join(dataDir, "blocks");
 export const getReservePath = (dataDir: string): string => join(dataDir, "reserve");
 
-/**
- * What a relay stores, for moves to PostgreSQL and back.
- *
- * @param dataDir Folder of the relay.
- */
+/** Describes a relay's stored data, for migrating it to PostgreSQL and back. */
 export function getRelayStorage(dataDir: string): StorageLayout {
   return {
     folder: dataDir,
@@ -95,7 +91,7 @@ async function openSharedStorage(dataDir: string, link: Link, logger: Logger): P
   };
 }
 
-/** Runs tasks on the same CID one after the other. */
+/** Serializes tasks per CID. */
 function createLocks(): <T>(cid: string, task: () => Promise<T>) => Promise<T> {
   const tails = new Map<string, Promise<unknown>>();
   return async (cid, task) => {

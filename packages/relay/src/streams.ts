@@ -6,38 +6,34 @@ import type { RelayLimits } from "./config.ts";
 /** Readers that wait for messages: long polls and event streams. */
 export type Streams = {
   /**
-   * Takes a place among the waiting readers.
-   * @returns Gives the place back
+   * Takes a slot for a waiting reader, and returns a function that releases it.
+   *
    * @throws RetryableError `TOO_MANY_STREAMS`
    */
   enter(source: string): () => void;
-  /** Waits for a message in a topic, at most so long; false when the time is over or the relay closes. */
+  /** Waits for a message in a topic. Returns false on a timeout or when the relay closes. */
   wait(topic: Hex, timeoutMs: number, signal: AbortSignal): Promise<boolean>;
-  /** Wakes the readers of topics, some at a time. What comes while that lasts reaches them together. */
+  /** Wakes the topics' readers in batches. Messages that arrive in the meantime are delivered together. */
   notify(topics: Iterable<Hex>): void;
-  /** Wakes everybody and lets nobody wait any more. */
+  /** Wakes all readers, and lets no more wait. */
   close(): void;
   /** True once closed. */
   readonly closed: boolean;
-  /** Readers at present. */
+  /** The current number of readers. */
   readonly size: number;
 };
 
-/** Readers that are woken before others have a turn. */
+/** Readers woken before yielding. */
 const WAKE_BATCH_SIZE = 64;
 
-/** Pause after a wake for each reader that it woke, milliseconds: a tenth or so of that is work. */
+/** Delay per woken reader before the next wakeup. The actual work takes about a tenth of this. */
 const PAUSE_MS = 0.25;
 
-/**
- * Keeps the readers that wait.
- *
- * @param limits Most readers in all and of one source.
- */
+/** Creates the registry of waiting readers, with a total and a per-source limit. */
 export function createStreams(limits: Pick<RelayLimits, "streams" | "streamsPerSource">): Streams {
   const places = createConcurrencyLimiter({ most: limits.streams, mostOfSource: limits.streamsPerSource });
   const waiting = new Map<Hex, Set<(rung: boolean) => void>>();
-  /** Topics whose readers are being woken, and whether something came since. */
+  /** Topics whose readers are being woken, and whether more messages have arrived since. */
   const waking = new Map<Hex, boolean>();
   let closed = false;
 

@@ -1,8 +1,7 @@
 import type { FailureCause, ReportCode } from "@quorate/core";
 
 /**
- * What a run used. Everything but `elapsedMs` and `peakMemoryBytes` of the process is counted by the engine and equal
- * on every host.
+ * A run's resource usage. All but `elapsedMs` and `peakProcessBytes` is counted by the engine, and is deterministic.
  */
 export type Usage = {
   /** Instructions and host work counted by the engine, in units of fuel. */
@@ -11,15 +10,15 @@ export type Usage = {
   readonly memoryBytes: number;
   /** Bytes written to standard output. */
   readonly outputBytes: number;
-  /** Wall time, in milliseconds, as this host saw it. Differs from host to host: never part of a vote. */
+  /** Wall time in milliseconds. It varies by host, so it's never part of a vote. */
   readonly elapsedMs: number;
-  /** Largest resident set of the process, in bytes, where the run had a process of its own. */
+  /** Peak resident set size in bytes, if the run had its own process. */
   readonly peakProcessBytes?: number;
 };
 
 /**
- * How a run ended. `ok` and `failed` are computed answers, equal on every host that runs the named engine;
- * `report` is what only this host observed and must never be held against another's answer.
+ * How a run ended. `ok` and `failed` are computed answers, which are the same on every host with that engine. A
+ * `report` is host-specific, and must never count against another host's answer.
  */
 export type RunResult =
   | {
@@ -33,7 +32,7 @@ export type RunResult =
   | {
       readonly kind: "failed";
       readonly cause: FailureCause;
-      /** Exit code of the program, 0 where the cause is no exit. */
+      /** The program's exit code, or 0 if it didn't exit. */
       readonly exitCode: number;
       readonly usage: Usage;
       readonly diagnostics: string;
@@ -41,7 +40,7 @@ export type RunResult =
   | {
       readonly kind: "report";
       readonly code: ReportCode;
-      /** What happened, in words, for the operator; never part of a vote. */
+      /** A description for the operator. Never part of a vote. */
       readonly detail: string;
       readonly usage: Usage;
     };

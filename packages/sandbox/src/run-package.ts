@@ -4,12 +4,10 @@ import { runEngine } from "./internal/run-engine.ts";
 import type { RunOptions, RunResult } from "./result.ts";
 
 /**
- * Runs a package in this process. For programs of strangers on a server, `runIsolated` of `@quorate/sandbox/node` puts
- * a process around it; here the engine alone stands between program and host, and only fuel ends an endless program.
+ * Runs a package in this process, protected only by the engine, and stopped only by fuel. For untrusted programs on a
+ * server, use `runIsolated` from `@quorate/sandbox/node`. It only rejects with the signal's reason.
  *
- * @param pkg Manifest and files, as `decodePackage` gives them.
- * @param options Signal.
- * @returns How the run ended. It rejects with nothing but the signal's reason.
+ * @param pkg From `decodePackage`.
  */
 export async function runPackage(pkg: Package, options: RunOptions = {}): Promise<RunResult> {
   const startedAt = performance.now();
@@ -27,12 +25,7 @@ export async function runPackage(pkg: Package, options: RunOptions = {}): Promis
   return publishResult(result, { elapsedMs: performance.now() - startedAt });
 }
 
-/**
- * Turns the engine's names into codes of the protocol.
- *
- * @param result From the engine.
- * @param measured What the host measured.
- */
+/** Converts the engine's names to protocol codes, and adds the host's measurements. */
 export function publishResult(
   result: EngineResult,
   measured: { readonly elapsedMs: number; readonly peakProcessBytes?: number },

@@ -5,7 +5,7 @@ import type { PerformPorts } from "./perform-ports.ts";
 import { openJobs, sumCallbackGas } from "./request-facts.ts";
 import { getJobFacts, type JobState } from "./state.ts";
 
-/** Judges the panel of an opened job, and whether there is time and gas for it. */
+/** Checks an opened job's panel, and whether there is enough time and gas for the job. */
 export async function judge(ports: PerformPorts, job: JobState, place: number): Promise<void> {
   const facts = getJobFacts(job);
   if (facts === undefined) return;
@@ -36,7 +36,7 @@ function overloaded({ state, workers, policy }: PerformPorts, job: JobState, fac
   return findBacklogProblem(earlier, slots, { requirements, commitWindow: facts.terms.commitWindow });
 }
 
-/** Says so if a job's turn would come too late, when every job before it takes its whole wall time. */
+/** Returns a reason if the job would start too late, assuming that every earlier job uses its full wall time. */
 export function findBacklogProblem(
   others: Iterable<JobState>,
   slots: number,
@@ -56,7 +56,7 @@ export function findBacklogProblem(
   return `${ahead.length} jobs are ahead and may take ${Math.ceil(wait)} s, but half of the commit window is ${available} s`;
 }
 
-/** Offers to strangers keep no gas, so more jobs may be opened than it lasts for. Declining takes little of it. */
+/** Offers to unknown requesters reserve no gas, so more jobs may open than the balance covers. Declining is cheap. */
 async function judgeGas(
   { reader, signer, policy, provider, state }: PerformPorts,
   jobId: Hex,
@@ -64,7 +64,7 @@ async function judgeGas(
   const money = await Promise.all([reader.gasBalance(signer.address), reader.gasPrice()]).catch(() => undefined);
   if (money === undefined) return undefined;
   const [balance, price] = money;
-  // Others that are judged at this moment count only once they stay.
+  // Jobs that are being evaluated concurrently only count once they're accepted.
   const jobs = [...state().jobs.values()].filter((other) => other.jobId === jobId || other.panel?.stays === true);
   const open = openJobs(jobs, provider);
   const needed = getRequiredGasBalance(policy, open.length, sumCallbackGas(open), price);

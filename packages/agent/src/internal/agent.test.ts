@@ -25,7 +25,7 @@ import { createAgentStore } from "./store.ts";
 const requirements = requirementsOf(buildManifest());
 const createRequest = (nonce: bigint) => buildRequest({ requirementsHash: hashRequirements(requirements), nonce });
 
-test("while finality stands still an agent offers nothing and says why; it offers again when finality moves", async (t) => {
+test("makes no offers while finality is stalled, says why, and resumes afterward", async (t) => {
   const stop = new AbortController();
   const requests: Envelope[] = [];
   const logger = recordingLogger();
@@ -62,7 +62,7 @@ test("while finality stands still an agent offers nothing and says why; it offer
   await running;
 });
 
-test("a job of another copy of the folder is told until an hour of the chain after it, also when it was over at once", async (t) => {
+test("reports a job from another copy of the data folder for an hour, even if it ended at once", async (t) => {
   const stop = new AbortController();
   t.after(() => stop.abort(new Error("the test is over")));
   const world = new World();
@@ -81,7 +81,7 @@ test("a job of another copy of the folder is told until an hour of the chain aft
     ...world.mine([world.opened()], 1_190),
     ...world.mine([{ eventName: "JobSettled", args }], 1_200),
   ]);
-  // A block a second, and number 0 at 1000.
+  // One block per second, with block 0 at time 1000.
   let height = 200;
   const agent = createTestAgent({
     provider: world.settings.provider,
@@ -103,7 +103,7 @@ test("a job of another copy of the folder is told until an hour of the chain aft
   await running;
 });
 
-test("a job whose settlement is final makes the agent ask no more for finality, until it's time to rest", () => {
+test("stops polling finality once a settlement is final, until the job is due for archiving", () => {
   const world = new World({ own: 1 });
   const state = replay(settledJob(world));
   const [job] = state.jobs.values();
@@ -117,7 +117,7 @@ test("a job whose settlement is final makes the agent ask no more for finality, 
   assert.deepEqual([awaits(settledIn - 1, 9), awaits(settledIn, 3_599), awaits(settledIn, 3_600)], [true, false, true]);
 });
 
-test("an hour after its settlement a job leaves memory; it's back when its result is asked for again, or to be closed", async (t) => {
+test("archives a job an hour after settlement, and restores it to redeliver or close it", async (t) => {
   const stop = new AbortController();
   t.after(() => stop.abort(new Error("the test is over")));
   const world = new World({ own: 1 });
@@ -126,7 +126,7 @@ test("an hour after its settlement a job leaves memory; it's back when its resul
   const store = createAgentStore(db);
   store.append(settledJob(world));
   store.saveResult(jobId, new Uint8Array([42]));
-  // A block a second, and number 0 at 1000.
+  // One block per second, with block 0 at time 1000.
   let height = 200;
   const relays = new FakeRelays();
   const start = () => {
@@ -173,7 +173,7 @@ test("an hour after its settlement a job leaves memory; it's back when its resul
   await second.end();
 });
 
-test("an agent that began with work leaves blocks out once it's over, but none while a bond is locked", async (t) => {
+test("skips blocks once its work is done, but not while a bond is locked", async (t) => {
   const stop = new AbortController();
   t.after(() => stop.abort(new Error("the test is over")));
   const clock = fakeClock();
@@ -200,7 +200,7 @@ test("an agent that began with work leaves blocks out once it's over, but none w
     relays: { ...new FakeRelays().client(), subscribe: subscribeTo(stop.signal) },
   });
   const running = agent.run(stop.signal);
-  /** Blocks that are searched when 1,000 have come and a request wakes the agent. */
+  /** The number of blocks scanned when a request wakes the agent after 1,000 new blocks. */
   const searched = async (): Promise<number> => {
     [world.read, world.height] = [0, world.height + 1_000];
     await agent.wouldTake(createRequest(1n), requirements, stop.signal);

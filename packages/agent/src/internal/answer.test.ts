@@ -38,7 +38,7 @@ import { createBlockCache, type SharedBlocks } from "./shared-blocks.ts";
 const usage = { fuel: 10, memoryBytes: 1, outputBytes: 2, elapsedMs: 3 };
 const okRun: RunResult = { kind: "ok", output: utf8("42"), usage, diagnostics: "" };
 
-/** A job with its package at relays, opened for one provider. */
+/** Creates a job that is open for one provider, with its package on the relays. */
 async function prepare(changes: {
   wrapped?: Uint8Array;
   contentKeyFrom?: Uint8Array;
@@ -105,8 +105,8 @@ const getReport = ({ outcome, resultHash, reportCode }: ComputedAnswer) => {
   return reportCode;
 };
 
-describe("an answer", () => {
-  it("that returned hashes the output under the job's result key", async () => {
+describe("computeAnswer", () => {
+  it("hashes the output with the job's result key", async () => {
     const { compute, packageKey, jobId } = await prepare({});
     const answer = await compute();
     assert.equal(answer.outcome, Outcome.Ok);
@@ -114,7 +114,7 @@ describe("an answer", () => {
     assert.deepEqual(answer.result, utf8("42"));
   });
 
-  it("that failed hashes the closed code of the failure", async () => {
+  it("hashes the failure code of a failed program", async () => {
     const failure = { cause: FailureCause.NonZeroExit, exitCode: 3 };
     const { compute, packageKey, jobId } = await prepare({
       run: async () => ({ kind: "failed", ...failure, usage, diagnostics: "" }),
@@ -124,12 +124,12 @@ describe("an answer", () => {
     assert.equal(answer.resultHash, resultHashOf(deriveResultKey(packageKey, jobId), encodeFailure(failure)));
   });
 
-  it("to a key that is not the package's is a report, and so is garbage instead of a key", async () => {
+  it("reports a wrong or malformed package key", async () => {
     for (const wrapped of [generatePackageKey(), new Uint8Array(5)])
       assert.equal(getReport(await (await prepare({ wrapped })).compute()), ReportCode.PackageMismatch);
   });
 
-  it("to a key wrap for another offer is left to whoever made that offer, while there is time", async () => {
+  it("leaves a key wrapped for another offer to that offer's agent while there is time", async () => {
     const { compute, facts, phases } = await prepare({});
     (facts as { keyWraps: unknown }).keyWraps = ["0x00"];
     const stop = new AbortController();
@@ -141,21 +141,21 @@ describe("an answer", () => {
     assert.equal(timeoutReport.locked.code, ReportCode.PackageMismatch);
   });
 
-  it("to a package that opens to other bytes than the request names is a report", async () => {
+  it("reports a package whose content doesn't match the request", async () => {
     const { compute } = await prepare({ contentKeyFrom: generatePackageKey() });
     assert.equal(getReport(await compute()), ReportCode.PackageMismatch);
   });
 
-  it("to a manifest that asks more than was offered for is a report", async () => {
+  it("reports a manifest that exceeds the offered requirements", async () => {
     const { compute } = await prepare({ requirementsHash: ZERO_HASH });
     assert.equal(getReport(await compute()), ReportCode.RequirementsExceeded);
   });
 
-  it("to a package above the largest is a report", async () => {
+  it("reports an oversized package", async () => {
     assert.equal(getReport(await (await prepare({ maxPackageBytes: 10 })).compute()), ReportCode.RequirementsExceeded);
   });
 
-  it("gets shared files as its program's others, asks for them once, and counts them as part of the package", async () => {
+  it("passes shared files to the program, fetches them once, and counts them toward the package size", async () => {
     const library = utf8("a library");
     const { shared, blocks } = shareFile(library);
     const pkg = buildPackage({ shared: { "library.js": shared } });
@@ -179,7 +179,7 @@ describe("an answer", () => {
     assert.equal(getReport(await compute()), ReportCode.RequirementsExceeded);
   });
 
-  it("from a sandbox that breaks or reports is a report with its code, never a failure", async () => {
+  it("turns a sandbox crash or report into a report with its code, never a failure", async () => {
     const broken = await prepare({ run: () => Promise.reject(new Error("disk full")) });
     assert.equal(getReport(await broken.compute()), ReportCode.HostFailure);
     const slow = await prepare({
@@ -189,7 +189,7 @@ describe("an answer", () => {
     assert.equal(broken.semaphore.load(), 0);
   });
 
-  it("comes from a sandbox that got ready meanwhile, and no longer expects a package that doesn't come", async () => {
+  it("warms up the sandbox during the download, and releases it if the package never arrives", async () => {
     const seen: string[] = [];
     const expect: SandboxPort["expect"] = ({ engine }) => {
       seen.push(`expect ${engine.name}`);
@@ -216,7 +216,7 @@ describe("an answer", () => {
     assert.equal((await answer).outcome, Outcome.Ok);
   });
 
-  it("that nobody waits for any more rejects with the signal's reason and votes nothing", async () => {
+  it("rejects with the signal's reason when aborted, without voting", async () => {
     const stop = new AbortController();
     const { compute } = await prepare({ withoutBlocks: true });
     const answer = compute(stop.signal);

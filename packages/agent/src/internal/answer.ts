@@ -29,54 +29,54 @@ import { hexToBytes } from "viem";
 import type { SharedBlocks } from "./shared-blocks.ts";
 import type { Answer } from "./vote-guard.ts";
 
-/** Runs packages. Reaches no key, no RPC, no network. */
+/** Runs packages, without access to keys, RPC endpoints or the network. */
 export type SandboxPort = {
-  /** Whether a job with these requirements may be accepted: it has exactly this engine, and the limits can be kept. */
+  /** Whether it has exactly the required engine and can meet the limits. */
   supports(requirements: Requirements): boolean;
-  /** Runs a package under the limits of its manifest. One that it cannot run is a report. */
+  /** Runs a package within its manifest's limits. Returns a report if it can't. */
   run(pkg: Package, options: { readonly signal: AbortSignal }): Promise<RunResult>;
-  /** Gets ready for a package that is on its way. */
+  /** Warms up for a package that is still downloading. */
   expect?(requirements: Requirements): ExpectedRun;
 };
 
-/** All that it takes to answer a job, wherever that is done. Plain data. */
+/** Everything needed to compute a job's answer on any machine. Serializable. */
 export type RunOrder = Pick<JobFacts["request"], "packageHash" | "contentHash" | "requirementsHash"> & {
   readonly jobId: Hex;
   readonly packageKey: Uint8Array;
-  /** What was offered for, where the journal has it. */
+  /** The requirements that were offered for, if the journal has them. */
   readonly requirements?: Requirements | undefined;
   readonly maxPackageBytes: number;
 };
 
-/** Other machines that fetch and run packages in place of the agent's own sandbox. */
+/** Remote workers that fetch and run packages instead of the local sandbox. */
 export type WorkersPort = {
-  /** How many jobs with these requirements they run at a time. */
+  /** How many jobs with these requirements the workers can run at once. */
   slots(requirements: Requirements): number;
-  /** The answer of one of them. */
+  /** Computes the answer on a worker. */
   answer(
     order: RunOrder & { readonly requirements: Requirements },
     ports: Pick<RunPorts, "onPhase" | "signal">,
   ): Promise<ComputedAnswer>;
 };
 
-/** What fetches and runs a package. */
+/** Dependencies for fetching and running a package. */
 type RunPorts = {
   readonly relays: Pick<RelayClient, "getBlock">;
   readonly sandbox: Pick<SandboxPort, "run" | "expect">;
   readonly sharedBlocks?: SharedBlocks | undefined;
-  /** Waits for a free place in the sandbox; the returned function gives it back. */
+  /** Waits for a free sandbox slot. The returned function releases it. */
   readonly enter: (signal: AbortSignal) => Promise<() => void>;
   readonly onPhase: (phase: AnswerPhase) => void;
   readonly signal: AbortSignal;
 };
 
-/** The sandbox, ready for one package. */
+/** A sandbox warmed up for one package. */
 export type ExpectedRun = Pick<SandboxPort, "run"> & {
-  /** Says that the package doesn't come. After a run it changes nothing. */
+  /** Releases the sandbox if the package never arrives. Does nothing after a run. */
   end(): void;
 };
 
-/** An answer with what it needs to be delivered and explained. */
+/** An answer, with the data needed to deliver and explain it. */
 export type ComputedAnswer = Answer & {
   /** Output or encoded failure; absent for a report. */
   readonly result?: Uint8Array;
@@ -85,10 +85,10 @@ export type ComputedAnswer = Answer & {
   readonly usage?: { readonly fuel: number; readonly elapsedMs: number; readonly outputBytes: number };
 };
 
-/** What an answer is waiting for; tells which report fits when time runs out. */
+/** The step that an answer is at. It determines the report code on a timeout. */
 export type AnswerPhase = "unwrapping" | "locked" | "fetching" | "queued" | "running";
 
-/** The report that fits a phase at which time ran out. */
+/** The report for a timeout in this phase. */
 export const timeoutReport: Readonly<Record<AnswerPhase, { readonly code: ReportCode; readonly detail: string }>> = {
   unwrapping: { code: ReportCode.HostFailure, detail: "the commit window was nearly over before the work began" },
   locked: { code: ReportCode.PackageMismatch, detail: "the key wrap does not open with this offer's key" },
@@ -97,17 +97,16 @@ export const timeoutReport: Readonly<Record<AnswerPhase, { readonly code: Report
   running: { code: ReportCode.WallTime, detail: "the program had not ended when the commitment had to leave" },
 };
 
-/** Blocks fetched at the same time. */
+/** Number of blocks fetched concurrently. */
 const PARALLEL_BLOCKS = 4;
 const MIN_BACKOFF_MS = 500;
 const MAX_BACKOFF_MS = 10_000;
 
 /**
- * Gets the answer of a place: unwraps the key, fetches and opens the package, runs it. Whatever prevents a computed
- * answer becomes a report with its code; only an abort makes it throw. Without the key of this place it waits for that:
- * another computer with a copy of this state may have made the offer, and its answer is paid.
+ * Computes this provider's answer: unwraps the key, then fetches, decrypts and runs the package. Every failure becomes
+ * a report, and only an abort throws. If it lacks the offer's key, it waits for the abort: another machine with a copy
+ * of this state may have made the offer, and its answer would be paid.
  *
- * @param input Job, own place, key, ports.
  * @throws The signal's reason.
  */
 export function computeAnswer(
@@ -116,7 +115,7 @@ export function computeAnswer(
       readonly facts: JobFacts;
       readonly place: number;
       readonly domain: MarketDomain;
-      /** Private half of the offer's key; undefined when it is lost. */
+      /** The offer's private key, or undefined if it's lost. */
       readonly privateKey: Hex | undefined;
       readonly workers?: WorkersPort | undefined;
     },
@@ -139,9 +138,9 @@ export function computeAnswer(
 }
 
 /**
- * Fetches a package, opens it and runs it on this machine.
+ * Fetches, decrypts and runs a package on this machine.
  *
- * @throws The signal's reason. All else becomes a report.
+ * @throws The signal's reason. Every other failure becomes a report.
  */
 export function runOrder(order: RunOrder, ports: RunPorts): Promise<ComputedAnswer> {
   const { signal, onPhase, sandbox } = ports;
@@ -177,17 +176,12 @@ async function reporting(signal: AbortSignal, work: () => Promise<ComputedAnswer
   }
 }
 
-/**
- * The answer that gives none.
- *
- * @param code Why, for diagnosis.
- * @param detail Why, in words.
- */
+/** Creates a report, which is the vote for "I couldn't compute this". */
 export function report(code: ReportCode, detail: string): ComputedAnswer {
   return { outcome: Outcome.Report, resultHash: ZERO_HASH, reportCode: code, detail };
 }
 
-/** Ends the way to an answer with a report. */
+/** Thrown to end the computation with a report. */
 class ReportedError extends Error {
   readonly answer: ComputedAnswer;
 
@@ -213,7 +207,7 @@ function toUsage({ usage }: RunResult): NonNullable<ComputedAnswer["usage"]> {
   return { fuel: usage.fuel, elapsedMs: Math.round(usage.elapsedMs), outputBytes: usage.outputBytes };
 }
 
-/** @returns Undefined when this offer's key does not open what the requester wrapped for the place. */
+/** Returns undefined if this offer's key can't unwrap the package key. */
 async function unwrapKey(input: {
   readonly facts: JobFacts;
   readonly place: number;
@@ -281,7 +275,7 @@ async function fetchAll(
   return blocks;
 }
 
-/** Tries for as long as there is time: the requester may still be uploading. */
+/** Retries until aborted, since the requester may still be uploading. */
 async function fetchBlock(relays: RunPorts["relays"], cid: string, signal: AbortSignal): Promise<Uint8Array> {
   for (let pauseMs = MIN_BACKOFF_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_BACKOFF_MS)) {
     try {

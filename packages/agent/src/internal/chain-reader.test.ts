@@ -17,7 +17,7 @@ after(() => {
 const stranger = privateKeyToAccount(testHash(66));
 const agent = privateKeyToAccount(testHash(7));
 
-/** A node on loopback whose market knows these agents, whomever they sign for. */
+/** Starts a local RPC endpoint on which these agents are authorized for every provider. */
 async function startEndpoint(...agents: readonly Hex[]): Promise<string> {
   const started = await startRpcNode({
     eth_blockNumber: () => "0x10",
@@ -43,7 +43,7 @@ const createReader = (urls: readonly string[], agreement: number): ChainReader =
     agreement,
   );
 
-test("nobody signs a set for a seat by the word of one node", async () => {
+test("doesn't trust a single endpoint about who may sign a set for a seat", async () => {
   const jobId = testHash(0x12);
   const places = [1, 2, 3].map((n) => ({ provider: testAddress(n), price: 1n }));
   const request = buildRequest({ seats: 3, spares: 0, shadows: 0, flags: Flag.SetVotes });
@@ -72,11 +72,11 @@ test("nobody signs a set for a seat by the word of one node", async () => {
   const reader = createReader([liar, ...honest], 2);
   assert.equal(await take(stranger, reader), undefined);
   assert.equal((await take(agent, reader)) && "taken", "taken");
-  // Two nodes that contradict each other decide nothing; the agent asks again later.
+  // If two endpoints disagree, nothing is decided and the agent retries later.
   await assert.rejects(take(stranger, createReader([liar, honest[0] as string], 2)));
 });
 
-test("messages that come together ask for an authorization once, and a revocation is seen half a second later", async (t) => {
+test("shares one authorization lookup between concurrent messages, and sees a revocation after half a second", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
   let [calls, validUntil] = [0, 99];
   const readContract = async (): Promise<readonly unknown[]> => {

@@ -3,52 +3,46 @@ import { agreeing, decodeMarketLog, jobEventOf, type MarketEvent, type RawLog } 
 import type { Address, Hex, JobEvent, MarketDomain, Request } from "@quorate/core";
 import { createPublicClient, custom, erc20Abi, type PublicClient } from "viem";
 
-/** What the agent reads from a node beside events. */
+/** The chain state that the agent reads besides events. */
 export type ChainReader = {
-  /** Free balance of an account in the market, base units. */
+  /** An account's available balance in the market, in base units. */
   free(token: Address, owner: Address): Promise<bigint>;
-  /** Bonds of an account that jobs hold, base units. */
+  /** An account's bonds that are locked in jobs, in base units. */
   locked?(token: Address, owner: Address): Promise<bigint>;
-  /** Balance of an account in the token itself, base units. */
+  /** An account's ERC-20 balance, in base units. */
   tokenBalance(token: Address, owner: Address): Promise<bigint>;
-  /**
-   * What a provider allowed an agent for a token, as of a block, else the newest; `validUntil` is zero when nothing.
-   */
+  /** An agent's authorization for a token at a block, the latest by default. `validUntil` is zero if there is none. */
   authorization(provider: Address, agent: Address, token: Address, block?: number): Promise<Authorization>;
-  /** Whether a job was ever opened, so that its request can't be opened again. It wasn't when absent. */
+  /** Whether a job was ever opened, in which case its request can't be used again. Assumed false if omitted. */
   wasOpened?(jobId: Hex): Promise<boolean>;
-  /** What an agent's signatures must leave of the provider's free balance, base units; nothing when absent. */
+  /** The part of the provider's balance that an agent's signatures can't lock, in base units. Zero if omitted. */
   reserve?(provider: Address, agent: Address, token: Address): Promise<bigint>;
   onProbation(provider: Address): Promise<boolean>;
-  /** Number of the provider's present or last probation. */
+  /** The number of the provider's current or latest probation. */
   probation(provider: Address): Promise<number>;
   /** Whether a quarantined bond can be claimed for its provider. */
   isReturnable(provider: Address, token: Address, probation: number): Promise<boolean>;
-  /** Native balance, wei. */
+  /** Native balance in wei. */
   gasBalance(account: Address): Promise<bigint>;
-  /** Present price of gas, wei. */
+  /** Current gas price in wei. */
   gasPrice(): Promise<bigint>;
 };
 
 /** Limits that a provider set for an agent. */
 export type Authorization = { readonly maxBond: bigint; readonly minCommitWindow: number; readonly validUntil: number };
 
-/**
- * How long an answer about an authorization is used again: every message of a job asks for one. A slow node would be as
- * late.
- */
+/** Every job message needs an authorization lookup. A cached one is no more stale than a slow endpoint's answer. */
 const AUTHORIZATION_CACHE_MS = 500;
 
 /** `QuarantineState.Returnable` of `contracts/types/Standing.sol`. */
 const RETURNABLE = 2;
 
 /**
- * Reads what enough nodes say alike. Only the price of gas, which differs from node to node and has its cap in the
- * outbox, comes from the first that answers.
+ * Creates a reader that requires a quorum of RPC endpoints to agree. The gas price is the exception: it varies between
+ * endpoints and the outbox caps it, so the first response is used.
  *
  * @param clients One per endpoint, preferred first.
- * @param domain Market.
- * @param agreement Nodes that must say the same; with 1 the first that answers is believed.
+ * @param agreement How many endpoints must agree. With 1, the first response is trusted.
  */
 export function createChainReader(
   clients: readonly PublicClient[],
@@ -103,13 +97,13 @@ export function createChainReader(
       if (known !== undefined) return known;
       const answer = readAuthorization(...asked);
       recent.set(key, answer);
-      // Counted from the question, so that a lost answer holds up nobody who asks later.
+      // The cache time starts with the request, so that a lost response doesn't block later callers.
       setTimeout(() => recent.delete(key), AUTHORIZATION_CACHE_MS).unref();
       answer.catch(() => recent.delete(key));
       return answer;
     },
     wasOpened: async (jobId) => {
-      // Not by its time: the market forgets that when it settles.
+      // The opening time can't be used, because the market clears it on settlement.
       const { phase } = await ask((client) =>
         client.readContract({ ...market, functionName: "jobState", args: [jobId] }),
       );
@@ -139,24 +133,22 @@ export function createChainReader(
 /** `Phase.None` of the contract. */
 const NEVER_OPENED = 0;
 
-/** An event that the agent looks at. */
+/** A market event that the agent handles. */
 export type AgentEvent =
   | JobEvent
   | { readonly eventName: "JobAnnounced"; readonly jobId: Hex; readonly request: Request };
 
 /**
- * Decodes a log of the market.
+ * Decodes a market log. Returns undefined for events that the agent ignores.
  *
- * @param log Log of the market's address.
- * @param timestamp Timestamp of its block, unix s.
- * @returns Undefined for events that the agent does not look at.
+ * @param timestamp The block's timestamp, in Unix seconds.
  */
 export function decodeAgentEvent(log: RawLog, timestamp: number): AgentEvent | undefined {
   let event: MarketEvent | undefined;
   try {
     event = decodeMarketLog(log);
   } catch {
-    // Not an event of this version of the market: nothing that a decision could rest on.
+    // Unknown to this version of the market, so no decision depends on it.
   }
   if (event?.name === "JobAnnounced") return { eventName: event.name, ...event.args };
   return event && jobEventOf(event, timestamp);

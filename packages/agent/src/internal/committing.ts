@@ -16,14 +16,14 @@ import type { Effect } from "./effect.ts";
 import { getHoldBackTime, holdsSet, mayHaveSignedSet, votesBySet } from "./set-voting.ts";
 import { getShadowWait, isTurn, type JobView, listActivePlaces, transact } from "./view.ts";
 
-/** The vote of the own place while there is none. */
+/** Plans how to get this provider's vote, as long as it has none. */
 export function planAnswer(view: JobView): Effect[] {
   const { job, facts, status, own, now, confirmed } = view;
   const { jobId } = job;
   if (job.vote !== undefined || confirmed === undefined || job.panel === undefined || facts.declined.includes(own))
     return [];
   const seen = listOwnCommitments(view);
-  // A vote of ours is on chain and not in the journal: the journal is older than the vote. Find the answer again.
+  // Our vote is on chain but not in the journal, so the journal is outdated. Recover the answer.
   if (facts.committed.includes(own)) {
     if (status.status !== JobStatus.Committing && status.status !== JobStatus.Revealing) return [];
     const answers = [
@@ -34,7 +34,7 @@ export function planAnswer(view: JobView): Effect[] {
       })),
     ];
     const recall: Effect = { type: "recall-vote", jobId, key: `${jobId}/recall-vote`, answers, seen };
-    // Without the offer there is no key to compute it with.
+    // Without the offer, there is no key to decrypt the package.
     return job.offer === undefined
       ? [recall]
       : [recall, { type: "answer", jobId, key: `${jobId}/answer`, place: own, seen }];
@@ -46,18 +46,17 @@ export function planAnswer(view: JobView): Effect[] {
   if (now >= reportTime(current.startedAt, facts.terms.commitWindow))
     return [{ type: "report", jobId, key: `${jobId}/report`, place: own, seen }];
   if (canDecline(view) && now < declineDeadline(facts, own)) return [];
-  // Without an offer in the journal there is no key, and perhaps another computer that has it: leave it the time.
+  // There is no key without the offer, but another machine may have it. Give that one time to answer.
   if (job.offer === undefined) return [];
   return [{ type: "answer", jobId, key: `${jobId}/answer`, place: own, seen }];
 }
 
 /**
- * From this share of its window on, a place that has no answer reports: late is worse than unknown, and the commitment
- * still has to reach the chain.
+ * When a provider without an answer gives up and reports, in Unix seconds. Being late is worse than reporting, and the
+ * commitment still needs time to reach the chain.
  *
- * @param startedAt Unix s at which the window began.
- * @param commitWindow Seconds.
- * @returns Unix s.
+ * @param startedAt Start of the window, in Unix seconds.
+ * @param commitWindow Its length in seconds.
  */
 export function reportTime(startedAt: number, commitWindow: number): number {
   return startedAt + Math.floor((commitWindow * 3) / 4);
@@ -71,25 +70,22 @@ function listOwnCommitments({ facts, job, own }: JobView): Hex[] {
   return [...placed, ...[carried, shared].filter((found) => found !== undefined), ...signed];
 }
 
-/** Whether the panel is one to decline, and nothing was promised to it yet. */
+/** Whether the panel was rejected and the agent hasn't committed to it yet. */
 export function canDecline(view: JobView): boolean {
   const { job, facts, own } = view;
   if (job.panel?.stays !== false || facts.declined.includes(own) || facts.committed.includes(own)) return false;
-  // A vote is no promise to this panel before it is given out: after a reorganisation it may be older than the panel.
+  // A vote only binds the agent once it's published. After a reorg, it may predate this panel.
   if (job.commitmentPublishedAt !== undefined || job.setCommitmentPublishedAt !== undefined) return false;
   if (mayHaveSignedSet(view)) return false;
   return getActiveWindow(facts, own) !== undefined || roleOfPlace(facts.terms, own) === "spare";
 }
 
-/**
- * Whether the panel was judged, and is not one to decline: a reorganisation can bring another one to a vote that is
- * fixed.
- */
+/** Whether the panel was checked and accepted. A reorg can replace the panel after the vote was recorded. */
 export function isPanelAccepted(view: JobView): boolean {
   return view.job.panel !== undefined && !(canDecline(view) && view.now < declineDeadline(view.facts, view.own));
 }
 
-/** The own commitment, published for a carrier; on chain once none came. */
+/** Publishes this provider's commitment for a carrier, and submits it directly if nobody does. */
 export function planOwnCommitment(view: JobView): Effect[] {
   const { job, facts, status, own, now, terms } = view;
   const { jobId, vote } = job;
@@ -101,17 +97,14 @@ export function planOwnCommitment(view: JobView): Effect[] {
   const effects: Effect[] = [];
   if (job.commitmentPublishedAt === undefined && now >= getHoldBackTime(view))
     effects.push({ type: "publish-commitment", jobId, key: `${jobId}/publish-commitment`, place: own, validUntil });
-  // Revealing does not wait for the commitment of a shadow, so it protects nobody by keeping it back.
+  // The reveal phase doesn't wait for a shadow, so holding back its commitment protects nobody.
   const restraint = roleOfPlace(terms, own) === "shadow" ? 0 : getHoldBackTime(view);
   if (now >= Math.max(getOwnCommitTime(view, vote.at, window), restraint))
     effects.push(...transact(view, "commit", validUntil, { name: "commit", place: own, terms }));
   return effects;
 }
 
-/**
- * When a place stops waiting for a carrier: at half of what remained when its vote was fixed. A shadow doesn't wait,
- * because nobody waits for it; nor does a vote that came late.
- */
+/** When to stop waiting for a carrier: halfway between the vote and the deadline. Shadows and late votes don't wait. */
 function getOwnCommitTime(
   { terms, own }: JobView,
   votedAt: number,
@@ -122,14 +115,14 @@ function getOwnCommitTime(
   return since + Math.floor((deadline - since) / 2);
 }
 
-/** The time that a place has to commit on chain: where a set may come, a shadow has only the first quarter. */
+/** The time to commit on chain. If the job allows set votes, a shadow only has the first quarter. */
 function getCommitWindow(facts: JobFacts, place: number): ReturnType<typeof getActiveWindow> {
   const window = getActiveWindow(facts, place);
   const isShort = roleOfPlace(facts.terms, place) === "shadow" && votesBySet(facts);
   return window === undefined || !isShort ? window : { ...window, deadline: firstQuarter(facts) };
 }
 
-/** The commit window of a place, if its vote is wanted: an unused spare waits, a displaced seat is out. */
+/** A provider's commit window, if its vote is needed. An unused spare or a replaced seat has none. */
 function getActiveWindow(
   facts: JobFacts,
   place: number,
@@ -143,12 +136,12 @@ function getActiveWindow(
   return { startedAt, deadline: startedAt + commitWindow };
 }
 
-/** Commitments of all, in one call, by the place whose turn it is. */
+/** Submits everyone's commitments in one call when it's this provider's turn. */
 export function planCommitmentBatch(view: JobView): Effect[] {
   const { job, facts, status, own, now, terms, confirmed } = view;
   if (confirmed === undefined || status.status !== JobStatus.Committing) return [];
   if (now < getHoldBackTime(view)) return [];
-  // A vacant seat without a spare stays empty: the others have nothing to wait for.
+  // A vacant seat without a spare stays empty, so there is nothing to wait for.
   const isEmpty = (seat: number): boolean => status.sparesLeft.length === 0 && status.vacant.includes(seat);
   const missing = status.occupants.filter((place, seat) => !facts.committed.includes(place) && !isEmpty(seat));
   const available = missing.map((place) => findCommitment(view, place));
@@ -191,8 +184,8 @@ function findCommitment(
 }
 
 /**
- * Whether a mined call of this agent has carried a place's commitment without effect: its agent's authorization has
- * ended, say. Carrying it again would burn gas at that place's will.
+ * Whether this agent already submitted a peer's commitment and the market skipped it, for example because its
+ * authorization ended. Retrying would let that peer burn our gas.
  */
 function wasSkipped({ job }: JobView, place: number): boolean {
   const last = job.transactions["carry-commitments"];
@@ -204,7 +197,7 @@ function listActiveSeats({ status, facts }: JobView): readonly number[] {
   return status.occupants.filter((place) => !facts.declined.includes(place));
 }
 
-/** Spares for vacant seats. */
+/** Promotes spares to vacant seats. */
 export function planPromotion(view: JobView): Effect[] {
   const { facts, status, now, terms, confirmed } = view;
   if (confirmed === undefined || confirmed.status.status !== JobStatus.Committing) return [];
@@ -219,7 +212,7 @@ export function planPromotion(view: JobView): Effect[] {
         : (status.deadlines[seat] as number),
     ),
   );
-  // The set gives promoted spares their place back.
+  // A set would undo the promotion.
   if (holdsSet(view) || !isTurn(view, "promotion", listActivePlaces(view), since)) return [];
   return transact(view, "promote", deadline, { name: "promote", terms });
 }

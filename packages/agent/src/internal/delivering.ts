@@ -3,7 +3,7 @@ import type { Effect } from "./effect.ts";
 import type { JobState } from "./state.ts";
 import type { JobView } from "./view.ts";
 
-/** Delivery, keys, end. */
+/** Plans the last steps of a job: deliver the result, delete the keys, close it. */
 export function planDelivery(view: JobView): Effect[] {
   const { job, final, own, now, settings } = view;
   const { jobId } = job;
@@ -37,10 +37,10 @@ export function planDelivery(view: JobView): Effect[] {
   return effects;
 }
 
-/** Least time between two uploads of one result: a requester may ask as often as it likes. */
+/** Minimum time between two uploads of a result, however often the requester asks. */
 export const REDELIVERY_PAUSE_SECONDS = 10;
 
-/** A result leaves only when `q` equal computed openings of weighted seats, with its own equal to them, are final. */
+/** A result is only delivered once a quorum of matching computed reveals, including this provider's, is final. */
 function mayDeliver({ job, final, own }: JobView): boolean {
   if (final === undefined || job.vote === undefined || job.vote.outcome === Outcome.Report) return false;
   const { facts, status } = final;
@@ -55,7 +55,7 @@ function mayDeliver({ job, final, own }: JobView): boolean {
   return equal.length >= facts.terms.quorum;
 }
 
-/** A job is not closed before its last transaction ended: the journal tells what each of them cost. */
+/** A job stays open until its last transaction ends, so that the journal records every cost. */
 function isSending({ transactions }: JobState): boolean {
   return Object.values(transactions).some(({ state }) => state === "pending");
 }

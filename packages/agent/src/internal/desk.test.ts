@@ -73,8 +73,8 @@ function desk(judge: (request: Request) => RequestJudgement, ending: () => reado
 const takes: RequestJudgement = { takes: true, price: 1n, roles: 1, expiry: 1500, reasons: [] };
 const refuses = (code: string): RequestJudgement => ({ takes: false, reasons: [{ code, message: "" }] });
 
-describe("the offer desk", () => {
-  it("offers once for a request, however often and by whatever way it comes", async () => {
+describe("the request queue", () => {
+  it("offers once per request, however often and from wherever it arrives", async () => {
     const { add: see, addAnnounced: seeAnnounced, offered, close } = desk(() => takes);
     for (let count = 0; count < 3; count++) see(request(), requirements);
     seeAnnounced(request());
@@ -84,7 +84,7 @@ describe("the offer desk", () => {
     assert.deepEqual(offered, [jobIdOf(request(), testDomain)]);
   });
 
-  it("takes an announced request when some message brought its requirements, before or after", async () => {
+  it("accepts an announced request whose requirements arrive before or after it", async () => {
     for (const order of ["before", "after"]) {
       const {
         add: see,
@@ -101,7 +101,7 @@ describe("the offer desk", () => {
     }
   });
 
-  it("takes an announced request when only its document came, from whomever, before or after", async () => {
+  it("accepts an announced request when anyone sends just its requirements document", async () => {
     for (const order of ["before", "after"]) {
       const { addAnnounced: seeAnnounced, addRequirements: seeRequirements, offered, close } = desk(() => takes);
       if (order === "before") seeRequirements(requirements);
@@ -114,7 +114,7 @@ describe("the offer desk", () => {
     }
   });
 
-  it("knows the newest request of each requester, and takes no renewed offer for one", async () => {
+  it("tracks each requester's newest request, and doesn't count a renewed offer as one", async () => {
     const [first, last] = [request({ nonce: 1n }), request({ nonce: 2n })];
     const {
       add: see,
@@ -134,7 +134,7 @@ describe("the offer desk", () => {
     assert.deepEqual(new Set(newest), new Set([jobIdOf(last, testDomain)]));
   });
 
-  it("looks again at what may pass, and never again at what will not", async () => {
+  it("reconsiders temporary rejections, but never permanent ones", async () => {
     let verdict = refuses("FINALITY_STANDS_STILL");
     const subject = desk((seen) => (seen.nonce === 1n ? verdict : refuses("TOKEN_NOT_ACCEPTED")));
     subject.add(request({ nonce: 1n }), requirements);
@@ -155,7 +155,7 @@ describe("the offer desk", () => {
     );
   });
 
-  it("offers again before an offer ends, without being asked", async () => {
+  it("renews an offer before it expires", async () => {
     let ending: readonly Request[] = [];
     const subject = desk(
       () => takes,
@@ -175,7 +175,7 @@ describe("the offer desk", () => {
     assert.deepEqual(new Set(subject.offered), new Set([jobIdOf(request(), testDomain)]));
   });
 
-  it("refuses without asking anybody what no chain would open or what carries another document", async () => {
+  it("rejects an invalid request or mismatched requirements without any lookup", async () => {
     const subject = desk(() => takes);
     const signal = new AbortController().signal;
     const other = { ...requirements, limits: { ...requirements.limits, fuel: 1 } };
@@ -188,7 +188,7 @@ describe("the offer desk", () => {
   });
 });
 
-describe("a message of a peer", () => {
+describe("checkPeerMessage", () => {
   const agent = privateKeyToAccount(generatePrivateKey());
   const world = new World();
   world.mine([world.opened()]);
@@ -211,7 +211,7 @@ describe("a message of a peer", () => {
     return { kind: "commitment", body: { provider, place, commitment, signature } };
   };
 
-  it("is a commitment only by the place's provider or an agent it authorized", async () => {
+  it("accepts a commitment only from the seat's provider or its authorized agent", async () => {
     const envelope = await commitmentBy(1);
     assert.equal(typeOf(await check(envelope)), "peer-commitment");
     const elsewhere = await commitmentBy(1, hashTerms({ ...world.terms, places: world.terms.places.toReversed() }));
@@ -236,7 +236,7 @@ describe("a message of a peer", () => {
     );
   });
 
-  it("is an opening only when it opens the commitment on chain", async () => {
+  it("accepts a reveal only if it matches the on-chain commitment", async () => {
     const opening = world.openingOf(1);
     assert.equal(await check({ kind: "opening", body: { opening } }), "later", "nothing is committed yet");
     world.mine([world.committed(1)]);
@@ -246,7 +246,7 @@ describe("a message of a peer", () => {
     assert.equal(await check({ kind: "opening", body: { opening: { ...opening, place: 9 } } }), undefined);
   });
 
-  it("is a commitment for a set only when the place's provider or its agent sent it, where the request allows sets", async () => {
+  it("accepts a set commitment only from the seat's provider or agent, and only if the request allows sets", async () => {
     const flagged = new World({ flags: Flag.SetVotes });
     flagged.mine([flagged.opened()]);
     const facts = flagged.factsAt();
@@ -267,7 +267,7 @@ describe("a message of a peer", () => {
     assert.equal(await at(provider, 0, { ...facts, request: { ...facts.request, flags: 0 } }), undefined);
   });
 
-  it("is a signature over a set only by a member that cannot take it back, also at the confirmed block", async () => {
+  it("accepts a set signature only from a member that is also authorized at the confirmed block", async () => {
     const flagged = new World({ flags: Flag.SetVotes, shadows: 1 });
     flagged.mine([flagged.opened()]);
     const facts = flagged.factsAt();
@@ -307,7 +307,7 @@ describe("a message of a peer", () => {
     assert.equal(await at(broken, until(end), 5), undefined);
   });
 
-  it("is an opening when it opens the set that this agent signed", async () => {
+  it("accepts a reveal that matches the set that this agent signed", async () => {
     const fresh = new World();
     fresh.mine([fresh.opened()]);
     const facts = fresh.factsAt();
@@ -319,7 +319,7 @@ describe("a message of a peer", () => {
     assert.equal(await against(fresh.setOf([0, 2])), "later");
   });
 
-  it("asks for a result only when the requester sent it", async () => {
+  it("accepts a redelivery request only from the requester", async () => {
     const envelope = { kind: "redelivery", sender: world.request.requester, createdAt: 5, body: { reason: "lost" } };
     assert.deepEqual(await check(envelope), { type: "redelivery-asked", jobId: world.jobId, askedAt: 5 });
     assert.equal(await check({ ...envelope, sender: testAddress(77) }), undefined);
@@ -327,7 +327,7 @@ describe("a message of a peer", () => {
 });
 
 describe("the store", () => {
-  it("gives back entries as they were, and only those of open jobs at the start", () => {
+  it("returns entries unchanged, and loads only open jobs at startup", () => {
     const store = createAgentStore(memoryDb());
     const world = new World();
     const offered = world.offerFixed();
@@ -341,7 +341,7 @@ describe("the store", () => {
     assert.equal(store.has(testHash(2)), false);
   });
 
-  it("keeps the first seed of a job and forgets it when told", () => {
+  it("keeps a job's first seed until it's deleted", () => {
     const store = createAgentStore(memoryDb());
     const [first, second] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
     store.saveSeed(testHash(1), first);
@@ -351,7 +351,7 @@ describe("the store", () => {
     assert.equal(store.getSeed(testHash(1)), undefined);
   });
 
-  it("writes nothing of several things when one of them fails", () => {
+  it("rolls back all writes if one fails", () => {
     const store = createAgentStore(memoryDb());
     assert.throws(() =>
       store.transaction(() => {
@@ -363,8 +363,8 @@ describe("the store", () => {
   });
 });
 
-describe("the key of an offer", () => {
-  it("needs secret, seed and job, and follows from them", () => {
+describe("an offer's key", () => {
+  it("is derived from the secret, the seed and the job, and depends on each", () => {
     const bytes = (value: number): Uint8Array => new Uint8Array(32).fill(value);
     const key = getOfferKeyPair(bytes(1), bytes(2), testHash(3)).publicKey;
     assert.equal(getOfferKeyPair(bytes(1), bytes(2), testHash(3)).publicKey, key);
@@ -419,7 +419,7 @@ describe("an explanation", () => {
     }
   });
 
-  it("says why nothing came of an offer", () => {
+  it("says why an offer led to no job", () => {
     const world = new World();
     const entries: JournalEntry[] = [
       world.offerFixed(),

@@ -15,7 +15,7 @@ const { token, bond, carrierFee } = world.request;
 const price = world.places[1]?.price as bigint;
 const nothing = { settlementFees: 0n, lost: 0n, onHold: 0n };
 
-/** The same job under another id, settled at another time and with other words of the contract. */
+/** The same job with another ID, settlement time and settlement result. */
 function job(number: number, ms: number, changes: Record<string, unknown> = {}): readonly JournalEntry[] {
   return entries.map((entry) => {
     const moved = { ...entry, jobId: testHash(number), at: ms / 1_000 } as JournalEntry;
@@ -25,7 +25,7 @@ function job(number: number, ms: number, changes: Record<string, unknown> = {}):
   });
 }
 
-test("earnings are summed by the weeks in which jobs were settled, and gas by those in which it was paid", () => {
+test("groups earnings by settlement week, and gas by payment week", () => {
   const gas = [
     { at: MONDAY - 1, wei: 5n },
     { at: MONDAY, wei: 7n },
@@ -39,7 +39,7 @@ test("earnings are summed by the weeks in which jobs were settled, and gas by th
   ]);
 });
 
-test("bonds that are lost or on hold, and fees for settling, have columns of their own", () => {
+test("lists lost bonds, bonds on hold and settlement fees separately", () => {
   const agent = testAddress(77);
   const results = (verdict: number): Record<string, unknown> => ({
     results: world.places.map(() => ({ verdict, paid: 0n })),
@@ -48,7 +48,7 @@ test("bonds that are lost or on hold, and fees for settling, have columns of the
     [
       ...job(1, MONDAY, { ...results(Verdict.Late), burnt: bond }),
       ...job(2, MONDAY, results(Verdict.Fault)),
-      // Nobody answered: the bonds came back.
+      // Nobody answered, so the bonds were returned.
       ...job(3, MONDAY, results(Verdict.Late)),
       ...job(4, MONDAY, { carrier: agent }),
     ],
@@ -60,7 +60,7 @@ test("bonds that are lost or on hold, and fees for settling, have columns of the
   ]);
 });
 
-test("what the chain took back isn't earned", () => {
+test("doesn't count a settlement that was reorged out", () => {
   const settled = job(1, MONDAY);
   const head = world.blocks.at(-1)?.number ?? 0;
   const back = { kind: "chain-rolled-back", jobId: testHash(1), at: MONDAY / 1_000, toBlock: head - 1 } as const;

@@ -3,26 +3,26 @@ import type { GasCost } from "@quorate/service";
 import type { ChainFact, JournalEntry } from "./journal-entry.ts";
 import { findPlace } from "./state.ts";
 
-/** What a week's settled jobs brought in one token, base units. */
+/** A week's income from settled jobs in one token, in base units. */
 export type TokenEarnings = {
   readonly token: Address;
   readonly jobs: number;
-  /** Paid for answers and for standing by. */
+  /** Payment for answers and for standing by. */
   readonly paid: bigint;
   /** Fees for settling jobs. */
   readonly settlementFees: bigint;
   /** Bonds that were lost. */
   readonly lost: bigint;
-  /** Bonds on hold; they come back after good work. */
+  /** Quarantined bonds, which are returned after probation. */
   readonly onHold: bigint;
 };
 
-/** A week of a provider, from Monday on, UTC. */
+/** A provider's earnings in one week, starting on Monday in UTC. */
 export type EarningsOfWeek = {
-  /** Its Monday, `2026-12-21`. */
+  /** The Monday, such as `2026-12-21`. */
   readonly week: string;
   readonly tokens: readonly TokenEarnings[];
-  /** What its transactions cost, wei. */
+  /** Transaction costs in wei. */
   readonly gas: bigint;
 };
 
@@ -32,12 +32,9 @@ const DAY_MS = 86_400_000;
 export const earningSteps = ["chain-fact/JobOpened", "chain-fact/JobSettled", "chain-rolled-back"] as const;
 
 /**
- * What a provider earned and paid, by week.
+ * Sums a provider's income and costs by week, oldest first. Weeks without a job or a transaction are omitted.
  *
- * @param entries Of the journal, of {@link earningSteps}, in order.
- * @param costs Of its transactions.
- * @param accounts The provider, and the agent that works for it.
- * @returns Oldest week first; weeks without a job or a transaction are left out.
+ * @param entries The journal's {@link earningSteps}, in order.
  */
 export function sumEarnings(
   entries: Iterable<JournalEntry>,
@@ -47,7 +44,7 @@ export function sumEarnings(
   const weeks = new Map<string, { readonly tokens: Map<Address, TokenEarnings>; gas: bigint }>();
   const weekAt = (ms: number): { readonly tokens: Map<Address, TokenEarnings>; gas: bigint } => {
     const day = Math.floor(ms / DAY_MS);
-    // The first of January 1970 was a Thursday.
+    // January 1, 1970 was a Thursday.
     const week = new Date((day - ((day + 3) % 7)) * DAY_MS).toISOString().slice(0, 10);
     const known = weeks.get(week) ?? { tokens: new Map(), gas: 0n };
     weeks.set(week, known);
@@ -71,13 +68,13 @@ type NamedEvent<Name extends ChainFact["event"]["eventName"]> = Extract<
 >;
 
 type SettledJob = {
-  /** Chain time, unix s. */
+  /** Chain time in Unix seconds. */
   readonly at: number;
   readonly opened: NamedEvent<"JobOpened">["args"];
   readonly settled: NamedEvent<"JobSettled">["args"];
 };
 
-/** Jobs that are settled on today's chain: what a reorganisation took back doesn't count. */
+/** Lists the jobs that are settled on the canonical chain, ignoring reorged settlements. */
 function listSettledJobs(entries: Iterable<JournalEntry>): readonly SettledJob[] {
   type Known = { readonly at: number; readonly fact: ChainFact };
   const jobs = new Map<Hex, readonly Known[]>();

@@ -3,15 +3,15 @@ import { isQuorateError, type Logger, pause } from "@quorate/core";
 /** An effect as the runner sees it. */
 export type KeyedEffect = { readonly key: string; readonly type: string; readonly jobId: string };
 
-/** Runs what the state wants: each key once at a time, again after a failure, no longer than it is wanted. */
+/** Runs the effects that the state calls for: one per key at a time, with retries, until they're no longer wanted. */
 export type EffectRunner<E extends KeyedEffect> = {
-  /** The complete list of what is wanted now. */
+  /** Replaces the full list of wanted effects. */
   want(effects: readonly E[]): void;
-  /** Effects that run or wait to be tried again. */
+  /** Effects that are running or waiting for a retry. */
   active(): readonly { readonly key: string; readonly type: string; readonly failures: number }[];
-  /** Failures since the start, by code. */
+  /** Failures since startup, by error code. */
   failures(): ReadonlyMap<string, number>;
-  /** Resolves when everything that ran when the signal was aborted has ended. */
+  /** Resolves after an abort, once all running effects have ended. */
   idle(): Promise<void>;
 };
 
@@ -21,9 +21,8 @@ const MAX_BACKOFF_MS = 30_000;
 type Running<E> = { effect: E; failures: number; readonly stop: AbortController; done: Promise<void> };
 
 /**
- * @param execute Does one effect. Returning means that it is done or that its completion is journaled; throwing means
- *   that it is tried again while it is wanted.
- * @param signal Ends everything.
+ * Creates an {@link EffectRunner}. `execute` returns once an effect is done or its completion is journaled. If it
+ * throws, it's retried for as long as the effect is wanted.
  */
 export function createEffectRunner<E extends KeyedEffect>(input: {
   readonly execute: (effect: E, signal: AbortSignal) => Promise<void>;
@@ -60,11 +59,11 @@ export function createEffectRunner<E extends KeyedEffect>(input: {
         }
       }
     } catch (error) {
-      // The pause was cut short because nobody wants the effect any more.
+      // The backoff was aborted because the effect is no longer wanted.
       if (!stop.signal.aborted) throw error;
     } finally {
       running.delete(key);
-      // Wanted again in the meantime, or still: whatever it did not journal is done once more.
+      // The effect is still or again wanted, so whatever it didn't journal runs again.
       const again = wanted.get(key);
       if (again !== undefined && stop.signal.aborted && !signal.aborted) start(again);
     }

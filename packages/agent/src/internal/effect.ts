@@ -2,29 +2,29 @@ import type { CarriedCommitment, Hex, Opening, PlacedCommitment, Terms } from "@
 import type { CloseReason, TransactionDuty } from "./journal-entry.ts";
 import type { Answer } from "./vote-guard.ts";
 
-/** Something that the state wants done outside. */
+/** A side effect that the state calls for. */
 export type Effect =
-  /** Sign the offer that was fixed and publish it. */
+  /** Sign and publish the recorded offer. */
   | EffectOf<"publish-offer", { readonly validUntil: number }>
-  /** Judge the panel of an opened job. */
+  /** Check the panel of an opened job. */
   | EffectOf<"judge-panel", { readonly place: number }>
-  /** Read the job's messages from relays for as long as this is wanted. */
+  /** Subscribe to the job's messages on relays. */
   | EffectOf<"follow-messages">
   /** Get a computed answer; any failure becomes a report. */
   | EffectOf<"answer", { readonly place: number; readonly seen: readonly Hex[] }>
-  /** A vote of this provider is out and not in the journal: it is looked for among the answers that are known. */
+  /** This provider has published a vote that the journal lacks. Match it against the known answers. */
   | EffectOf<"recall-vote", { readonly answers: readonly Answer[]; readonly seen: readonly Hex[] }>
-  /** Time is nearly up without an answer: report. */
+  /** Time is nearly up and there is no answer, so vote with a report. */
   | EffectOf<"report", { readonly place: number; readonly seen: readonly Hex[] }>
   /** Sign the commitment and publish it. */
   | EffectOf<"publish-commitment", { readonly place: number; readonly validUntil: number }>
-  /** Publish the bare commitment, for a set. */
+  /** Publish the unsigned commitment for a set. */
   | EffectOf<"publish-set-commitment", { readonly place: number; readonly validUntil: number }>
-  /** Make a set the one that this agent votes by. */
+  /** Record the set that this agent votes with. */
   | EffectOf<"fix-set", { readonly commitments: readonly Hex[] }>
-  /** Sign the set that was fixed and publish the signature. */
+  /** Sign the recorded set and publish the signature. */
   | EffectOf<"publish-set-signature", { readonly place: number; readonly validUntil: number }>
-  /** Hand a call to the outbox. */
+  /** Queue a call in the outbox. */
   | EffectOf<
       "transact",
       {
@@ -34,16 +34,16 @@ export type Effect =
         readonly call: MarketCall;
       }
     >
-  /** Wait for the end of a call that the outbox has. */
+  /** Wait for a queued call to end. */
   | EffectOf<
       "watch-transaction",
       { readonly duty: TransactionDuty; readonly attempt: number; readonly transactionKey: string }
     >
-  /** Take back a call that somebody else made needless, unless it is signed. */
+  /** Drop a call that someone else made redundant, unless it's already signed. */
   | EffectOf<"drop-transaction", { readonly transactionKey: string }>
-  /** Publish the opening: revealing is final, or all members have signed the set. */
+  /** Publish the reveal, once the reveal phase is final or all members have signed the set. */
   | EffectOf<"publish-opening", { readonly place: number; readonly validUntil: number }>
-  /** Seal the result to the requester, upload it and name it. */
+  /** Encrypt the result for the requester, upload it and announce it. */
   | EffectOf<"deliver", { readonly place: number; readonly askedAt?: number }>
   /** Delete the seed of the offer's key. */
   | EffectOf<"delete-keys">
@@ -53,11 +53,11 @@ export type Effect =
 type EffectOf<Type extends string, Body = object> = Body & {
   readonly type: Type;
   readonly jobId: Hex;
-  /** Equal keys are one effect: it runs once at a time and again until the journal says that it is done. */
+  /** Identifies the effect. It runs once at a time, and is retried until the journal records it as done. */
   readonly key: string;
 };
 
-/** A call to the market. Own signatures, openings and salts are added where it is built; nobody else has them. */
+/** A call to the market. The agent's own signatures, reveals and salts are only added when the call is encoded. */
 export type MarketCall = { readonly terms: Terms } & (
   | { readonly name: "decline"; readonly place: number }
   | { readonly name: "commit"; readonly place: number }
@@ -72,14 +72,14 @@ export type MarketCall = { readonly terms: Terms } & (
   | {
       readonly name: "revealSet";
       readonly landed: readonly PlacedCommitment[];
-      /** By place, zero for no member. */
+      /** Indexed by place, with zero for non-members. */
       readonly commitments: readonly Hex[];
-      /** Of other members. */
+      /** The other members' reveals. */
       readonly openings: readonly Opening[];
-      /** Of all other members. */
+      /** The signatures of all other members. */
       readonly signatures: readonly { readonly place: number; readonly signature: Hex }[];
       readonly ownPlace: number;
-      /** Whether the own opening was shown already. */
+      /** Whether this provider's reveal is already published. */
       readonly opensOwn: boolean;
     }
   | { readonly name: "settle" }

@@ -22,19 +22,13 @@ import {
 } from "./state.ts";
 import { type JobView, transact } from "./view.ts";
 
-/** A message changes one job. What the others want stays the same until the next block. */
+/** A message changes only one job, so the others' effects stay valid until the next block. */
 const cache = new WeakMap<
   JobState,
   { readonly horizons: Horizons; readonly settings: ReducerSettings; readonly effects: readonly Effect[] }
 >();
 
-/**
- * Everything that a state wants done.
- *
- * @param state The agent's state.
- * @param settings Provider, market, carrying, retention.
- * @returns Effects with distinct keys.
- */
+/** Lists every effect that a state calls for. Their keys are unique. */
 export function wantedEffects(state: AgentState, settings: ReducerSettings): readonly Effect[] {
   const { horizons } = state;
   if (horizons === undefined) return [];
@@ -107,10 +101,10 @@ function at(job: JobState, block: Horizons["final"]): JobView["final"] {
 }
 
 /**
- * The newest horizon that shows the end of committing, of those that are good enough by now. Who never opens loses its
- * bond for certain, and who opens too early may be copied: so an opening waits for finality during half of the reveal
- * window, then for the depth alone, and in the last quarter for confirmations. It never leaves while an endpoint shows
- * another chain as final.
+ * Picks the newest block that shows the end of the commit phase and is safe enough by now. Never revealing loses the
+ * bond for certain, while revealing too early lets others copy the vote. So the agent waits for finality in the first
+ * half of the reveal window, then only for depth, and in the last quarter only for confirmations. It never reveals
+ * while an endpoint reports a different chain as final.
  */
 function pickRevealHorizon(
   job: JobState,
@@ -129,10 +123,10 @@ function isAfterCommitting({ status }: StatusView): boolean {
   return status !== JobStatus.None && status !== JobStatus.Committing;
 }
 
-/** An offer that nobody opened yet. */
+/** Plans an offer whose job hasn't been opened yet. */
 function planOffer(job: JobState, horizons: Horizons): Effect[] {
   const { jobId, offer } = job;
-  // Rolled back and unknown before: nothing to do, and nothing to close until it is final that it is gone.
+  // The job was rolled back and we never offered for it. Wait until that is final before closing it.
   const expiry = offer?.expiry ?? 0;
   if (horizons.final !== undefined && horizons.final.timestamp >= expiry)
     return [{ type: "close", jobId, key: `${jobId}/close`, why: "offer-expired" }];
@@ -140,7 +134,7 @@ function planOffer(job: JobState, horizons: Horizons): Effect[] {
   return [{ type: "publish-offer", jobId, key: `${jobId}/publish-offer/${expiry}`, validUntil: expiry }];
 }
 
-/** Calls that wait behind others in the outbox for nothing: what they were for is done, or its time is over. */
+/** Drops queued calls that have expired or whose purpose is already achieved. */
 function planDrops({ job, own, confirmed }: JobView): Effect[] {
   if (confirmed === undefined) return [];
   const { facts, status } = confirmed;
@@ -166,7 +160,7 @@ function planDrops({ job, own, confirmed }: JobView): Effect[] {
     }));
 }
 
-/** From the opening on: messages, panel, decline. */
+/** Plans an opened job's messages, panel check and decline. */
 function planOpenedJob(view: JobView): Effect[] {
   const { job, facts, status, own, now, confirmed } = view;
   const { jobId } = job;

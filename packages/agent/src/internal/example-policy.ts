@@ -2,14 +2,14 @@ import type { Address } from "@quorate/core";
 import { policySchema } from "./policy.ts";
 
 /**
- * The text of a policy file to begin with: every section with its default, priced in one token, serving one requester.
+ * Generates a starter policy file with every section at its default and prices in one token. It's JSON for
+ * `policySchema`, meant to be edited by hand. See docs/operate/agent-policy.md.
  *
- * @param input Token with its decimals; the requester served, or nobody in particular with `any`.
- * @returns JSON, to be read by `policySchema` and edited by a person; see docs/operate/agent-policy.md.
+ * @param input The token and its decimals, and the requesters to serve, or `any`.
  */
 export function examplePolicy(input: {
   readonly token: Address;
-  /** Decimals of the token: a place costs a tenth of a whole token, a bond is at most ten. */
+  /** The token's decimals. A seat costs 0.1 tokens, and the maximum bond is 10. */
   readonly decimals: number;
   readonly requesters?: readonly Address[];
 }): string {

@@ -12,15 +12,15 @@ import type { ChainFact, JournalEntry, TransactionDuty } from "./journal-entry.t
 import { applyMessage } from "./reduce.ts";
 import { type AgentState, emptyState, findPlace, getJobFacts, type JobState } from "./state.ts";
 
-/** Writes an amount of the job's token. */
+/** Formats an amount of the job's token. */
 type Format = (amount: bigint) => string;
 
-/** The story of a job in plain words. */
+/** A job's history in plain words. */
 export type Explanation = {
   readonly jobId: string;
-  /** Token of all its amounts; absent when the journal no longer has the offer. */
+  /** The token of all amounts. Absent if the journal no longer has the offer. */
   readonly token?: Address;
-  /** One sentence: how it ended for this provider, or where it stands. */
+  /** One sentence on how the job ended for this provider, or its current state. */
   readonly summary: string;
   /** What happened, in order. */
   readonly lines: readonly { readonly at: number; readonly text: string }[];
@@ -57,9 +57,7 @@ const outcomeLabels: Readonly<Record<number, string>> = {
   [Outcome.Report]: "a report",
 };
 
-/**
- * The contract also accepts a failure or a report that providers agree on, and nobody should take that for a result.
- */
+/** Providers can also agree on a failure or a report, which must not be mistaken for a result. */
 const endingLabels: Readonly<Record<number, string>> = {
   [Outcome.Ok]: "The job is accepted",
   [Outcome.Failed]: "The job has no result: providers agreed that the program failed",
@@ -67,10 +65,10 @@ const endingLabels: Readonly<Record<number, string>> = {
 };
 
 /**
- * Tells what happened in a job and why it was paid or not.
+ * Explains what happened in a job, and why it was or wasn't paid.
  *
  * @param entries The job's journal, in order.
- * @param format How amounts are written; in base units unless told.
+ * @param format Formats amounts. Base units by default.
  */
 export function explainJob(
   provider: Address,

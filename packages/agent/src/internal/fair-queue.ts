@@ -1,8 +1,8 @@
-/** Things by owner. Each owner has its turn, however many things another one brings. */
+/** A round-robin queue, in which no owner can starve the others. */
 export type FairQueue<Key, Item> = {
   readonly size: number;
   has(key: Key): boolean;
-  /** Adds an item. When there is no room, the newest one of whoever has the most goes, which may be this one. */
+  /** Adds an item. A full queue drops the newest item of the owner with the most, which may be this one. */
   add(owner: string, key: Key, item: Item): void;
   /** Takes the oldest item of the owner whose turn it is. */
   next(): readonly [Key, Item] | undefined;
@@ -12,7 +12,7 @@ export type FairQueue<Key, Item> = {
  * @param max Items that it holds.
  */
 export function createFairQueue<Key, Item>(max: number): FairQueue<Key, Item> {
-  /** In the order of turns. */
+  /** In round-robin order. */
   const owners = new Map<string, Map<Key, Item>>();
   const keys = new Set<Key>();
 

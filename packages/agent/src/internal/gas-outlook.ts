@@ -5,28 +5,21 @@ import { formatEther } from "viem";
 import type { ChainReader } from "./chain-reader.ts";
 import type { Policy } from "./policy.ts";
 
-/** Time between two looks at what is left for gas, milliseconds. */
+/** Interval between checks of the gas balance. */
 const POLL_MS = 3_600_000;
 
 /**
- * What an agent needs for a day: what the last one took, and a job at least, at today's price of gas.
+ * Estimates a day's gas cost in wei at the current price: the previous day's usage, but at least one job.
  *
- * @param policy Gas of a job.
- * @param gasOfDay Gas that the last day took.
- * @param gasPrice Wei.
- * @returns Wei.
+ * @param gasOfDay Gas used in the last day.
+ * @param gasPrice In wei.
  */
 export function estimateDailyGasCost({ gas }: Pick<Policy, "gas">, gasOfDay: bigint, gasPrice: bigint): bigint {
   const perJob = BigInt(gas.perJob);
   return (gasOfDay > perJob ? gasOfDay : perJob) * gasPrice;
 }
 
-/**
- * Warns before the account that pays for gas runs dry, until aborted.
- *
- * @param ports Chain, the outbox's database, the account, policy, clock, logger.
- * @param signal Ends it.
- */
+/** Warns before the gas account runs out of funds. Runs until aborted. */
 export async function watchGas(
   ports: {
     readonly reader: Pick<ChainReader, "gasBalance" | "gasPrice">;

@@ -3,51 +3,44 @@ import type { Clock, Hex, Logger } from "@quorate/core";
 import type { Policy } from "./policy.ts";
 import type { BlockRef, Horizons } from "./state.ts";
 
-/** A delivered block. */
+/** A block that the follower delivered. */
 export type DeliveredBlock = BlockRef & { readonly hash: Hex };
 
-/** Keeps the horizons from the follower's blocks and the endpoints' answers. */
+/** Tracks the confirmed, deep and final blocks, from the follower's blocks and the endpoints' responses. */
 export type HorizonTracker = {
-  /** Takes blocks that the follower delivered, after a rollback if there was one. */
+  /** Adds blocks from the follower, after applying any rollback. */
   deliver(blocks: readonly DeliveredBlock[], rollbackTo?: number): void;
-  /** The present horizons, or undefined before the first block. */
+  /** The current horizons, or undefined before the first block. */
   current(): Horizons | undefined;
   /**
-   * Asks one endpoint how far the chain is final. Each has its own pace: one that is silent holds nobody up.
+   * Polls one endpoint for its final block. Each is polled separately, so a silent one blocks nothing.
    *
-   * @returns True when the final horizon moved.
-   * @throws What the endpoint failed with, or a `TimeoutError`.
+   * @returns True if the final horizon advanced.
+   * @throws The endpoint's error, or a `TimeoutError`.
    */
   poll(source: BlockSource, signal: AbortSignal): Promise<boolean>;
-  /** Whether finality was late when it was last asked for. */
+  /** Whether finality was lagging at the last poll. */
   isLate(): boolean;
-  /** Why finality stands still, for people; undefined while it follows the chain. */
+  /** A readable reason if finality has stalled. */
   getStallReason(): string | undefined;
-  /** Local time at which the newest block arrived, milliseconds since the epoch; for health only. */
+  /** When the newest block arrived, in local milliseconds since the epoch. Only for health checks. */
   lastBlockAt(): number | undefined;
 };
 
-/** Blocks kept: more than the deepest finality of the policy. */
+/** Exceeds the deepest finality that a policy can require. */
 const MAX_BLOCKS = 8192;
-/** Longest wait for one answer about finality, milliseconds. */
 const REQUEST_TIMEOUT_MS = 10_000;
 /**
- * Seconds of the chain that finality may be behind the policy's depth. Chains that finalize do it for many blocks at
- * once, some rarely.
+ * How far finality may lag behind the policy's depth, in chain time. Some chains finalize rarely, many blocks at once.
  */
 const MAX_LAG_S = { depth: 60, finalized: 3_600 } as const;
-/**
- * Answers, or failures, in a row after which finality that is behind stands still: after a pause it needs some to catch
- * up.
- */
+/** Consecutive late or failed polls before finality counts as stalled. It needs a few to catch up after a pause. */
 const MAX_LATE_POLLS = 10;
 
-/**
- * @param input Policy, chain id, blocks delivered before the start.
- */
+/** Creates a {@link HorizonTracker}, starting from the blocks that were delivered before startup. */
 export function createHorizonTracker(input: {
   readonly policy: Pick<Policy, "confirmations" | "finality">;
-  /** EIP-155 chain id that endpoints must serve. */
+  /** The EIP-155 chain ID that endpoints must serve. */
   readonly chainId: number;
   readonly delivered: readonly DeliveredBlock[];
   readonly clock: Clock;
@@ -58,18 +51,18 @@ export function createHorizonTracker(input: {
   let ring: DeliveredBlock[] = input.delivered.slice(-MAX_BLOCKS);
   let final: DeliveredBlock | undefined;
   let arrivedAt: number | undefined;
-  /** Newest block that each endpoint showed as final. */
+  /** The newest final block reported by each endpoint. */
   const shown = new Map<BlockSource, { readonly number: number; readonly hash: Hex }>();
-  /** Time of the block that each endpoint calls finalized. The follower may have left it out, or begun above it. */
+  /** The time of each endpoint's finalized block. The follower may have skipped that block or started above it. */
   const finalizedAt = new Map<BlockSource, number>();
-  /** What each endpoint last answered, and under which head. */
+  /** Each endpoint's last response, and the head at that time. */
   const answers = new Map<BlockSource, { readonly head: Hex; readonly found: DeliveredBlock }>();
-  /** Questions in a row that ended with finality behind. */
+  /** Consecutive polls in which finality was lagging. */
   let overdue = 0;
 
-  /** The newest delivered block up to a number: blocks without events may be left out. */
+  /** The newest delivered block at or below a number. Blocks without events may have been skipped. */
   const upTo = (number: number): DeliveredBlock | undefined => {
-    // Most questions are about the newest ones.
+    // Most lookups are for recent blocks.
     for (let index = ring.length - 1; index >= 0; index -= 1) {
       const block = ring[index] as DeliveredBlock;
       if (block.number <= number) return block;
@@ -82,7 +75,7 @@ export function createHorizonTracker(input: {
   };
   const headNumber = (): number => ring.at(-1)?.number ?? -1;
   const deepest = (): DeliveredBlock | undefined => upTo(headNumber() - depth);
-  /** Endpoints that show a block as final in whose place the follower has another one. */
+  /** Endpoints whose final block conflicts with the follower's chain. */
   const contradicting = (): string[] =>
     [...shown].flatMap(([{ name }, { number, hash }]) =>
       (byNumber(number)?.hash ?? hash) === hash ? [] : [`${name} has another block ${number}`],
@@ -94,7 +87,7 @@ export function createHorizonTracker(input: {
     return deep !== undefined && deep.timestamp - Math.max(final?.timestamp ?? 0, told) > MAX_LAG_S[mode];
   };
 
-  /** Highest block that an endpoint shows as final, at most the newest that the follower has delivered by then. */
+  /** Reads an endpoint's highest final block, capped at the follower's head. */
   const readFinalBlock = async (
     source: BlockSource,
     signal: AbortSignal,
@@ -102,10 +95,10 @@ export function createHorizonTracker(input: {
     const newest = mode === "finalized" ? await source.finalized?.(signal) : await source.latest(signal);
     if (newest === undefined) return undefined;
     const delivered = upTo(Math.min(newest.number, headNumber()) - (mode === "finalized" ? 0 : depth));
-    // Where nothing is final yet, the oldest block shows whether the endpoint is on the follower's chain.
+    // If nothing is final yet, the oldest block shows whether the endpoint is on the follower's chain.
     const compared = delivered ?? (mode === "finalized" ? ring[0] : undefined);
     if (compared === undefined) return undefined;
-    // A block's hash stands for all blocks below it: the same head can't give another answer.
+    // A block hash commits to all its ancestors, so the same head gives the same answer.
     const last = answers.get(source);
     const isKnown = last?.head === newest.hash && last.found.hash === compared.hash;
     const found = isKnown ? last.found : await source.header(compared.number, signal);
@@ -118,7 +111,7 @@ export function createHorizonTracker(input: {
 
   const take = (source: BlockSource, answer: { readonly number: number; readonly hash: Hex }): boolean => {
     const before = shown.get(source);
-    // Behind one address there may be several nodes, some of them late: what was final stays so.
+    // A load balancer may route to a lagging node, so never move finality backward.
     const isOlder = before !== undefined && before.number > answer.number;
     if (!isOlder || byNumber(before.number)?.hash !== before.hash) shown.set(source, answer);
     const blocks = [...shown.values()]
@@ -127,7 +120,7 @@ export function createHorizonTracker(input: {
         return delivered?.hash === hash ? [delivered] : [];
       })
       .sort((a, b) => b.number - a.number);
-    // The lowest of the `endpoints` highest: that many endpoints show it, or a block above it, as final.
+    // The highest block that at least `endpoints` endpoints report as final.
     const agreed = blocks[endpoints - 1];
     if (agreed === undefined || (final !== undefined && agreed.number <= final.number)) return false;
     final = agreed;

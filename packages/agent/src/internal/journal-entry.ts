@@ -12,13 +12,13 @@ export type TransactionDuty =
   | "reveal-set"
   | "settle";
 
-/** Events of a job that only explain and are not journaled. */
+/** Job events that are only informational and aren't journaled. */
 export type ExplainingEventName = "CommitmentSkipped" | "OpeningSkipped" | "CallbackCalled";
 
-/** Events of a job that change its facts. */
+/** Job events that change the job's facts. */
 export type FactEventName = Exclude<JobEvent["eventName"], ExplainingEventName>;
 
-/** An event of a job with its position on the chain. */
+/** A job event and its position on the chain. */
 export type ChainFact = {
   readonly block: { readonly number: number; readonly hash: Hex };
   /** Position within the block. */
@@ -27,32 +27,32 @@ export type ChainFact = {
   readonly event: Extract<JobEvent, { readonly eventName: FactEventName }>;
 };
 
-/** What was offered. */
+/** The terms of an offer. */
 export type OfferRecord = Omit<Offer, "jobId" | "provider">;
 
 type EntryOf<Kind extends string, Body> = Body & {
   readonly kind: Kind;
   readonly jobId: Hex;
-  /** Timestamp of the newest block when the entry was made, unix s. */
+  /** The newest block's timestamp when the entry was written, in Unix seconds. */
   readonly at: number;
 };
 
-/** One line of the journal: something that is durable and that the agent never forgets or does twice. */
+/** A durable journal entry. The agent never forgets or repeats what it records. */
 export type JournalEntry =
-  /** The terms of an offer and the seed of its key; durable before anything is signed. */
+  /** An offer's terms and key seed, persisted before anything is signed. */
   | EntryOf<
       "offer-fixed",
       { readonly request: Request; readonly requirements: Requirements; readonly offer: OfferRecord }
     >
   /** At least one relay has the offer. */
   | EntryOf<"offer-published", object>
-  /** An event of the job, with the block that carries it. */
+  /** A job event and its block. */
   | EntryOf<"chain-fact", { readonly fact: ChainFact }>
-  /** Blocks above `toBlock` are not on the chain any more. */
+  /** A reorg removed the blocks above `toBlock`. */
   | EntryOf<"chain-rolled-back", { readonly toBlock: number }>
-  /** The panel was judged, once. */
+  /** The panel was checked. */
   | EntryOf<"panel-judged", { readonly stays: boolean; readonly reasons: readonly Reason[] }>
-  /** The vote guard holds a vote. `reportCode` and `detail` are for people; all reports are one vote. */
+  /** The vote guard recorded a vote. `reportCode` and `detail` are informational: all reports are the same vote. */
   | EntryOf<
       "vote-fixed",
       {
@@ -68,18 +68,16 @@ export type JournalEntry =
   | EntryOf<"commitment-published", object>
   /** At least one relay has the commitment for a set. */
   | EntryOf<"set-commitment-published", object>
-  /**
-   * The vote guard holds the set of commitments that the agent votes by; `commitments` by place, zero for no member.
-   */
+  /** The vote guard recorded a set. `commitments` is indexed by place, with zero for non-members. */
   | EntryOf<"set-fixed", { readonly commitments: readonly Hex[] }>
   /** At least one relay has the signature over the set. */
   | EntryOf<"set-signature-published", object>
-  /** The outbox holds a transaction; written together with it. */
+  /** A transaction was queued in the outbox, atomically with this entry. */
   | EntryOf<
       "transaction-handed-over",
       { readonly duty: TransactionDuty; readonly attempt: number; readonly key: string }
     >
-  /** The outbox finished with it. */
+  /** The transaction ended. */
   | EntryOf<
       "transaction-ended",
       {
@@ -90,24 +88,24 @@ export type JournalEntry =
         readonly reason?: string;
       }
     >
-  /** At least one relay has the opening. */
+  /** At least one relay has the reveal. */
   | EntryOf<"opening-published", object>
-  /** At least one relay has the sealed result and the message that names it. */
+  /** At least one relay has the encrypted result and its announcement. */
   | EntryOf<"result-delivered", { readonly bytes: number }>
-  /** The sealed result was uploaded again because the requester asked; `askedAt` is the time in its message. */
+  /** The result was uploaded again on request. `askedAt` is the time in the requester's message. */
   | EntryOf<"result-redelivered", { readonly askedAt: number }>
-  /** The seed of the offer's key is gone. */
+  /** The offer's key seed was deleted. */
   | EntryOf<"keys-deleted", object>
-  /** Nothing is left to do; the result, if there was one, is gone. */
+  /** The job is finished, and any result was deleted. */
   | EntryOf<"job-closed", { readonly why: CloseReason }>;
 
-/** Why a job needs nothing more. */
+/** Why a job was closed. */
 export type CloseReason = "offer-expired" | "not-chosen" | "settled";
 
 /** Kind of a journal entry. */
 export type EntryKind = JournalEntry["kind"];
 
-/** Keys of a record that the compiler checks to be complete: a member that is missing or too many does not compile. */
+/** Returns a record's keys. A missing or extra key is a compile error. */
 function every<Name extends string>(names: Readonly<Record<Name, true>>): readonly Name[] {
   return Object.keys(names) as Name[];
 }
@@ -156,8 +154,8 @@ const entryKinds: readonly EntryKind[] = every<EntryKind>({
 });
 
 /**
- * The closed list of journal steps. A step is a kind of entry, with the event for facts of the chain and the duty for
- * transactions. The kill test walks this list: a step without a kill test fails it.
+ * All journal steps. A step is an entry kind, plus the event for chain facts or the duty for transactions. The crash
+ * test iterates over this list, and fails for a step that it doesn't cover.
  */
 export const journalSteps: readonly string[] = entryKinds.flatMap((kind) => {
   if (kind === "chain-fact") return factEvents.map((name) => `${kind}/${name}`);
@@ -166,11 +164,7 @@ export const journalSteps: readonly string[] = entryKinds.flatMap((kind) => {
   return [kind];
 });
 
-/**
- * The step of {@link journalSteps} that an entry belongs to.
- *
- * @param entry Entry of the journal.
- */
+/** Returns the one of {@link journalSteps} that an entry belongs to. */
 export function getJournalStep(entry: JournalEntry): string {
   switch (entry.kind) {
     case "chain-fact":
@@ -198,22 +192,14 @@ export function getJournalStep(entry: JournalEntry): string {
   }
 }
 
-/**
- * Writes an entry as JSON; amounts become `{"$bigint": "…"}`.
- *
- * @param entry Entry of the journal.
- */
+/** Serializes an entry as JSON. Amounts become `{"$bigint": "…"}`. */
 export function encodeEntry(entry: JournalEntry): string {
   return JSON.stringify(entry, (_, value: unknown) =>
     typeof value === "bigint" ? { $bigint: value.toString() } : value,
   );
 }
 
-/**
- * Reads what {@link encodeEntry} wrote.
- *
- * @param text JSON of one entry.
- */
+/** Parses the output of {@link encodeEntry}. */
 export function decodeEntry(text: string): JournalEntry {
   return JSON.parse(text, (_, value: unknown) =>
     typeof value === "object" && value !== null && "$bigint" in value ? BigInt(value.$bigint as string) : value,

@@ -1,23 +1,21 @@
 import type { Address, Terms } from "@quorate/core";
 import type { Policy } from "./policy.ts";
 
-/** One reason of a judgement: a stable code for programs, a sentence with figures for people. */
+/** A reason for a decision: a stable code for programs and a message for people. */
 export type Reason = {
-  /** SCREAMING_SNAKE. */
+  /** In SCREAMING_SNAKE_CASE. */
   readonly code: string;
   /** What was found and what was required. */
   readonly message: string;
 };
 
-/** Result of judging a panel: stay, or decline while that is possible. */
+/** Whether to stay on a panel, or decline while that's still possible. */
 export type PanelJudgement = { readonly stays: boolean; readonly reasons: readonly Reason[] };
 
 /**
- * Other providers that a policy knows. With `no-veto`, one for each seat of the quorum but its own is the least that a
- * panel needs.
+ * Lists the other providers that a policy knows. With `no-veto`, a panel needs at least `quorum - 1` of them.
  *
- * @param policy Policy of the provider.
- * @param own Account of the provider.
+ * @param own This provider's account.
  */
 export function listKnownProviders({ panel }: Policy, own: Address): ReadonlySet<Address> {
   const known = new Set(panel.known.flatMap(({ providers }) => providers));
@@ -26,15 +24,13 @@ export function listKnownProviders({ panel }: Policy, own: Address): ReadonlySet
 }
 
 /**
- * Judges the panel of an opened job; a provider sees it only then.
+ * Decides whether to stay on an opened job's panel, which a provider can't see earlier.
  *
- * With `no-veto`, a requester must not be able to own a veto: `n - q + 1` seats can prevent every agreement, and any
- * spare may end up in a seat. So fewer than that may be held by providers that this provider does not know.
+ * With `no-veto`, the requester must not be able to control a veto. `n - q + 1` seats can block every quorum, and any
+ * spare may be promoted, so unknown providers must hold fewer places than that.
  *
- * @param policy Policy of the provider.
- * @param terms Terms of the job.
- * @param own Place of this provider.
- * @returns Whether it stays, and every reason against.
+ * @param own This provider's place.
+ * @returns Whether to stay, and every reason not to.
  */
 export function judgePanel(policy: Policy, terms: Terms, own: number): PanelJudgement {
   const reasons: Reason[] = [];

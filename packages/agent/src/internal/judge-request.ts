@@ -15,43 +15,37 @@ import { formatEther } from "viem";
 import { listKnownProviders, type Reason } from "./judge-panel.ts";
 import type { Policy } from "./policy.ts";
 
-/** What the chain and the sandbox say at the moment a request is judged. */
+/** The state of the chain and the sandbox when a request is evaluated. */
 export type RequestFacts = {
-  /** Timestamp of the newest block, unix s. */
+  /** The newest block's timestamp, in Unix seconds. */
   readonly now: number;
   /** Account that would hold the bond. */
   readonly provider: Address;
-  /** Free balance of the provider in the request's token, base units. */
+  /** The provider's available balance in the request's token, in base units. */
   readonly free: bigint;
-  /**
-   * Bonds of the live offers that count, in the same token, base units: those to this requester and to requesters that
-   * the policy names.
-   */
+  /** Bonds promised in that token by live offers to this requester and to allowlisted ones, in base units. */
   readonly promised: bigint;
-  /** Number of live offers that count, in all tokens. */
+  /** The number of those offers, across all tokens. */
   readonly liveOffers: number;
-  /** Number of all live offers, also to strangers; `liveOffers` when absent. */
+  /** The number of all live offers, including those to unknown requesters. Defaults to `liveOffers`. */
   readonly allOffers?: number;
-  /**
-   * Those of them that the same requester has: their number, and their bonds in the same token, base units; none when
-   * absent.
-   */
+  /** The live offers to this requester: their count and their bonds in that token, in base units. None if omitted. */
   readonly toRequester?: { readonly count: number; readonly promised: bigint };
-  /** Whether the chain has seen this job open: nobody can open it again. It hasn't when absent. */
+  /** Whether this job was already opened, and so can't be opened again. False if omitted. */
   readonly wasOpened?: boolean;
-  /** What the requester could escrow: free balance in the market plus token balance, base units. */
+  /** What the requester could escrow: their market balance plus their token balance, in base units. */
   readonly requesterFunds: bigint;
   /** Whether the provider is on probation. */
   readonly onProbation: boolean;
-  /** Native balance of the account that sends transactions, wei. */
+  /** Native balance of the sending account, in wei. */
   readonly gasBalance: bigint;
-  /** Present price of gas, wei. */
+  /** Current gas price in wei. */
   readonly gasPrice: bigint;
-  /** Jobs that are open with a place of this provider: each still needs its gas. */
+  /** Open jobs that include this provider. Each still needs gas. */
   readonly openJobs: number;
-  /** Gas that the callbacks of these jobs and of live offers get together. */
+  /** Total callback gas of those jobs and of live offers. */
   readonly callbackGas: number;
-  /** Authorization of the signing key, or undefined when the provider signs itself. */
+  /** The signing key's authorization, or undefined if it's the provider's own key. */
   readonly authorization?: { readonly maxBond: bigint; readonly minCommitWindow: number; readonly validUntil: number };
   /** Whether the sandbox runs this engine, version and limits. */
   readonly engineSupported: boolean;
@@ -59,30 +53,24 @@ export type RequestFacts = {
   readonly packageBytes?: number;
 };
 
-/**
- * Result of judging a request. `reasons` holds what speaks against it, or, if it takes it, one line with the figures.
- */
+/** The decision on a request. `reasons` lists the objections, or has one line with the figures if it's accepted. */
 export type RequestJudgement =
   | {
       readonly takes: true;
       readonly price: bigint;
       readonly roles: number;
-      /** Unix s. */
+      /** In Unix seconds. */
       readonly expiry: number;
       readonly reasons: readonly Reason[];
     }
   | { readonly takes: false; readonly reasons: readonly Reason[] };
 
-/** Offers out at once, whoever asks: relays keep so many messages of one sender, and each costs memory. */
+/** A cap across all requesters. Relays limit the messages per sender, and each offer uses memory. */
 const MAX_OFFERS = 512;
 
 const roleBits = { seat: Role.Seat, spare: Role.Spare, shadow: Role.Shadow } as const;
 
-/**
- * The most that `open` can escrow for a request: every place at the price ceiling.
- *
- * @returns Base units.
- */
+/** The most that `open` can escrow for a request, in base units: every place at the maximum price. */
 export function escrowBound(request: Request): bigint {
   const count = Math.min(MAX_PLACES, request.seats + request.spares + request.shadows);
   const places = Array.from({ length: count }, () => ({ provider: ZERO_ADDRESS, price: request.priceCeiling }));
@@ -90,31 +78,23 @@ export function escrowBound(request: Request): bigint {
 }
 
 /**
- * What the account that sends transactions must hold.
+ * The balance that the sending account needs, in wei.
  *
- * @param policy Gas of a job, and the reserve.
  * @param jobs Jobs that are open or may be opened.
- * @param callbackGas Gas of their callbacks together: whoever settles pays for the callback, and each job may be the
- *   one.
- * @param gasPrice Wei.
- * @returns Wei.
+ * @param callbackGas Their total callback gas. Whoever settles pays for the callback, and that may be us every time.
  */
 export function getRequiredGasBalance({ gas }: Policy, jobs: number, callbackGas: number, gasPrice: bigint): bigint {
   return gas.reserveWei + (BigInt(jobs) * BigInt(gas.perJob) + upTo(BigInt(callbackGas) * 64n, 63n)) * gasPrice;
 }
 
 /**
- * Decides whether an agent offers for a request, at what price, for which roles and until when.
+ * Decides whether to offer for a request, and with what price, roles and expiry.
  *
- * The request has been checked before: its static rules hold, its job id is its digest and its requirements document
+ * The request must already be validated: its static rules hold, its job ID is its digest, and its requirements document
  * hashes to `requirementsHash`.
  *
- * @param policy Policy of the provider.
- * @param request Request to judge.
- * @param requirements Its requirements document.
- * @param facts What the chain and the sandbox say.
- * @param format Writes an amount of the request's token; in base units unless told.
- * @returns The offer's terms, or every reason against.
+ * @param format Formats an amount of the request's token. Base units by default.
+ * @returns The offer's terms, or every reason to reject the request.
  */
 export function judgeRequest(
   policy: Policy,
@@ -150,8 +130,7 @@ export function judgeRequest(
     against("JOB_ALREADY_OPENED", "the job was opened before, and its request can't be opened again");
   const { toRequester = { count: 0, promised: 0n } } = facts;
   const isKnownRequester = policy.requesters.allow.includes(requester);
-  // Requests cost nothing. Whoever opens none of them must not hold the whole balance, and many such leave room for who
-  // is new.
+  // Requests are free. Requesters who never open theirs must not tie up the whole balance or crowd out newcomers.
   const allOffers = facts.allOffers ?? facts.liveOffers;
   const holdsTooMuch =
     2 * toRequester.count >= policy.maxLiveOffers ||
@@ -221,7 +200,7 @@ function judgeAuthorization(
   format: (amount: bigint) => string,
 ): void {
   const { maxBond, minCommitWindow, validUntil } = authorization;
-  // The agent must still be able to commit and open at the end of the job that this offer may start.
+  // The agent must still be able to commit and reveal at the end of the job.
   const needed = expiry + longestLock(request);
   if (validUntil <= facts.now)
     against("AGENT_NOT_AUTHORIZED", "the provider has not authorized this key for the token");

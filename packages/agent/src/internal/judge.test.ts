@@ -55,7 +55,7 @@ const codes = (changes: {
   }).reasons.map(({ code }) => code);
 
 describe("a request", () => {
-  it("that fits the policy is taken at its price, for the roles asked, with a short expiry", () => {
+  it("is accepted at the policy's price, for the requested roles, with a short expiry", () => {
     const judgement = judgeRequest(buildPolicy(), request({ spares: 1, shadows: 0 }), requirements, facts);
     assert(judgement.takes);
     assert.equal(judgement.price, 1000n);
@@ -69,7 +69,7 @@ describe("a request", () => {
     assert.equal(judgement.expiry, facts.now + 5);
   });
 
-  it("is refused with every reason at once", () => {
+  it("is rejected with all reasons at once", () => {
     assert.deepEqual(codes({ request: { bond: 10n ** 15n, commitWindow: 200 }, facts: { requesterFunds: 0n } }), [
       "COMMIT_WINDOW_TOO_SHORT",
       "BOND_TOO_HIGH",
@@ -135,10 +135,10 @@ describe("a request", () => {
     ["NO_ROLE", { facts: { onProbation: true }, request: { shadows: 0 } }],
   ];
   for (const [index, [code, changes]] of refused.entries()) {
-    it(`is refused with ${code} (${index})`, () => assert.deepEqual(codes(changes), [code]));
+    it(`is rejected with ${code} (${index})`, () => assert.deepEqual(codes(changes), [code]));
   }
 
-  it("is taken as a shadow on probation, and as a seat when it accepts probation", () => {
+  it("is accepted as a shadow on probation, or as a seat if it allows probation", () => {
     const judge = (changes: Partial<Request>) =>
       judgeRequest(buildPolicy(), request(changes), requirements, { ...facts, onProbation: true });
     const shadow = judge({ shadows: 1 });
@@ -157,11 +157,11 @@ describe("a request", () => {
       perMebibytePackage: 10_000n,
     };
     const limits = { fuel: 1_000_001, memoryBytes: 1_048_577, outputBytes: 1, wallTimeMs: 1500 };
-    // 5 + 2 + 11 + 1 + 1500 + 5000: a part of a unit costs its part, a part of a base unit a whole one
+    // 5 + 2 + 11 + 1 + 1500 + 5000: partial units are prorated, then rounded up to a base unit
     assert.equal(priceOf(prices, { ...requirements, limits }, 524_288), 6519n);
   });
 
-  it("is bounded as the contract escrows it, and its lock as the slowest panel takes", () => {
+  it("has the same escrow bound as the contract, and the lock time of the slowest panel", () => {
     const terms = buildTerms({ priceCeiling: 900_000n, seats: 3, spares: 2, standbyBps: 1000 }, 1);
     const places = terms.places.map(({ provider }) => ({ provider, price: 900_000n }));
     const { seats, spares, standbyBps, carrierFee } = terms;
@@ -181,18 +181,18 @@ describe("a panel", () => {
   const judge = (policy: Record<string, unknown>, own = 0) =>
     judgePanel(buildPolicy(policy), terms, own).reasons.map(({ code }) => code);
 
-  it("on which unknown seats and spares can prevent every agreement is declined", () => {
+  it("is declined if unknown seats and spares could block every quorum", () => {
     // n - q + 1 = 3 unknown of places 1..5 are a veto; place 6 is a shadow and decides nothing
     assert.deepEqual(judge(known(1, 2)), ["PANEL_VETO"]);
     assert.deepEqual(judge(known(1, 2, 3)), []);
     assert.deepEqual(judge({ panel: {} }), ["PANEL_VETO"]);
   });
 
-  it("is not looked at when the policy accepts unknown providers", () => {
+  it("isn't checked if the policy accepts unknown providers", () => {
     assert.deepEqual(judge({ panel: { unknown: "accept" } }), []);
   });
 
-  it("with a denied provider, or without a required one, is declined", () => {
+  it("is declined if it has a denied provider or lacks a required one", () => {
     const [one, , , , , , shadow] = buildPlaces(7);
     assert.deepEqual(judge({ panel: { unknown: "accept", deny: [shadow?.provider] } }), ["PANEL_DENIED"]);
     assert.deepEqual(judge({ panel: { unknown: "accept", require: [testAddress(0xdead)] } }), ["PANEL_MISSES"]);
@@ -207,7 +207,7 @@ const minimal = {
 };
 
 describe("a policy", () => {
-  it("needs only version, tokens and requesters, and is strict about the rest", () => {
+  it("requires only version, tokens and requesters, and validates the rest strictly", () => {
     assert.equal(policySchema.parse(minimal).finality.endpoints, 2);
     assert.equal(policySchema.parse(minimal).panel.unknown, "no-veto");
     const broken = [
@@ -226,7 +226,7 @@ describe("a policy", () => {
 });
 
 describe("published terms", () => {
-  it("say what is taken, and name nobody whom the provider works for or with", () => {
+  it("list what is accepted without naming requesters or partners", () => {
     const [served, known, denied, token] = [21, 22, 23, 24].map(testAddress) as [Address, Address, Address, Address];
     const policy = policySchema.parse({
       ...minimal,
@@ -246,7 +246,7 @@ describe("published terms", () => {
 });
 
 describe("carrying", () => {
-  it("goes round: everybody computes the same order, and over many jobs every place comes first", () => {
+  it("rotates in an order that everyone computes alike, with every place first in some jobs", () => {
     const first = new Set<number>();
     for (let job = 1; job <= 40; job++) {
       const jobId = `0x${job.toString(16).padStart(64, "0")}` as const;
@@ -257,7 +257,7 @@ describe("carrying", () => {
     assert.equal(first.size, 3);
   });
 
-  it("gives each place before it some patience, and places that may not carry no turn", () => {
+  it("waits for each earlier place, and gives ineligible places no turn", () => {
     const base = {
       jobId: `0x${"11".repeat(32)}`,
       duty: "openings",
@@ -271,7 +271,7 @@ describe("carrying", () => {
   });
 });
 
-describe("the example that a command writes", () => {
+describe("the generated example policy", () => {
   it("is a policy with every section and its defaults", () => {
     const text = examplePolicy({ token: testAddress(1), decimals: 6, requesters: [testAddress(2)] });
     const policy = policySchema.parse(JSON.parse(text));
@@ -285,10 +285,10 @@ describe("the example that a command writes", () => {
   });
 });
 
-describe("the annotated example of the guide", () => {
+describe("the guide's annotated example", () => {
   const guide = readFileSync(new URL("../../../../docs/operate/agent-policy.md", import.meta.url), "utf8");
 
-  it("is a policy", () => {
+  it("is a valid policy", () => {
     const example = JSON.parse(/```json\n(.*?)```/s.exec(guide)?.[1] ?? "");
     assert.equal(policySchema.parse(example).panel.known.length, 2);
     // Every member that the schema knows is shown.

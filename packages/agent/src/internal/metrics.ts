@@ -2,11 +2,9 @@ import type { Metrics } from "@quorate/service";
 import type { AgentStatus } from "./agent-status.ts";
 
 /**
- * Registers the agent's metrics; all are read from its status when somebody collects them.
+ * Registers the agent's metrics, which are read from its status at each scrape.
  *
- * @param metrics Registry.
- * @param status Where the agent stands.
- * @param now Local time, milliseconds since the epoch.
+ * @param now Local time in milliseconds since the epoch.
  */
 export function registerAgentMetrics(metrics: Metrics, status: () => AgentStatus, now: () => number): void {
   metrics.labelled("agent_jobs", "Jobs by phase", "phase", () => Object.entries(status().jobs));

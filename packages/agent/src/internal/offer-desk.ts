@@ -19,27 +19,27 @@ export type WouldTake = {
   readonly takes: boolean;
   readonly price?: bigint;
   readonly reasons: readonly Reason[];
-  /** The offer for this request that is out now. */
+  /** The live offer for this request, if any. */
   readonly offer?: Pick<OfferRecord, "price" | "expiry">;
 };
 
-/** Sees requests, judges each once, and again while what spoke against it may pass or its offer runs out. */
+/** Evaluates each request once, and again while its rejection is temporary or its offer is about to expire. */
 export type RequestQueue = {
-  /** A request with its requirements document, as relays bring it. */
+  /** Adds a request and its requirements document from a relay. */
   add(request: Request, requirements: Requirements): void;
-  /** A request as the chain announces it: without its requirements document, which a message brings. */
+  /** Adds a request that was announced on chain. Its requirements document arrives separately. */
   addAnnounced(request: Request): void;
-  /** A requirements document, of a request that the chain announces or announced; anybody may send it. */
+  /** Adds the requirements document of an on-chain request. Anyone may send it, before or after the announcement. */
   addRequirements(requirements: Requirements): void;
-  /** What the agent would do with a request now. Nothing is promised. */
+  /** Evaluates a request without making an offer. */
   wouldTake(request: Request, requirements: Requirements, signal: AbortSignal): Promise<WouldTake>;
-  /** Why requests were refused lately. */
+  /** The reasons for recent rejections. */
   rejections(): ReadonlyMap<Hex, readonly Reason[]>;
-  /** Works until aborted. */
+  /** Runs until aborted. */
   run(signal: AbortSignal): Promise<void>;
 };
 
-/** Reasons that may pass while a request lives. */
+/** Rejections that may clear before the request expires. */
 const temporaryReasons: ReadonlySet<string> = new Set([
   "BOND_NOT_COVERED",
   "TOO_MANY_OFFERS",
@@ -52,21 +52,24 @@ const temporaryReasons: ReadonlySet<string> = new Set([
   "WORKERS_BUSY",
 ]);
 
-/** Requests remembered; strangers write them for free, so nothing may grow with them. */
+/** Anyone can send requests for free, so memory use must be bounded. */
 const MAX_REMEMBERED = 2000;
 
-/** Refused requests that are looked at again. Whoever has the most of them loses the next one. */
+/** Rejected requests kept for a retry. When full, the requester with the most loses one. */
 const MAX_WAITING = 256;
 
 /** A request with its requirements document. */
 export type SeenRequest = { readonly request: Request; readonly requirements: Requirements };
 
 /**
- * @param input `judgePolicy` gives the reasons that no fact of the chain can remove, before anybody is asked for facts;
- *   `judge` collects facts and applies the policy, and is told whether the requester has asked for nothing since;
- *   `offer` fixes the offer durably; `isKnown` tells whether the agent has done what it can for the job: offered
- *   lately, or seen it opened; `endingOffers` names requests whose offer is nearly over; `now` is chain time; `tick`
- *   resolves when there is reason to look at refused ones again.
+ * Creates a {@link RequestQueue}.
+ *
+ * - `judgePolicy` finds the objections that don't depend on the chain, before any lookup.
+ * - `judge` collects the facts and applies the policy. It's told whether this is the requester's newest request.
+ * - `offer` persists the offer.
+ * - `isKnown` tells whether the job has a recent offer or was opened.
+ * - `listExpiringOffers` returns the requests whose offer is about to expire.
+ * - `now` is chain time, and `tick` resolves when rejected requests should be reconsidered.
  */
 export function createRequestQueue(input: {
   readonly domain: MarketDomain;
@@ -93,9 +96,9 @@ export function createRequestQueue(input: {
   const refused = new Map<Hex, readonly Reason[]>();
   const documents = new Map<Hex, Requirements>();
   const announced = new Map<Hex, Request>();
-  /** Not judged yet. */
+  /** Not evaluated yet. */
   const queue = createFairQueue<Hex, SeenRequest>(MAX_REMEMBERED);
-  /** Judged and refused, for reasons that may pass. */
+  /** Rejected for a temporary reason. */
   const waiting = createFairQueue<Hex, SeenRequest>(MAX_WAITING);
   /** The last request of each requester. */
   const newest = new Map<string, Hex>();
@@ -136,7 +139,7 @@ export function createRequestQueue(input: {
       waiting.add(request.requester.toLowerCase(), jobId, { request, requirements });
   };
 
-  /** Keeps a document, for what was announced with its hash or will be; returns the hash. */
+  /** Stores a document for past or future announcements, and returns its hash. */
   const keep = (requirements: Requirements): Hex => {
     const hash = hashRequirements(requirements);
     remember(documents, hash, requirements);
@@ -158,7 +161,7 @@ export function createRequestQueue(input: {
     wake();
   };
 
-  /** Judges what is new. One after the other: each offer changes what the next one may promise. */
+  /** Evaluates new requests one at a time, because each offer reduces what the next can promise. */
   const drain = async (signal: AbortSignal): Promise<void> => {
     for (let next = queue.next(); next !== undefined && !signal.aborted; next = queue.next()) {
       const [jobId, { request, requirements }] = next;
@@ -201,7 +204,7 @@ export function createRequestQueue(input: {
         if (!isTime) continue;
         for (const { request, requirements } of input.listExpiringOffers()) enqueue(request, requirements, true);
         for (let left = waiting.size; left > 0; left--) {
-          // What is new goes first, however much there is to look at again.
+          // New requests take priority over retries.
           await drain(signal);
           const next = waiting.next();
           if (signal.aborted || next === undefined) break;
@@ -213,18 +216,12 @@ export function createRequestQueue(input: {
   };
 }
 
-/**
- * What `open` would refuse whatever happens, or a document that is not the one of the request.
- *
- * @param request Request to look at.
- * @param requirements Document that came with it.
- * @returns Undefined when nothing is wrong with them.
- */
+/** Returns a reason if `open` would always reject the request, or if the requirements document doesn't match it. */
 export function findStaticProblem(request: Request, requirements: Requirements): Reason | undefined {
   if (hashRequirements(requirements) !== request.requirementsHash.toLowerCase())
     return { code: "REQUIREMENTS_MISMATCH", message: "the requirements don't match the hash in the request" };
   try {
-    // The market's own windows are narrower or equal; the policy's windows are judged with reasons of their own.
+    // The market's windows are at most this wide. The policy's windows are checked separately.
     checkRequest(request, { minWindow: 1, maxWindow: 604_800 });
     return undefined;
   } catch (error) {

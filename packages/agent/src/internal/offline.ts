@@ -22,22 +22,19 @@ import { type AgentState, emptyState } from "./state.ts";
 /** A job in an agent's journal. */
 export type KnownJob = {
   readonly jobId: Hex;
-  /** Last step of the journal, see `journalSteps`. */
+  /** The last journal step. See `journalSteps`. */
   readonly lastStep: string;
-  /** False when nothing is left to do; what was computed is kept for a while after the settlement. */
+  /** False once nothing is left to do. The result is kept for a while after settlement. */
   readonly isOpen: boolean;
-  /** Paid, or not: over for everybody. */
+  /** Whether the job has settled, with or without payment. */
   readonly isSettled: boolean;
 };
 
 /**
- * The story of a job from the journal of an agent, which may be running: nothing is locked or changed.
+ * Explains a job from an agent's journal, or returns undefined for an unknown job. Safe while the agent is running.
  *
- * @param dataDir Folder of the agent.
- * @param provider Account that the agent works for.
- * @param format How amounts are written; in base units unless told.
- * @returns Undefined when the journal does not know the job.
- * @throws FatalError `JOURNAL_MISSING` when no agent ever ran on the folder.
+ * @param format Formats amounts. Base units by default.
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
  */
 export function readExplanation(
   dataDir: string,
@@ -56,11 +53,9 @@ export function readExplanation(
 }
 
 /**
- * Jobs in the journal of an agent, which may be running, newest first.
+ * Lists up to `limit` jobs from an agent's journal, newest first. Safe while the agent is running.
  *
- * @param dataDir Folder of the agent.
- * @param limit Most jobs.
- * @throws FatalError `JOURNAL_MISSING` when no agent ever ran on the folder.
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
  */
 export function listKnownJobs(dataDir: string, limit = 100): readonly KnownJob[] {
   return withJournal(dataDir, (db) =>
@@ -80,21 +75,18 @@ export function listKnownJobs(dataDir: string, limit = 100): readonly KnownJob[]
 }
 
 /**
- * Calls that an agent waits for, and the gas that the last day took; the agent may be running.
+ * Reads an agent's pending calls and its gas usage in the last day. Safe while the agent is running.
  *
- * @param dataDir Folder of the agent.
- * @throws FatalError `JOURNAL_MISSING` when no agent ever ran on the folder.
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
  */
 export function readPendingCalls(dataDir: string): OutboxOutlook {
   return withJournal(dataDir, (db) => readOutbox(db, Date.now()));
 }
 
 /**
- * What a provider earned and paid with the agent on a folder, by week; the agent may be running.
+ * Reads a provider's weekly income and costs from an agent's data folder. Safe while the agent is running.
  *
- * @param dataDir Folder of the agent.
- * @param accounts The provider, and the agent's key.
- * @throws FatalError `JOURNAL_MISSING` when no agent ever ran on the folder.
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
  */
 export function readEarnings(dataDir: string, accounts: Parameters<typeof sumEarnings>[2]): readonly EarningsOfWeek[] {
   return withJournal(dataDir, (db) => {
@@ -108,7 +100,7 @@ export function readEarnings(dataDir: string, accounts: Parameters<typeof sumEar
   });
 }
 
-/** Jobs that an agent has under way; none where no agent ever ran. */
+/** Reads an agent's active jobs. There are none if no agent has run here. */
 function readState(dataDir: string): AgentState {
   if (!existsSync(join(dataDir, "agent.db"))) return emptyState;
   return withJournal(dataDir, (db) =>
@@ -137,15 +129,12 @@ function withJournal<R>(dataDir: string, read: (db: DatabaseSync) => R): R {
 }
 
 /**
- * What an agent with this configuration would do with a request, asked of chain and relays once, without the agent.
- * What it has offered and computes now is read from its journal.
+ * Evaluates one request as an agent with this configuration would, without starting it. It queries the chain and
+ * relays, and reads live offers and running jobs from the journal.
  *
- * @param config Configuration, as `runAgent` takes it.
- * @param account Address of the agent's key, or the provider's own.
- * @param asked The request with its requirements document.
- * @param signal Ends the asking.
- * @param format Writes an amount of the request's token in the reasons; in base units unless told.
- * @throws FatalError `AGENT_CONFIG`; `POLICY_INVALID`, `POLICY_MISSING` for the policy's file.
+ * @param account The address of the agent's key, or the provider's own.
+ * @param format Formats amounts in the reasons. Base units by default.
+ * @throws FatalError `AGENT_CONFIG`, or `POLICY_INVALID` or `POLICY_MISSING` for the policy file.
  */
 export async function judgeOnce(
   config: unknown,

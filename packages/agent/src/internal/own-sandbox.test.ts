@@ -7,7 +7,7 @@ import { startLocalSandbox } from "./own-sandbox.ts";
 const limits = { memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 10_000 };
 const requirements = { version: 1, engine: engines[0] as (typeof engines)[0], limits: { fuel: 1, ...limits } } as const;
 
-describe("an agent's own sandbox", () => {
+describe("the local sandbox", () => {
   it("offers no engine while programs cannot run, says why, and offers them once they can", async () => {
     const isMended = Promise.withResolvers<void>();
     let trials = 0;
@@ -32,7 +32,7 @@ describe("an agent's own sandbox", () => {
     assert.equal(own.problem(), undefined);
   });
 
-  it("takes another's word for a machine that was just tried", async () => {
+  it("skips the host check if the caller just ran it", async () => {
     const own = await startLocalSandbox({
       isolation: "process",
       limits,
@@ -45,7 +45,7 @@ describe("an agent's own sandbox", () => {
     assert.equal(own.problem(), undefined);
   });
 
-  it("stops offering when programs can't run any more, until they can", async () => {
+  it("stops offering when programs stop working, until they work again", async () => {
     const gone = new FatalError("ISOLATION_UNAVAILABLE", "bwrap is gone");
     const back = Promise.withResolvers<void>();
     const logged: string[] = [];

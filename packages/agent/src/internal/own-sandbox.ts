@@ -10,24 +10,23 @@ import {
 } from "@quorate/sandbox/node";
 import type { SandboxPort } from "./answer.ts";
 
-/** The agent's own sandbox, and whether this machine can run it. */
+/** The agent's local sandbox, and whether it works on this machine. */
 export type LocalSandbox = {
   /** Supports no engine while programs cannot run here, so that the agent offers nothing. */
   readonly sandbox: SandboxPort;
   /** Why programs cannot run here; undefined once they can. */
   problem(): string | undefined;
-  /** Settles when programs can run here, or the signal has ended the trials. */
+  /** Resolves when programs can run here, or on abort. */
   readonly works: Promise<void>;
 };
 
-/** Time until a machine that could not run programs is tried again. */
+/** Delay before a failed host check is retried. */
 const RETRY_MS = 60_000;
 
 /**
- * Runs every program in a process of its own, once a trial has shown that this works. When it stops working, trials
- * begin again.
+ * Runs each program in its own process once the host check has passed. The check restarts if programs stop working.
  *
- * @param options Mode, ceilings of a run, signal that ends the trials; another trial, run and pause, for tests.
+ * @param options `check`, `run` and `retryMs` are for tests.
  */
 export async function startLocalSandbox({
   isolation,
@@ -42,9 +41,9 @@ export async function startLocalSandbox({
 }: {
   readonly isolation: Isolation;
   readonly limits: Partial<HostLimits>;
-  /** Folder for interpreters that are ready to start. */
+  /** Cache folder for prepared interpreters. */
   readonly keep?: string;
-  /** Whether somebody has just made the trial. */
+  /** Whether the caller has just run the host check. */
   readonly isTried?: boolean;
   readonly logger: Logger;
   readonly signal: AbortSignal;
@@ -82,7 +81,7 @@ export async function startLocalSandbox({
     try {
       return await run(pkg, { isolation, limits, ...(keep === undefined ? {} : { keep }), started, ...options });
     } catch (error) {
-      // While a problem is known, trials go on already.
+      // If there is a known problem, the check is already being retried.
       if (isQuorateError(error, "ISOLATION_UNAVAILABLE") && problem === undefined) {
         note(error);
         void tryIt().then(tryAgain);

@@ -15,7 +15,7 @@ import type { ChainReader } from "./chain-reader.ts";
 import type { Message } from "./reduce.ts";
 import { isValidSet, votesBySet } from "./set-voting.ts";
 
-/** What a message is checked against beside the facts of its job. */
+/** What a message is verified against, besides its job's facts. */
 export type PeerPorts = {
   readonly reader: ChainReader;
   readonly domain: MarketDomain;
@@ -26,15 +26,15 @@ export type PeerPorts = {
 };
 
 /**
- * Turns a message from a relay into a message of the reducer, if it proves itself: a commitment or a set by a signature
- * that the market would accept, a commitment for a set by its sender, an opening by the commitment on chain or in the
- * set that this agent signed. Everything else is dropped; relays and senders are strangers.
+ * Verifies a relay message and converts it for the reducer. Relays and senders are untrusted, so it requires:
  *
- * @param envelope Envelope of the job's topic, its own signature checked by the relay client.
- * @param facts Facts of the job at the newest block.
- * @param now Timestamp of the newest block, unix s.
- * @param ports Chain, market, and what this agent knows.
- * @returns Undefined when it proves nothing, `later` when it may with later blocks or messages.
+ * - for a commitment or a set, a signature that the market would accept;
+ * - for a set commitment, an authorized sender;
+ * - for a reveal, a matching commitment on chain or in the set that this agent signed.
+ *
+ * @param envelope From the job's topic. The relay client has already verified its signature.
+ * @param now The newest block's timestamp, in Unix seconds.
+ * @returns Undefined if it's invalid, or `later` if later blocks or messages may make it valid.
  */
 export async function checkPeerMessage(
   envelope: Envelope,
@@ -72,8 +72,8 @@ export async function checkPeerMessage(
         signature,
       );
       if (signer === undefined) return undefined;
-      // The market takes an agent that was in force after the opening, whatever came of it since. No reorganisation may
-      // change that.
+      // The market accepts an agent that was authorized after the job opened, even if revoked since. This must be
+      // reorg-safe.
       if (!(await mayAct(signer, provider, facts, facts.openedAt, ports))) return undefined;
       const block = ports.confirmedBlock;
       if (block === undefined || !(await mayAct(signer, provider, facts, facts.openedAt, ports, block))) return "later";

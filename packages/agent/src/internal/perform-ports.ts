@@ -12,10 +12,10 @@ import type { AgentState } from "./state.ts";
 import type { AgentStore } from "./store.ts";
 import type { VoteGuard } from "./vote-guard.ts";
 
-/** Without `drop`, as in the first release, a call that is of no use any more is sent all the same. */
+/** `drop` is optional for compatibility. Without it, redundant calls are still sent. */
 export type AgentOutbox = Omit<Outbox, "drop"> & Partial<Pick<Outbox, "drop">>;
 
-/** What performing effects needs. */
+/** Dependencies for running effects. */
 export type PerformPorts = {
   readonly provider: Address;
   readonly domain: MarketDomain;
@@ -29,18 +29,18 @@ export type PerformPorts = {
   readonly outbox: AgentOutbox;
   readonly sandbox: SandboxPort;
   readonly workers?: WorkersPort | undefined;
-  /** Asks the relays each time when absent. */
+  /** Without it, shared blocks are fetched from relays each time. */
   readonly sharedBlocks?: SharedBlocks | undefined;
   readonly places: Semaphore;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly state: () => AgentState;
   readonly dispatch: (message: Message) => void;
-  /** Makes an entry durable, together with `also`, and reduces it. */
+  /** Persists an entry in one transaction with `also`, and applies it. */
   readonly record: (entry: Unstamped, also?: () => void) => void;
 };
 
-/** An entry before it gets the chain's time. */
+/** An entry without its timestamp. */
 export type Unstamped = {
   [K in JournalEntry["kind"]]: Omit<Extract<JournalEntry, { kind: K }>, "at">;
 }[JournalEntry["kind"]];

@@ -13,7 +13,7 @@ import { createVoteGuard } from "./vote-guard.ts";
 const jobId = testHash(1);
 const signal = new AbortController().signal;
 
-test("a vote that a restored folder has forgotten is known again by an answer that another place opened", async () => {
+test("recovers a vote that a restored backup lacks from another provider's reveal", async () => {
   const guardOf = () =>
     createVoteGuard(memoryDb(), {
       provider: testAddress(5),
@@ -42,7 +42,7 @@ test("a vote that a restored folder has forgotten is known again by an answer th
   );
 });
 
-test("a job that was opened with an offer of another copy of the folder is told, whether this copy made one too or none", async () => {
+test("reports a job opened with another folder copy's offer, whether or not this copy offered too", async () => {
   const world = new World();
   const { jobId } = world;
   world.mine([world.opened()]);
@@ -82,7 +82,7 @@ test("a job that was opened with an offer of another copy of the folder is told,
     /a different offer from the one in this folder.*another computer/,
   );
 
-  // The requester chose the other copy's offer: the key of this one opens nothing.
+  // The requester chose the other copy's offer, so this copy's key can't decrypt the package.
   const twin = perform({ ...opened, offer, request });
   twin.store.saveSeed(jobId, new Uint8Array(32));
   await twin.run({ type: "judge-panel", jobId, key: "judge", place: 0 }, signal);

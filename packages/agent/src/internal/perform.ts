@@ -16,10 +16,8 @@ import { transact, watchTransaction } from "./transacting.ts";
 import { answer, fixSet, fixVote } from "./voting.ts";
 
 /**
- * Makes the function that performs effects. Each is idempotent: after a crash at any point it is performed again, and
- * whatever reached the world before is the same message, the same block or the same transaction.
- *
- * @param ports Everything outside.
+ * Creates the function that runs effects. Each is idempotent: repeating it after a crash produces the same message,
+ * block or transaction.
  */
 export function createPerformer(ports: PerformPorts): (effect: Effect, signal: AbortSignal) => Promise<void> {
   const phases = new Map<Hex, AnswerPhase>();

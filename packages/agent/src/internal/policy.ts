@@ -92,10 +92,7 @@ export type Policy = ProviderTerms & {
 
 const address = addressSetting.transform((value): Address => value.toLowerCase() as Address);
 
-/**
- * Base units as a decimal string: JSON numbers lose digits beyond 2^53. A policy that was parsed before passes
- * unchanged.
- */
+/** Base units as a decimal string, since JSON numbers lose precision above 2^53. Parsed policies pass unchanged. */
 const amount = z
   .union([z.string().regex(/^\d{1,29}$/, "an amount is a decimal string in base units"), z.bigint().nonnegative()])
   .transform((value): bigint => BigInt(value));

@@ -20,17 +20,13 @@ import {
 import type { AgentConfig } from "./config.ts";
 import type { Policy } from "./policy.ts";
 
-/** A sign of life is given this often and counts three times as long. Local time: relays live by it. */
+/** The heartbeat interval. A heartbeat is valid for three intervals, in local time, which relays use. */
 const HEARTBEAT_MS = 600_000;
 const RETRY_MS = 15_000;
 const PROFILE_LIFETIME_S = 30 * 86_400;
 
 /**
- * Shows the provider on relays: its profile, and a sign of life with its terms again and again. Nothing depends on it
- * but being found.
- *
- * @param input Profile or what to sign, ports.
- * @param signal Ends it.
+ * Publishes the provider's profile to relays, then its heartbeat and terms until aborted. This only affects discovery.
  */
 export async function publishPresence(
   input: {
@@ -66,12 +62,7 @@ export async function publishPresence(
   }
 }
 
-/**
- * What a policy says to everybody: nothing of whom the provider works for, or with.
- *
- * @param policy What is taken.
- * @param engines Engines that the sandbox has.
- */
+/** The public part of a policy. It doesn't reveal requesters or partners. */
 export function getPublicTerms(policy: Policy, engines: Profile["body"]["engines"]): ProviderTerms {
   const tokens = Object.entries(policy.tokens).map(([token, { prices, bond }]) => [
     token,
@@ -89,17 +80,13 @@ export function getPublicTerms(policy: Policy, engines: Profile["body"]["engines
   };
 }
 
-/** A policy may write "any" as a number beyond every amount of the market. */
+/** A policy may express "unlimited" as a number larger than the market's amounts. */
 function clampToMarket<T extends Readonly<Record<string, bigint>>>(amounts: T): T {
   const within = Object.entries(amounts).map(([name, amount]) => [name, isAmount(amount) ? amount : MAX_AMOUNT]);
   return Object.fromEntries(within) as T;
 }
 
-/**
- * Prices as a profile shows them.
- *
- * @param policy What is asked.
- */
+/** Converts a policy's prices to the form that a profile shows. */
 export function getProfilePrices({ tokens }: Policy): NonNullable<Profile["body"]["prices"]> {
   return Object.entries(tokens).map(([token, { prices }]) => ({ token: token as Address, from: prices.base }));
 }

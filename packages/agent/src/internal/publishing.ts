@@ -25,7 +25,7 @@ import type { PerformPorts } from "./perform-ports.ts";
 import { getJobFacts, type JobState } from "./state.ts";
 import { fixedVote, signCommitment, signSet } from "./voting.ts";
 
-/** Signs the offer that was fixed, seals and publishes it. */
+/** Signs, encrypts and publishes the recorded offer. */
 export async function publishOffer(
   ports: PerformPorts,
   job: JobState,
@@ -49,7 +49,7 @@ export async function publishOffer(
   ports.record({ kind: "offer-published", jobId });
 }
 
-/** Publishes the signed commitment, for whoever carries it. */
+/** Publishes the signed commitment for a carrier to submit. */
 export async function publishCommitment(
   ports: PerformPorts,
   job: JobState,
@@ -65,7 +65,7 @@ export async function publishCommitment(
   ports.record({ kind: "commitment-published", jobId: job.jobId });
 }
 
-/** Publishes the bare commitment, for a set. */
+/** Publishes the unsigned commitment for a set. */
 export async function publishSetCommitment(
   ports: PerformPorts,
   { jobId }: JobState,
@@ -79,7 +79,7 @@ export async function publishSetCommitment(
   ports.record({ kind: "set-commitment-published", jobId });
 }
 
-/** Publishes the signature of the set that was fixed. */
+/** Publishes the signature over the recorded set. */
 export async function publishSetSignature(
   ports: PerformPorts,
   job: JobState,
@@ -94,7 +94,7 @@ export async function publishSetSignature(
   ports.record({ kind: "set-signature-published", jobId: job.jobId });
 }
 
-/** Publishes what opens the commitment. */
+/** Publishes the reveal. */
 export async function publishOpening(
   ports: PerformPorts,
   job: JobState,
@@ -109,7 +109,7 @@ export async function publishOpening(
   ports.record({ kind: "opening-published", jobId: job.jobId });
 }
 
-/** Seals the result to the requester, uploads it and names it. */
+/** Encrypts the result for the requester, uploads it and announces it. */
 export async function deliver(
   ports: PerformPorts,
   job: JobState,
@@ -128,7 +128,7 @@ export async function deliver(
         : { kind: "result-redelivered", jobId, askedAt: effect.askedAt },
     );
   if (result === undefined) {
-    // The vote was recovered without its work. The other aligned seats deliver; there is nothing here to send.
+    // The vote was recovered without its result. The other agreeing seats will deliver it.
     ports.logger.warn("result_missing", { jobId });
     done(0);
     return;
@@ -159,7 +159,7 @@ async function publish<K extends EnvelopeKind>(
   relays: RelayClient,
   signal: AbortSignal,
 ): Promise<void> {
-  // A postmark for relays, which live by their own clocks. Nothing is decided by it.
+  // Relays use wall-clock time. No decision depends on this timestamp.
   const createdAt = unixSeconds(ports.clock);
   const remaining = Math.max(0, validUntil - (ports.state().horizons?.head.timestamp ?? 0));
   const draft = {
@@ -175,17 +175,17 @@ async function publish<K extends EnvelopeKind>(
   ports.logger.info("message_published", { jobId, kind, accepted: accepted.length, failed: failed.length });
 }
 
-/** Longest time that a message outlives its use at relays, seconds: those whose clocks are behind still take it. */
+/** Extra message lifetime, so that relays with a skewed clock still accept the message. */
 const MESSAGE_GRACE_S = 86_400;
 
-/** The same for offers, which are many: relays keep so many messages of one sender. */
+/** Offers get less, because there are many and relays limit the messages per sender. */
 const OFFER_GRACE_S = 300;
 
-/** Reads the messages of a job for as long as it is wanted. */
+/** Subscribes to a job's messages until aborted. */
 export async function followMessages(ports: PerformPorts, jobId: Hex, signal: AbortSignal): Promise<void> {
   const { relays, logger } = ports;
-  // Messages that may prove themselves later: openings that came before their commitments were seen, agents that are
-  // not confirmed. Few, and tried again with every message and block.
+  // Messages that may become valid: reveals ahead of their commitments, or from unconfirmed agents. There are few, and
+  // they're retried with every message and block.
   let early: Envelope[] = [];
   const take = async (envelope: Envelope): Promise<boolean> => {
     const { jobs, horizons } = ports.state();
@@ -203,7 +203,7 @@ export async function followMessages(ports: PerformPorts, jobId: Hex, signal: Ab
       return true;
     } catch (error) {
       signal.throwIfAborted();
-      // The chain could not be asked about the signer. No transaction of the sender depends on us, but a set does.
+      // The signer lookup failed. The sender can submit its own transactions, but a set depends on us.
       logger.warn("peer_message_not_checked", { jobId, kind: envelope.kind, error });
       return envelope.kind !== "set-signature";
     }

@@ -5,7 +5,7 @@ import { damagedJson, testAddress } from "@quorate/testkit";
 import { examplePolicy } from "./example-policy.ts";
 import { parseConfig } from "./read-config.ts";
 
-test("settings are read with their policy, or refused by their code", async () => {
+test("parses settings with their policy, or rejects them with an error code", async () => {
   const config = {
     chainId: 1,
     market: testAddress(1),

@@ -3,13 +3,12 @@ import { loadPolicyFile } from "@quorate/service";
 import { type AgentConfig, agentConfigSchema } from "./config.ts";
 import { type Policy, policySchema } from "./policy.ts";
 
-/** A configuration whose policy file was read. */
+/** A configuration with its policy file loaded. */
 export type ReadConfig = AgentConfig & { readonly policy: Policy };
 
 /**
- * Checks a configuration and reads the policy's file if it names one.
+ * Validates a configuration, and loads its policy file if it names one.
  *
- * @param input From anywhere.
  * @throws FatalError `AGENT_CONFIG`, `POLICY_INVALID`, `POLICY_MISSING`.
  */
 export async function parseConfig(input: unknown): Promise<ReadConfig> {
@@ -32,11 +31,7 @@ export async function parseConfig(input: unknown): Promise<ReadConfig> {
   return config;
 }
 
-/**
- * A configuration that cannot work.
- *
- * @param message Why, and what to do.
- */
+/** Creates the error for an invalid configuration. */
 export function configError(message: string): FatalError {
   return new FatalError("AGENT_CONFIG", `The agent's configuration isn't valid. ${message}`, {
     docsPath: "operate/agent-policy.md",

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { getRedeliveryPollMs } from "./redelivery-pause.ts";
 
-test("requests for a result are looked for the more rarely the older the job, and at least once a minute", () => {
+test("polls older jobs for redelivery requests less often, but at least once a minute", () => {
   assert.deepEqual(
     [-5, 0, 100, 200, 1_200, 1e9].map(getRedeliveryPollMs),
     [5_000, 5_000, 5_000, 10_000, 60_000, 60_000],

@@ -1,12 +1,11 @@
-/** Shortest and longest local pause between two looks for requests to send a result again, milliseconds. */
+/** Bounds of the poll interval for redelivery requests. */
 const REDELIVERY_POLL_MS: readonly [shortest: number, longest: number] = [5_000, 60_000];
 
 /**
- * Pause between two looks at one job's topic for a request to send its result again: who lost a result asks soon, as a
- * rule.
+ * The poll interval for a job's redelivery requests: a twentieth of its age, within bounds. Requesters who lose a
+ * result usually ask soon.
  *
- * @param ageS Time since the settlement, seconds of the chain.
- * @returns A twentieth of it within bounds, milliseconds.
+ * @param ageS Chain time since settlement.
  */
 export function getRedeliveryPollMs(ageS: number): number {
   const [shortest, longest] = REDELIVERY_POLL_MS;

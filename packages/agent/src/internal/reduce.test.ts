@@ -12,7 +12,7 @@ import { getJournalStep, type JournalEntry, journalSteps } from "./journal-entry
 import type { Horizons } from "./state.ts";
 import { MAX_ATTEMPTS } from "./view.ts";
 
-/** All commitments on chain and final; the agent's vote is fixed. */
+/** All commitments are final on chain, and the agent's vote is recorded. */
 function revealing(world: World = new World()): TestAgent {
   const subject = seated(world);
   subject.vote();
@@ -30,7 +30,7 @@ describe("an offer", () => {
     assert.deepEqual(subject.types(), []);
   });
 
-  it("that is followed by a later one is published again, and lives as long as that", () => {
+  it("is published again when renewed, and lives as long as the renewal", () => {
     const subject = new TestAgent(new World());
     const { world } = subject;
     for (const published of [1, 2]) {
@@ -48,7 +48,7 @@ describe("an offer", () => {
     assert.equal(subject.find("close")?.why, "offer-expired");
   });
 
-  it("that nobody opened is closed when its expiry is final, not before", () => {
+  it("is closed once its expiry is final if nobody opened the job", () => {
     const subject = new TestAgent(new World());
     subject.record(subject.world.offerFixed());
     subject.mine([], subject.world.now + 600);
@@ -58,7 +58,7 @@ describe("an offer", () => {
     assert.equal(subject.find("close")?.why, "offer-expired");
   });
 
-  it("for a job that was opened with others is closed when that is final", () => {
+  it("is closed once it's final that the job opened with other providers", () => {
     const world = new World();
     const subject = new TestAgent(world);
     subject.record(world.offerFixed());
@@ -102,7 +102,7 @@ describe("a seat", () => {
     assert.equal(subject.find("answer"), undefined);
   });
 
-  it("answers after all when its decline did not land in the first quarter", () => {
+  it("answers after all if its decline wasn't mined in the first quarter", () => {
     const world = new World();
     const subject = new TestAgent(world);
     subject.record(world.offerFixed());
@@ -126,7 +126,7 @@ describe("a seat", () => {
     assert.equal(subject.find("report"), undefined);
   });
 
-  it("whose offer is not in the journal waits for the report: another computer may hold the key", () => {
+  it("waits before reporting if the journal lacks its offer, since another machine may have the key", () => {
     const world = new World();
     const subject = new TestAgent(world);
     subject.mine([world.opened()]);
@@ -137,13 +137,13 @@ describe("a seat", () => {
     assert.ok(subject.find("report"));
   });
 
-  it("that finds its own commitment on chain without a vote in the journal looks for that very answer", () => {
+  it("recovers the answer if its commitment is on chain but not in the journal", () => {
     const subject = seated();
     subject.mine([subject.world.committed(0)]);
     assert.deepEqual(subject.find("answer")?.seen, [subject.world.commitmentOf(0)]);
   });
 
-  it("that finds it in a folder older than the offer looks among the answers that others opened, on chain or at relays", () => {
+  it("recovers it from others' reveals, on chain or on relays, if the backup predates the offer", () => {
     const world = new World();
     const subject = new TestAgent(world);
     subject.mine([world.opened()]);
@@ -167,7 +167,7 @@ describe("a seat", () => {
     assert.ok(subject.find("publish-opening"));
   });
 
-  it("as a spare waits until it is promoted, with the promotion confirmed", () => {
+  it("waits as a spare until its promotion is confirmed", () => {
     const world = new World({ own: 3, spares: 1 });
     const subject = seated(world);
     assert.deepEqual(subject.types(), ["follow-messages"]);
@@ -180,7 +180,7 @@ describe("a seat", () => {
     assert.ok(subject.find("answer"));
   });
 
-  it("that was given to a spare wants nothing any more", () => {
+  it("does nothing once a spare has replaced it", () => {
     const world = new World({ own: 0, spares: 1 });
     const subject = seated(world);
     const opened = world.factsAt()?.openedAt ?? 0;
@@ -193,7 +193,7 @@ describe("a seat", () => {
 });
 
 describe("a commitment", () => {
-  it("is published at once and sent by the seat itself at half of what remained of its window", () => {
+  it("is published at once, and submitted by the seat itself halfway to the deadline", () => {
     const subject = seated();
     subject.vote();
     const votedAt = subject.world.now;
@@ -206,7 +206,7 @@ describe("a commitment", () => {
     assert.equal(subject.transaction("commit")?.validUntil, deadline);
   });
 
-  it("that is on chain is not sent again, and is sent again when its block is taken back", () => {
+  it("isn't resubmitted once it's on chain, unless its block is reorged out", () => {
     const subject = seated();
     subject.vote();
     subject.mine([], subject.world.now + 250);
@@ -218,7 +218,7 @@ describe("a commitment", () => {
     assert.ok(subject.transaction("commit"));
   });
 
-  it("of a shadow is sent at once: the chain does not wait for it", () => {
+  it("is submitted at once for a shadow, since the contract doesn't wait for it", () => {
     const subject = seated(new World({ own: 3, shadows: 1 }));
     subject.vote();
     assert.ok(subject.transaction("commit"));
@@ -247,7 +247,7 @@ describe("a commitment", () => {
     assert.deepEqual(turns.filter(Boolean).length, 1);
   });
 
-  it("of a peer that a mined call carried without effect is not carried again", () => {
+  it("isn't carried again for a peer after the contract skipped it", () => {
     const world = new World({ own: 0 });
     const subject = seated(world);
     subject.vote();
@@ -271,7 +271,7 @@ describe("a commitment", () => {
     assert.equal(attempts, 1);
   });
 
-  it("waits a moment for a shadow, and then leaves without it", () => {
+  it("waits briefly for a shadow, then is submitted without it", () => {
     const turns = [0, 1, 2].map((own) => {
       const world = new World({ own, shadows: 1 });
       const subject = seated(world);
@@ -321,8 +321,8 @@ describe("a commitment", () => {
   });
 });
 
-describe("an opening", () => {
-  it("does not wait for an endpoint that is away when half of the window is over, unless one shows another chain", () => {
+describe("a reveal", () => {
+  it("stops waiting for an offline endpoint at half of the window, unless one reports another chain", () => {
     for (const fault of ["away", "contradicts"] as const) {
       const subject = revealing();
       subject.fault = fault;
@@ -338,7 +338,7 @@ describe("an opening", () => {
     }
   });
 
-  it("waits for confirmations only in the last quarter of a window that is too short for finality", () => {
+  it("settles for confirmations in the last quarter of a window that is too short for finality", () => {
     const subject = revealing();
     const revealAt = subject.world.now;
     subject.mine([], revealAt + 298);
@@ -348,7 +348,7 @@ describe("an opening", () => {
     assert.ok(subject.find("publish-opening"));
   });
 
-  it("leaves only when revealing is final", () => {
+  it("is only sent once the reveal phase is final", () => {
     const subject = revealing();
     for (let depth = 0; depth < FINALITY; depth++) {
       assert.equal(subject.find("publish-opening"), undefined, `at depth ${depth}`);
@@ -358,7 +358,7 @@ describe("an opening", () => {
     assert.ok(subject.find("publish-opening"));
   });
 
-  it("does not leave for a commitment that is not the journal's vote", () => {
+  it("isn't sent for a commitment that doesn't match the journal's vote", () => {
     const world = new World();
     const subject = seated(world);
     subject.vote();
@@ -367,7 +367,7 @@ describe("an opening", () => {
     assert.equal(subject.find("publish-opening"), undefined);
   });
 
-  it("is carried with all others when they are there, and sent alone at half of the window", () => {
+  it("is batched with the others once all arrive, and sent alone at half of the window", () => {
     const world = new World();
     const subject = revealing(world);
     subject.bury();
@@ -391,7 +391,7 @@ describe("an opening", () => {
     assert.deepEqual([alone.others, alone.ownPlace], [[], 0]);
   });
 
-  it("of a peer that does not open the commitment on chain is never carried", () => {
+  it("is never carried for a peer if it doesn't match the on-chain commitment", () => {
     const world = new World();
     const subject = revealing(world);
     subject.bury();
@@ -407,7 +407,7 @@ describe("an opening", () => {
 });
 
 describe("promotion and settlement", () => {
-  it("are taken by every place in its turn, promotion with confirmed vacancy only", () => {
+  it("are handled by each place in turn, and promotion needs a confirmed vacancy", () => {
     const world = new World({ own: 0, spares: 1 });
     const subject = seated(world);
     subject.vote();
@@ -421,7 +421,7 @@ describe("promotion and settlement", () => {
     assert.equal(subject.transaction("promote"), undefined);
   });
 
-  it("settle when the reveal window is over and nobody did", () => {
+  it("settle the job after the reveal window if nobody else did", () => {
     const subject = revealing();
     subject.bury();
     subject.mine([], subject.world.now + 400);
@@ -430,7 +430,7 @@ describe("promotion and settlement", () => {
     assert.equal(subject.transaction("reveal"), undefined);
   });
 
-  it("settle by a place that declined, when all others had their turn or declined too", () => {
+  it("fall to a provider that declined, once all others had their turn or declined too", () => {
     const declined = ({ places }: World, place: number) => ({
       eventName: "SeatDeclined" as const,
       args: { provider: places[place]?.provider, place },
@@ -450,7 +450,7 @@ describe("promotion and settlement", () => {
     }
   });
 
-  it("are not tried for ever", () => {
+  it("aren't retried forever", () => {
     const subject = revealing();
     subject.bury();
     subject.mine([], subject.world.now + 400);
@@ -481,7 +481,7 @@ describe("promotion and settlement", () => {
 });
 
 describe("a result", () => {
-  it("leaves only when q equal openings with its own among them are final", () => {
+  it("is only delivered once a quorum of matching reveals, including its own, is final", () => {
     const world = new World();
     const subject = revealing(world);
     subject.mine([world.revealed(1), world.revealed(2)]);
@@ -494,7 +494,7 @@ describe("a result", () => {
     assert.ok(subject.find("deliver"));
   });
 
-  it("does not leave when its own opening is not equal", () => {
+  it("isn't delivered if its own reveal doesn't match", () => {
     const world = new World();
     const subject = revealing(world);
     const other = { ...world.openingOf(2), resultHash: testHash(0xb) };
@@ -504,7 +504,7 @@ describe("a result", () => {
     assert.equal(subject.find("deliver"), undefined);
   });
 
-  it("is kept for the retention, uploaded again when asked, and then the job closes without its keys", () => {
+  it("is retained and redelivered on request, and then the job closes without its keys", () => {
     const world = new World();
     const subject = revealing(world);
     const { jobId } = world;
@@ -544,8 +544,8 @@ describe("a result", () => {
   });
 });
 
-describe("a call that waits in the outbox", () => {
-  it("is taken back when others made it needless, with confirmations, and is wanted again after a reorganisation", () => {
+describe("a queued call", () => {
+  it("is dropped once it's confirmed redundant, and wanted again after a reorg", () => {
     const world = new World();
     const subject = seated(world);
     subject.vote();
@@ -568,7 +568,7 @@ describe("a call that waits in the outbox", () => {
 });
 
 describe("rollbacks", () => {
-  it("take facts with their blocks, and the judgement of a panel that is gone", () => {
+  it("remove the facts of their blocks, and the decision on a removed panel", () => {
     const subject = seated();
     subject.vote();
     subject.record({ kind: "commitment-published", jobId: subject.world.jobId, at: subject.world.now });
@@ -590,7 +590,7 @@ describe("rollbacks", () => {
 });
 
 describe("the journal", () => {
-  it("has every step in its closed list, once", () => {
+  it("lists every step exactly once", () => {
     assert.equal(new Set(journalSteps).size, journalSteps.length);
     const entry: JournalEntry = { kind: "keys-deleted", jobId: testHash(1), at: 0 };
     assert.ok(journalSteps.includes(getJournalStep(entry)));
@@ -646,7 +646,7 @@ describe("every history", () => {
     return subject;
   };
 
-  /** What must hold after each step, whatever happened before. */
+  /** Checks the invariants after each step. */
   const check = (subject: TestAgent, commitments: Set<Hex>): void => {
     const { world, effects, state } = subject;
     const vote = state.jobs.get(world.jobId)?.vote;
@@ -671,7 +671,7 @@ describe("every history", () => {
         assert.equal(world.statusAt(), JobStatus.Committing);
       }
     }
-    // Liveness: a confirmed seat with a judged panel and time left is never idle.
+    // Liveness: a confirmed seat with an accepted panel and time left is never idle.
     const job = state.jobs.get(world.jobId);
     const isSeat = world.own < 3 && !facts?.promotions.some(({ seat }) => seat === world.own);
     const confirmedFacts = confirmed === undefined ? undefined : world.factsAt(confirmed.number);
@@ -744,7 +744,7 @@ describe("every history", () => {
         subject.restart();
         return;
       case "duplicate":
-        // The follower gives every block once; facts of blocks that are gone never come back.
+        // The follower delivers each block once, so facts of removed blocks never return.
         for (const entry of subject.journal.slice(-3)) {
           const isGone =
             entry.kind === "chain-fact" && !world.blocks.some(({ hash }) => hash === entry.fact.block.hash);
@@ -753,7 +753,7 @@ describe("every history", () => {
         return;
       case "roll-back":
         onRollback();
-        // Never deeper than what was called final.
+        // Never roll back a final block.
         subject.record(world.rollBack(Math.min(step.count, FINALITY)));
         subject.send({ type: "chain", horizons: subject.horizons() });
         return;
@@ -834,7 +834,7 @@ describe("every history", () => {
     }
   };
 
-  it("found by chance: a rollback of facts that came twice leaves none of them", () => {
+  it("regression: a rollback removes both copies of a duplicated fact", () => {
     const history: Step[] = [
       { do: "promote" },
       { do: "mine", seconds: 1 },
@@ -850,7 +850,7 @@ describe("every history", () => {
   });
 
   for (const own of [0, 3, 4]) {
-    it(`keeps one vote, opens after finality and never idles before the deadline, at place ${own}`, () => {
+    it(`keeps one vote, reveals after finality and never idles before the deadline, at place ${own}`, () => {
       fc.assert(
         fc.property(fc.array(steps, { minLength: 5, maxLength: 80 }), (history) => {
           run(own, history);
@@ -860,13 +860,13 @@ describe("every history", () => {
     });
   }
 
-  it("replayed from its journal wants the same as without a crash", () => {
+  it("yields the same effects after a journal replay as without a crash", () => {
     fc.assert(
       fc.property(fc.array(steps, { minLength: 5, maxLength: 60 }), (history) => {
         const subject = run(0, history);
         const durable = (effects: readonly Effect[]): string[] =>
           effects
-            // What relays said is read from them again; carrying waits for that.
+            // Relay messages have to be fetched again, and carrying waits for them.
             .filter(
               (effect) => effect.type !== "transact" || !["carry-openings", "carry-commitments"].includes(effect.duty),
             )

@@ -16,32 +16,28 @@ import {
 
 /** Everything that can happen to the agent. */
 export type Message =
-  /** A line of the journal: durable before it is reduced. */
+  /** A journal entry, persisted before it's applied. */
   | { readonly type: "journaled"; readonly entry: JournalEntry }
-  /** The chain moved. */
+  /** The horizons changed. */
   | { readonly type: "chain"; readonly horizons: Horizons }
-  /** A relay brought a commitment whose signature was checked. */
+  /** A commitment from a relay, with a verified signature. */
   | { readonly type: "peer-commitment"; readonly jobId: Hex; readonly commitment: CarriedCommitment }
-  /** A relay brought what a place would vote by in a set; its sender was checked. */
+  /** A set commitment from a relay, with a verified sender. */
   | { readonly type: "peer-set-commitment"; readonly jobId: Hex; readonly commitment: PlacedCommitment }
-  /** A relay brought a member's signature over a set; it was checked. */
+  /** A member's verified signature over a set, from a relay. */
   | { readonly type: "peer-set"; readonly jobId: Hex; readonly signed: SignedSet }
-  /** A relay brought an opening that matches its place's commitment on chain or in the set that this agent signed. */
+  /** A reveal from a relay that matches its commitment, on chain or in the set that this agent signed. */
   | { readonly type: "peer-opening"; readonly jobId: Hex; readonly opening: Opening }
-  /** Nothing is left to do for these jobs until they are woken. */
+  /** These jobs were archived, and need nothing until they're restored. */
   | { readonly type: "rested"; readonly jobIds: Iterable<Hex> }
   /** The requester asked for the result again, at the time in its message. */
   | { readonly type: "redelivery-asked"; readonly jobId: Hex; readonly askedAt: number };
 
 /**
- * One step of the agent: pure, so that every order of messages, crash and rollback can be tried.
+ * The agent's reducer. It's pure, so that tests can try any order of messages, crashes and rollbacks.
  *
- * The effects are all that the new state wants done, each with a stable key. The runtime starts those that do not run
- * yet and cancels those that are not wanted any more; completing one appends to the journal, which ends the want.
- *
- * @param state State before.
- * @param message What happened.
- * @param settings Provider, market, carrying, retention.
+ * It returns every effect that the new state calls for, each with a stable key. The runtime starts new ones and cancels
+ * those that are no longer listed. A completed effect appends to the journal, which removes it from the list.
  */
 export function reduce(
   state: AgentState,
@@ -52,12 +48,7 @@ export function reduce(
   return { state: next, effects: wantedEffects(next, settings) };
 }
 
-/**
- * The state after a message, without its effects: what replaying a journal needs.
- *
- * @param state State before.
- * @param message What happened.
- */
+/** Returns the state after a message, without computing effects. */
 export function applyMessage(state: AgentState, message: Message): AgentState {
   const now = state.horizons?.head.timestamp ?? 0;
   switch (message.type) {
@@ -116,9 +107,9 @@ export function applyMessage(state: AgentState, message: Message): AgentState {
 }
 
 /**
- * The state after a journal: as {@link applyMessage} for each entry, in time that grows with their number alone.
+ * Replays a journal in linear time, with the same result as {@link applyMessage} for each entry.
  *
- * @param entries Those of each job in order.
+ * @param entries In order within each job.
  */
 export function replay(entries: Iterable<JournalEntry>): AgentState {
   const jobs = new Map<Hex, JobState>();
@@ -130,7 +121,7 @@ export function replay(entries: Iterable<JournalEntry>): AgentState {
   return { jobs };
 }
 
-/** Honest members sign one. */
+/** Honest members sign only one set. */
 const MAX_SETS_PER_PLACE = 4;
 
 function updateJob(
@@ -144,19 +135,19 @@ function updateJob(
   return { ...state, jobs: new Map(state.jobs).set(jobId, after) };
 }
 
-/** A closed job wants nothing any more: the journal keeps its story, memory does not. */
+/** A closed job stays in the journal, but is dropped from memory. */
 function withoutJob(state: AgentState, jobId: Hex): AgentState {
   const jobs = new Map(state.jobs);
   return jobs.delete(jobId) ? { ...state, jobs } : state;
 }
 
-/** Entries are facts: applying one twice changes nothing. */
+/** Idempotent: applying an entry twice changes nothing. */
 function applyEntry(job: JobState, entry: Exclude<JournalEntry, { kind: "job-closed" }>): JobState {
   const { at } = entry;
   switch (entry.kind) {
     case "offer-fixed": {
       if (job.offer !== undefined && entry.offer.expiry <= job.offer.expiry) return job;
-      // A later offer has the same key: the job may be opened with either.
+      // A renewed offer has the same key, so the job may be opened with either.
       const { offerPublishedAt: _earlier, ...rest } = job;
       const { request, requirements, offer } = entry;
       return { ...rest, request, requirements, offer: { ...offer, at } };
@@ -223,15 +214,15 @@ function applyEntry(job: JobState, entry: Exclude<JournalEntry, { kind: "job-clo
 function insertFact(chain: readonly ChainFact[], fact: ChainFact): readonly ChainFact[] {
   const { eventName } = fact.event;
   const isKnown = chain.some(({ block, logIndex }) => block.hash === fact.block.hash && logIndex === fact.logIndex);
-  // History without its beginning cannot be judged: the opening comes first or nothing does.
+  // A job's history must start with its opening, so ignore other events until then.
   if (isKnown || (chain.length === 0 && eventName !== "JobOpened")) return chain;
   return [...chain, fact].sort((a, b) => a.block.number - b.block.number || a.logIndex - b.logIndex);
 }
 
 /**
- * Facts go with their blocks; what the agent did itself stays true, above all its vote. When the opening itself is
- * gone, the job may come back with another panel: that one is judged anew, and messages that name a place are published
- * anew.
+ * Removes the facts of reorged blocks. The agent's own actions still stand, especially its vote. If the job's opening
+ * is removed, it may reopen with another panel, so the panel is checked again and messages that name a place are
+ * republished.
  */
 function rollBack(job: JobState, toBlock: number): JobState {
   const chain = job.chain.filter(({ block }) => block.number <= toBlock);

@@ -25,7 +25,7 @@ const collect = (changes: Partial<Parameters<typeof collectRequestFacts>[0]>): P
     ...changes,
   });
 
-test("what the provider keeps in reserve is not there for its agent's offers, and is for its own", async () => {
+test("excludes the provider's reserve from its agent's offers, but not from its own", async () => {
   const [provider, agent] = [testAddress(1), testAddress(2)];
   const freeFor = async (account: typeof provider, reserve: bigint): Promise<bigint> => {
     const reader = fakeReader({ free: async () => 500n, reserve: async () => reserve });
@@ -50,14 +50,13 @@ const openedElsewhere = (): JobState["chain"] => {
   return world.blocks.flatMap(({ facts }) => facts);
 };
 
-test("offers count for the same requester and for those whom the policy names, until the job opens or the offer ends", async () => {
+test("counts offers to the same and to allowlisted requesters, until the job opens or the offer expires", async () => {
   const block = { number: 1, hash: testHash(1), timestamp: 1_000 };
   const jobs = [
     offerTo(buildRequest({ nonce: 1n, bond: 30n })),
     offerTo(buildRequest({ nonce: 2n, bond: 40n }), 1_000),
     offerTo(buildRequest({ nonce: 3n, bond: 50n, requester: testAddress(9) })),
-    // The chain shows it open: what is locked in it is not in the free balance any more, and without a place nothing
-    // is.
+    // Once the job is open, any bond has already left the available balance.
     { ...offerTo(buildRequest({ nonce: 4n, bond: 60n })), chain: openedElsewhere() },
   ];
   const state = { horizons: { head: block, final: block }, jobs: new Map(jobs.map((job) => [job.jobId, job])) };
@@ -70,7 +69,7 @@ test("offers count for the same requester and for those whom the policy names, u
   assert.equal(again.toRequester?.count, 0, "what was offered for the request itself");
 });
 
-test("the newest request of a requester doesn't wait for the end of offers to its older ones, once in ten seconds", async () => {
+test("lets a requester's newest request ignore offers to their older ones, once per ten seconds", async () => {
   const block = { number: 1, hash: testHash(1), timestamp: 1_000 };
   const older = offerTo(buildRequest({ nonce: 1n, bond: 30n }));
   const state = { horizons: { head: block, final: block }, jobs: new Map([[older.jobId, older]]) };
@@ -83,14 +82,14 @@ test("the newest request of a requester doesn't wait for the end of offers to it
   assert.deepEqual(await countedFor(false, 910), [1, 30n, 1]);
 });
 
-test("the chain is asked whether the very job of a request was opened", async () => {
+test("checks on chain whether the request's job was already opened", async () => {
   const opened = buildRequest({ nonce: 7n });
   const reader = fakeReader({ wasOpened: async (jobId) => jobId === jobIdOf(opened, testDomain) });
   assert.equal((await collect({ reader, request: opened })).wasOpened, true);
   assert.equal((await collect({ reader })).wasOpened, false);
 });
 
-test("an offer that is nearly over is followed by another one, unless its request or the wait is over", () => {
+test("renews an expiring offer, unless the request has expired or the wait is over", () => {
   const job = offerTo(buildRequest({ expiry: 5_000 }));
   assert.deepEqual(
     [isOfferExpiring(job, 1_779), isOfferExpiring(job, 1_780), isOfferExpiring(job, 4_000)],

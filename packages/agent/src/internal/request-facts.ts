@@ -15,11 +15,9 @@ import type { RequestFacts } from "./judge-request.ts";
 import { type AgentState, findPlace, getJobFacts, type JobState } from "./state.ts";
 
 /**
- * Offers that may still be opened.
+ * Sums up the offers that may still be opened.
  *
- * @param state The agent's state.
- * @param token Token of the sum.
- * @param requesters Counts offers to these accounts only, in lower case.
+ * @param requesters If given, only counts offers to these lowercase addresses.
  */
 export function liveOffers(
   state: AgentState,
@@ -42,23 +40,16 @@ export function liveOffers(
 }
 
 /**
- * Whether an offer is nearly over and its request is not: offers are short, and the next one comes before the last one
- * ends.
+ * Whether an offer is about to expire while its request is still valid. Offers are short-lived and renewed early.
  *
- * @param job Job that was offered for.
- * @param now Timestamp of the newest block, unix s.
+ * @param now The newest block's timestamp, in Unix seconds.
  */
 export function isOfferExpiring({ offer, request, chain }: JobState, now: number): boolean {
   if (offer === undefined || request === undefined || chain.length > 0) return false;
   return offer.expiry < request.expiry && 5 * now >= offer.at + 4 * offer.expiry;
 }
 
-/**
- * Facts of those jobs in which a provider has something to do.
- *
- * @param jobs Jobs of its agent.
- * @param provider Account of the provider.
- */
+/** Returns the facts of the jobs in which a provider still has work. */
 export function openJobs(jobs: Iterable<JobState>, provider: Address): readonly JobFacts[] {
   return [...jobs].flatMap((job) => {
     const facts = getJobFacts(job);
@@ -68,25 +59,17 @@ export function openJobs(jobs: Iterable<JobState>, provider: Address): readonly 
   });
 }
 
-/**
- * Gas that the callbacks of jobs get together.
- *
- * @param jobs Jobs that are under way.
- */
+/** Sums the callback gas of these jobs. */
 export function sumCallbackGas(jobs: readonly JobFacts[]): number {
   return jobs.reduce((sum, { request }) => sum + request.callbackGas, 0);
 }
 
-/**
- * Collects what a request is judged by.
- *
- * @param input Request, state, ports.
- */
+/** Collects the facts needed to evaluate a request. */
 export async function collectRequestFacts(input: {
   readonly request: Request;
   readonly requirements: Requirements;
   readonly state: AgentState;
-  /** Timestamp of the newest block, unix s. */
+  /** The newest block's timestamp, in Unix seconds. */
   readonly now: number;
   readonly provider: Address;
   readonly account: Address;
@@ -94,16 +77,16 @@ export async function collectRequestFacts(input: {
   readonly reader: ChainReader;
   readonly relays: RelayClient;
   readonly sandbox: Pick<SandboxPort, "supports">;
-  /** Requesters whose offers are promises: `requesters.allow` of the policy. */
+  /** The policy's `requesters.allow`. Offers to them reserve funds. */
   readonly known: readonly Address[];
-  /** Whether the requester has asked for nothing since. */
+  /** Whether this is the requester's newest request. */
   readonly isNewest?: boolean;
   readonly signal: AbortSignal;
 }): Promise<RequestFacts> {
   const { request, requirements, provider, account, reader, sandbox } = input;
   const { token, requester } = request;
   const jobId = jobIdOf(request, input.domain);
-  // An offer for this very request is no promise beside it.
+  // An existing offer for the same request doesn't count against it.
   const others = [...input.state.jobs].filter(([id]) => id !== jobId);
   const state = { ...input.state, jobs: new Map(others) };
   const isOwnKey = account.toLowerCase() === provider.toLowerCase();
@@ -130,9 +113,9 @@ export async function collectRequestFacts(input: {
     fetchPackageSize(input.relays, request, input.signal),
     reader.wasOpened?.(jobId) ?? false,
   ]);
-  // An offer locks nothing, and a request costs nothing: what strangers leave lying is not kept from others.
+  // Requests are free and offers lock nothing, so unused offers to unknown requesters don't reserve funds.
   const own = requester.toLowerCase() as Address;
-  // Nor does a requester who gave up on older requests have to wait for the end of their offers.
+  // A requester who abandoned older requests needn't wait for those offers to expire.
   const isFresh = input.isNewest === true && !hasRecentOffer(state, own, input.now);
   const counted = isFresh ? input.known : [...input.known, own];
   const { count, promised, callbackGas } = liveOffers(state, token, counted);
@@ -140,7 +123,7 @@ export async function collectRequestFacts(input: {
   return {
     now: input.now,
     provider,
-    // What lies in the reserve is as good as not there: the market refuses offers that would touch it.
+    // The reserve is unavailable, since the market rejects offers that would use it.
     free: free > reserve ? free - reserve : 0n,
     promised,
     liveOffers: count,
@@ -159,7 +142,7 @@ export async function collectRequestFacts(input: {
   };
 }
 
-/** Seconds between two offers to one requester that count none of the earlier ones. */
+/** How often one requester can get an offer that ignores their earlier ones. */
 const FRESH_OFFER_INTERVAL_S = 10;
 
 function hasRecentOffer({ jobs }: AgentState, requester: Address, now: number): boolean {

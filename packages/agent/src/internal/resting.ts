@@ -1,16 +1,14 @@
 import type { Hex } from "@quorate/core";
 import { type AgentState, getJobFacts, type JobState, type ReducerSettings } from "./state.ts";
 
-/** From so long after its settlement on a job may rest, by the chain's time: who lost a result asks soon, as a rule. */
+/** Chain time after settlement until a job may be archived. Requesters who lose a result usually ask soon. */
 export const ARCHIVE_AFTER_S = 3_600;
 
 /**
- * Jobs for which nothing is left to do but to keep the result: they leave memory until somebody asks for it, or its
- * time is over. So an agent costs the same however many jobs it has behind it.
+ * Finds jobs that only need to retain their result. They leave memory until it's requested again or expires, so the
+ * agent's memory doesn't grow with its history.
  *
- * @param state The agent's state.
- * @param settings How long results are kept.
- * @returns Times of their settlements by job.
+ * @returns Their settlement times by job ID.
  */
 export function findJobsToArchive({ jobs, horizons }: AgentState, settings: ReducerSettings): ReadonlyMap<Hex, number> {
   const found = new Map<Hex, number>();
@@ -27,11 +25,8 @@ export function findJobsToArchive({ jobs, horizons }: AgentState, settings: Redu
 }
 
 /**
- * Whether a job waits for blocks to become final. Once its settlement is, it doesn't until it's time to rest or to be
+ * Whether any job is waiting for finality. After a final settlement, a job doesn't until it's due to be archived or
  * closed.
- *
- * @param state The agent's state.
- * @param settings How long results are kept.
  */
 export function awaitsFinality({ jobs, horizons }: AgentState, { retentionSeconds }: ReducerSettings): boolean {
   const { head, final } = horizons ?? {};

@@ -10,7 +10,7 @@ import {
 import type { Effect, MarketCall } from "./effect.ts";
 import { isTurn, type JobView, listActivePlaces, transact } from "./view.ts";
 
-/** Openings: only when it is certain enough that nobody can commit any more. */
+/** Plans reveals, but only once it's certain enough that nobody can still commit. */
 export function planReveal(view: JobView): Effect[] {
   const { job, facts, status, own, now, terms, revealHorizon: ground } = view;
   const { jobId, vote } = job;
@@ -46,12 +46,12 @@ export function planReveal(view: JobView): Effect[] {
   return effects;
 }
 
-/** Who declined and is a member of a set all the same opens nothing. */
+/** A provider that declined never reveals, even if it's a member of a set. */
 function mayReveal(facts: JobFacts, place: number): boolean {
   return !facts.declined.includes(place);
 }
 
-/** Whether a place has opened its commitment on chain. */
+/** Whether a place has revealed on chain. */
 export function hasRevealed(facts: JobFacts, place: number): boolean {
   return facts.openings.some((opening) => opening.place === place);
 }
@@ -63,7 +63,7 @@ function findPeerReveal(
 ): (Opening & { readonly seenAt: number })[] {
   const opening = job.peers.openings[place];
   if (place === own || opening === undefined) return [];
-  // Commitments may have changed with a rollback since the opening was checked.
+  // A rollback may have changed the commitments since the reveal was verified.
   const { provider } = facts.terms.places[place] as Terms["places"][number];
   const { outcome, resultHash, salt } = opening;
   const opens = commitmentOf({ jobId: job.jobId, provider, outcome, resultHash, salt }, settings.domain) === commitment;
@@ -73,7 +73,7 @@ function findPeerReveal(
 function planSettlement(view: JobView): Effect[] {
   const { status, terms, facts, own, settings } = view;
   const willing = listActivePlaces(view);
-  // Who declined may have a bond in it all the same, and nobody else may be left: its turn comes after all others.
+  // A provider that declined may still have a bond locked and be the only one left, so it takes the last turn.
   const isTurnNow = facts.declined.includes(own)
     ? isTurn(
         view,
@@ -83,6 +83,6 @@ function planSettlement(view: JobView): Effect[] {
       )
     : isTurn(view, "settlement", willing, status.revealDeadline);
   if (!isTurnNow) return [];
-  // Never of no use before somebody settled: the market refuses a second one.
+  // Settling has no deadline, and the market rejects a second settlement.
   return transact(view, "settle", status.revealDeadline + 30 * 86_400, { name: "settle", terms });
 }

@@ -1,15 +1,11 @@
 import type { Hex } from "@quorate/core";
 import { concat, keccak256, numberToHex } from "viem";
 
-/** What a carrier's turn is for; each duty has its own order, so that no place pays for everything. */
+/** A task that carriers take turns at. Each has its own order, so that no provider pays for everything. */
 export type Duty = "commitments" | "promotion" | "openings" | "settlement" | "set" | "reveal-set";
 
 /**
- * Order in which places take a duty of a job. Everybody computes the same one, nobody chooses it.
- *
- * @param duty What is to be carried.
- * @param places Places that may take it.
- * @returns The places, first in turn first.
+ * Sorts places into the order in which they take a duty. Everyone computes the same order, and nobody can choose it.
  */
 export function dutyOrder(jobId: Hex, duty: Duty, places: readonly number[]): readonly number[] {
   const weight = (place: number): Hex =>
@@ -21,10 +17,8 @@ export function dutyOrder(jobId: Hex, duty: Duty, places: readonly number[]): re
 }
 
 /**
- * When it is this place's turn: the first acts at once, each later one gives those before it some patience.
- *
- * @param input `since`: unix s at which the duty arose; `patienceSeconds` per place before this one.
- * @returns Unix s, or undefined when the place is not in the order.
+ * When a place's turn starts, in Unix seconds, or undefined if it has none. The first acts at `since`, when the duty
+ * arose, and each later one waits another `patienceSeconds`.
  */
 export function getTurnTime(input: {
   readonly jobId: Hex;

@@ -20,50 +20,42 @@ import { serveHealth } from "./serve-health.ts";
 import { createBlockCache } from "./shared-blocks.ts";
 import { createWorkersPort } from "./workers.ts";
 
-/** Longest wait for a relay when health is asked for, milliseconds: one that hangs must not hide that others answer. */
+/** Relay timeout in health checks, so that a hanging relay doesn't hide the responsive ones. */
 const HEALTH_RELAY_TIMEOUT_MS = 3_000;
 
-/** What may stand in for what {@link runAgent} makes itself. */
+/** Overrides for the defaults of {@link runAgent}. */
 export type RunAgentPorts = {
-  /** The agent's key, or the provider's own; instead of `config.keystore`. */
+  /** The agent's key, or the provider's own. Replaces `config.keystore`. */
   readonly account?: KeyAccount;
   /**
-   * By default every program runs in a process of its own, isolated as `config.isolation` says. The agent tries that at
-   * its start, and offers nothing where it does not work.
+   * By default, each program runs in its own process with `config.isolation`. The agent tests this at startup, and
+   * makes no offers if it fails.
    */
   readonly sandbox?: SandboxPort;
-  /**
-   * Whether `checkHost` has just shown that programs run on this machine, so that the agent needn't try that at its
-   * start. Default false.
-   */
+  /** Set this if `checkHost` has just passed, to skip that test at startup. False by default. */
   readonly isHostTried?: boolean;
   readonly logger?: Logger;
   readonly clock?: Clock;
-  /** Called when another agent leads, and this one is ready to take over. */
+  /** Called when another agent is the leader and this one is on standby. */
   readonly onStandby?: () => void;
-  /** Called when the agent follows the chain's head: once, and again whenever it takes the lead. */
+  /** Called when the agent has caught up with the chain, and again whenever it becomes the leader. */
   readonly onReady?: (agent: Agent, info: { readonly healthUrl?: string }) => void;
 };
 
 const FILES = { votes: "votes.db", journal: "agent.db" } as const;
 
-/**
- * What an agent stores, for moves to PostgreSQL and back.
- *
- * @param dataDir Folder of the agent.
- */
+/** Describes an agent's stored data, for migrating it to PostgreSQL and back. */
 export function getAgentStorage(dataDir: string): StorageLayout {
   return { folder: dataDir, files: Object.values(FILES) };
 }
 
 /**
- * Runs a provider's agent until aborted. Where its data is in PostgreSQL, it stands by while another agent leads.
+ * Runs a provider's agent until aborted. Unfinished work resumes at the next start. If its data is in PostgreSQL, it
+ * stays on standby while another agent is the leader.
  *
- * @param input Configuration, checked by {@link agentConfigSchema}.
- * @param signal Ends it; whatever was under way goes on at the next start.
- * @param ports Stand-ins.
- * @throws FatalError `AGENT_CONFIG` for a configuration that cannot work, `ALREADY_RUNNING` when another process uses
- *   the data folder; what the follower throws, such as `CHAIN_RESET`.
+ * @param input The configuration, validated with {@link agentConfigSchema}.
+ * @throws FatalError `AGENT_CONFIG` for an invalid configuration, `ALREADY_RUNNING` if another process uses the data
+ *   folder, or a follower error such as `CHAIN_RESET`.
  */
 export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAgentPorts = {}): Promise<void> {
   const config = await parseConfig(input);
@@ -87,12 +79,12 @@ async function lead(
   signal: AbortSignal,
 ): Promise<void> {
   const { account, folder, workers, logger = silentLogger, clock = systemClock } = ports;
-  // Follows from the key: salts can be made again from a copy of the keystore alone.
+  // Derived from the key, so that salts can be recovered from the keystore alone.
   const secret = account.deriveSecret("agent");
   const { chainId, market, policy } = config;
   const domain = { chainId, market };
 
-  // The first lock decides: two agents on one folder could vote twice.
+  // Take the lock first: two agents in one folder could vote twice.
   const votesDb = folder.open(FILES.votes);
   const db = folder.open(FILES.journal);
   const stop = new AbortController();
@@ -174,7 +166,7 @@ async function lead(
       inner,
     ).catch((error: unknown) => {
       if (!folder.isShared) throw error;
-      // Whoever takes over has jobs under way, and nobody else to do them.
+      // An agent that takes over has active jobs that nobody else will finish.
       logger.error("health_not_served", { error });
       return {};
     });
@@ -203,7 +195,7 @@ async function loadAccount({ keystore }: AgentConfig): Promise<KeyAccount> {
 }
 
 /**
- * An agent can never withdraw, and never speaks for its provider: a policy that wants it needs the provider's own key.
+ * An agent's key can't withdraw or sign for the provider, so a policy that needs this requires the provider's own key.
  */
 function checkKey({ policy, provider, profile }: ReadConfig, account: KeyAccount): void {
   if (account.address.toLowerCase() === provider.toLowerCase()) return;

@@ -37,7 +37,7 @@ describe("the effect runner", () => {
     await runner.idle();
   });
 
-  it("tries again after a failure while it is wanted, and counts failures by code", async () => {
+  it("retries a failed effect while it's wanted, and counts failures by code", async () => {
     const stop = new AbortController();
     let tries = 0;
     const runner = createEffectRunner({
@@ -54,7 +54,7 @@ describe("the effect runner", () => {
     stop.abort();
   });
 
-  it("aborts what is not wanted any more, and starts it anew when it is wanted before it ended", async () => {
+  it("aborts an unwanted effect, and restarts it if it's wanted again before it ends", async () => {
     const stop = new AbortController();
     const log: string[] = [];
     const runner = createEffectRunner({
@@ -81,7 +81,7 @@ describe("the effect runner", () => {
 });
 
 describe("the semaphore", () => {
-  it("lets no more in than it has places, in the order of coming, and forgets who gave up", async () => {
+  it("admits up to its size in FIFO order, and forgets aborted waiters", async () => {
     const semaphore = createSemaphore(1);
     const signal = new AbortController().signal;
     const giveUp = new AbortController();
@@ -141,7 +141,7 @@ describe("the horizons", () => {
     assert.equal(await keeper.poll(late, signal), false, "it did not move");
   });
 
-  it("are deep, not final, on the word of one endpoint when two are asked for", async () => {
+  it("are deep but not final if only one of two required endpoints agrees", async () => {
     const { keeper } = make();
     const down = { ...source(() => 10), latest: () => Promise.reject(new Error("down")) };
     keeper.deliver(delivered(1, 10));
@@ -167,7 +167,7 @@ describe("the horizons", () => {
     assert.equal(keeper.current()?.deep?.number, 8, "the follower went over to its chain");
   });
 
-  it("move on while an endpoint is silent, by the blocks that came meanwhile", async () => {
+  it("advance with new blocks while an endpoint is silent", async () => {
     const { keeper } = make();
     const [one, other, third] = [source(() => 20), source(() => 20), source(() => 20)];
     const answer = Promise.withResolvers<BlockHeader>();
@@ -183,7 +183,7 @@ describe("the horizons", () => {
     assert.equal(keeper.current()?.final?.number, 16);
   });
 
-  it("stand still, and say so, when an endpoint stays behind, not when the chain was away for a while", async () => {
+  it("report a stall when an endpoint keeps lagging, but not after a brief outage", async () => {
     const { keeper } = make();
     let height = 10;
     const [one, other] = [source(() => height), source(() => Math.min(height, 100))];
@@ -213,7 +213,7 @@ describe("the horizons", () => {
 
   it("wait for a chain that finalizes after 3,600 blocks, also when they begin above its finalized block", async () => {
     const { keeper } = make({ mode: "finalized" });
-    // Four blocks a second.
+    // Four blocks per second.
     const timed = <T extends { number: number }>(block: T): T => ({ ...block, timestamp: 1e9 + (block.number >> 2) });
     let [head, finalized] = [20_000, 16_400];
     const nodes = [0, 1].map(() => {
@@ -229,7 +229,7 @@ describe("the horizons", () => {
     [head, finalized] = [28_000, 24_400];
     keeper.deliver(delivered(20_001, head).map(timed));
     assert.deepEqual(await ask(), [24_400, false]);
-    // A day was left out.
+    // A day of blocks was skipped.
     [head, finalized] = [400_000, 396_400];
     keeper.deliver(delivered(399_900, head).map(timed));
     assert.deepEqual(await ask(), [28_000, false]);
@@ -238,7 +238,7 @@ describe("the horizons", () => {
     assert.deepEqual(await ask(), [28_000, true]);
   });
 
-  it("stand still at once where an endpoint knows no finalized block, or has another chain", async () => {
+  it("stall at once if an endpoint has no finalized block or serves another chain", async () => {
     const other = source(() => 5_000, 1);
     for (const odd of [other, { ...source(() => 5_000), finalized: async () => undefined }]) {
       const { keeper } = make({ mode: "finalized" });
@@ -249,7 +249,7 @@ describe("the horizons", () => {
     }
   });
 
-  it("go back with a rollback, and cry out when final blocks go", async () => {
+  it("move back with a rollback, and raise an alarm if final blocks are removed", async () => {
     const { keeper, logger } = make();
     keeper.deliver(delivered(1, 10));
     for (const each of [source(() => 10), source(() => 10)]) await keeper.poll(each, signal);

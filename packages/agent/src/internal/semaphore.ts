@@ -1,19 +1,17 @@
-/** Lets a limited number in; first come, first served. */
+/** A FIFO semaphore. */
 export type Semaphore = {
   /**
-   * Waits for a free place.
+   * Waits for a permit.
    *
-   * @returns Gives the place back; calling it twice does nothing.
+   * @returns An idempotent function that releases it.
    * @throws The signal's reason.
    */
   enter(signal: AbortSignal): Promise<() => void>;
-  /** Those inside and those that wait. */
+  /** The number of holders and waiters. */
   load(): number;
 };
 
-/**
- * @param size Number of places.
- */
+/** Creates a {@link Semaphore} with `size` permits. */
 export function createSemaphore(size: number): Semaphore {
   let inside = 0;
   const waiting: (() => void)[] = [];
@@ -22,7 +20,7 @@ export function createSemaphore(size: number): Semaphore {
     return () => {
       if (left) return;
       left = true;
-      // Handed over, not given back: nobody who comes later can slip in between.
+      // Pass the permit on directly, so that a later caller can't jump the queue.
       const next = waiting.shift();
       if (next === undefined) inside -= 1;
       else next();

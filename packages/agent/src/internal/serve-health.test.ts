@@ -78,7 +78,7 @@ test("an agent that can't run programs is not ready, and says why", async () => 
   stop.abort();
 });
 
-test("an agent is not ready, and says why, without final blocks, after the clock was set back, or with jobs of another copy", async () => {
+test("isn't ready, and says why, without final blocks, after a clock change, or with another copy's jobs", async () => {
   const cases: [name: string, changes: Partial<AgentStatus>, detail: RegExp][] = [
     ["finality", { standstill: "fewer than 2 endpoints" }, /^fewer than 2 endpoints$/],
     ["chain", { lastBlockAt: 3_600_000 }, /3598 s ago\. Check your nodes/],
@@ -98,7 +98,7 @@ test("an agent is not ready, and says why, without final blocks, after the clock
   }
 });
 
-test("an agent that no relay answers, or whose clock the relays find wrong, is not ready until that is over", async () => {
+test("isn't ready while no relay responds or the relays reject its clock", async () => {
   const stop = new AbortController();
   const relays: { states?: RelayState[]; behindS?: number } = {};
   const failed = async (): Promise<unknown> => {
@@ -133,7 +133,7 @@ test("an agent that would refuse every request is not ready, and says why", asyn
   stop.abort();
 });
 
-test("an agent that too few nodes answer says so for gas and bond", async () => {
+test("says so in the gas and bond checks if too few endpoints respond", async () => {
   const stop = new AbortController();
   const fails = async (): Promise<never> => {
     throw new BaseError("An unknown RPC error occurred.", {
@@ -149,11 +149,11 @@ test("an agent that too few nodes answer says so for gas and bond", async () => 
   stop.abort();
 });
 
-test("an agent that is ended while it starts keeps no port", async () => {
+test("releases its port if it's stopped during startup", async () => {
   await assert.rejects(fetch(`${await serve(AbortSignal.abort())}/health`), { name: "TypeError" });
 });
 
-test("metrics tell gas, authorization, declined seats and failed checks, and ask the node once for many", async (t) => {
+test("exports gas, authorization, declined seats and failed checks as metrics, with cached RPC calls", async (t) => {
   const stop = new AbortController();
   t.after(() => stop.abort());
   const authorization = t.mock.fn(async () => ({ maxBond: 1n, minCommitWindow: 0, validUntil: 1_234 }));

@@ -11,21 +11,15 @@ import { registerAgentMetrics } from "./metrics.ts";
 import type { LocalSandbox } from "./own-sandbox.ts";
 import type { ReadConfig } from "./read-config.ts";
 
-/**
- * Longest time without a new block before the agent says that it is not ready, milliseconds. Without work it looks
- * every 3 minutes.
- */
+/** The agent isn't ready after this long without a new block. When idle, it polls every 3 minutes. */
 const STALE_MS = 300_000;
-/** An agent that has read no block for so long is told where to look, milliseconds. */
+/** After this long without a block, the check adds a troubleshooting hint. */
 const QUIET_MS = 120_000;
 
 /**
- * Serves health, readiness and metrics of an agent until aborted.
+ * Serves an agent's health, readiness and metrics until aborted, which also works during startup.
  *
- * @param config Where, if anywhere, and the policy.
- * @param ports Chain, relays (a client with short timeouts), the account that pays for gas, what keeps programs from
- *   running, logger, clock.
- * @param signal Ends it, also while it starts.
+ * @param ports `relays` should have short timeouts, and `account` is the one that pays for gas.
  */
 export async function serveHealth(
   { chainId, health, policy, provider }: Pick<ReadConfig, "chainId" | "health" | "policy" | "provider">,
@@ -44,7 +38,7 @@ export async function serveHealth(
   if (health === undefined) return {};
   const money = (wei: bigint): string => formatGasMoney(chainId, wei);
   const { reader, relays, account, problem, logger, clock } = ports;
-  // Their answers also tell the time.
+  // Their responses also reveal clock skew.
   let asked: ReturnType<RelayClient["status"]> | undefined;
   const askRelays = (): ReturnType<RelayClient["status"]> => {
     asked ??= relays.status({ signal }).finally(() => {
@@ -69,7 +63,7 @@ export async function serveHealth(
       ...(ports.workers && { workers: watchWorkers(ports.workers, metrics) }),
       chain: () => {
         const { caughtUp, lastBlockAt, head } = agent.status();
-        // Either way: the clock may have been set back since.
+        // Check both directions, since the clock may have been set back.
         const age = lastBlockAt === undefined ? undefined : Math.abs(clock.now() - lastBlockAt);
         const block = head === undefined ? "last block" : `block ${head.number}`;
         const detail = age === undefined ? "no block yet" : `${block}, ${Math.round(age / 1000)} s ago`;
@@ -115,7 +109,7 @@ export async function serveHealth(
         const problems = await withCause(
           Promise.all(tokens.map((token) => findBondProblem(reader, funds, { token, provider, account, now }))),
         );
-        // One token is enough, and what is locked in jobs comes back.
+        // One usable token is enough, and locked bonds will be returned.
         const isFine = problems.includes(undefined) || committing + revealing + settleable > 0;
         return { ok: isFine, detail: isFine ? "bonds can be locked" : problems.join("; ") };
       },
@@ -128,23 +122,20 @@ export async function serveHealth(
       },
     },
   });
-  // A signal that came meanwhile tells nobody any more.
+  // An abort during startup has already fired its event.
   if (signal.aborted) await server.close();
   else signal.addEventListener("abort", () => void server.close(), { once: true });
   return { healthUrl: server.url };
 }
 
-/**
- * Names why the chain could not be read: the reason lies inside an error of viem, for example that too few nodes
- * answer.
- */
+/** Extracts the cause of a failed read from viem's error, such as too few responding endpoints. */
 function withCause<T>(reading: Promise<T>): Promise<T> {
   return reading.catch((error: unknown) => {
     throw quorateErrorIn(error) ?? error;
   });
 }
 
-/** Why no bond in a token can be locked with the agent's signature; undefined when one can. */
+/** Returns a reason if the agent's signature can't lock a bond in this token. */
 async function findBondProblem(
   reader: ChainReader,
   funds: FundGauges,

@@ -7,12 +7,12 @@ import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../testing/subject.t
 import { World, type WorldOptions } from "../testing/world.ts";
 import { dutyOrder } from "./rotation.ts";
 
-/** Seconds of the commit window of every job here; half of it is the time for a set. */
+/** The commit window of all jobs here, in seconds. Sets get the first half. */
 const WINDOW = 400;
 
 const createWorld = (options: WorldOptions = {}): World => new World({ flags: Flag.SetVotes, ...options });
 
-/** Place whose turn it is first. */
+/** The place that has the first turn. */
 const firstFor = (duty: "set" | "reveal-set", world = createWorld()): number =>
   dutyOrder(world.jobId, duty, [0, 1, 2])[0] as number;
 
@@ -26,7 +26,7 @@ function shares(subject: TestAgent, ...places: number[]): void {
   }
 }
 
-/** Gives out a commitment that everybody can carry. */
+/** Publishes a signed commitment that anyone can carry. */
 function commits(subject: TestAgent, ...places: number[]): void {
   const { world } = subject;
   for (const place of places) {
@@ -45,7 +45,7 @@ function opens(subject: TestAgent, place: number, changes: Partial<Opening> = {}
   subject.send({ type: "peer-opening", jobId: subject.world.jobId, opening });
 }
 
-/** Does what the agent wants: fixes the set, publishes signature and opening. */
+/** Runs the agent's effects: records the set, and publishes the signature and the reveal. */
 function obeys(subject: TestAgent): void {
   const base = { jobId: subject.world.jobId, at: subject.world.now };
   if (subject.find("publish-set-commitment")) subject.record({ ...base, kind: "set-commitment-published" });
@@ -65,7 +65,7 @@ function informed(world: World): TestAgent {
   return subject;
 }
 
-/** A seat that signed the set, as all others did, and has not shown its opening. */
+/** A seat that has everyone's set signatures, but hasn't published its reveal. */
 function complete(world: World): TestAgent {
   const subject = informed(world);
   const others = [0, 1, 2].filter((place) => place !== world.own);
@@ -77,7 +77,7 @@ function complete(world: World): TestAgent {
   return subject;
 }
 
-/** As before; it has shown its opening. */
+/** The same, after publishing its reveal. */
 function shown(world: World): TestAgent {
   const subject = complete(world);
   subject.record({ kind: "opening-published", jobId: world.jobId, at: world.now });
@@ -105,7 +105,7 @@ describe("a set", () => {
     assert.deepEqual(other.find("fix-set")?.commitments, other.world.setOf(), "its turn comes");
   });
 
-  it("is not begun without the flag, nor in the second half of the window, nor by one that never carries", () => {
+  it("isn't started without the flag, in the second half of the window, or by an agent that never carries", () => {
     const own = firstFor("set");
     assert.equal(informed(new World({ own })).find("fix-set"), undefined);
     const late = seated(createWorld({ own }));
@@ -133,7 +133,7 @@ describe("a set", () => {
     assert.deepEqual(subject.find("fix-set")?.commitments, world.setOf());
   });
 
-  it("that has another commitment for anybody, lacks a seat or has a spare is never signed", () => {
+  it("is never signed if it has a wrong commitment, lacks a seat or includes a spare", () => {
     const world = createWorld({ own: firstFor("set"), spares: 1, shadows: 1 });
     const good = world.setOf();
     const bad: Readonly<Record<string, readonly Hex[]>> = {
@@ -154,7 +154,7 @@ describe("a set", () => {
     }
   });
 
-  it("waits a moment for shadows, and leaves without one that is silent", () => {
+  it("waits briefly for shadows, and omits a silent one", () => {
     const world = createWorld({ own: firstFor("set", createWorld({ shadows: 1 })), shadows: 1 });
     const subject = informed(world);
     assert.equal(subject.find("fix-set"), undefined);
@@ -165,7 +165,7 @@ describe("a set", () => {
     assert.deepEqual(patient.find("fix-set")?.commitments, world.setOf([0, 1, 2, 3]));
   });
 
-  it("is signed by a shadow that it has, not by one that it lacks, and never by a spare", () => {
+  it("is signed by an included shadow, but not by an omitted one or a spare", () => {
     for (const [members, isSigned] of [
       [[0, 1, 2, 4], true],
       [[0, 1, 2], false],
@@ -183,7 +183,7 @@ describe("a set", () => {
     assert.equal(spare.find("fix-set"), undefined);
   });
 
-  it("of two that race is the one that came first, and of those that came together the one in turn", () => {
+  it("wins a race by arriving first, or by turn order in a tie", () => {
     const [first = 0, second = 1, own = 2] = dutyOrder(createWorld({ shadows: 1 }).jobId, "set", [0, 1, 2]);
     for (const order of [
       [first, second],
@@ -207,7 +207,7 @@ describe("a set", () => {
     assert.deepEqual(subject.find("fix-set")?.commitments, without, "the earlier block decides");
   });
 
-  it("is not proposed beside one that may only lack a shadow's commitment on its way", () => {
+  it("isn't proposed while another is only waiting for a shadow's commitment", () => {
     const [first = 0, second = 1] = dutyOrder(createWorld({ shadows: 1 }).jobId, "set", [0, 1, 2]);
     const world = createWorld({ own: first, shadows: 1 });
     const subject = informed(world);
@@ -230,7 +230,7 @@ describe("a set", () => {
     assert.deepEqual(subject.find("fix-set")?.commitments, world.setOf());
   });
 
-  it("of another panel, which a reorganisation took back, is nobody's: the job goes to the chain", () => {
+  it("is ignored if a reorg replaced its panel, and the job votes on chain", () => {
     const subject = informed(createWorld({ own: 0 }));
     const { world } = subject;
     const [a, b, c] = world.setOf() as [Hex, Hex, Hex];
@@ -242,7 +242,7 @@ describe("a set", () => {
     assert.ok(subject.transaction("commit"));
   });
 
-  it("that was fixed is the only one, whatever others sign and after a restart", () => {
+  it("stays the only one once recorded, whatever others sign and after a restart", () => {
     const subject = informed(createWorld({ own: firstFor("set", createWorld({ shadows: 1 })), shadows: 1 }));
     const { world } = subject;
     subject.mine();
@@ -258,7 +258,7 @@ describe("a set", () => {
     assert.equal(subject.find("publish-opening"), undefined, "nobody signed the set that it signed");
   });
 
-  it("that relays show with its own signature is the only one, though the journal has lost it", () => {
+  it("stays the only one if relays show the agent's signature, even when the journal lost it", () => {
     const world = createWorld({ own: firstFor("set"), shadows: 1 });
     const subject = informed(world);
     shares(subject, 3);
@@ -270,7 +270,7 @@ describe("a set", () => {
     assert.equal(other.find("fix-set"), undefined, "it is not sound yet, and another is out of the question");
   });
 
-  it("is not begun with a seat that declined or committed to something else itself", () => {
+  it("isn't started with a seat that declined or committed to something else", () => {
     const world = createWorld({ own: firstFor("set") });
     const subject = informed(world);
     const declined = (world.own + 1) % 3;
@@ -284,8 +284,8 @@ describe("a set", () => {
   });
 });
 
-describe("an opening under a set", () => {
-  it("waits for the end of the first quarter while a shadow that is no member may still copy it", () => {
+describe("a reveal under a set", () => {
+  it("waits out the first quarter while an omitted shadow could still copy it", () => {
     const subject = complete(createWorld({ own: 0, shadows: 1 }));
     assert.equal(subject.state.jobs.get(subject.world.jobId)?.set?.commitments[3], testHash(0), "it is left out");
     assert.equal(subject.find("publish-opening"), undefined);
@@ -304,7 +304,7 @@ describe("an opening under a set", () => {
     assert.ok(subject.find("publish-opening"));
   });
 
-  it("leaves when the signatures of all members are there, and not before", () => {
+  it("is only published once all members have signed", () => {
     const subject = informed(createWorld({ own: 0 }));
     signs(subject, 1);
     obeys(subject);
@@ -316,7 +316,7 @@ describe("an opening under a set", () => {
     assert.equal(subject.find("publish-opening")?.validUntil, openedAt(subject) + WINDOW / 2);
   });
 
-  it("does not leave from half of the window on; the commitment does, and the set with it closed", () => {
+  it("is withheld from half of the window on, and the commitment and unrevealed set are sent instead", () => {
     const subject = complete(createWorld({ own: 0 }));
     assert.ok(subject.find("publish-opening"));
     const half = openedAt(subject) + WINDOW / 2;
@@ -330,7 +330,7 @@ describe("an opening under a set", () => {
     assert.equal(findCall(subject)?.opensOwn, false);
   });
 
-  it("does not leave while the opening of the job is not confirmed, or when a seat has declined", () => {
+  it("is withheld while the job's opening is unconfirmed, or if a seat has declined", () => {
     const subject = complete(createWorld({ own: 0 }));
     subject.mine([{ eventName: "SeatDeclined", args: { provider: subject.world.places[1]?.provider, place: 1 } }]);
     assert.equal(subject.find("publish-opening"), undefined);
@@ -340,7 +340,7 @@ describe("an opening under a set", () => {
     assert.equal(fresh.find("publish-opening"), undefined);
   });
 
-  it("leaves at any time when revealing is final, as without a set", () => {
+  it("is published whenever the reveal phase is final, as without a set", () => {
     const subject = informed(createWorld({ own: 0 }));
     subject.mine([0, 1, 2].map((place) => subject.world.committed(place)));
     subject.bury(FINALITY - 1);
@@ -350,8 +350,8 @@ describe("an opening under a set", () => {
   });
 });
 
-describe("the call with a set", () => {
-  it("has every opening, and leaves at once when all are there and it is the place's turn", () => {
+describe("submitting a set", () => {
+  it("includes every reveal, and happens as soon as all have arrived and it's this place's turn", () => {
     const own = firstFor("reveal-set");
     const subject = shown(createWorld({ own }));
     const others = [0, 1, 2].filter((place) => place !== own);
@@ -377,7 +377,7 @@ describe("the call with a set", () => {
     assert.ok(findCall(later), "its turn comes");
   });
 
-  it("leaves without an opening that is withheld or wrong", () => {
+  it("omits a withheld or invalid reveal", () => {
     const own = firstFor("reveal-set");
     const [honest, liar] = [0, 1, 2].filter((place) => place !== own) as [number, number];
     const subject = shown(createWorld({ own }));
@@ -392,14 +392,14 @@ describe("the call with a set", () => {
     );
   });
 
-  it("waits for the own opening, as long as that can be shown", () => {
+  it("waits for the agent's own reveal while that can still be published", () => {
     const subject = complete(createWorld({ own: firstFor("reveal-set") }));
     for (const place of [0, 1, 2]) if (place !== subject.world.own) opens(subject, place);
     subject.bury(4);
     assert.equal(findCall(subject), undefined);
   });
 
-  it("waits for no opening beyond half of the window", () => {
+  it("waits for no reveal beyond half of the window", () => {
     const subject = seated(createWorld({ own: firstFor("reveal-set") }));
     const { world } = subject;
     subject.vote();
@@ -413,7 +413,7 @@ describe("the call with a set", () => {
     assert.equal(findCall(subject)?.opensOwn, true);
   });
 
-  it("names what has landed on chain by then, of an equivocator too", () => {
+  it("lists the commitments that are already on chain, including an equivocator's", () => {
     const own = firstFor("reveal-set");
     const subject = shown(createWorld({ own }));
     const other = (own + 1) % 3;
@@ -421,7 +421,7 @@ describe("the call with a set", () => {
     assert.deepEqual(findCall(subject)?.landed, [{ place: other, commitment: testHash(0xbad) }]);
   });
 
-  it("is brought in spite of a decline and a promotion that came after the signatures", () => {
+  it("happens despite a decline and a promotion after the signatures", () => {
     const world = createWorld({ own: firstFor("reveal-set", createWorld({ spares: 1 })), spares: 1 });
     const subject = shown(world);
     const other = (world.own + 1) % 3;
@@ -437,7 +437,7 @@ describe("the call with a set", () => {
     assert.equal(findCall(subject), undefined, "a set counts in the first window only");
   });
 
-  it("goes beside the own commitment from half of what remained on, and stops when either made it needless", () => {
+  it("runs alongside the agent's own commitment from halfway on, until either is redundant", () => {
     const subject = shown(createWorld({ own: firstFor("reveal-set") }));
     const { world } = subject;
     const half = world.now + Math.floor((openedAt(subject) + WINDOW - world.now) / 2);
@@ -456,7 +456,7 @@ describe("the call with a set", () => {
     assert.deepEqual(subject.types(), ["follow-messages"], "all commitments are on chain");
   });
 
-  it("is sent also by one that never carries, if its opening was shown", () => {
+  it("is done even by an agent that never carries, if its reveal was published", () => {
     const world = createWorld({ own: 0 });
     Object.assign(world.settings, { carrying: { mode: "never", patienceSeconds: 12 } });
     const subject = shown(world);
@@ -464,7 +464,7 @@ describe("the call with a set", () => {
     assert.ok(findCall(subject));
   });
 
-  it("that landed ends the first phase; a reorganisation that takes it back sends it again", () => {
+  it("ends the commit phase, and is repeated after a reorg", () => {
     const own = firstFor("reveal-set");
     const subject = shown(createWorld({ own }));
     const { world } = subject;
@@ -481,7 +481,7 @@ describe("the call with a set", () => {
     assert.equal(subject.find("fix-set"), undefined, "the set stands");
   });
 
-  it("with the own vote closed is followed by its opening, when that is final", () => {
+  it("without the agent's reveal is followed by that reveal, once it's final", () => {
     const subject = complete(createWorld({ own: 0 }));
     const { world } = subject;
     subject.mine([world.setPlaced(), world.revealed(1), world.revealed(2)]);
@@ -498,7 +498,7 @@ describe("the call with a set", () => {
     );
   });
 
-  it("that voids the own vote leaves nothing to open", () => {
+  it("leaves nothing to reveal if it voids the agent's vote", () => {
     const subject = shown(createWorld({ own: 0 }));
     subject.mine([subject.world.setPlaced(subject.world.setOf([1, 2]), 0b001)]);
     subject.bury(FINALITY + 20);
@@ -507,8 +507,8 @@ describe("the call with a set", () => {
   });
 });
 
-describe("a commitment, where votes may come by a set", () => {
-  it("is shared in a form that nobody can carry, and signed when the time for a set is over", () => {
+describe("a commitment in a job that allows sets", () => {
+  it("is shared unsigned, and signed once the set deadline has passed", () => {
     const subject = seated(createWorld({ own: 0 }));
     subject.vote();
     assert.deepEqual(subject.types(), ["follow-messages", "publish-set-commitment"]);
@@ -528,7 +528,7 @@ describe("a commitment, where votes may come by a set", () => {
     assert.deepEqual(subject.types(), ["follow-messages", "publish-commitment"]);
   });
 
-  it("of a place whose opening was shown stays back for half of what remains, also after a restart", () => {
+  it("is held back for half of the remaining time after its reveal was published, even across a restart", () => {
     const subject = shown(createWorld({ own: 0 }));
     const half = subject.world.now + Math.floor((openedAt(subject) + WINDOW - subject.world.now) / 2);
     subject.restart();
@@ -542,7 +542,7 @@ describe("a commitment, where votes may come by a set", () => {
       assert.equal(subject.find("publish-commitment") !== undefined, isGiven);
       assert.equal(subject.transaction("commit") !== undefined, isGiven);
     }
-    // Killed between publishing and its journal: relays have the opening.
+    // The agent was killed between publishing and journaling, so only the relays have the reveal.
     const killed = complete(createWorld({ own: 0 }));
     opens(killed, 0);
     assert.equal(killed.find("publish-opening"), undefined);
@@ -550,7 +550,7 @@ describe("a commitment, where votes may come by a set", () => {
     assert.equal(killed.find("publish-commitment"), undefined);
   });
 
-  it("that is on chain, or that somebody can carry, forbids to show the opening under a set", () => {
+  it("prevents revealing under a set once it's on chain or signed", () => {
     const onChain = complete(createWorld({ own: 0 }));
     onChain.mine([onChain.world.committed(0)]);
     assert.equal(onChain.find("publish-opening"), undefined);
@@ -589,7 +589,7 @@ describe("a commitment, where votes may come by a set", () => {
     }
   });
 
-  it("stays back when a seat votes without a set after this agent signed one", () => {
+  it("is held back if a seat votes without a set after this agent signed one", () => {
     const subject = complete(createWorld({ own: 0 }));
     commits(subject, 1);
     assert.deepEqual(subject.types(), ["follow-messages", "publish-opening"]);
@@ -600,7 +600,7 @@ describe("a commitment, where votes may come by a set", () => {
     assert.equal(restored.find("publish-commitment"), undefined, "relays show the signature that the journal lost");
   });
 
-  it("goes on chain beside a silent seat as early as without set votes", () => {
+  it("goes on chain as early as without sets when a seat is silent", () => {
     const [withSets, without] = [createWorld({ own: 0 }), new World({ own: 0 })].map((world) => {
       const subject = seated(world);
       subject.vote();
@@ -626,8 +626,8 @@ describe("a commitment, where votes may come by a set", () => {
   });
 });
 
-describe("a set that others place late", () => {
-  /** A shadow with a vote, to which the seats propose a set with it. */
+describe("a set that others submit late", () => {
+  /** A shadow that has voted, and that the seats include in a proposed set. */
   function invited(): TestAgent {
     const shadow = seated(createWorld({ own: 3, shadows: 1, revealWindow: 100 }));
     shadow.vote();
@@ -696,7 +696,7 @@ describe("a set that others place late", () => {
     assert.ok(subject.transaction("commit"), "it votes on chain");
   });
 
-  it("never meets a decline: a signature outlives a reorg that brings the same panel back", () => {
+  it("never coexists with a decline, since a signature survives a reorg that restores the panel", () => {
     const subject = complete(createWorld({ own: 0 }));
     reopen(subject, false);
     assert.equal(subject.transaction("decline"), undefined);
@@ -837,7 +837,7 @@ describe("every history with sets", () => {
   };
 
   for (const own of [0, 3]) {
-    it(`signs one set, and shows nothing to one that has not signed, at place ${own}`, () => {
+    it(`signs one set, and reveals nothing before everyone has signed, at place ${own}`, () => {
       fc.assert(
         fc.property(fc.array(steps, { minLength: 8, maxLength: 60 }), fc.boolean(), (history, withShadow) => {
           const subject = seated(createWorld({ own, shadows: 1 }));
@@ -901,7 +901,7 @@ describe("every history with sets", () => {
     });
   }
 
-  it("always has a way to the chain: a vote on no chain is committed before its window ends", () => {
+  it("always commits a vote on chain before its window ends", () => {
     fc.assert(
       fc.property(fc.array(steps, { minLength: 1, maxLength: 40 }), fc.boolean(), (history, withShadow) => {
         const subject = seated(createWorld({ own: 0, shadows: 1 }));

@@ -18,32 +18,20 @@ import { dutyOrder } from "./rotation.ts";
 import { findPlace, type SignedSet } from "./state.ts";
 import { getShadowWait, isTurn, type JobView, transact } from "./view.ts";
 
-/**
- * Whether two sets are the same.
- *
- * @param a Commitments by place.
- * @param b Commitments by place.
- */
+/** Compares two sets of commitments, indexed by place. */
 export function isSameSet(a: readonly Hex[], b: readonly Hex[]): boolean {
   return a.length === b.length && a.every((commitment, place) => commitment === b[place]);
 }
 
 /**
- * Until when a set is signed and openings are shown under it: the rest of the window is left to bring the set to the
- * chain, or else the commitments themselves.
- *
- * @param facts Facts of the job.
- * @returns Unix s.
+ * The deadline for signing a set and revealing under it, in Unix seconds. The rest of the window is left for submitting
+ * the set, or else the individual commitments.
  */
 export function getSetDeadline({ openedAt, terms }: Pick<JobFacts, "openedAt" | "terms">): number {
   return openedAt + Math.floor(terms.commitWindow / 2);
 }
 
-/**
- * Whether the panel may still agree on a set: all seats are there and take part, and there is time.
- *
- * @param view The job.
- */
+/** Whether the panel can still agree on a set: all seats are filled and participating, and there is time. */
 export function mayAgreeOnSet(view: JobView): boolean {
   const { facts, status, now, terms } = view;
   const isWhole = !terms.places.some((_, place) => place < terms.seats && facts.declined.includes(place));
@@ -66,12 +54,10 @@ function isSetBypassed({ job, confirmed, own, terms }: JobView): boolean {
 }
 
 /**
- * Until when the agent neither gives out a signed commitment nor commits on chain. Who has all signatures of a set and
- * the openings could else carry all commitments with another one of its own, and open them, in one transaction before
- * the set. As long as one seat has not committed, revealing does not begin: each seat protects its own opening.
- *
- * @param view The job.
- * @returns Unix s; zero when nothing holds it back.
+ * Until when the agent neither publishes a signed commitment nor commits on chain, in Unix seconds, or zero. Otherwise,
+ * a member with all signatures and reveals could front-run the set: submit everyone's commitments with a different one
+ * of its own, and reveal them, in one transaction. The reveal phase can't start while one seat hasn't committed, so
+ * each seat protects its own reveal.
  */
 export function getHoldBackTime(view: JobView): number {
   const { facts, terms } = view;
@@ -81,14 +67,14 @@ export function getHoldBackTime(view: JobView): number {
   return shown + Math.floor((facts.openedAt + terms.commitWindow - shown) / 2);
 }
 
-/** When the own opening was shown; an agent that was killed in between reads it from relays. */
+/** When the agent published its reveal. After a crash, it learns this from the relays. */
 function shownAt({ job, own }: JobView): number | undefined {
   return job.openingPublishedAt ?? job.peers.openings[own]?.seenAt;
 }
 
 /**
- * Whether the opening may be shown to those who signed the set: no shadow that is no member can commit to a copy, and
- * the commitment of a seat is in no hands but its own.
+ * Whether it's safe to reveal to the set's signers: no omitted shadow can still commit to a copy, and no one else has
+ * this seat's signed commitment.
  */
 function mayShow(view: JobView, set: readonly Hex[]): boolean {
   const { job, facts, own, terms } = view;
@@ -104,31 +90,27 @@ function mayShow(view: JobView, set: readonly Hex[]): boolean {
   );
 }
 
-/** Whether the market would take a set now: shadows that it leaves out have the first quarter of the window. */
+/** Whether the market would accept a set now. Omitted shadows have the first quarter of the window. */
 function isSetDue({ facts, confirmed, now }: JobView, set: readonly Hex[]): boolean {
   const leftOut = undecidedShadows(confirmed?.facts ?? facts).filter((place) => set[place] === ZERO_HASH);
   return leftOut.length === 0 || now >= firstQuarter(facts);
 }
 
-/**
- * Whether this agent has the signatures of all members over the set that it signed, and the set may still come.
- *
- * @param view The job.
- */
+/** Whether this agent has all members' signatures over its set, and the set can still be submitted. */
 export function holdsSet(view: JobView): boolean {
   return view.now < view.facts.openedAt + view.terms.commitWindow && collectSignatures(view) !== undefined;
 }
 
 /**
- * Whether a signature of this agent over a set for the present panel may be in others' hands. They can place that set
- * after the agent has declined, which burns its bond.
+ * Whether others may hold this agent's signature over a set for the current panel. They could submit that set after the
+ * agent declines, which burns its bond.
  */
 export function mayHaveSignedSet({ job, own, terms }: JobView): boolean {
   return job.peers.sets[own] !== undefined || (job.set !== undefined && job.set.termsHash === hashTerms(terms));
 }
 
 /**
- * Whether signing a set is safe, whenever the others place it. A set doesn't restart the reveal window, so it must not
+ * Whether signing a set is safe, whenever the others submit it. A set doesn't restart the reveal window, so it must not
  * be able to give this place a commitment after revealing has begun. Revealing waits for a seat, but not for a shadow.
  */
 function mayJoinSet({ job, facts, confirmed, own, terms }: JobView, commitment: Hex): boolean {
@@ -139,11 +121,7 @@ function mayJoinSet({ job, facts, confirmed, own, terms }: JobView, commitment: 
   return commitmentAt(confirmed.facts, own) === commitment && commitmentAt(facts, own) === commitment;
 }
 
-/**
- * Sign a set, show the opening once everybody signed, bring both to the chain.
- *
- * @param view The job.
- */
+/** Plans set voting: sign a set, reveal once everyone has signed, and submit both. */
 export function planSetVoting(view: JobView): Effect[] {
   const { job, facts, own, confirmed } = view;
   const { jobId, vote, set } = job;
@@ -166,7 +144,7 @@ export function planSetVoting(view: JobView): Effect[] {
     if (commitments !== undefined) effects.push({ type: "fix-set", jobId, key: `${jobId}/fix-set`, commitments });
     return effects;
   }
-  // The job may have been opened again with another panel; then this set is nobody's.
+  // The job may have been reopened with another panel, which makes this set invalid.
   if (set.termsHash !== hashTerms(view.terms)) return effects;
   if (!isValidSet(view.terms, set.commitments) || set.commitments[own] !== vote.commitment) return effects;
   if (job.setSignaturePublishedAt === undefined && mayAgreeOnSet(view))
@@ -180,7 +158,7 @@ export function planSetVoting(view: JobView): Effect[] {
   const signatures = collectSignatures(view);
   if (signatures === undefined) return effects;
   const completeAt = Math.max(set.at, ...signatures.map(({ seenAt }) => seenAt));
-  // All who can see it have signed and are bound, and half of the window is left to say so on chain.
+  // Everyone who can see the reveal is bound by a signature, and half of the window remains to submit the set.
   if (shownAt(view) === undefined && mayShow(view, set.commitments))
     effects.push({ type: "publish-opening", jobId, key: `${jobId}/publish-opening`, place: own, validUntil });
   return [...effects, ...planSetSubmission(view, set.commitments, signatures, completeAt)];
@@ -195,11 +173,11 @@ function planSetSubmission(
   const { facts, status, own, now, terms, settings } = view;
   const deadline = facts.openedAt + terms.commitWindow;
   if (now >= deadline || (!isCommitting(status) && status.status !== JobStatus.Revealing)) return [];
-  // The market takes no set after an opening, nor one that leaves out a shadow that may still commit.
+  // The market rejects a set after any reveal, or one that omits a shadow that can still commit.
   if (facts.openings.length > 0 || !isSetDue(view, set)) return [];
   const shown = shownAt(view);
   const isOpen = shown !== undefined;
-  // Who may still show its opening does so first: the others wait for it.
+  // If this agent can still reveal, it does that first, since the others are waiting for it.
   if (!isOpen && mayShow(view, set)) return [];
   const members = listMembers(set);
   if (members.every((place) => commitmentAt(facts, place) === set[place])) return [];
@@ -244,7 +222,7 @@ function pickSetToSign(view: JobView, commitment: Hex): readonly Hex[] | undefin
     commitments[own] === commitment &&
     listMembers(commitments).every((place) => known(place)?.commitment === commitments[place]);
 
-  // An older backup of this agent may not know what it signed; relays do.
+  // A restored backup may not know what it signed, but the relays do.
   const [signed] = job.peers.sets[own] ?? [];
   if (signed !== undefined) return isSound(signed) ? signed.commitments : undefined;
   // Once that commitment is confirmed, the set is bypassed. A signature now would bind this agent to half a window of
@@ -270,7 +248,7 @@ function pickSetToSign(view: JobView, commitment: Hex): readonly Hex[] | undefin
   );
 }
 
-/** Signatures of all other members over the set that this agent signed; undefined while one is missing. */
+/** Collects all other members' signatures over this agent's set. Returns undefined while one is missing. */
 function collectSignatures({ job, own }: JobView): readonly (SignedSet & { readonly seenAt: number })[] | undefined {
   const { set, peers } = job;
   if (set === undefined || (set.commitments[own] ?? ZERO_HASH) === ZERO_HASH) return undefined;
@@ -294,10 +272,9 @@ function findSetReveal(
 }
 
 /**
- * Whether commitments by place can be a set of a panel: every seat is a member, no spare is.
+ * Whether commitments form a valid set for a panel: every seat is a member, and no spare is.
  *
- * @param terms Terms of the job.
- * @param commitments By place, zero for no member.
+ * @param commitments Indexed by place, with zero for non-members.
  */
 export function isValidSet(terms: Terms, commitments: readonly Hex[]): boolean {
   if (commitments.length !== terms.places.length) return false;
@@ -307,11 +284,7 @@ export function isValidSet(terms: Terms, commitments: readonly Hex[]): boolean {
   });
 }
 
-/**
- * Whether the votes of a job may come by a set, and none has.
- *
- * @param facts Facts of the job.
- */
+/** Whether the job allows set votes and no set has been submitted yet. */
 export function votesBySet({ request, bySet, settled }: JobFacts): boolean {
   return (request.flags & Flag.SetVotes) !== 0 && !bySet && settled === undefined;
 }

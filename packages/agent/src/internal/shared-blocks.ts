@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { verifyBlockAsync } from "@quorate/core";
 import { writeFileAtomic } from "@quorate/core/node";
 
-/** Gives a public block that several jobs may name, such as one of an interpreter, and asks for it only once. */
+/** Returns a public block that jobs share, such as part of an interpreter, and fetches it only once. */
 export type SharedBlocks = (cid: string, fetch: () => Promise<Uint8Array>) => Promise<Uint8Array>;
 
-/** Room for a few interpreters with their libraries, bytes. */
+/** Enough for a few interpreters with their libraries. */
 const MAX_BYTES = 2 ** 30;
 
 /**

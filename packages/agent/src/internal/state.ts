@@ -15,25 +15,25 @@ import { foldJobEvent } from "@quorate/core";
 import type { ChainFact, OfferRecord, TransactionDuty } from "./journal-entry.ts";
 import type { Reason } from "./judge-panel.ts";
 
-/** A block as far as decisions need it. */
+/** The parts of a block that decisions need. */
 export type BlockRef = {
   readonly number: number;
-  /** Unix s. The only time that decisions read. */
+  /** Unix seconds. Decisions use no other clock. */
   readonly timestamp: number;
 };
 
-/** How far the chain may be trusted for what. All are blocks of the chain that the follower delivers. */
+/** The newest block at each level of certainty. All are on the follower's chain. */
 export type Horizons = {
   /** Newest block. */
   readonly head: BlockRef;
   /** Newest block with the policy's confirmations; absent while the chain is shorter. */
   readonly confirmed?: BlockRef;
   /**
-   * Newest block with the policy's depth of finality; absent while the chain is shorter, or an endpoint shows another
-   * one as final.
+   * Newest block at the policy's finality depth. Absent while the chain is shorter, or if an endpoint reports a
+   * conflicting final block.
    */
   readonly deep?: BlockRef;
-  /** Newest block that is final by the policy on as many endpoints as it asks. */
+  /** Newest block that the policy's number of endpoints report as final. */
   readonly final?: BlockRef;
 };
 
@@ -52,13 +52,13 @@ export type TransactionRecord = {
   readonly attempt: number;
   readonly key: string;
   readonly state: "pending" | "mined" | "reverted" | "abandoned";
-  /** Unix s of the last change. */
+  /** Time of the last change, in Unix seconds. */
   readonly at: number;
 };
 
 /** The set of commitments that the agent signed. */
 export type SetRecord = {
-  /** By place, zero for places that are no members. */
+  /** Indexed by place, with zero for non-members. */
   readonly commitments: readonly Hex[];
   /**
    * Hash of the terms that it is signed for: those on chain when it was fixed. Absent if a reorg had just removed the
@@ -71,15 +71,15 @@ export type SetRecord = {
 /** A member's signature over a set. */
 export type SignedSet = { readonly place: number; readonly commitments: readonly Hex[]; readonly signature: Hex };
 
-/** Messages of other places that relays brought; not journaled, relays have them again after a restart. */
+/** Peers' messages from relays. They aren't journaled, but fetched again after a restart. */
 export type PeerMessages = {
-  /** Signatures checked; the first of a place stands. `seenAt` in chain time. */
+  /** Commitments with verified signatures. The first per place wins. `seenAt` is chain time. */
   readonly commitments: Readonly<Record<number, CarriedCommitment & { readonly seenAt: number }>>;
-  /** Commitments for a set, which nobody can carry; the first of a place stands. */
+  /** Unsigned commitments for a set. The first per place wins. */
   readonly setCommitments: Readonly<Record<number, PlacedCommitment & { readonly seenAt: number }>>;
-  /** Signatures over sets that were checked, in the order of coming; a member may have signed more than one. */
+  /** Verified set signatures, in arrival order. A member may have signed more than one set. */
   readonly sets: Readonly<Record<number, readonly (SignedSet & { readonly seenAt: number })[]>>;
-  /** Openings that match the place's commitment on chain, or in the set that this agent signed. */
+  /** Reveals that match their commitment, on chain or in the set that this agent signed. */
   readonly openings: Readonly<Record<number, Opening & { readonly seenAt: number }>>;
 };
 
@@ -90,7 +90,7 @@ export type JobState = {
   readonly requirements?: Requirements;
   readonly offer?: OfferRecord & { readonly at: number };
   readonly offerPublishedAt?: number;
-  /** In the order of the chain. */
+  /** In chain order. */
   readonly chain: readonly ChainFact[];
   readonly panel?: { readonly stays: boolean; readonly reasons: readonly Reason[]; readonly at: number };
   readonly vote?: VoteRecord;
@@ -112,7 +112,7 @@ export type JobState = {
   readonly peers: PeerMessages;
 };
 
-/** The agent's whole state: a fold of the journal, the horizons and what relays said. */
+/** The agent's whole state, reduced from the journal, the horizons and relay messages. */
 export type AgentState = {
   readonly horizons?: Horizons;
   readonly jobs: ReadonlyMap<Hex, JobState>;
@@ -129,7 +129,7 @@ export type ReducerSettings = {
 /** State before the first message. */
 export const emptyState: AgentState = { jobs: new Map() };
 
-/** Nothing from relays. */
+/** The initial peer messages of a job. */
 export const noPeers: PeerMessages = { commitments: {}, setCommitments: {}, sets: {}, openings: {} };
 
 /** State of a job before its first entry. */
@@ -140,10 +140,9 @@ export function emptyJob(jobId: Hex): JobState {
 const folds = new WeakMap<readonly ChainFact[], Map<number, JobFacts | undefined>>();
 
 /**
- * Facts of a job on the chain up to a block.
+ * Folds a job's on-chain events into its facts. Returns undefined if the job wasn't open yet.
  *
- * @param upTo Number of the last block that counts; everything when absent.
- * @returns Undefined when the job was not open then.
+ * @param upTo The last block to include. All by default.
  */
 export function getJobFacts(
   job: Pick<JobState, "chain">,
@@ -159,13 +158,7 @@ export function getJobFacts(
   return known.get(counted.length);
 }
 
-/**
- * Place of a provider on a panel.
- *
- * @param facts Facts of an open job.
- * @param provider Account of the provider.
- * @returns Undefined when it has none.
- */
+/** Returns a provider's index on an open job's panel, or undefined if it isn't on it. */
 export function findPlace(
   facts: { readonly terms: Pick<JobFacts["terms"], "places"> },
   provider: Address,

@@ -38,7 +38,7 @@ function fresh(t: TestContext): {
 
 const entry = (id: number): JournalEntry => ({ kind: "offer-published", jobId: testHash(id), at: 1 });
 
-test("a deleted seed and a deleted result are in no file any more", (t) => {
+test("leaves no trace of a deleted seed or result in any file", (t) => {
   const { store, isLeft } = fresh(t);
   store.saveSeed(job, seed);
   store.saveResult(job, result);
@@ -53,7 +53,7 @@ test("a deleted seed and a deleted result are in no file any more", (t) => {
   assert.equal(store.getEntries(job).length, 1);
 });
 
-test("while somebody reads the database they stay in its log, and go with the next entry after that", (t) => {
+test("keeps them in the WAL while a reader is active, and erases them with the next entry", (t) => {
   const { store, path, isLeft } = fresh(t);
   store.saveSeed(job, seed);
   const reader = openDatabase(path, { readOnly: true });

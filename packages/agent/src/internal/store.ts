@@ -18,40 +18,40 @@ CREATE INDEX IF NOT EXISTS resting_by_time ON resting_job (settled_at);
 CREATE TABLE IF NOT EXISTS offer_seed (job_id TEXT PRIMARY KEY, seed BLOB NOT NULL) STRICT, WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS result (job_id TEXT PRIMARY KEY, bytes BLOB NOT NULL) STRICT, WITHOUT ROWID;`;
 
-/** What the agent keeps in its database beside the follower's cursor and the outbox. */
+/** The agent's tables, apart from the follower's cursor and the outbox. */
 export type AgentStore = {
   /** Appends entries; durable together when it returns, or with the surrounding transaction. */
   append(entries: readonly JournalEntry[]): void;
-  /** Entries of all jobs that are neither closed nor at rest, those of each job in order. */
+  /** Entries of all jobs that are neither closed nor archived, in order within each job. */
   openEntries(): JournalEntry[];
   /** Entries of one job, closed or not, in order. */
   getEntries(jobId: Hex): JournalEntry[];
   /** Whether the journal knows the job. */
   has(jobId: Hex): boolean;
   counts(): { readonly entries: number; readonly openJobs: number; readonly restingJobs: number };
-  /** Notes that nothing is left to do for jobs but to keep their results, by the times of their settlements. */
+  /** Archives jobs that only need to retain their results, with their settlement times. */
   archive(jobs: ReadonlyMap<Hex, number>): void;
-  /** Jobs at rest that were settled until a time, the newest first. */
+  /** Lists archived jobs that were settled by a given time, newest first. */
   listArchived(until: number): Hex[];
   isArchived(jobId: Hex): boolean;
   unarchive(jobId: Hex): void;
   /** 32 random bytes that the offer's key is derived from together with the agent's secret. */
   getSeed(jobId: Hex): Uint8Array | undefined;
-  /** Stores a seed; the first one of a job stands. */
+  /** Stores a job's seed, unless it already has one. */
   saveSeed(jobId: Hex, seed: Uint8Array): void;
   deleteSeed(jobId: Hex): void;
   /** Result bytes: output, or the encoded failure. */
   getResult(jobId: Hex): Uint8Array | undefined;
   saveResult(jobId: Hex, bytes: Uint8Array): void;
   deleteResult(jobId: Hex): void;
-  /** Runs several of these as one: durable together or not at all. */
+  /** Runs several operations atomically. */
   transaction<R>(work: () => R): R;
 };
 
 /**
- * Opens the agent's part of a database.
+ * Opens the agent's tables. Deleted seeds and results are overwritten, in the WAL too.
  *
- * @param db Database in WAL mode with `synchronous=FULL`. Deleted seeds and results are overwritten, in its log too.
+ * @param db In WAL mode with `synchronous=FULL`.
  */
 export function createAgentStore(db: DatabaseSync): AgentStore {
   db.exec("PRAGMA secure_delete = ON");
@@ -59,7 +59,7 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
   const insert = db.prepare("INSERT INTO journal (job_id, step, body) VALUES (?, ?, ?)");
   const open = db.prepare("INSERT INTO open_job VALUES (?) ON CONFLICT DO NOTHING");
   const close = db.prepare("DELETE FROM open_job WHERE job_id = ?");
-  // By job: the journal has many more that are closed.
+  // Query by job, since most of the journal belongs to closed jobs.
   const selectOpen = db.prepare(
     `SELECT body FROM open_job CROSS JOIN journal USING (job_id)
      WHERE job_id NOT IN (SELECT job_id FROM resting_job) ORDER BY job_id, seq`,
@@ -81,8 +81,7 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
     "INSERT INTO result VALUES (?, ?) ON CONFLICT (job_id) DO UPDATE SET bytes = excluded.bytes",
   );
   const removeResult = db.prepare("DELETE FROM result WHERE job_id = ?");
-  // What was deleted must not live on in the log; where somebody reads the database just now, the next entry tries
-  // again.
+  // Deleted secrets must not survive in the WAL. If a reader blocks the checkpoint, the next entry retries it.
   let isLogged = false;
   const forget = (): void =>
     afterCommit(db, () => {

@@ -22,7 +22,7 @@ import type { PerformPorts } from "./perform-ports.ts";
 import type { JobState } from "./state.ts";
 import { fixedVote, signCommitment, signSet } from "./voting.ts";
 
-/** Hands a call to the outbox. */
+/** Queues a call in the outbox. */
 export async function transact(
   ports: PerformPorts,
   job: JobState,
@@ -31,7 +31,7 @@ export async function transact(
   const { jobId } = job;
   const { to, data, value } = await encodeCall(ports, job, effect.call);
   const { duty, attempt, key, validUntil } = effect;
-  // Intent and entry are one: a crash leaves both or none.
+  // The intent and the entry are written atomically.
   ports.record({ kind: "transaction-handed-over", jobId, duty, attempt, key }, () => {
     ports.outbox.enqueue({ key, to, data, value, validUntil, simulate: true, context: { jobId, duty, attempt } });
   });
@@ -89,7 +89,7 @@ async function encodeCall(
   }
 }
 
-/** Waits for the end of a call, and journals it. */
+/** Waits for a call to end, and journals the outcome. */
 export async function watchTransaction(
   ports: PerformPorts,
   effect: Extract<Effect, { type: "watch-transaction" }>,

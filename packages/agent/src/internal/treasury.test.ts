@@ -6,7 +6,7 @@ import { buildPolicy, fakeReader } from "../testing/ports.ts";
 import { emptyState } from "./state.ts";
 import { createTreasury } from "./treasury.ts";
 
-test("a claim that came to nothing is tried again, ever more rarely, until the bond is home", async () => {
+test("retries a failed claim with backoff until the bond is returned", async () => {
   const sent = new Map<string, OutboxStatus>();
   const logger = recordingLogger();
   let isReturnable = true;

@@ -7,24 +7,23 @@ import type { Policy } from "./policy.ts";
 import { liveOffers } from "./request-facts.ts";
 import type { AgentState } from "./state.ts";
 
-/** Local pause between two looks, milliseconds. Nothing here is urgent. */
+/** Nothing here is urgent. */
 const POLL_MS = 20_000;
-/** The same where questions cost money. */
+/** Used where RPC calls cost money. */
 const SLOW_POLL_MS = 900_000;
-/** Longest time between two tries of a claim, milliseconds. */
+/** Maximum delay between two attempts at a claim. */
 const MAX_BACKOFF_MS = 86_400_000;
 
-/** Brings bonds home whose probation ended, and free balance above a sum to where the provider wants it. */
+/** Claims bonds after probation, and withdraws any balance above the policy's threshold. */
 export type Treasury = {
-  /** One look: hands over what is due. */
+  /** Queues whatever is due. */
   poll(): Promise<void>;
-  /** Looks again and again until aborted. */
+  /** Polls until aborted. */
   run(signal: AbortSignal): Promise<void>;
 };
 
 /**
- * @param input Policy and ports. Sweeping needs the provider's own key as `signer`; the policy is refused at the start
- *   otherwise, see `checkPolicyForKey`.
+ * Creates a {@link Treasury}. Sweeping needs the provider's own key as `signer`, which `checkKey` verifies at startup.
  */
 export function createTreasury(input: {
   readonly provider: Address;
@@ -35,17 +34,17 @@ export function createTreasury(input: {
   readonly outbox: Pick<Outbox, "pending" | "status" | "submit">;
   readonly logger: Logger;
   readonly state: () => AgentState;
-  /** The chain, where it isn't a local one. */
+  /** The chain's timing, unless it's a local chain. */
   readonly chain?: ChainProfile;
 }): Treasury {
   const { provider, domain, policy, reader, outbox, logger } = input;
   const { market } = domain;
   const lookMs = input.chain === undefined ? POLL_MS : SLOW_POLL_MS;
 
-  /** Looks to leave out before a claim that came to nothing is tried again, by its first key. */
+  /** Polls to skip before a failed claim is retried, by its first key. */
   const pauses = new Map<string, number>();
 
-  /** The key of the next try, or undefined while one is under way, has succeeded, or failed a short time ago. */
+  /** The key of the next attempt, or undefined while one is pending, has succeeded or recently failed. */
   const nextKey = (first: string): string | undefined => {
     let reason: string | undefined;
     for (let attempt = 1; ; attempt++) {

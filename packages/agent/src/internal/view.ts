@@ -4,7 +4,7 @@ import type { TransactionDuty } from "./journal-entry.ts";
 import { type Duty, getTurnTime } from "./rotation.ts";
 import type { JobState, ReducerSettings } from "./state.ts";
 
-/** A job with what is known at the three horizons; everything below reads it. */
+/** A job as seen at each horizon. All planning functions read this. */
 export type JobView = {
   readonly job: JobState;
   readonly settings: ReducerSettings;
@@ -18,23 +18,21 @@ export type JobView = {
   readonly confirmed?: { readonly facts: JobFacts; readonly status: StatusView };
   /** Facts and status that are final. */
   readonly final?: { readonly facts: JobFacts; readonly status: StatusView };
-  /** Facts and status that an opening and the settlement rest on. */
+  /** The facts and status on which revealing and settling are based. */
   readonly revealHorizon?: { readonly facts: JobFacts; readonly status: StatusView };
 };
 
-/** Attempts of one duty of one job; more would only burn gas. */
+/** Maximum attempts per duty and job. More would only waste gas. */
 export const MAX_ATTEMPTS = 8;
 
-/** What nobody leaves to others: its seat's time, its pay, and the set under which it shows its opening. */
+/** Duties that a provider never leaves to others: they protect its seat, its pay, or the set that it revealed under. */
 const selfServeDuties: ReadonlySet<Duty> = new Set(["settlement", "promotion", "reveal-set"]);
 
 /**
- * Whether it is this place's turn to do something for all.
+ * Whether it's this place's turn to act for everyone.
  *
- * @param view The job.
- * @param duty What is to be done.
- * @param places Places that may do it.
- * @param since Unix s at which it arose.
+ * @param places The eligible places.
+ * @param since When the duty arose, in Unix seconds.
  */
 export function isTurn(
   { settings, job, own, now, terms }: JobView,
@@ -44,19 +42,16 @@ export function isTurn(
 ): boolean {
   if (settings.carrying.mode === "never" && !selfServeDuties.has(duty)) return false;
   const shortest = Math.min(terms.commitWindow, terms.revealWindow);
-  // In a short window, patience must not eat the time that the fallback needs.
+  // In a short window, waiting must leave enough time for the fallback.
   const patienceSeconds = Math.min(settings.carrying.patienceSeconds, Math.max(1, Math.floor(shortest / 16)));
   const turn = getTurnTime({ jobId: job.jobId, duty, places, own, since, patienceSeconds });
   return turn !== undefined && now >= turn;
 }
 
 /**
- * A transaction that is wanted, unless one is on its way or the last one ended a moment ago.
+ * Plans a transaction, unless its duty has one that is pending or has just ended.
  *
- * @param view The job.
- * @param duty What it is for; each has one transaction at a time.
- * @param validUntil Unix s from which on it is of no use.
- * @param call What to send.
+ * @param validUntil When it becomes useless, in Unix seconds.
  */
 export function transact(
   { job, now, settings }: JobView,
@@ -68,7 +63,7 @@ export function transact(
   if (last?.state === "pending") return [];
   const attempt = (last?.attempt ?? 0) + 1;
   if (attempt > MAX_ATTEMPTS) return [];
-  // After an end the chain needs a moment to show what the call did.
+  // The call's effect takes a moment to show up on chain.
   if (last !== undefined && now < last.at + Math.min(settings.carrying.patienceSeconds, (validUntil - last.at) / 8))
     return [];
   return [
@@ -77,10 +72,9 @@ export function transact(
 }
 
 /**
- * How long a carrier waits for shadows once it has every weighted commitment, seconds. The chain does not wait for
- * them: a shadow that needs a moment longer than the seats could never show that it agrees.
+ * How many seconds a carrier waits for shadows once it has every seat's commitment. The contract doesn't wait for them,
+ * so a slightly slower shadow could otherwise never show that it agrees.
  *
- * @param view The job.
  * @param known Commitments by place.
  */
 export function getShadowWait({ facts, settings, terms }: JobView, known: Readonly<Record<number, unknown>>): number {
@@ -94,11 +88,7 @@ export function getShadowWait({ facts, settings, terms }: JobView, known: Readon
   return isMissing ? Math.min(settings.carrying.patienceSeconds, Math.floor(terms.commitWindow / 8)) : 0;
 }
 
-/**
- * Places that have not declined.
- *
- * @param view The job.
- */
+/** Lists the places that haven't declined. */
 export function listActivePlaces({ facts }: JobView): readonly number[] {
   return facts.terms.places.map((_, place) => place).filter((place) => !facts.declined.includes(place));
 }

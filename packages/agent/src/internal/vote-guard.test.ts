@@ -19,7 +19,7 @@ const open = (db: DatabaseSync): VoteGuard => createVoteGuard(db, common);
 const fresh = (): VoteGuard => open(new DatabaseSync(":memory:"));
 
 describe("the vote guard", () => {
-  it("fixes a vote whose commitment the market would compute", () => {
+  it("records a vote with the same commitment as the market computes", () => {
     const vote = fresh().fix(job, ok);
     const { commitment, ...plain } = vote;
     assert.equal(commitment, commitmentOf(plain, testDomain));
@@ -27,7 +27,7 @@ describe("the vote guard", () => {
     assert.equal(fresh().saltOf(job), vote.salt);
   });
 
-  it("gives two providers of one agent two salts: the first opening does not open the other vote", () => {
+  it("uses different salts for two providers of one agent, so one reveal doesn't expose the other", () => {
     const [first, second] = [provider, testAddress(6)].map((own) =>
       createVoteGuard(new DatabaseSync(":memory:"), { ...common, provider: own }).fix(job, ok),
     );
@@ -38,7 +38,7 @@ describe("the vote guard", () => {
     assert.equal(commitmentOf(vote, testDomain), second.commitment);
   });
 
-  it("opens what an earlier version committed to, from its file, its journal or the chain", async () => {
+  it("reveals an earlier version's commitment, from its file, its journal or the chain", async () => {
     const old = { jobId: job, provider, ...ok, salt: deriveSalt(secret, job) };
     const commitment = commitmentOf(old, testDomain);
     const db = new DatabaseSync(":memory:");
@@ -53,7 +53,7 @@ describe("the vote guard", () => {
     );
     const kept = open(db);
     assert.equal(kept.saltOf(job), old.salt);
-    // The file that was kept, and one that was lost while a relay or the journal shows the commitment.
+    // One file was kept. The other was lost, but a relay or the journal has the commitment.
     for (const vote of [kept.fix(job, ok), fresh().fix(job, ok, [commitment])])
       assert.deepEqual({ ...vote }, { ...old, commitment });
     await assertCode(() => kept.fix(job, { ...ok, resultHash: testHash(3) }), "VOTE_CONFLICT");
@@ -77,7 +77,7 @@ describe("the vote guard", () => {
     assert.equal(guard.get(job)?.resultHash, ok.resultHash);
   });
 
-  it("does not tell job ids in another spelling apart", async () => {
+  it("treats job IDs as case-insensitive", async () => {
     const guard = fresh();
     const spelled = `0x${"AB".repeat(32)}` as Hex;
     guard.fix(spelled, ok);
@@ -100,7 +100,7 @@ describe("the vote guard", () => {
     }
   });
 
-  it("restored from before a vote still refuses another one, by what the chain or a relay shows", async () => {
+  it("refuses a different vote after a restore, based on what the chain or a relay shows", async () => {
     const left = fresh().fix(job, ok);
     const restored = fresh();
     await assertCode(() => restored.fix(job, { ...ok, resultHash: testHash(3) }, [left.commitment]), "VOTE_CONFLICT");
@@ -108,7 +108,7 @@ describe("the vote guard", () => {
     assert.deepEqual(restored.fix(job, ok, [left.commitment]), left);
   });
 
-  it("fixes one set for a vote, the same after a restart, and refuses another one", async () => {
+  it("records one set per vote, keeps it across a restart, and refuses another", async () => {
     const db = new DatabaseSync(":memory:");
     const guard = open(db);
     const { commitment } = guard.fix(job, ok);
@@ -127,7 +127,7 @@ describe("the vote guard", () => {
       assert.throws(() => db.exec(sql), /never/);
   });
 
-  it("restored from before a set refuses another one than relays show", async () => {
+  it("refuses a set that differs from the one on relays after a restore", async () => {
     const guard = fresh();
     const { commitment } = guard.fix(job, ok);
     const [seen, other] = [
@@ -140,7 +140,7 @@ describe("the vote guard", () => {
     assert.deepEqual(guard.fixSet(job, seen, [seen]).commitments, seen);
   });
 
-  it("fixes no set without its vote, and none that has it twice", async () => {
+  it("refuses a set that lacks its vote or has it twice", async () => {
     const guard = fresh();
     await assertCode(() => guard.fixSet(job, [testHash(8)]), "SET_MALFORMED");
     const { commitment } = guard.fix(job, ok);
@@ -151,7 +151,7 @@ describe("the vote guard", () => {
     await assertCode(() => assertFixedSet({ ...set }), "VOTE_NOT_FIXED");
   });
 
-  it("is changed by nobody who holds its database", () => {
+  it("can't be modified through its database connection", () => {
     const db = new DatabaseSync(":memory:");
     const guard = open(db);
     guard.fix(job, ok);
@@ -159,7 +159,7 @@ describe("the vote guard", () => {
     assert.throws(() => db.exec("DELETE FROM votes"), /never goes/);
   });
 
-  it("refuses what is no vote", async () => {
+  it("rejects malformed votes", async () => {
     const guard = fresh();
     for (const answer of [
       { outcome: Outcome.Ok, resultHash: ZERO_HASH },
@@ -170,13 +170,13 @@ describe("the vote guard", () => {
       await assertCode(() => guard.fix(job, answer), "VOTE_MALFORMED");
   });
 
-  it("marks its votes: an object of the same shape from elsewhere is not fixed", async () => {
+  it("brands its votes, so a lookalike object is rejected", async () => {
     const vote = fresh().fix(job, ok);
     assertFixed(vote);
     await assertCode(() => assertFixed({ ...vote } as FixedVote), "VOTE_NOT_FIXED");
   });
 
-  it("lets no order of attempts end in two commitments for one job", () => {
+  it("never yields two commitments for one job, in any order of attempts", () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(3), fc.nat(3), fc.boolean()), { maxLength: 30 }), (attempts) => {
         const db = new DatabaseSync(":memory:");

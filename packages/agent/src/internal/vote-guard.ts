@@ -11,59 +11,48 @@ import {
   ZERO_HASH,
 } from "@quorate/core";
 
-/** The answer of a provider before it is fixed. */
+/** A provider's answer before it's recorded as a vote. */
 export type Answer = {
   readonly outcome: Outcome;
   /** Zero for a report. */
   readonly resultHash: Hex;
 };
 
-/**
- * A vote that is durable. Only a {@link VoteGuard} makes one, and everything that signs or opens a vote asks for one.
- */
+/** A durably recorded vote. Only a {@link VoteGuard} creates one, and signing or revealing requires one. */
 export type FixedVote = Vote & { readonly outcome: Outcome; readonly commitment: Hex };
 
-/** A set of commitments that is durable. Only a {@link VoteGuard} makes one, and signing one asks for it. */
+/** A durably recorded set of commitments. Only a {@link VoteGuard} creates one, and signing a set requires one. */
 export type FixedSet = {
   readonly jobId: Hex;
-  /** By place, zero for places that are no members. */
+  /** Indexed by place, with zero for non-members. */
   readonly commitments: readonly Hex[];
 };
 
-/** The only way to a vote. */
+/** Prevents equivocation. Every vote must pass through it. */
 export type VoteGuard = {
   /**
-   * Makes an answer the vote of a job, for ever. Durable when it returns. The same answer again returns the same vote.
+   * Permanently records an answer as the job's vote. It's durable on return, and idempotent for the same answer.
    *
-   * @param answer Outcome and result hash.
-   * @param seen Commitments of this provider for this job that the chain or a relay shows: what an older backup of this
-   *   file may have forgotten.
-   * @throws FatalError `VOTE_CONFLICT` when another vote was fixed or seen before.
+   * @param seen This provider's commitments for the job on chain or on relays, which a restored backup may lack.
+   * @throws FatalError `VOTE_CONFLICT` if a different vote was recorded or seen.
    */
   fix(jobId: Hex, answer: Answer, seen?: readonly Hex[]): FixedVote;
   /**
-   * Makes a set of commitments the one that the fixed vote is given by, for ever. Durable when it returns. The same set
-   * again returns the same.
+   * Permanently records the set for a job's recorded vote. It's durable on return, and idempotent for the same set.
    *
-   * @param jobId Job whose vote is fixed.
-   * @param commitments By place, zero for places that are no members; that of the fixed vote once.
-   * @param seen Sets of this job that relays show with a signature of this provider.
-   * @throws FatalError `SET_CONFLICT` when another set was fixed or seen before, `SET_MALFORMED` for a set without the
+   * @param commitments Indexed by place, with zero for non-members. It must contain the vote's commitment exactly once.
+   * @param seen This job's sets on relays that carry this provider's signature.
+   * @throws FatalError `SET_CONFLICT` if a different set was recorded or seen, `SET_MALFORMED` for a set without the
    *   vote.
    */
   fixSet(jobId: Hex, commitments: readonly Hex[], seen?: readonly (readonly Hex[])[]): FixedSet;
-  /** The set of this job, or undefined when none was fixed. */
+  /** The job's recorded set, if any. */
   setOf(jobId: Hex): FixedSet | undefined;
   /** The salt that a vote of this job has or would have. */
   saltOf(jobId: Hex): Hex;
-  /**
-   * Whether one of these commitments is that of an answer, under any salt that this agent gives.
-   *
-   * @param answer Outcome and result hash.
-   * @param seen Commitments of this provider that the chain or a relay shows.
-   */
+  /** Whether one of the `seen` commitments matches an answer, with any salt that this agent derives. */
   recognizes(jobId: Hex, answer: Answer, seen: readonly Hex[]): boolean;
-  /** The vote of a job, or undefined when none was fixed. */
+  /** The job's recorded vote, if any. */
   get(jobId: Hex): FixedVote | undefined;
 };
 
@@ -71,9 +60,8 @@ const fixedVotes = new WeakSet<object>();
 const fixedSets = new WeakSet<object>();
 
 /**
- * Checks that a set came out of a guard.
+ * Asserts that a set came from a vote guard.
  *
- * @param set Set about to be signed.
  * @throws FatalError `VOTE_NOT_FIXED`.
  */
 export function assertFixedSet(set: FixedSet): void {
@@ -85,9 +73,8 @@ export function assertFixedSet(set: FixedSet): void {
 }
 
 /**
- * Checks that a vote came out of a guard, and not from code that built an object of the same shape.
+ * Asserts that a vote came from a vote guard, and isn't just an object of the same shape.
  *
- * @param vote Vote about to be signed, sent or opened.
  * @throws FatalError `VOTE_NOT_FIXED`.
  */
 export function assertFixed(vote: FixedVote): void {
@@ -99,16 +86,15 @@ export function assertFixed(vote: FixedVote): void {
 }
 
 /**
- * Opens the vote guard: never two different votes for one job.
+ * Opens the vote guard, which ensures that a job never gets two different votes.
  *
- * It owns its database, apart from all other state, so that restoring that state from a backup, or losing it, cannot
- * make the agent vote again: the next attempt meets the vote that is here. If this file itself is older than a vote
- * that already left, `seen` catches it: the salt follows from the agent's secret, the job id and the provider, so the
- * same answer has the same commitment, and any other answer differs from what was seen and is refused.
+ * It has its own database, so losing or restoring the agent's other state can't cause a second vote. If this database
+ * is itself older than a published vote, `seen` catches that. The salt is derived from the agent's secret, the job ID
+ * and the provider, so the same answer gives the same commitment, and any other answer is refused.
  *
- * @param db Database of its own, opened with WAL and `synchronous=FULL`.
- * @param input `saltOf` derives 32 bytes from the agent's secret and the job id (`deriveSalt`); `provider` and `domain`
- *   are bound into salt and commitment.
+ * @param db A separate database, with WAL and `synchronous=FULL`.
+ * @param input `saltOf` derives 32 bytes from the agent's secret and the job ID (`deriveSalt`). `provider` and `domain`
+ *   are bound into the salt and the commitment.
  */
 export function createVoteGuard(
   db: DatabaseSync,
@@ -131,7 +117,7 @@ export function createVoteGuard(
       job_id TEXT NOT NULL PRIMARY KEY,
       commitments TEXT NOT NULL
     ) STRICT, WITHOUT ROWID`);
-  // A vote is never changed: whoever holds this connection cannot do it either.
+  // Votes are immutable, even for code that holds this connection.
   db.exec(`
     CREATE TRIGGER IF NOT EXISTS votes_never_change BEFORE UPDATE ON votes BEGIN SELECT RAISE(ABORT, 'a vote never changes'); END;
     CREATE TRIGGER IF NOT EXISTS votes_never_go BEFORE DELETE ON votes BEGIN SELECT RAISE(ABORT, 'a vote never goes'); END;
@@ -158,9 +144,7 @@ export function createVoteGuard(
     return vote;
   };
 
-  /**
-   * The vote that an answer makes: as it is made now, then as earlier versions made it, whose votes may be open still.
-   */
+  /** An answer's vote in the current format, then in earlier formats, whose jobs may still be open. */
   const buildVotes = (jobId: Hex, answer: Answer): readonly [FixedVote, FixedVote] => {
     const voteWith = (salt: Hex): FixedVote => {
       const vote = { jobId: key(jobId), provider: input.provider, ...answer, salt };
@@ -176,14 +160,14 @@ export function createVoteGuard(
   const fix = (jobId: Hex, answer: Answer, seen: readonly Hex[] = []): FixedVote => {
     checkAnswer(answer);
     const votes = buildVotes(jobId, answer);
-    // A vote that left already stands in the form in which it left.
+    // A published vote keeps the format in which it was published.
     const known = [get(jobId)?.commitment ?? [], seen].flat();
     const { salt, commitment } =
       votes.find((vote) => known.some((found) => isSame(found, vote.commitment))) ?? votes[0];
     const other = seen.find((found) => !isSame(found, commitment));
     if (other !== undefined && get(jobId) === undefined) throw conflict(jobId, other, commitment);
     insert.run(key(jobId), input.provider, answer.outcome, answer.resultHash, salt, commitment);
-    // Read back: what counts is what the file holds, whoever wrote it first.
+    // Read it back, since the first writer wins.
     const fixed = get(jobId);
     if (fixed === undefined)
       throw new FatalError("VOTE_NOT_DURABLE", `the vote of job ${jobId} was saved but can't be read back`);

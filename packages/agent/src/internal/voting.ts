@@ -18,7 +18,7 @@ import type { PerformPorts } from "./perform-ports.ts";
 import { findPlace, getJobFacts, type JobState, type SignedSet } from "./state.ts";
 import { assertFixed, assertFixedSet, type FixedVote } from "./vote-guard.ts";
 
-/** Computes the answer and fixes the vote, or finds the one that was given. */
+/** Computes the answer and records the vote, or recovers an earlier vote. */
 export async function answer(
   ports: PerformPorts,
   job: JobState,
@@ -31,7 +31,7 @@ export async function answer(
   if (facts === undefined) return;
   const fixed = ports.guard.get(jobId);
   if (fixed !== undefined) return fixVote(ports, jobId, fixed, []);
-  // Only the commitment of a vote is left of it, at a relay or on chain. A report can be recognized without any work.
+  // Only the vote's commitment survives, on a relay or on chain. A report can be recognized without running anything.
   const report = { outcome: Outcome.Report, resultHash: ZERO_HASH };
   if (ports.guard.recognizes(jobId, report, effect.seen)) return fixVote(ports, jobId, report, effect.seen);
   const seed = ports.store.getSeed(jobId);
@@ -58,13 +58,11 @@ export async function answer(
   fixVote(ports, jobId, computed, effect.seen);
 }
 
-/**
- * Result first, then the vote, then the journal: a crash in between finds the vote in the guard and goes on with it.
- */
+/** Writes the result, then the vote, then the journal. After a crash in between, the vote is found in the guard. */
 export function fixVote(ports: PerformPorts, jobId: Hex, computed: ComputedAnswer, seen: readonly Hex[]): void {
   const { guard, store, logger } = ports;
   const before = guard.get(jobId);
-  // The answer and the report at the end of its time may meet: the first one stands.
+  // The answer may race with the timeout report. The first one wins.
   const { outcome, resultHash } = before ?? computed;
   if (before === undefined && computed.result !== undefined) store.saveResult(jobId, computed.result);
   const vote = guard.fix(jobId, { outcome, resultHash }, seen);
@@ -83,11 +81,11 @@ export function fixVote(ports: PerformPorts, jobId: Hex, computed: ComputedAnswe
   });
 }
 
-/** The fixed vote; nothing signs, sends or opens a vote without it. */
+/** Returns the recorded vote, which is required to sign, send or reveal. */
 export function fixedVote({ guard, state }: PerformPorts, jobId: Hex): FixedVote {
   const journaled = state().jobs.get(jobId)?.vote;
-  // The guard's file may have been lost, or be older than the journal. Salts follow from the secret: what the journal
-  // says is the very same vote again, or is refused.
+  // The guard's file may be lost or older than the journal. Salts are derived from the secret, so the journal's answer
+  // either gives the same vote or is refused.
   const vote =
     guard.get(jobId) ??
     (journaled === undefined
@@ -102,7 +100,7 @@ export function fixedVote({ guard, state }: PerformPorts, jobId: Hex): FixedVote
   return vote;
 }
 
-/** Signed for the panel of these terms and for no other that a reorganisation may bring. */
+/** The signature is bound to these terms, so it's invalid for another panel after a reorg. */
 export async function signCommitment(
   ports: PerformPorts,
   jobId: Hex,
@@ -119,20 +117,20 @@ export async function signCommitment(
   return { place, commitment, signature };
 }
 
-/** Durable in the guard, then in the journal; nothing is signed before. */
+/** Records the set in the guard and then in the journal, before anything is signed. */
 export function fixSet(ports: PerformPorts, job: JobState, commitments: readonly Hex[]): void {
   const { jobId } = job;
   const facts = getJobFacts(job);
   const own = facts === undefined ? undefined : findPlace(facts, ports.provider);
   const seen = (own === undefined ? [] : (job.peers.sets[own] ?? [])).map((signed) => signed.commitments);
   fixedVote(ports, jobId);
-  // One that was fixed before a crash, and is not in the journal, stands.
+  // A set that was recorded before a crash wins, even if the journal lacks it.
   const set = ports.guard.fixSet(jobId, ports.guard.setOf(jobId)?.commitments ?? commitments, seen);
   ports.logger.info("set_fixed", { jobId, members: set.commitments.filter((found) => found !== ZERO_HASH).length });
   ports.record({ kind: "set-fixed", jobId, commitments: set.commitments });
 }
 
-/** Signs the set that was fixed, for the panel of these terms. */
+/** Signs the recorded set for these terms. */
 export async function signSet(
   ports: PerformPorts,
   { jobId, set: journaled, peers }: JobState,
@@ -142,7 +140,7 @@ export async function signSet(
   if (journaled === undefined)
     throw new RetryableError("VOTE_MISSING", `job ${jobId} has no set in its journal. Restore the journal`);
   fixedVote(ports, jobId);
-  // The guard's file may be older than the journal: what the journal says is fixed again, or refused.
+  // The guard's file may be older than the journal, so the journal's set is recorded again, or refused.
   const seen = (peers.sets[own] ?? []).map(({ commitments }) => commitments);
   const set = ports.guard.fixSet(jobId, journaled.commitments, seen);
   assertFixedSet(set);

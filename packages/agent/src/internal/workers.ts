@@ -1,5 +1,4 @@
-// Both ends of a run on another machine. The worker gets one package's key and the relays' addresses, and nothing else
-// of the agent.
+// Both sides of a remote run. The worker only gets one package key and the relay URLs.
 import { join } from "node:path";
 import type { Tasks, Workers } from "@quorate/cluster";
 import {
@@ -22,10 +21,10 @@ import { createBlockCache } from "./shared-blocks.ts";
 type Source = { readonly urls: readonly string[]; readonly domain: MarketDomain };
 type Task = { readonly order: RunOrder; readonly source: Source };
 
-/** Steps of memory by which jobs find workers, MiB. */
+/** Memory tiers in MiB, used to match jobs to workers. */
 const MEMORY_STEPS = [256, 512, 1_024, 2_048, 4_096];
 const MIB = 2 ** 20;
-/** Pauses before a package is looked for again, milliseconds. */
+/** Delays between attempts to fetch a package. */
 const BACKOFF_MS = { first: 1_000, longest: 30_000 } as const;
 
 const getTaskKind = ({ name, version }: Engine, step: number | undefined): string => `run/${name}/${version}/${step}`;
@@ -35,7 +34,7 @@ const pickTaskKind = ({ engine, limits }: Requirements): string =>
     MEMORY_STEPS.find((step) => step * MIB >= limits.memoryBytes),
   );
 
-/** The agent's end. */
+/** The agent's side. */
 export function createWorkersPort(workers: Pick<Workers, "slots" | "run">, source: Source): WorkersPort {
   return {
     slots: (requirements) => workers.slots(pickTaskKind(requirements)),
@@ -57,25 +56,18 @@ export type RunTasksOptions = {
   /** Folder for interpreters, which is safe to delete. */
   readonly cacheDir: string;
   readonly isolation: Isolation;
-  /** Most that one program gets; 256 MiB at least. */
+  /** Memory limit per program. At least 256 MiB. */
   readonly memoryBytes: number;
   readonly logger: Logger;
   /**
-   * Called when programs can't run here, at the start or later. The worker should end then, so that others get its
-   * tasks.
+   * Called if programs can't run here, at startup or later. The worker should then exit, so that others take its tasks.
    */
   readonly onBroken: (problem: string) => void;
-  /** Instead of a process for each program. */
+  /** Replaces the default of one process per program. */
   readonly sandbox?: SandboxPort;
 };
 
-/**
- * What a worker needs to run the packages of agents.
- *
- * @param options Folder, isolation, memory.
- * @param signal Ends what it has started.
- * @returns Tasks for `runWorker`.
- */
+/** Creates the `runWorker` tasks that run agents' packages. Aborting the signal stops whatever they started. */
 export async function runTasks(options: RunTasksOptions, signal: AbortSignal): Promise<Tasks> {
   const { cacheDir, isolation, memoryBytes, logger } = options;
   const { sandbox, problem } =
@@ -95,7 +87,7 @@ export async function runTasks(options: RunTasksOptions, signal: AbortSignal): P
   check();
   const sharedBlocks = createBlockCache(join(cacheDir, "shared"));
 
-  /** Null while a block is missing: whoever holds one back must not hold a slot. */
+  /** Returns null while a block is missing, so that withholding a block can't tie up a slot. */
   const run = async ({ order, source }: Task, given: AbortSignal): Promise<ComputedAnswer | null> => {
     const missing = new AbortController();
     const ended = AbortSignal.any([given, missing.signal]);

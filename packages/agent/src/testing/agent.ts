@@ -9,7 +9,7 @@ import type { JournalEntry } from "../internal/journal-entry.ts";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "./ports.ts";
 import type { World } from "./world.ts";
 
-/** Yields what is put into the list, until aborted. */
+/** Yields whatever is pushed to the list, until aborted. */
 export function subscribeTo(signal: AbortSignal, messages: Envelope[] = []): RelayClient["subscribe"] {
   return () => {
     const read = async function* () {
@@ -23,7 +23,7 @@ export function subscribeTo(signal: AbortSignal, messages: Envelope[] = []): Rel
   };
 }
 
-/** An agent to whom nothing happens but what a test changes. */
+/** Creates an agent whose dependencies are inert unless a test overrides them. */
 export function createTestAgent(changes: Partial<AgentPorts>): Agent {
   const signer = privateKeyToAccount(generatePrivateKey());
   return createAgent({
@@ -53,9 +53,9 @@ export function createTestAgent(changes: Partial<AgentPorts>): Agent {
 }
 
 /**
- * What the journal has of a job that this provider was paid for, after its settlement at 1150.
+ * The journal of a job that paid this provider and was settled at time 1150.
  *
- * @param world With nothing on its chain.
+ * @param world Its chain must be empty.
  */
 export function settledJob(world: World): readonly JournalEntry[] {
   const { jobId, own } = world;

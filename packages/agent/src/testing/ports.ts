@@ -6,7 +6,7 @@ import type { Envelope, PublishReport, RelayClient } from "@quorate/wire";
 import type { ChainReader } from "../internal/chain-reader.ts";
 import { type Policy, policySchema } from "../internal/policy.ts";
 
-/** A policy that takes the testkit's request. */
+/** A policy that accepts the testkit's request. */
 export function buildPolicy(changes: Record<string, unknown> = {}): Policy {
   return policySchema.parse({
     version: 1,
@@ -18,7 +18,7 @@ export function buildPolicy(changes: Record<string, unknown> = {}): Policy {
   });
 }
 
-/** A database in memory. */
+/** An in-memory database. */
 export function memoryDb(): DatabaseSync {
   return new DatabaseSync(":memory:");
 }
@@ -40,11 +40,11 @@ export function fakeReader(changes: Partial<ChainReader> = {}): ChainReader {
   };
 }
 
-/** Relays in memory: blocks, and messages by topic. */
+/** In-memory relays, with blocks and messages by topic. */
 export class FakeRelays {
   readonly blocks: Map<string, Uint8Array> = new Map();
   readonly messages: Envelope[] = [];
-  /** CIDs, in the order in which they were asked for. */
+  /** The requested CIDs, in order. */
   readonly asked: string[] = [];
 
   client(): RelayClient {
@@ -81,9 +81,8 @@ export class FakeRelays {
 }
 
 /**
- * An endpoint with a chain of empty blocks, one a second.
+ * An RPC endpoint with one empty block per second.
  *
- * @param height Number of its newest block.
  * @param fork Changes the hashes.
  */
 export function fakeSource(height: () => number, fork = 0): BlockSource {

@@ -7,20 +7,20 @@ import { type Message, reduce, replay } from "../internal/reduce.ts";
 import { type AgentState, emptyState, type Horizons } from "../internal/state.ts";
 import { type EventDraft, World } from "./world.ts";
 
-/** Blocks on top before the subject acts. */
+/** Confirmations that the test agent waits for. */
 export const CONFIRMATIONS = 2;
-/** Blocks on top of what is final for the subject. */
+/** The test agent's finality depth. */
 export const FINALITY = 4;
 
-/** An agent without I/O: state, journal, and what the outside would do with its effects. */
+/** An agent without I/O: its state, its journal and simulated effects. */
 export class TestAgent {
   readonly world: World;
   state: AgentState = emptyState;
   journal: JournalEntry[] = [];
   effects: readonly Effect[] = [];
-  /** What the vote guard holds; survives everything. */
+  /** The vote guard's content, which survives restarts. */
   fixed: { resultHash: Hex; commitment: Hex } | undefined;
-  /** An endpoint that finality needs is away, or shows another chain as final. */
+  /** Simulates an endpoint that is offline or reports another chain as final. */
   fault: "away" | "contradicts" | undefined;
 
   constructor(world: World) {
@@ -54,7 +54,7 @@ export class TestAgent {
     this.send({ type: "chain", horizons: this.horizons() });
   }
 
-  /** Mines empty blocks until the events before them have a depth. */
+  /** Mines empty blocks on top of the earlier events. */
   bury(depth: number = FINALITY): void {
     for (let count = 0; count < depth; count++) this.mine();
   }
@@ -85,7 +85,7 @@ export class TestAgent {
   }
 }
 
-/** A seated agent whose panel was judged well. */
+/** An agent with a seat on an accepted panel. */
 export function seated(world: World = new World()): TestAgent {
   const subject = new TestAgent(world);
   subject.record(world.offerFixed());

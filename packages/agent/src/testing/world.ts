@@ -33,7 +33,7 @@ type Block = {
   readonly facts: readonly ChainFact[];
 };
 
-/** A chain with one job on it, whose blocks and reorganisations a test decides. */
+/** A chain with one job, whose blocks and reorgs the test controls. */
 export class World {
   readonly request: Request;
   readonly jobId: Hex;
@@ -143,7 +143,7 @@ export class World {
     );
   }
 
-  /** The set of the right commitments of some places. */
+  /** A set with the correct commitments of the given places. */
   setOf(members: readonly number[] = [0, 1, 2]): Hex[] {
     return this.places.map((_, place) => (members.includes(place) ? this.commitmentOf(place) : ZERO_HASH));
   }

@@ -3,30 +3,29 @@ import { generateEncryptionKeyPair, type Hex, isQuorateError, pause, RetryableEr
 import { docsPath } from "../url.ts";
 import { NOTIFY, type Outcome, openTables, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./board.ts";
 
-/** A worker that is alive. */
+/** A live worker. */
 export type WorkerState = {
   readonly name: string;
-  /** Kinds of task that it takes. */
+  /** The task kinds that it accepts. */
   readonly kinds: readonly string[];
-  /** Tasks that it does at a time. */
+  /** Its maximum number of concurrent tasks. */
   readonly slots: number;
-  /** Tasks that it has now. */
+  /** Its number of running tasks. */
   readonly busy: number;
 };
 
-/** The workers of a queue, for whoever has tasks. */
+/** A client that submits tasks to a queue's workers. */
 export type Workers = {
-  /** As of a moment ago. None while the database is away. */
+  /** A recent list of workers. It's empty while the database is unreachable. */
   list(): readonly WorkerState[];
-  /** Tasks of a kind that they do at a time. */
+  /** The total capacity for a task kind. */
   slots(kind: string): number;
   /**
-   * Has a task done, by another worker whenever one dies or fails. Waits for as long as there is none.
+   * Runs a task on a worker, and retries on another if that one dies or fails. Waits while there are no workers.
    *
-   * @param input Plain data. Only the worker that takes the task can read it.
+   * @param input Serializable data, which only the worker that takes the task can decrypt.
    * @param options `queueMs` limits each wait for a free worker.
-   * @throws The signal's reason; a `TimeoutError` after `queueMs`; `TASK_FAILED` when several workers in a row didn't
-   *   finish it.
+   * @throws The signal's reason, a `TimeoutError` after `queueMs`, or `TASK_FAILED` after several failed attempts.
    */
   run(
     kind: string,
@@ -36,7 +35,7 @@ export type Workers = {
   close(): Promise<void>;
 };
 
-/** A task that takes its worker down must not take all of them. */
+/** Keeps a poison task from crashing every worker. */
 const MAX_ATTEMPTS = 5;
 const RETRY_MS = 1_000;
 
@@ -44,9 +43,8 @@ const LIST = `SELECT name, kinds, slots, (SELECT count(*)::integer FROM quorate_
   FROM quorate_work.member WHERE slots > 0 AND until > now() ORDER BY name`;
 
 /**
- * The workers that are alive.
+ * Lists the live workers of the queue at a PostgreSQL URL.
  *
- * @param url Database of the queue.
  * @throws `DATABASE_UNREACHABLE`, `DATABASE_REFUSED`
  */
 export async function listWorkers(url: string): Promise<readonly WorkerState[]> {
@@ -55,9 +53,8 @@ export async function listWorkers(url: string): Promise<readonly WorkerState[]> 
 }
 
 /**
- * Joins a queue to have tasks done. While its database is away, there are just no workers.
+ * Connects to a queue to submit tasks. While its database is unreachable, it reports no workers.
  *
- * @param options Database and logger.
  * @throws `DATABASE_REFUSED`
  */
 export async function connectWorkers(options: QueueOptions): Promise<Workers> {
@@ -82,7 +79,7 @@ export async function connectWorkers(options: QueueOptions): Promise<Workers> {
   );
   const looking = board.repeat(look, closing.signal);
 
-  /** Undefined when no worker got as far as reading it. */
+  /** Returns undefined if no worker got to read the task. */
   const attempt = async (
     queued: AbortSignal,
     ...[kind, input, { signal, onTaken }]: Parameters<Workers["run"]>

@@ -1,14 +1,15 @@
-// What askers and workers share beside graphile-worker's queue: who is there, and the tasks' sealed inputs and outputs.
+// State that clients and workers share besides graphile-worker's queue: membership, and encrypted task inputs and
+// outputs.
 import { type Hex, type Logger, openSealed, pause, sealTo } from "@quorate/core";
 import { decodeState, encodeState } from "@quorate/service";
 import type { Client, Pool } from "pg";
 import { connectPostgres, openPool } from "../connect.ts";
 import { databaseError } from "../url.ts";
 
-/** Schema of graphile-worker's tables: an operator may have another queue in the same database. */
+/** A dedicated schema for graphile-worker, since the database may have another queue. */
 export const QUEUE = "quorate_queue";
 
-/** Unlogged, so that they are in no log or backup. Askers write again what a crash of the server has emptied. */
+/** The tables are unlogged, to stay out of the WAL and backups. Clients resubmit their tasks after a server crash. */
 const schema = `
 BEGIN;
 SELECT pg_advisory_xact_lock(hashtext('quorate schema'));
@@ -24,7 +25,7 @@ CREATE UNLOGGED TABLE IF NOT EXISTS quorate_work.task (
 );
 COMMIT;`;
 
-/** Ends a statement that changes a task: wakes whoever waits for it. */
+/** A statement suffix that notifies whoever waits for the changed task. */
 export const NOTIFY = "pg_notify('quorate_task', id::text)";
 
 /** Settings of both sides of the queue. */
@@ -32,14 +33,14 @@ export type QueueOptions = {
   /** `postgres://…` */
   readonly url: string;
   readonly logger: Logger;
-  /** Silence after which others take this process for dead, milliseconds; 10 seconds by default. */
+  /** How long this process may miss heartbeats before others consider it dead. 10 seconds by default. */
   readonly leaseMs?: number | undefined;
 };
 
-/** What a member says of itself. An asker has no slots. */
+/** What a member advertises. A client has no slots. */
 export type MemberInfo = { readonly name: string; readonly kinds: readonly string[]; readonly slots: number };
 
-/** Connects and makes the tables. */
+/** Connects and creates the tables. */
 export async function openTables(url: string): Promise<Pool> {
   try {
     const pool = await openPool(url, {
@@ -57,7 +58,7 @@ export async function openTables(url: string): Promise<Pool> {
   }
 }
 
-/** A process at the board. When it's silent for too long it is removed, and its tasks with it. */
+/** A process's membership in the queue. If it misses its heartbeats, it's removed along with its tasks. */
 export class TaskBoard {
   readonly id: string = crypto.randomUUID();
   readonly #options: QueueOptions;
@@ -85,10 +86,7 @@ export class TaskBoard {
     return (await asked.catch((error: unknown) => Promise.reject(databaseError(this.#options.url, error)))).rows;
   }
 
-  /**
-   * Shows that this process is alive, and removes those that aren't. An asker gets more time: all its tasks would start
-   * over.
-   */
+  /** Sends a heartbeat and removes dead members. Clients get more time, because all their tasks would restart. */
   async heartbeat({ name, kinds, slots }: MemberInfo): Promise<void> {
     await this.query(
       `INSERT INTO quorate_work.member VALUES ($1, $2, $3, $4, now() + make_interval(secs => $5))
@@ -103,7 +101,7 @@ export class TaskBoard {
     await this.#listen().catch(() => {});
   }
 
-  /** Does something as often as a sign of life is due, until aborted. Logs when that begins and ceases to fail. */
+  /** Runs a function at the heartbeat interval until aborted. Logs when it starts and stops failing. */
   async repeat(step: () => Promise<void>, signal: AbortSignal): Promise<void> {
     const { logger } = this.#options;
     for (
@@ -125,9 +123,9 @@ export class TaskBoard {
   }
 
   /**
-   * Waits until a column of a task has a value, through outages too.
+   * Waits, across outages, until a task's column has a value.
    *
-   * @returns Undefined when the task is gone. Waiting for `NULL` waits for just that.
+   * @returns Undefined once the task is deleted. Pass `NULL` to wait for just that.
    */
   async until<T>(
     task: string,
@@ -142,7 +140,7 @@ export class TaskBoard {
         const text = `SELECT ${column} AS value FROM quorate_work.task WHERE id = $1`;
         const [row] = await this.query<{ value: T | null }>(text, task).catch(() => [{ value: null }]);
         if (row?.value !== null) return row?.value;
-        // Notifications only make it quicker.
+        // Notifications are only an optimization.
         await pause(this.leaseMs / 5, AbortSignal.any([signal, changed.signal])).catch(() => {});
       }
     } finally {
@@ -168,7 +166,7 @@ export class TaskBoard {
   }
 }
 
-/** Encrypts plain data for a key that the other side has made for this task alone. */
+/** Encrypts data to the other side's one-time key for this task. */
 export function seal(task: string, recipient: Hex, value: unknown): Promise<Uint8Array> {
   return sealTo({ recipient, purpose: "task", aad: Buffer.from(task), plaintext: Buffer.from(encodeState(value)) });
 }
@@ -183,5 +181,5 @@ export async function unseal(task: string, privateKey: Hex, sealed: Uint8Array):
   return decodeState(new TextDecoder().decode(bytes));
 }
 
-/** What a worker says of a task. */
+/** A task's result or failure. */
 export type Outcome = { readonly value: unknown } | { readonly failure: string };

@@ -4,23 +4,13 @@ import type { WorkerState, Workers } from "./asker.ts";
 const sum = (workers: readonly WorkerState[], what: "slots" | "busy"): number =>
   workers.reduce((total, worker) => total + worker[what], 0);
 
-/**
- * What workers can bear, in a line.
- *
- * @param workers Those that are alive.
- */
+/** Summarizes the workers' capacity in one line. */
 export function describeWorkers(workers: readonly WorkerState[]): string {
   if (workers.length === 0) return "no worker is running: start one with quorate worker start";
   return `${workers.length} running, ${sum(workers, "busy")} of ${sum(workers, "slots")} slots busy`;
 }
 
-/**
- * Adds the workers to a service's metrics.
- *
- * @param workers Of the service.
- * @param metrics Its registry.
- * @returns A check for its `/ready`.
- */
+/** Registers worker metrics for a service, and returns a check for its `/ready`. */
 export function watchWorkers({ list }: Workers, metrics: Metrics): () => CheckResult {
   metrics.gauge("workers", "Workers that are alive", [], () => list().length);
   metrics.gauge("worker_slots", "Tasks that the workers can do at a time", [], () => sum(list(), "slots"));

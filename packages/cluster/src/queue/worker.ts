@@ -3,27 +3,22 @@ import { generateEncryptionKeyPair, type Hex, pause, untilAborted } from "@quora
 import { databaseError } from "../url.ts";
 import { NOTIFY, type Outcome, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./board.ts";
 
-/**
- * What a worker does, by kind of task. Plain data goes in and comes out. The signal aborts when nobody waits for it any
- * more.
- */
+/** Task handlers by kind. Inputs and outputs are serializable. The signal aborts when the client stops waiting. */
 export type Tasks = Readonly<Record<string, (input: never, signal: AbortSignal) => Promise<unknown>>>;
 
 /** Settings of {@link runWorker}. */
 export type WorkerOptions = QueueOptions & {
   readonly tasks: Tasks;
-  /** Tasks at a time. */
+  /** Maximum number of concurrent tasks. */
   readonly slots: number;
-  /** Called once, when it takes tasks. */
+  /** Called once, when the worker starts accepting tasks. */
   readonly onReady?: (() => void) | undefined;
 };
 
 /**
- * Does the tasks of a queue until aborted. Those that it has by then go to other workers.
+ * Processes a queue's tasks until aborted. Unfinished tasks then go to other workers.
  *
- * @param options Database, tasks, slots.
- * @param signal Ends it.
- * @throws `DATABASE_UNREACHABLE` or `DATABASE_REFUSED` at the start. Later outages are waited out.
+ * @throws `DATABASE_UNREACHABLE` or `DATABASE_REFUSED` at startup. Later outages are retried.
  */
 export async function runWorker(options: WorkerOptions, signal: AbortSignal): Promise<void> {
   const { tasks, slots, logger } = options;
@@ -47,7 +42,7 @@ export async function runWorker(options: WorkerOptions, signal: AbortSignal): Pr
     const beating = board.repeat(() => board.heartbeat(offer).then(() => sweep(board)), inner);
     options.onReady?.();
     while (!signal.aborted) {
-      // graphile-worker gives up when the database is away for long.
+      // graphile-worker gives up during a long outage.
       const runner = await run({ ...queue, taskList, concurrency: slots, parsedCronItems: [] }).catch(() => undefined);
       await Promise.race([runner?.promise.catch(() => {}) ?? pause(2_000), untilAborted(signal)]);
       await runner?.stop().catch(() => {});
@@ -104,9 +99,8 @@ async function perform(
 }
 
 /**
- * Removes what broke between the queue and the board: tasks without an output whose job has ended, or was taken by a
- * worker that died before it said so. Their askers write them again. Jobs of dead workers go too, which the queue would
- * keep for good.
+ * Removes orphaned tasks, which their clients then resubmit: those without an output whose job has ended, or whose
+ * worker died before claiming them. Also removes dead workers' jobs, which the queue would keep forever.
  */
 async function sweep(board: TaskBoard): Promise<void> {
   await board.query(

@@ -1,4 +1,4 @@
-// Large values beside a folder's databases: in a bucket, or in PostgreSQL.
+// Blob storage for a data folder, in an S3 bucket or in PostgreSQL.
 import { FatalError, RetryableError } from "@quorate/core";
 import { AwsClient } from "aws4fetch";
 import type { Pool } from "pg";
@@ -6,18 +6,18 @@ import { openPool } from "../connect.ts";
 import { databaseError, docsPath } from "../url.ts";
 import type { Bucket, Link } from "./link.ts";
 
-/** Bytes by name. */
+/** A store of bytes by name. */
 export type Blobs = {
-  /** Undefined for what isn't there. */
+  /** Returns undefined for a missing blob. */
   get(name: string): Promise<Uint8Array | undefined>;
   /** Durable when it resolves. */
   put(name: string, bytes: Uint8Array): Promise<void>;
   remove(name: string): Promise<void>;
 };
 
-/** Bytes that all processes of a folder share. */
+/** A blob store that all processes of a data folder share. */
 export type SharedBlobs = Blobs & {
-  /** Runs a task while no other process runs one for that name. */
+  /** Runs a task under a cross-process lock for this name. */
   exclusively<T>(name: string, task: () => Promise<T>): Promise<T>;
   close(): Promise<void>;
 };
@@ -25,16 +25,16 @@ export type SharedBlobs = Blobs & {
 const TIMEOUT_MS = 20_000;
 
 /**
- * Opens the blobs of a folder whose data is in PostgreSQL.
+ * Opens the blob store of a folder whose data is in PostgreSQL.
  *
- * @param link What `readLink` found.
+ * @param link From `readLink`.
  * @throws `DATABASE_UNREACHABLE`, `DATABASE_REFUSED`. Its calls also throw `BUCKET_UNREACHABLE` and `BUCKET_REFUSED`.
  */
 export async function openBlobs(link: Link): Promise<SharedBlobs> {
   const explain = (error: unknown): never => {
     throw databaseError(link.url, error);
   };
-  // Apart, or tasks could wait for the connections that hold their locks.
+  // A separate pool, or tasks could deadlock waiting for the connections that hold their locks.
   const locks = await openPool(link.url, { max: 8, idle_in_transaction_session_timeout: 3 * TIMEOUT_MS }).catch(
     explain,
   );

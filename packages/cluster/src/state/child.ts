@@ -1,4 +1,5 @@
-// The thread that holds a session's connection, so that the main thread can wait for a reply as it waits for a disk.
+// The worker thread that owns a session's connection, so that the main thread can block on queries as it does on disk
+// I/O.
 import { parentPort, workerData } from "node:worker_threads";
 import { connectPostgres } from "../connect.ts";
 import type { Failure, Notice, Reply, SqlQuery, ThreadSettings } from "./messages.ts";
@@ -10,7 +11,7 @@ const fail = (error: Failure): void => notify(toFailure(error));
 
 const connecting = connectPostgres(url, { application_name: "quorate" }).then(async (client) => {
   client.on("error", fail).on("notification", ({ processId }) => processId !== own && notify("notified"));
-  // Whatever the server's defaults are: a commit is on its disk, and who freezes inside a transaction holds nobody up.
+  // Override the server's defaults: commits must be durable, and a client that freezes in a transaction must time out.
   const { rows } = await client.query(
     `SELECT pg_backend_pid() AS pid, set_config('idle_in_transaction_session_timeout', $1, false),
       set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), false)`,
@@ -21,7 +22,7 @@ const connecting = connectPostgres(url, { application_name: "quorate" }).then(as
 });
 let last: Promise<unknown> = connecting.then(() => notify("connected"), fail);
 
-/** One after the other, as a connection takes them. */
+/** A connection handles one query at a time. */
 function enqueue(work: () => Promise<void>): void {
   last = last.then(work);
 }
@@ -36,7 +37,7 @@ async function runQuery(query: SqlQuery): Promise<Reply> {
   }
 }
 
-/** Shows that this process is alive, and finds out when the server isn't. */
+/** Signals that this process is alive, and detects a dead server. */
 async function heartbeat(): Promise<void> {
   const silence = setTimeout(fail, leaseMs, { message: "it doesn't answer" });
   const reply = await runQuery({ text: "SELECT 1", values: [] });

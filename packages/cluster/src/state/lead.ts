@@ -1,4 +1,4 @@
-// Folders that one process at a time writes to: those of agents and data providers.
+// Leader election for single-writer data folders, which agents and data providers use.
 import { join } from "node:path";
 import { isQuorateError, type Logger, pause, untilAborted } from "@quorate/core";
 import { checkpointWal, type OpenDatabaseOptions, openDatabase, type StateDatabase } from "@quorate/service";
@@ -17,9 +17,9 @@ export type StateFolder = {
   close(): void;
 };
 
-/** Pause between a standby's attempts to lead, milliseconds. */
+/** Delay between a standby's attempts to become the leader. */
 const STANDBY_MS = 500;
-/** Pause before the database is tried again, milliseconds. */
+/** Delay before reconnecting to the database. */
 export const RECONNECT_MS = 2_000;
 
 function createStateFolder(path: string, member?: Member): StateFolder {
@@ -42,9 +42,8 @@ function createStateFolder(path: string, member?: Member): StateFolder {
 }
 
 /**
- * Takes a folder for a command that doesn't wait.
+ * Acquires a data folder without waiting, for one-off commands.
  *
- * @param path Folder with the database files.
  * @throws `ALREADY_RUNNING` when another process leads; `DATABASE_UNREACHABLE`, `MOVE_UNFINISHED`, `STATE_MOVED`.
  */
 export function openFolder(path: string): StateFolder {
@@ -62,12 +61,10 @@ export function openFolder(path: string): StateFolder {
 }
 
 /**
- * Runs a service on a folder. Where the data is in PostgreSQL, it stands by until it leads, and again whenever it has
- * lost the lead.
+ * Runs a service on a data folder. If the data is in PostgreSQL, it waits on standby until it becomes the leader, and
+ * again whenever it loses leadership.
  *
- * @param path Folder with the database files.
- * @param options What ends it, and who is told when it begins to stand by.
- * @param work The service. It gets a signal that also aborts when the lead is lost.
+ * @param work The service. Its signal also aborts when leadership is lost.
  */
 export async function whileLeading(
   path: string,
@@ -109,13 +106,13 @@ export async function whileLeading(
   }
 }
 
-/** Follows the leader's writes until it's gone, so that there's nothing left to read then. */
+/** Replicates the leader's writes while waiting, so that a takeover needs no catch-up. */
 async function standBy(path: string, member: Member, signal: AbortSignal, onReady: () => void): Promise<void> {
   const copies: WorkingCopy[] = [];
   try {
     for (const file of member.files()) {
       const copy = WorkingCopy.open(join(path, file), () => member.store(file));
-      // Secrets that the leader has deleted must not live on here.
+      // Secrets that the leader deleted must not survive in this copy.
       copy.onUpdate = () => checkpointWal(copy);
       copies.push(copy);
     }

@@ -14,18 +14,18 @@ export type Bucket = {
   readonly secretAccessKey: string;
 };
 
-/** What `database.json` says in a folder whose data is in PostgreSQL. */
+/** The content of `database.json` in a folder whose data is in PostgreSQL. */
 export type Link = {
   readonly url: string;
-  /** Of the folder in the database. Copies of the folder have the same. */
+  /** The folder's ID in the database. Copies of the folder share it. */
   readonly id: string;
   /** How long a leader may be silent before another takes over. */
   readonly failoverSeconds: number;
   /** Where blocks are kept; in PostgreSQL when absent. */
   readonly bucket?: Bucket | undefined;
-  /** Blocks that had a record and no bytes before the move already. */
+  /** Blocks whose bytes were already missing before the migration. */
   readonly lostBlocks?: number | undefined;
-  /** A move that has begun and not ended: `there`, or the id of a move back. */
+  /** An unfinished migration: `there` if it's to PostgreSQL, or the ID of a migration back. */
   readonly moving?: string | undefined;
 };
 
@@ -42,18 +42,13 @@ const linkSchema: z.ZodType<Link> = z.strictObject({
 
 export const linkFile = (folder: string): string => join(folder, "database.json");
 
-/**
- * Where the data of a folder is.
- *
- * @param folder Of an agent, a data provider or a relay.
- * @returns Undefined for a folder that keeps its data itself.
- */
+/** Reads where a service's data folder keeps its data. Returns undefined if the data is local. */
 export function readLink(folder: string): Link | undefined {
   const file = linkFile(folder);
   return existsSync(file) ? parsePolicy(decodeText(readFileSync(file)), file, linkSchema) : undefined;
 }
 
-/** As {@link readLink}, for whoever wants to use the data. */
+/** Like {@link readLink}, but throws during an unfinished migration. */
 export function readUsableLink(folder: string): Link | undefined {
   const link = readLink(folder);
   if (link?.moving !== undefined) throw unfinished(folder, link);

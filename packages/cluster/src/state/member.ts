@@ -4,15 +4,14 @@ import type { Link } from "./link.ts";
 import { Session } from "./session.ts";
 import { behindError, type Store } from "./store.ts";
 
-/** First half of the advisory locks of folders: "Quor". */
+/** The first half of each folder's advisory lock key: "Quor" in ASCII. */
 const LOCK_NAMESPACE = 0x51756f72;
 
 type Folder = { readonly lock: number; readonly takenBy: string | null; readonly isBehind: boolean };
 
 /**
- * One process among those that share a folder's data. It leads while its session holds an advisory lock. It writes
- * through that same session, and only to stores that name it as their leader: a write after the lock is gone fails
- * either way.
+ * One of the processes that share a folder's data. It's the leader while its session holds an advisory lock. Writes use
+ * that same session and only go to stores that name it as leader, so both checks fence off a former leader.
  */
 export class Member {
   readonly session: Session;
@@ -25,7 +24,7 @@ export class Member {
     this.session = new Session(link.url, link.failoverSeconds * 1_000, onNotified);
   }
 
-  /** The folder as the database knows it, if it does. */
+  /** Returns the folder's database row, if it exists. */
   find(): Folder | undefined {
     if (this.session.query("SELECT WHERE to_regclass('quorate.folder') IS NOT NULL").length === 0) return undefined;
     return this.session.query<Folder>(
@@ -34,7 +33,7 @@ export class Member {
     )[0];
   }
 
-  /** Takes the lead unless somebody who is alive has it. */
+  /** Becomes the leader, unless there is a live one. */
   tryLead({ evenIfBehind = false }: { readonly evenIfBehind?: boolean | undefined } = {}): boolean {
     if (!this.#tryLock("pg_try_advisory_lock", evenIfBehind)) return false;
     this.#leads = true;
@@ -42,7 +41,7 @@ export class Member {
     return true;
   }
 
-  /** Joins those who take turns at writing, unless somebody leads. */
+  /** Joins as one of several writers, unless there is a leader. */
   tryShare(): boolean {
     return this.#tryLock("pg_try_advisory_lock_shared");
   }
@@ -62,7 +61,7 @@ export class Member {
     return { session: this.session, id: this.#stores.get(file) as number, leads: this.#leads };
   }
 
-  /** For whoever didn't get the lock. */
+  /** The error for a process that didn't get the lock. */
   busy(advice = "Stop the servers on all machines first."): FatalError {
     return new FatalError(
       "ALREADY_RUNNING",
@@ -81,8 +80,7 @@ export class Member {
         { docsPath },
       );
     if (folder.isBehind && !evenIfBehind) throw behindError();
-    // The server doesn't notice a client that is frozen or cut off, so its session is ended here, by the server's
-    // clock.
+    // The server doesn't notice a frozen or partitioned client, so terminate its session, using the server's clock.
     this.session.query(
       `SELECT pg_terminate_backend(pid, 2000) FROM pg_locks JOIN pg_stat_activity USING (pid)
        WHERE locktype = 'advisory' AND datname = current_database() AND (classid, objid, objsubid) = ($1, $2, 2)

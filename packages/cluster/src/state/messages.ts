@@ -1,9 +1,9 @@
 import type { MessagePort } from "node:worker_threads";
 
-/** What the thread of a session starts with. */
+/** The settings of a session's worker thread. */
 export type ThreadSettings = {
   readonly url: string;
-  /** Silence after which others take a session for dead. */
+  /** How long a session may be silent before others consider it dead. */
   readonly leaseMs: number;
   /** Takes a {@link SqlQuery} and gives a {@link Reply}. */
   readonly port: MessagePort;
@@ -14,5 +14,5 @@ export type ThreadSettings = {
 export type Failure = { readonly code?: string | undefined; readonly message: string };
 export type SqlQuery = { readonly text: string; readonly values: readonly unknown[] } | "end";
 export type Reply = { readonly rows: readonly unknown[] } | { readonly failure: Failure };
-/** What the thread says without being asked. */
+/** An unsolicited message from the thread. */
 export type Notice = "connected" | "notified" | Failure;

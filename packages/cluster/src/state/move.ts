@@ -1,5 +1,5 @@
-// Moves a folder's data to PostgreSQL and back. Until `database.json` says that a move has ended, nobody uses the
-// folder, and every step can be done again.
+// Migrates a folder's data to PostgreSQL and back. The folder is unusable until `database.json` marks the migration as
+// finished, and every step is idempotent.
 import { hash } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -20,33 +20,32 @@ export type StorageLayout = {
   readonly folder: string;
   /** Names of its database files. */
   readonly files: readonly string[];
-  /** What lies beside them, and the names of that by the first database. */
+  /** Its blob store, and how to list the blobs from the first database. */
   readonly blobs?: { readonly local: Blobs; names(db: DatabaseSync): readonly string[] };
 };
 
 /** Where data goes. */
 export type Destination = {
   readonly url: string;
-  /** Tells it from others in the same database. */
+  /** Distinguishes this folder from others in the same database. */
   readonly name: string;
   readonly bucket?: Bucket | undefined;
 };
 
-/** What a move came to. */
+/** The result of a migration. */
 export type Moved = {
   readonly rows: number;
   readonly blobs: number;
-  /** Blobs that have a record and couldn't be found. */
+  /** Blobs that have a record but couldn't be found. */
   readonly lostBlobs: number;
 };
 
-/** How to move back. */
+/** Options for {@link moveToSqlite}. */
 type MoveBackOptions = { readonly force?: boolean | undefined; readonly signal?: AbortSignal | undefined };
 
-/** What `force` gets past. */
+/** Errors that `force` overrides. */
 const FORCEABLE_ERRORS = /^(DATABASE|BUCKET)_/;
 
-/** Blobs that travel at the same time. */
 const BLOB_CONCURRENCY = 4;
 
 /**
@@ -157,11 +156,11 @@ async function fetchBlobs(layout: StorageLayout, link: Link, { force, signal }: 
   );
 }
 
-/** Afterwards the folder has everything, and PostgreSQL only a note of who took it. */
+/** Afterward, the folder has all data, and PostgreSQL only records who took it. */
 async function download(layout: StorageLayout, link: Link, member: Member, options: MoveBackOptions): Promise<void> {
   const { folder, files } = layout;
   const { signal } = options;
-  // Of a move that never arrived, the folder still has all.
+  // If the migration to PostgreSQL never finished, the folder still has everything.
   const hasArrived = link.moving !== "there";
   const move = hasArrived ? (link.moving ?? crypto.randomUUID()) : link.id;
   const found = member.find();
@@ -188,7 +187,7 @@ async function download(layout: StorageLayout, link: Link, member: Member, optio
   session.query("COMMIT");
 }
 
-/** Whatever is wrong with the destination shows before the folder changes. */
+/** Validates the destination before the folder is changed. */
 async function checkDestination({ session }: Member, link: Link, name: string): Promise<void> {
   session.query(schema);
   if (session.query("SELECT FROM quorate.folder WHERE name = $1 AND id != $2", [name, link.id]).length > 0)
@@ -214,7 +213,7 @@ function upload(db: StateDatabase, store: Store): number {
   return here.count;
 }
 
-/** The same in whatever order the rows come. */
+/** An order-independent digest. */
 function digestRows(rows: Iterable<Row>): { readonly count: number; readonly sum: bigint } {
   const digest = { count: 0, sum: 0n };
   for (const { tbl, key, body } of rows) {
@@ -224,7 +223,7 @@ function digestRows(rows: Iterable<Row>): { readonly count: number; readonly sum
   return digest;
 }
 
-/** Returns how many there were. */
+/** Returns the number of blobs. */
 async function copyBlobs(
   names: readonly string[],
   from: Blobs,
@@ -259,7 +258,7 @@ async function withBlobs<T>(link: Link, work: (blobs: Blobs) => Promise<T>): Pro
   return await work(blobs).finally(() => blobs.close());
 }
 
-/** Opens the files as they are, working copies too. */
+/** Opens the files directly, even if they're working copies. */
 async function withFiles<T>(
   { folder, files }: StorageLayout,
   work: (databases: readonly StateDatabase[]) => Promise<T>,

@@ -1,4 +1,4 @@
-/** The tables of all folders that a database holds. Never changed, only added to. */
+/** The tables shared by all folders in a database. Append only. */
 export const schema = `
 BEGIN;
 SELECT pg_advisory_xact_lock(hashtext('quorate schema'));

@@ -3,15 +3,15 @@ import { isQuorateError } from "@quorate/core";
 import { databaseError } from "../url.ts";
 import type { Failure, Notice, Reply, SqlQuery, ThreadSettings } from "./messages.ts";
 
-/** Wait for a reply beyond the time for which a frozen process can hold this one up. */
+/** Added to the time for which a frozen process can block this one. */
 const TIMEOUT_MARGIN_MS = 10_000;
 
 /**
- * One connection to PostgreSQL, whose queries block like those of SQLite. The first failure ends it for good, and its
- * locks with it: whoever doesn't know what became of a write must not go on.
+ * A PostgreSQL connection with synchronous queries, like SQLite's. The first failure ends it permanently and releases
+ * its locks, because a process that doesn't know whether a write succeeded must not continue.
  */
 export class Session {
-  /** Stamps its commits. */
+  /** Identifies this session's commits. */
   readonly id: string = crypto.randomUUID();
   /** Settles when the server has answered, or the session has ended. Until then a query would block. */
   readonly settled: Promise<void>;
@@ -43,7 +43,7 @@ export class Session {
       else if (notice === "notified") onNotified();
       else this.abandon(notice);
     });
-    // Whoever hears of the end may use the database, which is in the middle of a transaction just then.
+    // Defer the abort: listeners may use the database, which is in the middle of a transaction.
     this.#end.signal.addEventListener("abort", () => {
       resolve();
       queueMicrotask(() => this.#told.abort(this.#end.signal.reason));
@@ -67,7 +67,7 @@ export class Session {
     throw this.abandon(reply.failure);
   }
 
-  /** Ends the session without a word to the server, and returns the error that queries throw from now on. */
+  /** Ends the session without contacting the server, and returns the error that later queries throw. */
   abandon(failure: Failure): unknown {
     this.#end.abort(isQuorateError(failure) ? failure : databaseError(this.#url, failure));
     this.#port.close();
@@ -84,7 +84,7 @@ export class Session {
   #send(query: SqlQuery, timeoutMs: number): Reply {
     Atomics.store(this.#replied, 0, 0);
     this.#port.postMessage(query);
-    // The wake-up of the reply before may still come.
+    // The previous reply's wakeup may still arrive.
     while (Atomics.wait(this.#replied, 0, 0, timeoutMs) === "ok");
     return receiveMessageOnPort(this.#port)?.message ?? { failure: { message: "it doesn't answer" } };
   }

@@ -1,4 +1,4 @@
-// Folders that several processes write to at once: those of relays.
+// Multi-writer data folders, which relays use.
 import { join } from "node:path";
 import { type Logger, pause, untilAborted } from "@quorate/core";
 import type { OpenDatabaseOptions, StateDatabase } from "@quorate/service";
@@ -9,24 +9,21 @@ import { WorkingCopy } from "./working-copy.ts";
 
 /** A database that other processes write to as well. */
 export type SharedDatabase = {
-  /**
-   * Its transactions see what all others have committed. They throw `DATABASE_UNREACHABLE` while PostgreSQL is away.
-   */
+  /** Its transactions see all other processes' commits. They throw `DATABASE_UNREACHABLE` during an outage. */
   readonly db: StateDatabase;
-  /** Resolves once queries see what others had committed before the call, or at once while PostgreSQL is away. */
+  /** Resolves once queries see all earlier commits, or immediately during an outage. */
   refresh(): Promise<void>;
-  /** Sets who is told when rows of others have arrived. */
+  /** Sets the listener for other processes' changes. */
   onUpdate(listener: () => void): void;
   isConnected(): boolean;
   close(): Promise<void>;
 };
 
 /**
- * Opens a database that is kept in PostgreSQL, beside other processes that do the same. Connects again by itself.
+ * Opens a database that several processes share through PostgreSQL. Reconnects automatically.
  *
  * @param folder This process's own folder.
- * @param link What `readLink` found there.
- * @param options Name of the file, its migrations, and who is told of outages.
+ * @param link From `readLink`.
  * @throws `DATABASE_UNREACHABLE`, `ALREADY_RUNNING`, `MOVE_UNFINISHED`, `STATE_MOVED`.
  */
 export async function shareDatabase(
@@ -59,7 +56,7 @@ export async function shareDatabase(
     }
   }
 
-  /** All who ask in one turn of the event loop share one question. */
+  /** Calls in the same event loop turn share one query. */
   function refresh(): Promise<void> {
     refreshing ??= new Promise((resolve) => setImmediate(resolve)).then(() => {
       refreshing = undefined;

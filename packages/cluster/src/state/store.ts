@@ -1,23 +1,23 @@
-// PostgreSQL's side of a working copy. Whoever reads rows has begun a transaction.
+// The PostgreSQL side of a working copy. Callers that read rows must be in a transaction.
 import { FatalError } from "@quorate/core";
 import { docsPath } from "../url.ts";
 import type { Session } from "./session.ts";
 import type { Frame, Position, Row } from "./tables.ts";
 
-/** A database file as PostgreSQL has it. */
+/** A database file's counterpart in PostgreSQL. */
 export type Store = { readonly session: Session; readonly id: number; readonly leads: boolean };
 
-/** What takes a database from one commit to a later one. */
+/** The difference between two commits. */
 export type Change = { readonly frame: Frame; readonly isWhole: boolean; readonly rows: Iterable<Row> };
 
-/** Wait for what takes as long as the store is large. */
+/** Timeout for queries whose duration grows with the store. */
 export const BULK_TIMEOUT_MS = 600_000;
-/** Rows that travel together. */
+/** Rows per query. */
 const BATCH_ROWS = { rows: 500, characters: 4_000_000 } as const;
-/** Deleted rows are remembered for so many commits at least, and at most twice as many. */
+/** Tombstones are kept for at least this many commits, and at most twice as many. */
 const KEPT_COMMITS = 5_000;
 
-/** The newest commit. With `FOR UPDATE`, nobody else writes until the transaction ends. */
+/** Reads the newest commit. `FOR UPDATE` blocks other writers until the transaction ends. */
 export function readHead({ session, id }: Store, lock: "" | "FOR UPDATE" = ""): Position {
   const [head] = session.query<Position>(`SELECT version::float8, stamp FROM quorate.store WHERE id = $1 ${lock}`, [
     id,
@@ -26,7 +26,7 @@ export function readHead({ session, id }: Store, lock: "" | "FOR UPDATE" = ""): 
   return head;
 }
 
-/** Whether the store has ever been at a position. */
+/** Whether a position is in the store's history. */
 export function hasPassed({ session, id }: Store, { version, stamp }: Position): boolean {
   return (
     session.query("SELECT FROM quorate.writer WHERE store = $1 AND stamp = $2 AND version >= $3", [id, stamp, version])
@@ -34,7 +34,7 @@ export function hasPassed({ session, id }: Store, { version, stamp }: Position):
   );
 }
 
-/** From now on nobody starts on this data, not even a copy that is as old as it is. */
+/** Marks the store as stale, so that no process starts on it, even with an equally old copy. */
 export function markBehind({ session, id }: Store): void {
   session.query(
     "UPDATE quorate.folder SET is_behind = true WHERE id = (SELECT folder FROM quorate.store WHERE id = $1)",
@@ -50,7 +50,7 @@ export function behindError(): FatalError {
   );
 }
 
-/** What a copy at a version lacks: the rows that changed since, or all of them. */
+/** Reads what a copy at this version lacks: the changed rows, or all of them. */
 export function readSince(store: Store, version: number): Change {
   const [found] = store.session.query(
     'SELECT layout, counters, horizon > $2 AS "isWhole" FROM quorate.store WHERE id = $1',
@@ -78,10 +78,10 @@ const PUT_ROWS = `INSERT INTO quorate.row
   ON CONFLICT (store, tbl, key) DO UPDATE SET version = excluded.version, body = excluded.body`;
 
 /**
- * Writes a commit, if the store is still where the writer thinks, and still led by it.
+ * Writes a commit if the store is still at the expected position and has the same leader.
  *
- * @param change The rows that changed; all of them where `isWhole`.
- * @param begin Makes sure that a transaction is open. Most commits are one statement, and need none.
+ * @param change The changed rows, or all rows if `isWhole`.
+ * @param begin Ensures that a transaction is open. Most commits are a single statement and need none.
  */
 export function writeCommit(store: Store, from: Position, change: Change, begin: () => void): Position {
   const { session, id, leads } = store;

@@ -1,11 +1,11 @@
-// SQLite's side of a working copy: any database as a list of rows, and back.
+// The SQLite side of a working copy: converts any database to a list of rows and back.
 import type { DatabaseSync, SQLInputValue, StatementSync } from "node:sqlite";
 import { COPY_TABLE, decodeState, encodeState } from "@quorate/service";
 
 /** A row of any table. `body` is null for one that was deleted. */
 export type Row = { readonly tbl: string; readonly key: string; readonly body: string | null };
 
-/** A commit. The stamp of its session tells it from one with the same number that a restored server may give. */
+/** Identifies a commit. The session's stamp distinguishes it from a restored server's commit with the same number. */
 export type Position = { readonly version: number; readonly stamp: string };
 
 /** What a database holds besides its rows, as JSON: its `CREATE` statements, and its counters. */
@@ -13,7 +13,7 @@ export type Frame = { readonly layout: string; readonly counters: string };
 
 type Definition = { readonly type: string; readonly name: string; readonly sql: string };
 type Counters = { readonly userVersion: number; readonly sequences: readonly { name: string; seq: number }[] };
-/** `keys` find a row, and come first in `columns`. */
+/** `keys` identify a row, and come first in `columns`. */
 type Table = { readonly name: string; readonly keys: readonly string[]; readonly columns: readonly string[] };
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
@@ -21,7 +21,7 @@ const each = (names: readonly string[], prefix = ""): string[] => names.map((nam
 const list = (names: readonly string[], prefix = ""): string => each(names, prefix).join(", ");
 const getChangesTable = (table: string): string => quoted(`changed_${table}`);
 
-/** Reads and writes a database without knowing its tables. Whoever calls it has begun a transaction. */
+/** Reads and writes a database with any schema. The caller must be in a transaction. */
 export class Tables {
   readonly #db: Pick<DatabaseSync, "exec" | "prepare">;
   readonly #statements = new Map<string, StatementSync>();
@@ -58,7 +58,7 @@ export class Tables {
     );
   }
 
-  /** Notes from now on which rows change, by triggers that only this connection has. */
+  /** Starts tracking changed rows, with temporary triggers on this connection. */
   watch(): void {
     this.#unwatch();
     this.#watched = this.#tables();
@@ -111,9 +111,9 @@ export class Tables {
     this.watch();
   }
 
-  /** Takes over what another process changed. Foreign keys must be off. */
+  /** Applies another process's changes. Foreign keys must be off. */
   update({ counters }: Frame, rows: Iterable<Row>): void {
-    // What the triggers did over there is among the rows.
+    // The rows already include the effects of the writer's triggers.
     const triggers = this.#definitions().filter(({ type }) => type === "trigger");
     for (const trigger of triggers) this.#drop(trigger);
     this.#write(this.#watched, rows, counters);
@@ -169,7 +169,7 @@ export class Tables {
     return tables.map(({ name }) => {
       const all = this.#all<{ name: string; pk: number }>("SELECT name, pk FROM pragma_table_info(?)", name);
       const hasRowid = this.#all("SELECT 1 FROM pragma_table_list(?) WHERE wr", name).length === 0;
-      // Rowids stay what they are: some rows are read in their order.
+      // Preserve rowids, since some queries are ordered by them.
       const keys = hasRowid ? ["_rowid_"] : all.filter(({ pk }) => pk > 0).map((column) => column.name);
       return { name, keys, columns: [...new Set([...keys, ...all.map((column) => column.name)])] };
     });

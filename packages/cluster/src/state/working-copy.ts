@@ -9,19 +9,19 @@ const isSame = (a: Position, b: Position | undefined): boolean => a.version === 
 const ONLY_PRAGMAS = /^(\s*PRAGMA\s(?!\s*user_version\s*=)[^;]*(;\s*|$))+$/i;
 
 /**
- * A SQLite file that follows a store in PostgreSQL. Queries run here. A transaction commits there first, with the rows
- * that it changed, and fails if it can't: so nothing that a process has acted on is unknown to the next.
+ * A SQLite replica of a store in PostgreSQL. Queries run locally. A transaction first commits its changed rows to
+ * PostgreSQL, and fails if it can't, so a successor knows everything that this process has acted on.
  *
- * A store with a leader has one writer. Without one, writers take turns, and each catches up before it begins.
+ * A store with a leader has one writer. Otherwise, writers take turns, and each catches up first.
  */
 export class WorkingCopy extends StateDatabase {
-  /** Called when rows of others have arrived. */
+  /** Called after other processes' changes were applied. */
   onUpdate: () => void = () => {};
   readonly #store: () => Store;
   readonly #tables = new Tables({ exec: (sql) => super.exec(sql), prepare: (sql) => super.prepare(sql) });
-  /** As PostgreSQL has it. */
+  /** The frame as stored in PostgreSQL. */
   #frame: Frame | undefined;
-  /** While a transaction is open in PostgreSQL. */
+  /** Set while a transaction is open in PostgreSQL. */
   #held: Store | undefined;
 
   /** Opens a file and brings it up to date, before its migrations run. */
@@ -33,7 +33,7 @@ export class WorkingCopy extends StateDatabase {
     super(path, lock, false);
     this.#store = store;
     try {
-      // Without recursive triggers, rows that a REPLACE pushes out would go unseen.
+      // Without recursive triggers, rows deleted by a REPLACE would be missed.
       super.exec("PRAGMA secure_delete = ON; PRAGMA recursive_triggers = ON");
       if (this.#tables.position() === undefined && !this.#tables.isEmpty())
         throw new FatalError(
@@ -50,7 +50,7 @@ export class WorkingCopy extends StateDatabase {
     }
   }
 
-  /** Takes over what others have committed. */
+  /** Applies other processes' commits. */
   catchUp(): void {
     if (isSame(readHead(this.#store()), this.#tables.position())) return;
     try {
@@ -114,7 +114,7 @@ export class WorkingCopy extends StateDatabase {
       this.#frame = frame;
       if (isWhole) tables.watch();
     } catch (error) {
-      // PostgreSQL may have what this file lacks. The next session finds out.
+      // PostgreSQL may now be ahead of this file. The next session will detect that.
       store.session.abandon(error as Error);
       throw error;
     }

@@ -14,7 +14,7 @@ import { ImportError } from "./import/run.ts";
 import { auditLog, domainStatus, importRecords, registerSubject } from "./offline.ts";
 import { applyImport, applyRegistration, applyRename, readAuditEntries, summarizeState } from "./operations.ts";
 
-/** A world whose agent takes orders. */
+/** A world whose agent serves the admin socket. */
 async function served(work: (world: World) => Promise<void>, options: { dataDir?: string } = {}): Promise<void> {
   using world = await World.start(options);
   const { state } = world;
@@ -36,7 +36,7 @@ async function served(work: (world: World) => Promise<void>, options: { dataDir?
 }
 
 describe("a running agent", () => {
-  it("registers, imports and tells what it holds for whoever has its key", async () => {
+  it("registers, imports and reports status for a caller with its key", async () => {
     await served(async ({ dataDir, account, state }) => {
       const access = { dataDir, account };
       const registered = await registerSubject({ ...access, reference: "E2", papers });
@@ -88,7 +88,7 @@ describe("a running agent", () => {
     });
   });
 
-  it("is reached in a folder whose path is too long for a socket", async (t) => {
+  it("is reachable in a folder whose path is too long for a socket", async (t) => {
     const dataDir = mkdtempSync(join(tmpdir(), "quorate-domain-".padEnd(120, "x")));
     t.after(() => rmSync(dataDir, { recursive: true, force: true }));
     await served(
@@ -100,7 +100,7 @@ describe("a running agent", () => {
     );
   });
 
-  it("takes no order from another key, and none twice; its socket is its owner's", async () => {
+  it("rejects commands from another key and replayed ones, and keeps its socket private", async () => {
     await served(async ({ dataDir, account }) => {
       const socketPath = join(dataDir, "admin.sock");
       assert.equal(statSync(socketPath).mode & 0o777, 0o600);
@@ -129,7 +129,7 @@ describe("a running agent", () => {
     });
   });
 
-  it("that left its socket behind holds nobody up, and a state that something else holds is said to be in use", async () => {
+  it("leaves no blocking socket behind, and a state locked by another process is reported as in use", async () => {
     using world = await World.start();
     const { dataDir, account } = world;
     await assertCode(domainStatus({ dataDir, account }), "ALREADY_RUNNING");

@@ -8,10 +8,10 @@ import type { RowProblem } from "./import/mapper.ts";
 import { ImportError } from "./import/run.ts";
 import { type SocketPath, shortenSocketPath } from "./socket-path.ts";
 
-/** What a running agent does for whoever holds its key on the same machine. */
+/** A command that a running agent executes for a local caller who has its key. */
 export type AdminCommand = "import" | "register" | "rename" | "audit" | "status";
 
-/** Does an order; `parts` comes from the same version of this package. */
+/** The handler for each command. `parts` comes from the same version of this package. */
 export type AdminHandlers = Readonly<Record<AdminCommand, (parts: never, signal: AbortSignal) => unknown>>;
 
 type Reply =
@@ -26,21 +26,19 @@ type Reply =
     };
 
 const MAX_BODY_BYTES = 1_048_576;
-/** How old an order may be, ms. */
+/** Maximum age of a command. */
 const MAX_AGE_MS = 60_000;
 
 const getSocketPath = (dataDir: string): string => join(dataDir, "admin.sock");
 
-/** Orders carry a mark that only the key makes: to be the same user of the machine is not enough. */
+/** Commands are authenticated with the agent's key. Being the same OS user isn't enough. */
 function computeMac(account: KeyAccount, body: Uint8Array): Buffer {
   return createHmac("sha256", account.deriveSecret("domain-admin")).update(body).digest();
 }
 
 /**
- * Listens for orders on a socket in the state's folder, which nobody but its owner can enter.
- *
- * @param input Folder, key, what does the orders.
- * @returns How to end it; undefined where there can be no such socket, which is logged.
+ * Listens for commands on a Unix socket in the data folder, which only its owner can access. Returns a handle to close
+ * it, or logs and returns undefined if the socket can't be created.
  */
 export async function serveAdmin(input: {
   readonly dataDir: string;
@@ -68,7 +66,7 @@ export async function serveAdmin(input: {
     const refused: Reply = {
       error: { code: "STATE_KEY_WRONG", message: "The command wasn't made with the agent's key, or it's too old." },
     };
-    // Before a byte of it is read.
+    // Checked before the body is parsed.
     if (given.length !== expected.length || !timingSafeEqual(given, expected)) return refused;
     const {
       order: command,
@@ -88,7 +86,7 @@ export async function serveAdmin(input: {
   const server = createServer((incoming, response) => {
     const chunks: Buffer[] = [];
     let size = 0;
-    // Whoever stops waiting doesn't expect the order to be done later.
+    // A caller who disconnects doesn't expect the command to run later.
     const left = new AbortController();
     response.on("close", () => left.abort(new Error("the caller left")));
     incoming.on("data", (chunk: Buffer) => {
@@ -110,7 +108,7 @@ export async function serveAdmin(input: {
     });
     incoming.on("error", () => response.destroy());
   });
-  // Left behind by a killed agent; the lock of the state says that there is no other.
+  // A killed agent may have left the socket behind. The state lock guarantees that no other agent is running.
   rmSync(path, { force: true });
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);

@@ -13,14 +13,14 @@ function refused(errorName: string): OutboxItem {
   return ended("reverted", { reason: { code: "REVERTED", message: "", errorName } });
 }
 
-test("a question that a batch skipped is sent again once the block is final", () => {
+test("resends a question that a batch skipped, once the block is final", () => {
   const proven = { phase: "proven" } as const;
   assert.equal(decideNextAction(proven, ended("mined", { blockNumber: 10 }), inTime), "send-now");
   assert.equal(decideNextAction(proven, ended("mined", { blockNumber: 11 }), inTime), "wait");
   assert.equal(decideNextAction({ phase: "expiring" }, ended("mined", { blockNumber: 10 }), inTime), "wait");
 });
 
-test("what the market refuses decides what is next, and no bond is given up before its time", () => {
+test("decides the next action from the revert reason, and never forfeits a bond early", () => {
   const moves: readonly (readonly [cause: string, inTime: NextAction, late: NextAction, expiring: NextAction])[] = [
     ["QuestionNotPending", "wait", "wait", "wait"],
     ["NullifierUsed", "turn-use", "give-up", "send-later"],

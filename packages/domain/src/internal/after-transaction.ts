@@ -1,14 +1,14 @@
 import type { OutboxItem } from "@quorate/service";
 import type { StoredQuestion } from "./questions.ts";
 
-/** What is next for a question whose transaction ended. */
+/** What to do after a question's transaction ends. */
 export type NextAction =
-  /** Nothing: it hasn't ended, or an event tells the rest. */
+  /** Nothing: it's still pending, or an event will follow. */
   | "wait"
-  /** The same again, at once or after a pause. */
+  /** Resend it, immediately or after a delay. */
   | "send-now"
   | "send-later"
-  /** Another proof, or one for another use of the record's budget. */
+  /** Generate a new proof, possibly for another index of the record's budget. */
   | "prove"
   | "turn-use"
   | "give-up";
@@ -19,11 +19,9 @@ export function getFailureCause({ reason }: OutboxItem): string {
 }
 
 /**
- * What the end of a transaction means for its question.
+ * Decides what to do with a question, given its transaction's outcome.
  *
- * @param question With the transaction.
- * @param item The transaction.
- * @param facts Last final block; whether the time for another answer is over.
+ * @param facts The last final block, and whether it's too late for another attempt.
  */
 export function decideNextAction(
   { phase }: Pick<StoredQuestion, "phase">,
@@ -31,17 +29,17 @@ export function decideNextAction(
   { finalBlock, isLate }: { readonly finalBlock: number; readonly isLate: boolean },
 ): NextAction {
   if (item.status === "mined") {
-    // The event is applied when its block is final. Still open after that: a batch skipped it.
+    // Events are applied once their block is final. If the question is still open then, a batch skipped it.
     const isFinal = item.blockNumber !== undefined && item.blockNumber <= finalBlock;
     return isFinal && phase === "proven" ? "send-now" : "wait";
   }
   if (item.status !== "reverted" && item.status !== "abandoned") return "wait";
   const cause = getFailureCause(item);
-  // Somebody else answered or expired it; the event tells.
+  // Someone else answered or expired it, and the event will follow.
   if (cause === "QuestionNotPending") return "wait";
   if (phase === "expiring") return "send-later";
-  // Whatever a node says, there is time until the deadline: it may lie, and the others be silent. Giving up early saves
-  // no bond.
+  // Keep trying until the deadline: one endpoint may be lying while the others are silent, and giving up early saves no
+  // bond.
   if (cause === "EXPIRED" || isLate) return "give-up";
   if (cause === "NullifierUsed") return "turn-use";
   return cause === "ProofRefused" ? "prove" : "send-later";

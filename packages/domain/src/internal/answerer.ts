@@ -13,23 +13,23 @@ import { refusal } from "./refusal.ts";
 import type { State } from "./state.ts";
 import type { Budget, Uses } from "./uses.ts";
 
-/** Makes proofs. */
+/** Generates zero-knowledge proofs. */
 export type ProverPort = {
   prove(
     circuit: "sealed-answer" | "scorecard",
     inputs: CircuitInputs,
     options: { readonly signal: AbortSignal },
   ): Promise<{ readonly proof: readonly bigint[]; readonly signals: readonly bigint[] }>;
-  /** Proofs that it makes at a time; one when absent. */
+  /** Maximum number of concurrent proofs. One by default. */
   slots?(): number;
-  /** Ends what it started. */
+  /** Stops the prover's processes. */
   close?(): Promise<void> | void;
 };
 
-/** Something that has just become durable, or is about to be done. */
+/** A step that was just persisted or is about to run. */
 export type AnswerStep = "proof-made" | "proof-stored" | "answer-queued" | "expiry-queued";
 
-/** Ports of {@link createAnswerer}. */
+/** Dependencies of {@link createAnswerer}. */
 export type AnswererPorts = {
   readonly identity: Identity;
   readonly state: State;
@@ -40,18 +40,18 @@ export type AnswererPorts = {
   readonly reader: Pick<ChainReader, "nullifier">;
   readonly outbox: Pick<Outbox, "enqueue" | "status">;
   readonly prover: ProverPort;
-  /** Unix s by the chain, which judges deadlines: a machine whose clock runs ahead must not give up for it. */
+  /** Chain time in Unix seconds. Deadlines use it, so that a fast local clock can't cause a forfeit. */
   readonly chainNow: () => number;
-  /** Machine's time, ms since the epoch; for pauses after failures. */
+  /** Local time in milliseconds since the epoch, for backoff. */
   readonly nowMs: () => number;
   readonly logger: Logger;
   /** Observes every step; for tests and metrics. */
   readonly onStep?: ((step: AnswerStep, question: StoredQuestion) => void) | undefined;
-  /** Time that a proof took, milliseconds. */
+  /** Receives each proof's duration in milliseconds. */
   readonly onProved?: ((durationMs: number) => void) | undefined;
 };
 
-/** Answers what was asked, one question at a time, and gives up what cannot be answered. */
+/** Answers questions one at a time, and forfeits those that can't be answered. */
 export type Answerer = {
   /**
    * One pass over all open questions.
@@ -61,16 +61,12 @@ export type Answerer = {
   step(signal: AbortSignal): Promise<boolean>;
 };
 
-/** Most answers of one transaction: each costs 53,000 gas, and a block has to hold them. */
+/** Each answer costs 53,000 gas, and the batch must fit in a block. */
 const MAX_BATCH_SIZE = 16;
 const MIN_BACKOFF_MS = 1_000;
 const MAX_BACKOFF_MS = 60_000;
 
-/**
- * Makes the part of the agent that answers.
- *
- * @param ports State, prover, outbox.
- */
+/** Creates an {@link Answerer}. */
 export function createAnswerer(ports: AnswererPorts): Answerer {
   const { identity, state, policy, questions, uses, chain, reader, outbox, prover, logger } = ports;
   const { chainId, market, provider } = identity;
@@ -78,15 +74,13 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
   const pauseOf = ({ failures }: StoredQuestion): number =>
     ports.nowMs() + Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(failures, 10));
 
-  /** A time that lies further ahead than the longest pause was stored before the clock was set back. */
+  /** A retry time beyond the maximum backoff means that the clock was set back. */
   const isRetryDue = ({ retryAt }: StoredQuestion): boolean => {
     const leftMs = retryAt - ports.nowMs();
     return leftMs <= 0 || leftMs > MAX_BACKOFF_MS;
   };
 
-  /**
-   * After `ask` there is no other way out: the price goes back and the bond is burnt, now rather than at the deadline.
-   */
+  /** The only exit after `ask`: the price is refunded and the bond is burned, now rather than at the deadline. */
   const giveUp = (question: StoredQuestion, reason: string | undefined): void => {
     logger.error("question_given_up", { id: question.quoteId, reason });
     const key = `expire/${question.id}/${question.failures}`;
@@ -120,7 +114,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
       path: body.path,
       root: question.quote.root,
       i,
-      // The consent was in force when the quote was given, and that is what it is for.
+      // The consent only has to be valid at the time of the quote.
       now: Math.min(ports.chainNow(), body.consent.notAfter),
     });
 
@@ -129,7 +123,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
     return { lane, budget, nk, topic: topicOf(record), validFrom };
   };
 
-  /** Index of the budget that is reserved for a question, or another one when its nullifier was used. */
+  /** The budget index reserved for a question, or another one if its nullifier was used. */
   const indexFor = (question: StoredQuestion, body: QuestionBody): number => {
     const reserved = uses.of(question.id);
     if (reserved !== undefined) return reserved;
@@ -140,14 +134,14 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
     return next.value.i;
   };
 
-  /** Inputs with a nullifier that the chain has not seen. */
+  /** Builds inputs with a nullifier that isn't on chain yet. */
   const buildUnused = async (question: StoredQuestion): Promise<BuiltInputs> => {
     const body = questions.open(question);
     if (body === undefined) throw refusal("QUESTION_ERASED", "The question is not stored any more.");
     for (;;) {
       const built = build(question, body, indexFor(question, body));
-      // A node that lies or is silent must not cost the bond: unless most say that it is used, the transaction will
-      // show it.
+      // A lying or silent endpoint must not cost the bond. Unless a majority reports it used, let the transaction
+      // decide.
       const found = await reader.nullifier(provider, built.signals[1]).catch(() => "unsure" as const);
       if (found !== "used") return built;
       logger.warn("nullifier_used", { id: question.quoteId });
@@ -199,7 +193,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
       }
       return retryLater(question, error, signal);
     }
-    // The proof is on the disk before anybody can see it: a second one, with another nullifier, must never be sent.
+    // Persist the proof before anyone can see it, so that a second one with another nullifier is never sent.
     inTransaction(state.db, () => {
       questions.proven(question, proof);
       if (!policy.batch) enqueueAnswer(question, proof);
@@ -215,7 +209,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
     return false;
   };
 
-  /** One transaction for what waits: together it is cheaper, as long as one verifier judges all. */
+  /** Sends waiting answers in one transaction, which is cheaper if they share a verifier. */
   const flush = (waiting: readonly StoredQuestion[]): boolean => {
     const byVerifier = new Map<Address, StoredQuestion[]>();
     for (const question of waiting) {
@@ -236,7 +230,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
     const [only] = answers;
     if (only === undefined) return;
     inTransaction(state.db, () => {
-      // One that failed before goes alone: whatever is wrong with it must not hold up the others.
+      // An answer that failed before is sent alone, so that it can't block the others.
       const together = answers.filter(({ question }) => question.failures === 0);
       for (const { question, proof } of answers)
         if (question.failures > 0 || together.length === 1) enqueueAnswer(question, proof);

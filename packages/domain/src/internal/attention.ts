@@ -1,31 +1,25 @@
 import type { ChainProfile } from "@quorate/chain";
 import type { Clock } from "@quorate/core";
 
-/**
- * How much of a real chain a data provider reads: nothing from before it joined, and little while nothing is at stake.
- */
+/** Decides how much of a public chain a data provider reads: nothing from before it joined, and little while idle. */
 export type PollingPolicy = {
-  /** Whether final blocks are enough now, and rare polls. */
+  /** Whether final blocks and infrequent polls are enough for now. */
   isIdle(): boolean;
-  /** Whether the follower has to be woken: it was told to be calm, and now there is work. True once each time. */
+  /** Returns true once when work arrives while the follower is idle. */
   needsWakeup(): boolean;
-  /**
-   * Seconds until a block is final, while the blocks that were read can't show it.
-   *
-   * @param confirmations Blocks on top of a final one.
-   */
+  /** The estimated seconds to finality, for as long as it can't be measured from the blocks read. */
   finalityS(confirmations: number): number | undefined;
   /**
-   * The first block that a state without any wants, by the first head that it sees. Later heads don't move it.
+   * The first block for an empty state, computed from the first head seen. Later heads don't change it.
    *
-   * @param sinceMs Local time from which events may concern it, milliseconds since the epoch.
+   * @param sinceMs The earliest local time of a relevant event, in milliseconds since the epoch.
    */
   getStartBlock(sinceMs: number): (head: number) => number;
 };
 
-/** Time that the follower has to reach the head after it was woken, milliseconds. */
+/** How long a woken follower gets to reach the head. */
 const CATCH_UP_MS = 30_000;
-/** So many times as many blocks as its profile says a chain may have made. */
+/** The chain may have produced this many times more blocks than its profile says. */
 const BLOCK_RATE_MARGIN = 2;
 
 /**

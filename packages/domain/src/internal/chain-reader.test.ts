@@ -11,7 +11,7 @@ import { createChainReader, decodeDomainEvent } from "./chain-reader.ts";
 const owner = privateKeyToAccount(testHash(7));
 const digest = testHash(8);
 
-/** A node that knows some code and what contracts say; everything else it is asked fails. */
+/** An RPC endpoint that serves some bytecode and contract calls, and fails everything else. */
 function fakeEndpoint(parts: { code?: Hex; isValid?: boolean; fails?: boolean }): {
   client: PublicClient;
   asked: string[];
@@ -32,15 +32,15 @@ function fakeEndpoint(parts: { code?: Hex; isValid?: boolean; fails?: boolean })
   return { client: client as unknown as PublicClient, asked };
 }
 
-describe("a signature of an asker", () => {
-  it("of an EOA is judged without asking a node", async () => {
+describe("an asker's signature", () => {
+  it("is verified without an RPC call for an EOA", async () => {
     const { client, asked } = fakeEndpoint({ fails: true });
     const signature = await owner.sign({ hash: digest });
     assert.equal(await createChainReader([client], testDomain).isSigned(owner.address, digest, signature), true);
     assert.deepEqual(asked, []);
   });
 
-  it("of somebody else counts only if the asker is a contract that accepts it (ERC-1271)", async () => {
+  it("from another signer is only valid if the asker is a contract that accepts it (ERC-1271)", async () => {
     const signature = await owner.sign({ hash: digest });
     const asker = testAddress(5);
     for (const [parts, expected] of [
@@ -55,7 +55,7 @@ describe("a signature of an asker", () => {
     }
   });
 
-  it("is judged by the next node when one is down, and by none when all are", async () => {
+  it("is checked by the next endpoint if one is down, and fails if all are", async () => {
     const [down, up] = [fakeEndpoint({ fails: true }), fakeEndpoint({ code: "0x60", isValid: true })];
     assert.equal(
       await createChainReader([down.client, up.client], testDomain).isSigned(testAddress(5), digest, "0x"),
@@ -65,7 +65,7 @@ describe("a signature of an asker", () => {
   });
 });
 
-describe("several nodes", () => {
+describe("several endpoints", () => {
   const silent = new Promise<never>(() => {});
   const saying = (
     answers: Partial<Record<"readContract" | "getBalance" | "getGasPrice" | "getCode", unknown>>,
@@ -90,7 +90,7 @@ describe("several nodes", () => {
     [[false, new Error("down"), new Error("down")], "free"],
     [[true, false, new Error("down")], "unsure"],
   ] as const) {
-    it(`that say ${said.map(String).join(", ")} of whether a nullifier is used make it ${expected}`, async () => {
+    it(`that report ${said.map(String).join(", ")} for a used nullifier make it ${expected}`, async () => {
       const reader = createChainReader(
         said.map((readContract) => saying({ readContract })),
         testDomain,
@@ -99,7 +99,7 @@ describe("several nodes", () => {
     });
   }
 
-  it("are believed by the least that half of them confirm in a balance, and by the middle in a price", async () => {
+  it("yield the balance that at least half confirm, and the median price", async () => {
     const readerOf = (...amounts: readonly bigint[]): ReturnType<typeof createChainReader> =>
       createChainReader(
         amounts.map((amount) => saying({ readContract: [amount, 0n], getBalance: amount, getGasPrice: amount })),
@@ -118,7 +118,7 @@ describe("several nodes", () => {
     }
   });
 
-  it("outvote one that names another code of a verifier", async () => {
+  it("outvote one that reports different verifier code", async () => {
     const reader = createChainReader(
       ["0x01", "0x60", "0x60"].map((getCode) => saying({ getCode })),
       testDomain,
@@ -126,7 +126,7 @@ describe("several nodes", () => {
     assert.equal(await reader.codeHash(owner.address), keccak256("0x60"));
   });
 
-  it("of which one never answers are waited for once", { timeout: 10_000 }, async (t) => {
+  it("wait only once for one that never responds", { timeout: 10_000 }, async (t) => {
     t.mock.timers.enable({ apis: ["setTimeout"] });
     const reader = createChainReader([saying({ getBalance: 5n }), saying({ getBalance: silent })], testDomain);
     const first = reader.gasBalance(owner.address);
@@ -159,12 +159,12 @@ describe("an event", () => {
       encodeAbiParameters([{ type: "uint256" }, { type: "uint256" }, { type: "uint256" }], [1n, 2n, 3n]),
     );
 
-  it("of the provider's question is read, of another's is not", () => {
+  it("is decoded for this provider's questions only", () => {
     assert.deepEqual(decodeDomainEvent(answered(provider), provider), { name: "QuestionAnswered", id: testHash(9) });
     assert.equal(decodeDomainEvent(answered(testAddress(2)), provider), undefined);
   });
 
-  it("that this version does not know, or that is cut, is nothing", () => {
+  it("is ignored if it's unknown or truncated", () => {
     assert.equal(decodeDomainEvent(logOf([testHash(4)], "0x"), provider), undefined);
     assert.equal(decodeDomainEvent(logOf([], "0x"), provider), undefined);
     const { topics } = answered(provider);

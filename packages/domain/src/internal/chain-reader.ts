@@ -6,88 +6,86 @@ import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk";
 import { encodeState } from "@quorate/service";
 import { isAddressEqual, keccak256, type PublicClient, zeroAddress } from "viem";
 
-/** A dataset as the chain knows it. */
+/** A dataset's on-chain registration. */
 export type ChainDataset = {
-  /** Zero when it is not registered. */
+  /** The zero address if it isn't registered. */
   readonly provider: Address;
-  /** Seconds for which a superseded root may be asked about. */
+  /** How long a superseded root can still be queried, in seconds. */
   readonly graceS: number;
   readonly publisher: Address;
 };
 
 /** Limits that a provider set for an agent. */
 export type Authorization = {
-  /** Highest bond of a quote, base units. */
+  /** Maximum bond per quote, in base units. */
   readonly maxBond: bigint;
-  /** Shortest window of a quote, seconds. */
+  /** Minimum window of a quote, in seconds. */
   readonly minWindow: number;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly validUntil: number;
 };
 
 /**
- * What several nodes say of a nullifier. `used`: more than half of all nodes know it, so that it can be kept; `free`:
- * most of those that answer do not know it; `unsure`: neither.
+ * A nullifier's state across RPC endpoints. `used` means that more than half of all endpoints have it, so it's safe to
+ * persist. `free` means that most responding endpoints don't. Otherwise it's `unsure`.
  */
 export type NullifierState = "used" | "free" | "unsure";
 
-/** What an agent without open questions believes of the chain. */
+/** The chain state that an agent without open questions expects. */
 export type ExpectedState = {
   readonly provider: Address;
   /** Tokens in which the provider has no bond locked. */
   readonly tokens: readonly Address[];
-  /** Current root of each dataset; zero where it has none. */
+  /** Each dataset's current root, or zero if it has none. */
   readonly current: readonly { readonly dataset: Hex; readonly root: bigint }[];
-  /** Roots that aren't revoked, and when they were published last, unix s. */
+  /** Unrevoked roots, and when each was last published, in Unix seconds. */
   readonly roots: readonly { readonly dataset: Hex; readonly root: bigint; readonly publishedAt: number }[];
 };
 
 /**
- * What the agent reads from its nodes beside events. Every one is asked, so that one that lies is outvoted by two
- * others.
+ * The chain state that the agent reads besides events. It queries every endpoint, so two honest ones outvote a liar.
  */
 export type ChainReader = {
   dataset(dataset: Hex): Promise<ChainDataset>;
-  /** Whether every node that answers shows all of this at the end of a block. */
+  /** Whether every responding endpoint confirms this state at a block. */
   confirms(expectedState: ExpectedState, block: number): Promise<boolean>;
   /** `EXTCODEHASH` of a verifier; undefined when there is no code. */
   codeHash(verifier: Address): Promise<Hex | undefined>;
-  /** Free balance of the provider in the market, base units. */
+  /** The provider's available balance in the market, in base units. */
   free(token: Address, owner: Address): Promise<bigint>;
-  /** What a provider allowed an agent for a token; `validUntil` is zero when nothing. */
+  /** An agent's authorization for a token. `validUntil` is zero if there is none. */
   authorization(provider: Address, agent: Address, token: Address): Promise<Authorization>;
-  /** What an agent's signatures must leave of the provider's free balance, base units. */
+  /** The part of the provider's balance that an agent's signatures can't lock, in base units. */
   reserve(provider: Address, agent: Address, token: Address): Promise<bigint>;
   nullifier(provider: Address, nullifier: bigint): Promise<NullifierState>;
   /** Whether an account signed a digest: an EOA, or a contract by ERC-1271. */
   isSigned(account: Address, digest: Hex, signature: Hex): Promise<boolean>;
-  /** Native balance, wei. */
+  /** Native balance in wei. */
   gasBalance(account: Address): Promise<bigint>;
-  /** Present price of gas, wei. */
+  /** Current gas price in wei. */
   gasPrice(): Promise<bigint>;
 };
 
-/** How long the others may take once a node has answered, milliseconds. */
+/** How long to wait for the other endpoints after the first response. */
 const STRAGGLER_TIMEOUT_MS = 1_000;
-/** Longest wait for the first answer, milliseconds. */
+/** How long to wait for the first response. */
 const REQUEST_TIMEOUT_MS = 10_000;
 
 /**
- * Reads from several nodes.
+ * Creates a reader for the query market.
  *
- * @param clients One per endpoint, preferred first.
- * @param domain Query market.
+ * @param clients One per RPC endpoint, preferred first.
  */
 export function createChainReader(clients: readonly PublicClient[], domain: MarketDomain): ChainReader {
   const market = { address: domain.market, abi: queryMarketAbi } as const;
   const poll = createPoll(clients);
-  /** What most say; the preferred ones where as many say something else. */
+  /** The most common response. Ties go to the preferred endpoints. */
   const readMajority = async <T>(question: (client: PublicClient) => Promise<T>): Promise<T> => {
     const groups = [...Map.groupBy(await poll(question), (answer) => encodeState(answer)).values()];
     const [most] = groups.reduce((best, group) => (group.length > best.length ? group : best));
     return most as T;
   };
-  /** A balance that at least half of the nodes confirm: nothing is promised on the word of one. */
+  /** The balance that at least half of the endpoints confirm, so that no promise relies on just one. */
   const readConfirmedBalance = async (question: (client: PublicClient) => Promise<bigint>): Promise<bigint> => {
     const amounts = (await poll(question)).toSorted(ascending);
     return amounts[Math.ceil(amounts.length / 2) - 1] as bigint;
@@ -100,7 +98,7 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
       return { provider, graceS, publisher };
     },
     confirms: async ({ provider, tokens, current, roots }, block) => {
-      // By its number: a late node fails, where it would answer about its own newest block.
+      // Query by block number, so that a lagging endpoint fails instead of using its own head.
       const at = { ...market, blockNumber: BigInt(block) };
       const answers = await poll((client) =>
         Promise.all([
@@ -154,7 +152,7 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
     isSigned: async (account, digest, signature) => {
       const signer = await recoverSigner(digest, signature);
       if (signer !== undefined && isAddressEqual(signer, account)) return true;
-      // A contract has the last word; a node is asked only then, so that strangers do not make the agent call it.
+      // Only contracts need an RPC call. This keeps untrusted callers from triggering one.
       const code = await readMajority((client) => client.getCode({ address: account }));
       if (code === undefined || code === "0x") return false;
       return readMajority((client) => client.verifyHash({ address: account, hash: digest, signature }));
@@ -172,10 +170,9 @@ function ascending(a: bigint, b: bigint): number {
 }
 
 /**
- * Makes what asks all nodes at once: answers in the order of the nodes, at least one. One that is slower than the
- * others is waited for once, and then only when it has answered again. (`agreeing` of the package for chains has no
- * answer while nodes contradict each other. Here a bond may be at stake meanwhile, and each question has an answer that
- * is safe.)
+ * Creates a function that queries all endpoints at once, and returns at least one response, in endpoint order. A slow
+ * endpoint is awaited once, and then not until it has responded again. Unlike `agreeing` in `@quorate/chain`, it
+ * returns even if endpoints disagree: a bond may be at stake, and each query has a safe answer.
  */
 function createPoll(
   clients: readonly PublicClient[],
@@ -201,26 +198,20 @@ function createPoll(
   };
 }
 
-/** An event that the agent acts on. A union with the tag `name`. */
+/** A market event that the agent handles, tagged by `name`. */
 export type DomainEvent =
   | { readonly name: "RootPublished" | "RootRevoked"; readonly dataset: Hex; readonly root: bigint }
   | { readonly name: "QuestionAsked"; readonly id: Hex; readonly deadline: number }
   | { readonly name: "QuestionAnswered"; readonly id: Hex }
   | { readonly name: "QuestionExpired"; readonly id: Hex };
 
-/**
- * Decodes a log of the market.
- *
- * @param log Log of the market's address.
- * @param provider Whose questions count.
- * @returns Undefined for events that do not concern the provider, and those that this version does not know.
- */
+/** Decodes a market log. Returns undefined for unknown events and those about other providers. */
 export function decodeDomainEvent(log: RawLog, provider: Address): DomainEvent | undefined {
   let event: QueryMarketEvent | undefined;
   try {
     event = decodeQueryMarketLog(log);
   } catch {
-    // Not an event of this version of the market: nothing that a decision could rest on.
+    // Unknown to this version of the market, so no decision depends on it.
   }
   switch (event?.name) {
     case "RootPublished":
@@ -240,7 +231,6 @@ export function decodeDomainEvent(log: RawLog, provider: Address): DomainEvent |
   }
 }
 
-/** Whether an account is none. */
 export function isZeroAddress(account: Address): boolean {
   return isAddressEqual(account, zeroAddress);
 }

@@ -8,31 +8,23 @@ import type { Questions } from "./questions.ts";
 import type { State } from "./state.ts";
 
 /**
- * What the final chain says. Events wait in the database until their block is final: an answer that was sent for a
- * question which a reorganisation takes back would have been given for nothing.
+ * The finalized chain state. Events wait in the database until their block is final, because an answer to a question
+ * that is reorged out would be unpaid.
  */
 export type ChainState = {
-  /** Takes a step of the follower; call in its transaction. */
+  /** Applies a follower batch. Call it inside the follower's transaction. */
   take(batch: Batch): void;
-  /** Timestamp of the newest final block, unix s; 0 before the first. */
+  /** The newest final block's timestamp in Unix seconds, or 0 before the first. */
   finalTime(): number;
-  /** Timestamp of the newest block, unix s; 0 before the first. */
+  /** The newest block's timestamp in Unix seconds, or 0 before the first. */
   headTime(): number;
-  /**
-   * How long a block takes to become final, seconds.
-   *
-   * @param confirmations Blocks on top of a final one.
-   */
+  /** How many seconds a block takes to get this many confirmations. */
   finalityS(confirmations: number): number;
   /** Number of the newest final block; -1 before the first batch of this run. */
   finalBlock(): number;
 };
 
-/**
- * Makes the consumer of a follower.
- *
- * @param ports State, and what events change.
- */
+/** Creates a {@link ChainState}. */
 export function createChainState(ports: {
   readonly state: State;
   readonly provider: Address;
@@ -74,7 +66,7 @@ export function createChainState(ports: {
       }
       case "QuestionAsked": {
         const question = questions.byQuoteId(event.id);
-        // Another agent of the provider quoted it, or a backup was restored: whoever quoted has to answer.
+        // Another of the provider's agents quoted it, or a backup was restored. Only the agent that quoted can answer.
         if (question === undefined) logger.error("question_unknown", { id: event.id, deadline: event.deadline });
         else if (question.phase === "quoted") questions.asked(question, event.deadline, at);
         else logger.error("question_unexpected", { id: event.id, phase: question.phase });
@@ -85,8 +77,7 @@ export function createChainState(ports: {
         const question = questions.byQuoteId(event.id);
         if (question === undefined || question.phase === "answered" || question.phase === "expired") return;
         const phase = event.name === "QuestionAnswered" ? "answered" : "expired";
-        // Its nullifier may have been seen in a transaction that came too late: an index goes back only if there was
-        // none.
+        // A late transaction may have exposed the nullifier, so the index is only released if there was none.
         questions.end(question, phase, at, phase === "expired" && question.proof === undefined);
         logger.info("question_ended", { id: event.id, phase });
         return;
@@ -119,7 +110,7 @@ export function createChainState(ports: {
       if (newest !== undefined && newest > finalTime) {
         finalTime = newest;
         setTime.run(Buffer.from(String(newest)));
-        // Whoever had asked in time would have done so in a block that is final by now.
+        // A timely `ask` would be in a final block by now.
         for (const question of questions.quotedBefore(newest)) questions.end(question, "lapsed", newest, true);
       }
       forgetEvents.run(finalTo);
@@ -129,7 +120,7 @@ export function createChainState(ports: {
     headTime: () => headTime,
     finalityS(confirmations) {
       const { blocks } = waiting.get() as { blocks: number };
-      // What was final with fewer confirmations before a restart says too little.
+      // Before a restart, fewer confirmations may have been required, so that final block proves too little.
       const missing = blocks === 0 ? 1 : Math.max(1, confirmations / blocks);
       return Math.ceil((headTime - finalTime) * missing);
     },

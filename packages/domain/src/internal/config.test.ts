@@ -3,7 +3,7 @@ import { assertParser, testAddress } from "@quorate/testkit";
 import { parseDomainConfig } from "./config.ts";
 import { parseImportMapping } from "./offline.ts";
 
-test("settings are read as they were written, or refused by their code", () => {
+test("parses settings unchanged, or rejects them with an error code", () => {
   const site = { chainId: 1, market: testAddress(1), provider: testAddress(2) };
   const least = { ...site, rpcUrls: ["http://127.0.0.1:8545"], dataDir: "data" };
   const offer = { dataset: "payroll", circuit: "scorecard", verifier: testAddress(3), token: testAddress(4) };
@@ -18,7 +18,7 @@ test("settings are read as they were written, or refused by their code", () => {
   assertParser({ samples: [least, more], parse: parseDomainConfig, codes: ["DOMAIN_CONFIG"], seed: 1 });
 });
 
-test("a mapping is read as it was written, or refused by its code", () => {
+test("parses a mapping unchanged, or rejects it with an error code", () => {
   const column = (name: string): object => ({ column: name });
   const terms = { validFrom: column("from"), validUntil: "2030-01-01", budget: 5 };
   const mapping = {
@@ -31,7 +31,7 @@ test("a mapping is read as it was written, or refused by its code", () => {
       { scorecard: "credit", values: { income: column("income"), debt: column("debt") }, ...terms },
     ],
   };
-  // A text is read as the text of a file, by the rules and with the code of those.
+  // A string is parsed as file content, with the same rules and error code.
   const codes = ["MAPPING_INVALID", "POLICY_INVALID"];
   assertParser({ samples: [mapping], parse: parseImportMapping, codes, seed: 2 });
 });

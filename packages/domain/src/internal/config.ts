@@ -194,7 +194,7 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
   market: address,
   fromBlock: z.int().min(0).default(0),
   provider: address,
-  // The same node twice is one voice.
+  // A duplicate endpoint must not count twice.
   rpcUrls: z
     .array(urlSetting)
     .min(1)
@@ -273,10 +273,9 @@ export const domainConfigSchema: z.ZodType<DomainConfig, unknown> = z.strictObje
 });
 
 /**
- * Checks a configuration and fills in defaults.
+ * Validates a configuration and applies defaults.
  *
- * @param input What the operator wrote.
- * @throws FatalError `DOMAIN_CONFIG` naming every setting that is wrong.
+ * @throws FatalError `DOMAIN_CONFIG`, listing every invalid setting.
  */
 export function parseDomainConfig(input: unknown): DomainConfig {
   const parsed = domainConfigSchema.safeParse(input);
@@ -285,11 +284,7 @@ export function parseDomainConfig(input: unknown): DomainConfig {
   throw domainConfigError(`${issues.join("; ")}.`);
 }
 
-/**
- * A configuration that cannot work.
- *
- * @param message Why, and what to do.
- */
+/** Creates the error for an invalid configuration. */
 export function domainConfigError(message: string): FatalError {
   return new FatalError("DOMAIN_CONFIG", `The data provider's configuration isn't valid. ${message}`, {
     docsPath: "operate/data-provider.md",

@@ -7,32 +7,30 @@ import type { State } from "./state.ts";
 import { upgradeState } from "./upgrade.ts";
 import { openVault } from "./vault.ts";
 
-/** A dataset of the state. */
+/** A dataset in the local state. */
 export type Dataset = {
-  /** Number in the database. */
+  /** Its row ID in the database. */
   readonly id: number;
   readonly dataset: Hex;
   readonly definition: DatasetDefinition;
 };
 
-/** Whose state it is. */
+/** The chain, market and provider that a state belongs to. */
 export type Identity = MarketDomain & { readonly provider: Address };
 
 const FILE = "domain.db";
 
 /**
- * What a data provider stores, for moves to PostgreSQL and back. Records travel encrypted, so no key is needed.
- *
- * @param dataDir Folder of the state.
+ * Describes a data provider's stored data, for migrating it to PostgreSQL and back. Records stay encrypted, so no key
+ * is needed.
  */
 export function getDomainStorage(dataDir: string): StorageLayout {
   return { folder: dataDir, files: [FILE] };
 }
 
 /**
- * Opens the state of a domain provider under its lock. What is deleted is overwritten on the disk.
+ * Opens and locks a data provider's state, creating the folder if needed. Deleted data is overwritten on disk.
  *
- * @param dataDir Folder; made when missing.
  * @param account The agent's key.
  * @throws FatalError `ALREADY_RUNNING`, `STATE_KEY_WRONG`, `STATE_CORRUPT`.
  */
@@ -46,7 +44,7 @@ export function openState(dataDir: string, account: KeyAccount): State {
   }
 }
 
-/** As {@link openState}, in a folder that this process has taken. */
+/** Like {@link openState}, in a folder that this process has already acquired. */
 export function openStateIn(folder: StateFolder, account: KeyAccount): State {
   const db = folder.open(FILE, { migrations });
   const vault = openVault(db, account);
@@ -55,10 +53,8 @@ export function openStateIn(folder: StateFolder, account: KeyAccount): State {
 }
 
 /**
- * Binds a state to its provider and market, or checks that it is bound to them.
+ * Binds a new state to its provider and market, or checks an existing binding.
  *
- * @param db Database.
- * @param identity Chain, market, provider.
  * @throws FatalError `DOMAIN_MISMATCH`.
  */
 export function bindIdentity(db: StateDatabase, { chainId, market, provider }: Identity): void {
@@ -75,11 +71,7 @@ export function bindIdentity(db: StateDatabase, { chainId, market, provider }: I
   );
 }
 
-/**
- * Datasets of a state, in the order in which they were made.
- *
- * @param db Database.
- */
+/** Lists a state's datasets in creation order. */
 export function readDatasets(db: StateDatabase): readonly Dataset[] {
   return db
     .prepare("SELECT id, dataset, definition FROM dataset ORDER BY id")
@@ -92,10 +84,8 @@ export function readDatasets(db: StateDatabase): readonly Dataset[] {
 }
 
 /**
- * Finds a dataset by its id or its name.
+ * Finds a dataset by ID or name. `wanted` may be omitted if there is only one.
  *
- * @param datasets Of the state.
- * @param wanted Id or name; may be left out when there is one only.
  * @throws FatalError `DATASET_UNKNOWN`.
  */
 export function findDataset(datasets: readonly Dataset[], wanted?: string): Dataset {

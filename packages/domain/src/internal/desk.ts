@@ -52,10 +52,10 @@ import { refusal } from "./refusal.ts";
 import type { StoredSubject, Subjects } from "./subjects.ts";
 import type { Budget, Use, Uses } from "./uses.ts";
 
-/** What the desk decides by. */
+/** The settings that quoting depends on. */
 export type QuotePolicy = Pick<DomainConfig, "offers" | "quoteLifeS" | "keyLifeS" | "askers" | "limits">;
 
-/** Who signs keys and quotes. */
+/** Signs keys and quotes. */
 export type QuoteSigner = {
   readonly address: Address;
   // biome-ignore lint/suspicious/noExplicitAny: viem's accounts take a generic typed data definition, which only `any` accepts for both
@@ -75,18 +75,18 @@ export type QuoteServicePorts = {
   readonly uses: Uses;
   readonly liabilities: Liabilities;
   readonly reader: Pick<ChainReader, "codeHash" | "nullifier" | "isSigned">;
-  /** Seconds that an answer takes at least, from the question on. */
+  /** The minimum seconds from a question to its answer. */
   readonly leastWindowS: () => number;
-  /** Seconds for which a superseded root may be asked about, by dataset. */
+  /** How long a dataset's superseded root can still be queried, in seconds. */
   readonly getGraceS: (datasetId: number) => number;
-  /** Unix s: the later of the machine's and the chain's. */
+  /** The later of local time and chain time, in Unix seconds. */
   readonly now: () => number;
   readonly logger: Logger;
-  /** Called when something became durable; for tests. */
+  /** Called after each persisted step, for tests. */
   readonly onStep?: ((step: "key-stored" | "question-stored") => void) | undefined;
 };
 
-/** Gives keys and quotes. */
+/** Issues one-time keys and quotes. */
 export type QuoteService = {
   /** @throws `UNKNOWN_DATASET`, `TOO_MANY_KEYS` */
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey>;
@@ -94,20 +94,18 @@ export type QuoteService = {
   question(message: QuestionMessage): Promise<SignedQuote>;
 };
 
-/** A quote that lives shorter is of no use to anybody. */
+/** A quote that expires sooner would be useless. */
 const MIN_QUOTE_LIFETIME_S = 15;
 
-/** Indexes whose nullifiers the chain is asked for in one question; the next one goes on where this one stopped. */
+/** Maximum nullifiers checked on chain per question. The next question continues from there. */
 const MAX_NULLIFIER_LOOKUPS = 64;
 
 const DAY_S = 86_400;
 const SUBJECT_KEY_LIFETIME_S = 600;
 
 /**
- * Makes the desk at which askers get keys and quotes. Whether it quotes depends on consent, policy and the existence of
- * a proof; never on the answer.
- *
- * @param ports State, signer, chain.
+ * Creates a {@link QuoteService}. Whether it quotes depends on consent, policy and whether a proof exists, but never on
+ * the answer.
  */
 export function createQuoteService(ports: QuoteServicePorts): QuoteService {
   const {
@@ -137,7 +135,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
   };
 
   const pinnedCodeHash = async (verifier: Address): Promise<Hex> => {
-    // Read once: a verifier whose code changes under its quotes is for the operator to look at.
+    // Read once. If a verifier's code changes under live quotes, the operator has to investigate.
     const known = codeHashes.get(verifier);
     if (known !== undefined) return known;
     const hash = await reader.codeHash(verifier);
@@ -178,14 +176,14 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
     return offer;
   };
 
-  /** A use that the chain will take: it may know more than the state, which may be a backup. */
+  /** Finds a use whose nullifier is free on chain. The local state may be an outdated backup. */
   const openUse = async (budget: Budget): Promise<Use> => {
     let looked = 0;
     for (const use of uses.free(budget)) {
       const found = await reader.nullifier(provider, use.nullifier);
       if (found === "free") return use;
       logger.warn("nullifier_used", { found });
-      // Kept only where most nodes say so: one that lies must not use up a budget.
+      // Only persist this if most endpoints agree, so that a lying one can't exhaust a budget.
       if (found === "used") uses.spend(budget.lane, use.i);
       looked += 1;
       if (looked === MAX_NULLIFIER_LOOKUPS) break;
@@ -193,7 +191,9 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
     throw refusal("BUDGET_SPENT", "All of this record's answers are used or promised.");
   };
 
-  /** Everything that depends on a subject's record. Holds the lock: two questions must not take one index. */
+  /**
+   * The part that depends on a subject's record. It holds the lock, so that two questions can't take the same index.
+   */
   const createQuote = async (input: {
     readonly message: QuestionMessage;
     readonly dataset: Dataset;
@@ -304,7 +304,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
       throw refusal("SIGNATURE_INVALID", "The asker did not sign the question.");
     const earlier = questions.byEncryptionKey(encryptionKey);
     if (earlier !== undefined) {
-      // The answer was lost on its way: the same question gets the same quote.
+      // A retry after a lost response gets the same quote.
       const isSame = earlier.sealedHash === hashSealed(message) && earlier.quote.asker === asker;
       if (isSame && earlier.phase === "quoted" && earlier.quote.expiry > now)
         return { quote: earlier.quote, signature: earlier.signature };
@@ -320,14 +320,14 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
     checkStatement(statement, { now, history: dataset.definition.history });
     const offer = offerOf(dataset, statement, content.verifier);
     const verifierCodeHash = await pinnedCodeHash(offer.verifier);
-    // It would refuse every proof of this version's circuits, and the bond be lost.
+    // That verifier would reject every proof from this version's circuits, and the bond would be lost.
     if (!isCipherFirm(offer.circuit, verifierCodeHash)) {
       throw refusal("VERIFIER_OUTDATED", "The verifier is from the first release. Deploy this version's verifier.");
     }
     const balances = await pledges.readBalances(offer.token);
     const question = { chainId, market, provider, asker, ...content, statement };
     const query = queryOfQuestion(question);
-    // Before anything that depends on a record: without the subject's yes, nobody learns whether there is one.
+    // Check consent first, so that nobody learns whether a record exists without it.
     verifyConsent({ consent, question, now });
     return mutex.run(async () => {
       if (questions.hasQuery(query)) throw refusal("QUERY_KNOWN", "The query was quoted before.");
@@ -360,7 +360,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
           reason,
           quotedAt: now,
         });
-        // What is wrong with a record must look like every other reason.
+        // A problem with a record must be indistinguishable from any other refusal.
         throw isQuorateError(error)
           ? error
           : refusal("INTERNAL", "Something went wrong while checking the record.", error);
@@ -373,7 +373,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
       const dataset = getDataset(wanted);
       const now = ports.now();
       const { openKeys: most, openKeysPerSource: mostOfSource } = policy.limits;
-      // Nobody signs for a key. Askers keep theirs for a day, so that subjects have room of their own.
+      // Key requests are unauthenticated, and askers hold their keys for a day, so subjects get a separate quota.
       const open = questions.openKeys(isZeroAddress(asker) ? "subjects" : "askers", source, now);
       if (!hasShare({ most, mostOfSource }, open.all, open.ofSource))
         throw domainError("TOO_MANY_KEYS", "Too many one-time keys are open. Use the ones you have, or wait.");
@@ -383,7 +383,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
         asker,
         dataset: dataset.dataset,
         encryptionKey: publicKey,
-        // A subject's message follows at once; a question waits for somebody's consent.
+        // A subject's message follows immediately, while a question has to wait for consent.
         expiry: now + (isZeroAddress(asker) ? Math.min(policy.keyLifeS, SUBJECT_KEY_LIFETIME_S) : policy.keyLifeS),
       };
       const signature = await signer.signTypedData({

@@ -28,7 +28,7 @@ function disk({ dataDir }: World): Buffer {
   return Buffer.concat(globSync("domain.db*", { cwd: dataDir }).map((file) => readFileSync(join(dataDir, file))));
 }
 
-/** Bytes cut into pieces that are too long to be found by chance. */
+/** Splits bytes into chunks that are too long to match by chance. */
 function splitIntoChunks(bytes: Uint8Array): readonly Buffer[] {
   const length = 12;
   return Array.from({ length: Math.floor(bytes.length / length) }, (_, n) =>
@@ -64,14 +64,14 @@ describe("a question", () => {
     });
   }
 
-  it("is gone from the disk when it is over, and never lay there readable", async () => {
+  it("is never stored in plaintext, and is erased from disk when it ends", async () => {
     using world = await World.start();
     const { quote, k } = await world.quote();
     const row = world.state.db.prepare("SELECT key, body FROM question").get();
     const pieces = [row?.key, row?.body].flatMap((value) => splitIntoChunks(value as Uint8Array));
     const before = disk(world);
     const found = pieces.filter((piece) => before.includes(piece)).length;
-    // Pages of the database cut some of them in two.
+    // Some chunks straddle database pages.
     assert.ok(found > 0.9 * pieces.length, `${found} of ${pieces.length} pieces are stored`);
     for (const secret of [String(k), papers.name, "LOVELACE", "5200000", "52000", world.subject.nk.toString()])
       assert.ok(!disk(world).includes(secret), `"${secret}" can be read on the disk`);
@@ -90,7 +90,7 @@ describe("a question", () => {
     assert.equal(world.state.db.prepare("SELECT count(*) AS n FROM one_time_key").get()?.n, 0);
   });
 
-  it("leaves an entry in the audit log, for operator and subject, without a secret", async () => {
+  it("leaves an audit log entry without secrets for the operator and the subject", async () => {
     using world = await World.start();
     const { quote, leaf, k } = await world.quote();
     world.ask(quote);
@@ -111,7 +111,7 @@ describe("a question", () => {
     assert.deepEqual(await auditLog({ dataDir: world.dataDir, account: world.account, reference: "E2" }), []);
   });
 
-  it("that is sent again because its quote was lost gets the same quote; another one under its key gets none", async () => {
+  it("gets the same quote when it's resent, and a different question under its key gets none", async () => {
     using world = await World.start();
     const { message, quote, signature } = await world.quote();
     assert.deepEqual(await world.domain.question(message), { quote, signature });
@@ -121,7 +121,7 @@ describe("a question", () => {
     assert.equal(world.domain.status().questions.quoted, 1);
   });
 
-  it("two at once take two indexes of the budget", async () => {
+  it("takes its own budget index when two arrive at once", async () => {
     using world = await World.start({ slowSigner: true });
     const [first, second] = await Promise.all([world.prepare(), world.prepare()]);
     await Promise.all([world.domain.question(first.message), world.domain.question(second.message)]);
@@ -134,7 +134,7 @@ describe("a question", () => {
 });
 
 describe("a subject", () => {
-  it("sees a question that is refused again and again as one entry, and what was answered before", async () => {
+  it("sees repeated refusals as one entry, along with earlier answers", async () => {
     using world = await World.start();
     await world.quote();
     const { message } = await world.prepare({ root: 1n });
@@ -152,7 +152,7 @@ describe("a subject", () => {
     assert.ok((refused?.endedAt ?? 0) > (refused?.quotedAt ?? 0), "first and last time");
   });
 
-  it("sees its record, and the path leads to the root on chain", async () => {
+  it("sees their record, with a Merkle proof for the on-chain root", async () => {
     using world = await World.start();
     const { root, records } = await world.records();
     assert.equal(records.length, 1);
@@ -162,7 +162,7 @@ describe("a subject", () => {
     assert.deepEqual([record.topic, record.values, record.budget, record.used], [incomeTopic, [5_200_000n], 3, 0]);
   });
 
-  it("whom nobody knows, whose clock is wrong, or who did not sign gets the one refusal", async () => {
+  it("gets the same refusal if unknown, out of sync with the clock, or not the signer", async () => {
     using world = await World.start();
     const stranger = subjectFromSecret(new Uint8Array(32).fill(9), world.identity.provider);
     await assertCode(world.speak("records", {}, stranger), "CANNOT_ANSWER");
@@ -172,7 +172,7 @@ describe("a subject", () => {
     await assertCode(world.speak("enrol", { nk: 1n << 250n }, stranger), "CANNOT_ANSWER");
   });
 
-  it("enrols again with a new key, and its budget goes on", async () => {
+  it("can enroll again with a new key and keep their budget", async () => {
     using world = await World.start();
     const { quote } = await world.quote();
     world.ask(quote);
@@ -192,7 +192,7 @@ describe("a subject", () => {
     assert.equal(pathRoot(records[0]?.leaf ?? 0n, records[0]?.path as never), root);
   });
 
-  it("with a good code and other papers is told, and a guesser gets five tries", async () => {
+  it("with a valid code but another identity document is told so, and gets five attempts", async () => {
     using world = await World.start();
     world.close();
     const { code } = await world.register("E2", { ...papers, documentNumber: "Y9" });
@@ -207,7 +207,7 @@ describe("a subject", () => {
     await assertCode(world.speak("enrol", right, other), "CANNOT_ANSWER");
   });
 
-  it("is the same person in another office's spelling, and reads which part isn't", async () => {
+  it("is recognized in another organization's spelling, and is told which part differs", async () => {
     using world = await World.start();
     world.close();
     const written = { name: "Müller, Jürgen", birthDate: "1992-12-01", documentNumber: "C01.X00T4" };
@@ -232,7 +232,7 @@ describe("a subject", () => {
     assert.deepEqual([reply.person, reply.papers], [personOf(written), written]);
   });
 
-  it("cannot take the key of another", async () => {
+  it("can't take someone else's key", async () => {
     using world = await World.start();
     world.close();
     const { code } = await world.register("E2");
@@ -342,7 +342,7 @@ describe("a refusal", () => {
     ],
   ];
   for (const [what, code, act] of cases) {
-    it(`of ${what} is the one refusal; the operator's log says ${code}`, async () => {
+    it(`of ${what} looks like any other, while the log says ${code}`, async () => {
       const logger = recordingLogger();
       using world = await World.start({ logger });
       const before = world.domain.status().questions.quoted;
@@ -354,7 +354,7 @@ describe("a refusal", () => {
     });
   }
 
-  it("with the subject's good consent is told to the subject", async () => {
+  it("is explained to the subject if their consent was valid", async () => {
     using world = await World.start();
     await assertCode(world.quote({ person: 5n }), "CANNOT_ANSWER");
     const reply = await world.speak("audit");
@@ -365,7 +365,7 @@ describe("a refusal", () => {
     );
   });
 
-  it("by the policy: askers who are not listed, denied, or ask too often", async () => {
+  it("applies to askers who are unlisted, denied or over their quota", async () => {
     for (const config of [
       { askers: { mode: "listed" } },
       { askers: { mode: "any", deny: [asker.address] } },
@@ -385,8 +385,8 @@ describe("a refusal", () => {
   }
 });
 
-describe("indexes of a budget", () => {
-  it("go back when the quote lapsed by the final chain, and not before", async () => {
+describe("budget indexes", () => {
+  it("are only released once the quote's expiry is final on chain", async () => {
     using world = await World.start({ confirmations: 3 });
     const { quote } = await world.quote();
     const used = (): number => world.state.db.prepare("SELECT count(*) AS n FROM use").get()?.n as number;
@@ -399,7 +399,7 @@ describe("indexes of a budget", () => {
     assert.equal(world.domain.status().questions.lapsed, 1);
   });
 
-  it("that are used on chain are left alone, and another one is proved", async () => {
+  it("are skipped if they're already used on chain", async () => {
     using world = await World.start();
     const { quote, k, query } = await world.quote();
     world.market.useNullifier(nullifierAt(world, 0));
@@ -419,7 +419,7 @@ describe("indexes of a budget", () => {
     );
   });
 
-  it("that were used while the answer was on its way are replaced by a new proof", async () => {
+  it("are replaced with a new proof if they were used while the answer was pending", async () => {
     using world = await World.start();
     const { quote } = await world.quote();
     world.ask(quote);
@@ -446,7 +446,7 @@ describe("indexes of a budget", () => {
 });
 
 describe("answering", () => {
-  it("waits until the question is final: one that a reorganisation takes back is never answered", async () => {
+  it("waits until the question is final, and never answers one that is reorged out", async () => {
     using world = await World.start({ confirmations: 2 });
     const { quote } = await world.quote();
     const before = world.cursor;
@@ -462,7 +462,7 @@ describe("answering", () => {
     assert.equal(world.outbox.intents().length, 1, "nothing but the root was ever sent");
   });
 
-  it("gives up early when there can be no proof, and the asker has its price back", async () => {
+  it("forfeits early if no proof is possible, which refunds the asker", async () => {
     const prover = { prove: async () => ({ proof: [1n, 2n, 3n, 4n, 5n, 6n, 7n, 8n], signals: [1n, 2n, 3n, 4n] }) };
     using world = await World.start({ prover });
     const { quote } = await world.quote();
@@ -482,7 +482,7 @@ describe("answering", () => {
     assert.equal(world.state.db.prepare("SELECT count(*) AS n FROM use").get()?.n, 0, "nobody saw the nullifier");
   });
 
-  it("expires what it could not answer in time, and keeps an index whose nullifier was shown", async () => {
+  it("expires a question that it couldn't answer in time, and keeps an index whose nullifier was exposed", async () => {
     using world = await World.start();
     const { quote } = await world.quote();
     world.ask(quote);
@@ -495,7 +495,7 @@ describe("answering", () => {
     assert.equal(world.state.db.prepare("SELECT count(*) AS n FROM use").get()?.n, 1);
   });
 
-  it("takes several in one transaction when told to, and sends alone what was skipped", async () => {
+  it("batches answers if configured, and resends skipped ones alone", async () => {
     using world = await World.start({ config: { answer: { batch: true } } });
     const quotes = [];
     for (let n = 0; n < 3; n += 1) quotes.push((await world.quote()).quote);
@@ -513,14 +513,14 @@ describe("answering", () => {
       }),
     );
     await world.work();
-    // The one whose nullifier was taken meanwhile has no index left: its record gives three answers.
+    // The question whose nullifier was taken has no index left, since its record allows three answers.
     assert.deepEqual(
       quotes.map((quote) => world.market.statusOf(quote)?.status),
       ["answered", "expired", "answered"],
     );
   });
 
-  it("goes by the chain's clock: a machine that is an hour ahead gives up nothing", async () => {
+  it("uses chain time, so a clock that is an hour fast forfeits nothing", async () => {
     using world = await World.start();
     const { quote } = await world.quote();
     world.ask(quote);
@@ -529,7 +529,7 @@ describe("answering", () => {
     assert.equal(world.market.statusOf(quote)?.status, "answered");
   });
 
-  it("tries again at once when the clock was set back after a failure", async () => {
+  it("retries immediately if the clock was set back after a failure", async () => {
     let isBroken = true;
     const prover = {
       prove: async (...args: Parameters<typeof stubProver.prove>) => {
@@ -547,7 +547,7 @@ describe("answering", () => {
     assert.equal(world.market.statusOf(quote)?.status, "answered");
   });
 
-  it("is promised only where finality, a proof and the reserve fit into the window", async () => {
+  it("is only promised if finality, proving and the reserve fit in the window", async () => {
     const logger = recordingLogger();
     using world = await World.start({ confirmations: 3, logger });
     const mine = (seconds: number): void => {
@@ -560,14 +560,14 @@ describe("answering", () => {
     assert.ok(logger.entries.some(({ fields }) => JSON.stringify(fields).includes("WINDOW_TOO_SHORT")));
     mine(12);
     await world.quote();
-    // The chain shows no block that is final by the new number yet.
+    // No block has the new number of confirmations yet.
     world.confirmations = 51;
     await world.restart();
     assert.equal(world.domain.status().leastWindowS, 51 * 12 + 30);
     await assertCode(world.quote(), "CANNOT_ANSWER");
   });
 
-  it("learns that somebody else sent its answer", async () => {
+  it("notices that someone else submitted its answer", async () => {
     using world = await World.start();
     const { quote } = await world.quote();
     world.ask(quote);
@@ -579,7 +579,7 @@ describe("answering", () => {
     assert.equal(world.outbox.status(item?.key ?? "")?.reason?.errorName, "QuestionNotPending");
   });
 
-  it("goes on after a restart where it was", async () => {
+  it("resumes after a restart", async () => {
     using world = await World.start();
     const { quote, k, query } = await world.quote();
     await world.restart();
@@ -603,7 +603,7 @@ describe("roots", () => {
     await world.speak("enrol", { code, nk: second.nk }, second);
   }
 
-  it("that were superseded can be asked about in their grace, with the paths of their own tree", async () => {
+  it("can be queried during their grace period, with Merkle proofs from their own tree", async () => {
     using world = await World.start();
     const earlier = await world.records();
     await addSecond(world);
@@ -624,7 +624,7 @@ describe("roots", () => {
     assert.equal((await world.quote()).quote.root, root, "the current one is not forgotten");
   });
 
-  it("are never asked about beyond their grace: a quote ends with it", async () => {
+  it("can't be queried after their grace period, which also limits the quote", async () => {
     using world = await World.start({ config: { quoteLifeS: 3_000 } });
     world.market.graceS = 100;
     await world.domain.refresh();
@@ -636,7 +636,7 @@ describe("roots", () => {
     assert.equal(quote.expiry, published + 100);
   });
 
-  it("that hold a record which was corrected since are not asked about it", async () => {
+  it("can't be queried about a record that has since been corrected", async () => {
     const logger = recordingLogger();
     using world = await World.start({ logger });
     const earlier = await world.records();
@@ -649,7 +649,7 @@ describe("roots", () => {
     assert.equal(logger.entries.findLast(({ event }) => event === "question_refused")?.fields.code, "RECORD_CHANGED");
   });
 
-  it("end a corrected record and begin the new one at once", async () => {
+  it("replace a corrected record atomically", async () => {
     using world = await World.start();
     world.close();
     await world.importCsv(`employee,income,from,until,budget\nE1,60000,${day(startS)},${until},3\n`, "correct");
@@ -667,12 +667,12 @@ describe("roots", () => {
     for (const { leaf, path } of records) assert.equal(pathRoot(leaf, path as never), root);
   });
 
-  it("do not change when nothing did", async () => {
+  it("don't change if no record did", async () => {
     using world = await World.start();
     assert.equal(world.domain.publish(world.domain.datasets[0] as never), undefined);
   });
 
-  it("that the chain did not take yet are waited for", async () => {
+  it("are awaited until they're on chain", async () => {
     using world = await World.start();
     world.close();
     await world.importCsv(`employee,income,from,until,budget\nE1,60000,${from},${until},3\n`, "correct");
@@ -687,7 +687,7 @@ describe("roots", () => {
 });
 
 describe("a state", () => {
-  it("opens with its key only, and for its provider and market only", async () => {
+  it("only opens with its own key, provider and market", async () => {
     using world = await World.start();
     world.close();
     const stranger = keyAccountFrom(testHash(1));
@@ -707,7 +707,7 @@ describe("a state", () => {
     first.close();
   });
 
-  it("whose leaves were changed is refused at the start", async () => {
+  it("is rejected at startup if its leaves were changed", async () => {
     using world = await World.start();
     world.state.db.exec("UPDATE record SET leaf = '5', placed = '5'");
     await assertCode(world.restart(), "STATE_CORRUPT");

@@ -39,27 +39,27 @@ import { createSubjectService, type SubjectService } from "./subject-desk.ts";
 import { createSubjects, type Subjects } from "./subjects.ts";
 import { createUses } from "./uses.ts";
 
-/** Version that an agent tells its clients. */
+/** The version reported to clients. */
 const VERSION = "0.2.0";
-/** Pause between looks at open questions while nothing happens, milliseconds. */
+/** How often open questions are checked while nothing happens. */
 const STEP_INTERVAL_MS = 500;
-/** Pause between looks at what the chain says about the datasets, milliseconds. */
+/** How often the datasets' on-chain state is refreshed. */
 const DATASETS_MS = { local: 30_000, real: 120_000 } as const;
-/** Time between polls while nothing is at stake, milliseconds; longer where one question covers few blocks. */
+/** Poll interval while idle. It's longer for endpoints with a small log range. */
 const IDLE_POLL_MS = { usual: 60_000, costly: 120_000 } as const;
-/** Blocks of one question for logs below which it is dear to follow every block. */
+/** An endpoint that returns fewer blocks per log query than this is expensive to follow. */
 const COSTLY_LOG_RANGE = 100;
-/** Pause between collections of what has expired, milliseconds. */
+/** How often expired data is removed. */
 const CLEANUP_MS = 60_000;
-/** Lines of one sort that askers and subjects bring into the log in a minute. */
+/** Log lines per event and minute that askers and subjects can cause. */
 const MAX_LOG_LINES = 300;
-/** Pause before a publication that came to nothing is sent again, milliseconds. */
+/** Delay before a failed publication is retried. */
 const RESEND_MS = 30_000;
 
-/** A moment at which something has just become durable, or is about to be done. */
+/** A step that was just persisted or is about to run. */
 export type DomainStep = AnswerStep | "key-stored" | "question-stored" | "events-stored" | "root-queued";
 
-/** Everything outside a domain agent. */
+/** Dependencies of a data provider's agent. */
 export type DomainPorts = {
   readonly config: Pick<
     DomainConfig,
@@ -78,7 +78,7 @@ export type DomainPorts = {
     | "finality"
   > & {
     readonly pollIntervalMs: number;
-    /** The chain's times; without them every block is read, at one pace. */
+    /** The chain's timing. Without it, every block is read at a fixed interval. */
     readonly chain?: ChainProfile | undefined;
   };
   readonly identity: Identity;
@@ -94,67 +94,66 @@ export type DomainPorts = {
   readonly logger: Logger;
   /** Observes steps; for tests. */
   readonly onStep?: ((step: DomainStep) => void) | undefined;
-  /** Time that a proof took, milliseconds. */
+  /** Receives each proof's duration in milliseconds. */
   readonly onProved?: ((durationMs: number) => void) | undefined;
-  /** Called once, when the agent has read the chain up to its head. */
+  /** Called once, when the agent has caught up with the chain. */
   readonly onCaughtUp?: (() => void) | undefined;
 };
 
-/** Where a domain agent stands. */
+/** A snapshot of what a data provider's agent is doing. */
 export type DomainStatus = {
   readonly questions: Readonly<Record<QuestionPhase, number>>;
   readonly subjects: { readonly subjects: number; readonly enrolled: number };
   readonly datasets: readonly {
     readonly dataset: Hex;
     readonly name: string;
-    /** Current by the final chain. */
+    /** The current root on the finalized chain. */
     readonly root?: bigint | undefined;
     readonly records: number;
-    /** Records whose leaf is not in the tree that was made last. */
+    /** Records that aren't in the latest tree yet. */
     readonly pending: number;
-    /** As the chain knows it; absent until the agent looked. */
+    /** The on-chain registration. Absent until the first refresh. */
     readonly chain?: ChainDataset | undefined;
   }[];
   /** True when the follower is at the head of the chain. */
   readonly caughtUp: boolean;
-  /** Timestamp of the newest block, unix s. */
+  /** The newest block's timestamp, in Unix seconds. */
   readonly headTime: number;
   /**
-   * Window in which a question can be answered in time: finality, the slowest proof so far and the reserve, seconds.
+   * The shortest window that the agent can meet, in seconds: finality, plus the slowest proof so far, plus the reserve.
    */
   readonly leastWindowS: number;
-  /** Local time of the last successful poll, ms since the epoch. */
+  /** Local time of the last successful poll, in milliseconds since the epoch. */
   readonly lastPollAt?: number | undefined;
 };
 
-/** A domain provider's agent. */
+/** A data provider's agent. */
 export type Domain = {
-  /** Works until aborted. Throws what waiting cannot cure. */
+  /** Runs until aborted. Only throws errors that a retry can't fix. */
   run(signal: AbortSignal): Promise<void>;
   info(): DomainInfo;
   key(request: KeyRequest, source: string): Promise<SignedQuestionKey>;
   question(message: QuestionMessage): Promise<SignedQuote>;
   subject(action: SubjectAction, message: SubjectMessage): Promise<SealedReply>;
-  /** Makes and sends a root for a dataset that changed. */
+  /** Builds and publishes a root for a changed dataset. */
   publish(dataset: Dataset): Publication | undefined;
-  /** Publishes every dataset that changed, and once more what came to nothing or what the chain has replaced. */
+  /** Publishes every changed dataset, and republishes roots that failed or were replaced on chain. */
   publishDue(): void;
-  /** Takes a step of the chain; call in the follower's transaction. */
+  /** Applies a follower batch. Call it inside the follower's transaction. */
   takeBatch(batch: Batch): void;
   /** One pass over all open questions. */
   step(signal: AbortSignal): Promise<boolean>;
-  /** Reads what the chain says about the datasets. */
+  /** Refreshes the datasets' on-chain state. */
   refresh(): Promise<void>;
-  /** Removes what has expired and overwrites what was erased. */
+  /** Removes expired data and overwrites erased data. */
   collect(): void;
   status(): DomainStatus;
   readonly datasets: readonly Dataset[];
 };
 
 /**
- * Makes a domain agent. It does nothing before `run`.
+ * Creates a data provider's agent. It does nothing until `run` is called.
  *
- * @param ports Everything outside.
  * @throws FatalError `DOMAIN_MISMATCH`, `DATASET_UNKNOWN`, `STATE_CORRUPT`.
  */
 export function createDomain(ports: DomainPorts): Domain {
@@ -177,7 +176,7 @@ class DomainAgent implements Domain {
   readonly #onChain = new Map<number, ChainDataset>();
   #codeHashes: ReadonlyMap<string, Hex> = new Map();
   #follower: Follower | undefined;
-  /** Datasets whose root was published once more since the start, because the chain had another one. */
+  /** Datasets whose root was republished since startup because the chain had a different one. */
   readonly #reclaimed = new Set<number>();
   #isCaughtUp = false;
   #ended = 0;
@@ -206,7 +205,7 @@ class DomainAgent implements Domain {
       questions: this.#questions,
       logger,
     });
-    // The chain's clock may run ahead of the machine's, and it is the chain that judges a quote.
+    // Chain time may be ahead of local time, and the contract checks quotes against it.
     const now = (): number => Math.max(unixSeconds(clock), this.#chain.headTime());
     const shared = {
       identity,
@@ -255,9 +254,7 @@ class DomainAgent implements Domain {
     });
   }
 
-  /**
-   * A question is answered when it is final. How long that takes, the chain shows by the age of its newest final block.
-   */
+  /** Questions are only answered once final. The age of the newest final block shows how long that takes. */
   #getMinWindowS(): number {
     const { answer, finality } = this.#ports.config;
     const finalityS = this.#polling?.finalityS(finality.confirmations) ?? this.#chain.finalityS(finality.confirmations);
@@ -332,7 +329,7 @@ class DomainAgent implements Domain {
     const changed = await this.#answerer.step(signal);
     const { answered, expired, lapsed } = this.#questions.counts();
     const ended = answered + expired + lapsed;
-    // What was overwritten in the database must not live on in its log.
+    // Overwritten data must not survive in the WAL.
     if (ended !== this.#ended && checkpointWal(this.#ports.state.db)) this.#ended = ended;
     return changed;
   }
@@ -375,7 +372,7 @@ class DomainAgent implements Domain {
         pending: this.#records.pending(id),
         chain: this.#onChain.get(id),
       })),
-      // After a long poll the follower looks again at once, though it has read all that it saw.
+      // After a long poll, the follower polls again immediately, although it has read everything that it saw.
       caughtUp:
         follower?.head !== undefined &&
         (follower.caughtUp || (follower.lastError === undefined && follower.cursor?.hash === follower.head.hash)),
@@ -415,7 +412,7 @@ class DomainAgent implements Domain {
       this.#work(signal),
     ];
     try {
-      // Any of them ends by itself only with an error that waiting cannot cure.
+      // A task only ends on its own with a fatal error.
       await Promise.race([...tasks, untilAborted(signal)]);
     } finally {
       stop.abort(new Error("the agent is stopping"));
@@ -428,7 +425,7 @@ class DomainAgent implements Domain {
     const { config, sources, clock } = this.#ports;
     if (this.#polling === undefined || config.chain === undefined) return {};
     const { isIdle: isCalm, getStartBlock: joining } = this.#polling;
-    // Roots may have been published before the first start. Nobody can have asked anything.
+    // Roots may have been published before the first start, but there can't have been any questions.
     const made = this.datasets.flatMap(({ id }) => this.#publications.last(id)?.madeAt ?? []);
     const first = isNew ? joining(1_000 * Math.min(unixSeconds(clock), ...made)) : () => 0;
     const tipBlocks = Math.max(config.finality.confirmations, config.chain.depth);
@@ -447,8 +444,8 @@ class DomainAgent implements Domain {
   }
 
   /**
-   * Whether the market's views show that nothing up to a final block concerns this state, in fewer questions than its
-   * logs would take. Whatever is quoted or published while they are read can only come in a later block.
+   * Whether view calls show that nothing up to a final block concerns this state, with fewer RPC calls than reading the
+   * logs. Anything quoted or published in the meantime can only land in a later block.
    */
   async #maySkipBlocks(block: number, logRange: number): Promise<boolean> {
     const { config, identity, reader, logger } = this.#ports;
@@ -475,7 +472,7 @@ class DomainAgent implements Domain {
     return !this.#isCaughtUp || this.#awaitsEvents();
   }
 
-  /** A quote that stands, an open question, a transaction, or a root that the final chain doesn't have yet. */
+  /** Whether there is a live quote, an open question, a pending transaction, or a root that isn't final yet. */
   #awaitsEvents(): boolean {
     if (this.#questions.openCount() > 0 || this.#ports.outbox.pending().length > 0) return true;
     return this.datasets.some(({ id }) => {
@@ -512,15 +509,15 @@ class DomainAgent implements Domain {
       const last = this.#publications.last(dataset.id);
       const item = last?.publishedAt === undefined && last !== undefined ? outbox.status(last.outboxKey) : undefined;
       if (item?.status === "abandoned" || item?.status === "reverted") {
-        // Either way: the clock may have been set back since.
+        // Check both directions, since the clock may have been set back.
         if (Math.abs(clock.now() - this.#resentAt) < RESEND_MS) continue;
         this.#resentAt = clock.now();
         logger.error("publication_failed", { name: dataset.definition.name, reason: item.reason?.message });
         this.#publications.resend(dataset.id, this.#sendRoot(dataset));
       } else if (this.#records.pending(dataset.id) > 0) this.publish(dataset);
       else if (last !== undefined && this.#isUnknown(last, dataset) && !this.#reclaimed.has(dataset.id)) {
-        // After a restored backup the chain has a root that this state does not know: nobody could ask. Once only:
-        // another agent that publishes for the dataset would answer in kind.
+        // After a restore, the chain has a root that this state lacks, so nobody could ask. Republish only once, or two
+        // agents for the same dataset would fight forever.
         this.#reclaimed.add(dataset.id);
         logger.warn("root_reclaimed", { name: dataset.definition.name });
         this.#publications.resend(dataset.id, this.#sendRoot(dataset));
@@ -533,7 +530,7 @@ class DomainAgent implements Domain {
     return supersededAt !== undefined && !revoked && this.#publications.current(id) === undefined;
   }
 
-  /** Repeats something that may fail, first at once. */
+  /** Runs a task now and then periodically, tolerating failures. */
   async #every(pauseMs: number, work: () => unknown, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       let failed = false;

@@ -56,8 +56,8 @@ async function post(url: string, body: string | Uint8Array<ArrayBuffer>, type = 
 const keyRequest = JSON.stringify({ dataset: testHash(1), asker: testAddress(1) });
 const getErrorCode = ({ body }: Raw): string => (JSON.parse(body) as { error: { code: string } }).error.code;
 
-describe("HTTP of a domain provider", () => {
-  it("carries a whole question through the client of the wire", async () => {
+describe("a data provider's HTTP API", () => {
+  it("handles a whole question from the client library", async () => {
     const profile = await signProfile(
       { body: { name: "Tidewater", agents: [], engines: [], endpoints: [] }, createdAt: 1, expiry: 2 },
       asker,
@@ -76,7 +76,7 @@ describe("HTTP of a domain provider", () => {
     assert.equal(info.datasets[0]?.dataset, world.dataset);
     assert.equal(info.datasets[0]?.offers[0]?.price, 1_000n);
     assert.deepEqual(info.profile, profile);
-    // Subjects go by the provider's clock, in pages of other origins too.
+    // Subjects use the provider's clock, including on cross-origin pages.
     assert.ok(Math.abs((client.time() ?? 0) - Date.now() / 1_000) < 60);
     const { headers } = await fetch(url + domainRoutes.getInfo.path);
     assert.match(headers.get("access-control-expose-headers") ?? "", /\bDate\b/);
@@ -88,7 +88,7 @@ describe("HTTP of a domain provider", () => {
     await assertCode(client.questionKey({ dataset: testHash(9), asker: asker.address }), "UNKNOWN_DATASET");
   });
 
-  it("refuses in one way: status, headers, bytes and length are equal whatever the reason is", async () => {
+  it("refuses with identical status, headers and body, whatever the reason", async () => {
     using world = await World.start();
     const { domain } = world;
     const url = await serve({
@@ -117,7 +117,7 @@ describe("HTTP of a domain provider", () => {
     for (const answer of answers) assert.deepEqual(shape(answer), shape(answers[0] as Raw));
   });
 
-  it("sends refusals at multiples of a fixed time after the request, however long the reason took", async (t) => {
+  it("delays refusals to a multiple of a fixed time, however long the check took", async (t) => {
     // The test sets the server's clock, so a busy machine can't change how long the work took.
     let nowMs = Math.ceil(performance.now());
     t.mock.method(performance, "now", () => nowMs);
@@ -150,7 +150,7 @@ describe("HTTP of a domain provider", () => {
     }
   });
 
-  it("refuses what is malformed, too large, or of another type or method, by code", async () => {
+  it("rejects malformed or oversized requests, and wrong types or methods, with an error code", async () => {
     const url = await serve({});
     const path = url + domainRoutes.postKey.path;
     const cases: readonly (readonly [Promise<Raw>, number, string])[] = [
@@ -170,7 +170,7 @@ describe("HTTP of a domain provider", () => {
     }
   });
 
-  it("tells nothing of an unexpected failure but that it happened", async () => {
+  it("reveals no details of an unexpected failure", async () => {
     const logger = recordingLogger();
     const url = await serve({
       logger,
@@ -187,14 +187,14 @@ describe("HTTP of a domain provider", () => {
     assert.equal(logger.entries.filter(({ event }) => event === "request_failed").length, 1);
   });
 
-  it("asks callers to come back while the disk is full", async () => {
+  it("asks callers to retry while the disk is full", async () => {
     const full = Object.assign(new Error("database or disk is full"), { errcode: 13 });
     const url = await serve({ key: () => Promise.reject(full) });
     const answer = await post(url + domainRoutes.postKey.path, keyRequest);
     assert.deepEqual([answer.status, getErrorCode(answer)], [503, "DOMAIN_BUSY"]);
   });
 
-  it("bounds rates, open keys and work at once", async () => {
+  it("limits request rates, open keys and concurrency", async () => {
     const limited = await serve({}, { limits: { writesPerMinute: 2 } });
     const path = limited + domainRoutes.postKey.path;
     const codes = [];
@@ -238,7 +238,7 @@ describe("HTTP of a domain provider", () => {
     assert.equal(getErrorCode(await first), "UNKNOWN_DATASET");
   });
 
-  it("has a place for others while somebody sends slowly, or waits for a refusal", async () => {
+  it("keeps serving others while a client sends slowly or waits for a refusal", async () => {
     const url = await serve(
       {
         key: async ({ asker: from }) => {
@@ -264,7 +264,7 @@ describe("HTTP of a domain provider", () => {
       signal: refused.signal,
     });
     assert.equal(getErrorCode(await post(path, honest)), "UNKNOWN_DATASET");
-    // One more that is not complete, and its address has to finish some first.
+    // After one more incomplete request, this address has to finish some first.
     const last = httpRequest(path, { method: "POST", headers });
     last.on("error", () => {});
     last.write("{");
@@ -280,7 +280,7 @@ describe("HTTP of a domain provider", () => {
     await assert.rejects(waiting);
   });
 
-  it("says at the start that its port is taken", async () => {
+  it("reports at startup that its port is in use", async () => {
     const url = await serve({});
     const config = {
       trustProxy: 0,
@@ -290,7 +290,7 @@ describe("HTTP of a domain provider", () => {
     await assertCode(listen((() => {}) as never, config), "PORT_IN_USE");
   });
 
-  it("survives a request that is cut in the middle", async () => {
+  it("survives a truncated request", async () => {
     const url = await serve({ key: async () => Promise.reject(domainError("UNKNOWN_DATASET", "none")) });
     const request = httpRequest(url + domainRoutes.postKey.path, {
       method: "POST",

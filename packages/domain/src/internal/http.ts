@@ -44,7 +44,7 @@ import helmet from "helmet";
 import * as z from "zod";
 import type { DomainConfig } from "./config.ts";
 
-/** What the HTTP interface passes requests to. */
+/** The handlers behind the HTTP API. */
 export type HttpPorts = {
   readonly config: Pick<DomainConfig, "trustProxy" | "limits" | "refusalMs">;
   info(): DomainInfo;
@@ -52,31 +52,27 @@ export type HttpPorts = {
   question(message: QuestionMessage): Promise<SignedQuote>;
   subject(action: SubjectAction, message: SubjectMessage): Promise<SealedReply>;
   readonly logger: Logger;
-  /** Time of an answered request, for metrics; the route is a pattern. */
+  /** Receives each request's route pattern and duration, for metrics. */
   readonly onRequest?: ((route: string, status: number, seconds: number) => void) | undefined;
 };
 
-/** Code of every refusal. */
+/** The error code of every refusal. */
 const REFUSED: DomainErrorCode = "CANNOT_ANSWER";
 
-/** Bodies that one address may have under way. */
+/** Incomplete request bodies allowed per address. */
 const MAX_PENDING_BODIES = 16;
 
-/** Seconds after which a client may try again, by code. */
+/** `Retry-After` seconds by error code. */
 const RETRY_AFTER_S: Partial<Record<DomainErrorCode, number>> = {
   RATE_LIMITED: 60,
   TOO_MANY_KEYS: 600,
   DOMAIN_BUSY: 5,
 };
 
-/**
- * Builds the HTTP interface of a domain provider.
- *
- * @param ports What answers.
- */
+/** Creates a data provider's HTTP API. */
 export function createDomainApp(ports: HttpPorts): Express {
   const { config, logger } = ports;
-  // Other pseudonyms after each start.
+  // Client pseudonyms change with each restart.
   const sourceOf = createSourceResolver(randomBytes(32));
   const app = express();
   app.disable("x-powered-by");
@@ -84,14 +80,14 @@ export function createDomainApp(ports: HttpPorts): Express {
   app.set("query parser", "simple");
   app.set("case sensitive routing", true);
   app.set("trust proxy", config.trustProxy);
-  // Whether a whole host speaks https only is for whoever runs the host to say.
+  // HSTS applies to a whole host, so it's the operator's decision.
   app.use(helmet({ crossOriginResourcePolicy: { policy: "cross-origin" }, strictTransportSecurity: false }));
   app.use(crossOrigin);
   app.use(measure((route, status, seconds) => ports.onRequest?.(route, status, seconds)));
   app.use(limitRates(config.limits, sourceOf));
 
   const { connections, concurrentRequests } = config.limits;
-  // Bodies under way: they are small, and there at once.
+  // Legitimate bodies are small and arrive immediately.
   const bodies = createConcurrencyLimiter({ most: connections, mostOfSource: MAX_PENDING_BODIES });
   const places = createConcurrencyLimiter({ most: concurrentRequests, mostOfSource: concurrentRequests / 4 });
   const refusals = createRefusals(config.refusalMs);
@@ -111,7 +107,7 @@ export function createDomainApp(ports: HttpPorts): Express {
           finish,
         );
         const arrivedAt = performance.now();
-        // Taken for the work alone: neither who sends slowly nor who waits for a refusal keeps others out.
+        // The slot is only held during the work, so slow senders and delayed refusals don't block others.
         const leave = places.take(source);
         if (leave === undefined) throw domainError("DOMAIN_BUSY", "The data provider is busy. Try again later.");
         let answer: unknown;
@@ -151,8 +147,8 @@ export function createDomainApp(ports: HttpPorts): Express {
 }
 
 /**
- * Refusals leave at multiples of a fixed time after the request came. How long it took to find the reason is the
- * reason's secret: a record that does not exist is found faster than one that has ended.
+ * Delays refusals to a multiple of a fixed time, which closes a timing side channel: a missing record is detected
+ * faster than an expired one.
  */
 function createRefusals(quantumMs: number): { wait(arrivedAt: number): Promise<void> } {
   return {
@@ -178,7 +174,7 @@ function parseBody<T>(schema: z.ZodType<T>, body: Buffer): T {
   throw domainError("INVALID_MESSAGE", `The message does not have the expected shape: ${issues.join("; ")}.`);
 }
 
-/** Any page may speak with the provider: nothing here depends on cookies or on who asks. */
+/** Allows any origin, since nothing here relies on cookies or the caller's identity. */
 const crossOrigin: RequestHandler = (req, res, next) => {
   res.set({ "Access-Control-Allow-Origin": "*", "Access-Control-Expose-Headers": "Date, Retry-After, Content-Length" });
   if (req.method !== "OPTIONS") return next();
@@ -236,9 +232,8 @@ function errorHandler(logger: Logger): ErrorRequestHandler {
 }
 
 /**
- * Serves an app.
+ * Starts an HTTP server for the app.
  *
- * @param config Address and limits.
  * @throws FatalError `PORT_IN_USE`, `CANNOT_LISTEN`.
  */
 export function listen(

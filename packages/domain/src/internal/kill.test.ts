@@ -19,7 +19,7 @@ async function run(dataDir: string, step: string): Promise<{ signal: string | nu
   return { signal, output };
 }
 
-/** Each moment at which the disk knows something new, or the world does. */
+/** Every point at which something new is persisted or published. */
 const steps: readonly DomainStep[] = [
   "root-queued",
   "key-stored",
@@ -29,8 +29,8 @@ const steps: readonly DomainStep[] = [
   "proof-stored",
 ];
 
-describe("an agent that is killed", () => {
-  it("at each of its steps, one after the other, answers its question once and leaves nothing behind", async () => {
+describe("a killed agent", () => {
+  it("answers exactly once and leaves nothing behind when killed at each step in turn", async () => {
     using world = new World();
     await world.init();
     const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);

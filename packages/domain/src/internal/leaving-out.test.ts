@@ -10,7 +10,7 @@ import { startS, World } from "../testing/world.ts";
 import { createChainReader } from "./chain-reader.ts";
 import { createDomain } from "./domain.ts";
 
-test("an idle data provider leaves blocks out while the market's views show no change, and reads them otherwise", async () => {
+test("an idle data provider skips blocks while view calls show no change, and reads them otherwise", async () => {
   using world = await World.start();
   const { dataset, identity, state, clock } = world;
   const { root = 0n } = world.domain.status().datasets[0] ?? {};
@@ -47,7 +47,7 @@ test("an idle data provider leaves blocks out while the market's views show no c
       : [zeroAddress, 0, zeroAddress, views.root];
   };
   const { confirms } = createChainReader([{ readContract } as unknown as PublicClient], identity);
-  /** Runs after 1,000 more blocks: how many are searched, and the current root then. */
+  /** Runs after 1,000 more blocks, and returns the number scanned and the current root. */
   const follow = async (views: Partial<typeof known> = {}, pending: readonly object[] = []) => {
     Object.assign(chain, { height: chain.height + 1_000, searched: 0, views: { ...known, ...views } });
     const domain = createDomain({

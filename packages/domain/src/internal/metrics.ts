@@ -1,18 +1,13 @@
 import type { Metrics } from "@quorate/service";
 import type { DomainStatus } from "./domain.ts";
 
-/** What the agent measures as it happens. */
+/** Metrics that are recorded as events happen. */
 export type DomainMeters = {
   proved(durationMs: number): void;
   request(route: string, status: number, seconds: number): void;
 };
 
-/**
- * Registers the agent's metrics.
- *
- * @param metrics Registry.
- * @param status Where the agent stands; read when somebody collects.
- */
+/** Registers the agent's metrics. `status` is read at each scrape. */
 export function registerDomainMetrics(metrics: Metrics, status: () => DomainStatus): DomainMeters {
   metrics.labelled("domain_questions", "Questions by phase", "phase", () => Object.entries(status().questions));
   metrics.labelled("domain_records", "Records by dataset", "dataset", () =>

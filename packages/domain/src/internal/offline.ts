@@ -38,11 +38,11 @@ import { createClients, createDomainOutbox, loadAccount, type RunDomainPorts } f
 import type { State } from "./state.ts";
 
 /**
- * A state, and the key that opens it. While the agent runs, it does what is asked itself: importing, registering,
- * reading the audit log and the summary. Everything else needs it stopped.
+ * A data folder and the key that opens it. Importing, registering and reading the audit log or summary are forwarded to
+ * a running agent. Everything else requires it to be stopped.
  */
 export type StateAccess = {
-  /** Folder of the state. */
+  /** The data folder. */
   readonly dataDir: string;
   /** The agent's key. */
   readonly account: KeyAccount;
@@ -57,7 +57,7 @@ async function withOwnState<T>({ dataDir, account }: StateAccess, work: (state: 
   }
 }
 
-/** Works on the state, or lets the agent that holds it do so. */
+/** Runs a command on the state, or forwards it to the running agent. */
 async function withState<T>(
   access: StateAccess,
   order: AdminCommand,
@@ -81,10 +81,9 @@ export type InitDomainOptions = StateAccess &
   };
 
 /**
- * Makes the state of a domain provider with a dataset, or adds a dataset to it. The provider registers the dataset on
- * chain by its definition's hash.
+ * Creates a data provider's state with a dataset, or adds a dataset to it. The provider then registers the dataset on
+ * chain with its definition's hash.
  *
- * @param options State, identity, definition.
  * @throws FatalError `DATASET_INVALID`, `DOMAIN_MISMATCH`, `ALREADY_RUNNING`, `STATE_KEY_WRONG`.
  */
 export async function initDomain(
@@ -112,10 +111,10 @@ export type ImportRecordsOptions = StateAccess &
   };
 
 /**
- * Imports records, all or nothing. They can be asked about once their subject has enrolled and a root was published.
+ * Imports records atomically. They can be queried once their subject has enrolled and a root is published.
  *
- * @param options State, source, mapping, settings. `onProgress` isn't told of an import that a running agent does.
- * @param signal Ends it; nothing is imported then.
+ * @param options `onProgress` isn't called if a running agent performs the import.
+ * @param signal Aborting imports nothing.
  * @throws ImportError `IMPORT_REFUSED` naming rows and rules; FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`,
  *   `DATASET_UNKNOWN`, `ALREADY_RUNNING`.
  */
@@ -135,10 +134,9 @@ function absolute(source: ImportSource): ImportSource {
 }
 
 /**
- * Reads a mapping.
+ * Parses a mapping from a JSON value or a file's text.
  *
- * @param input Parsed JSON, or text of a file.
- * @throws FatalError `MAPPING_INVALID`; for text `POLICY_INVALID`, naming lines.
+ * @throws FatalError `MAPPING_INVALID`, or `POLICY_INVALID` with line numbers for text.
  */
 export function parseImportMapping(input: unknown): ImportMapping {
   if (typeof input === "string") return parsePolicy(input, "the mapping", importMappingSchema);
@@ -152,25 +150,24 @@ export function parseImportMapping(input: unknown): ImportMapping {
 
 /** Settings of {@link registerSubject}. */
 export type RegisterSubjectOptions = StateAccess & {
-  /** By which the provider knows the subject, as in the records. */
+  /** The provider's identifier for the subject, as used in the records. */
   readonly reference: string;
-  /** Papers that the provider has seen. */
+  /** The identity document that the provider has checked. */
   readonly papers?: Papers | undefined;
-  /** Takes other papers than before: they were renewed, or mistyped. Whoever had enrolled enrols anew with the code. */
+  /** Accepts a renewed or corrected identity document. An enrolled subject enrolls again with the code. */
   readonly correct?: boolean | undefined;
-  /** Registers a person whose reference looks like somebody else's, such as `E1` beside `E-1`. */
+  /** Confirms a new person whose reference resembles another's, such as `E1` and `E-1`. */
   readonly isNew?: boolean | undefined;
-  /** How long the code is good, seconds; a week by default. */
+  /** How long the code is valid, in seconds. One week by default. */
   readonly codeLifeS?: number | undefined;
 };
 
 const WEEK_S = 7 * 86_400;
 
 /**
- * Registers a subject and gives out the code with which it enrols. Called again it gives another code, with which a
- * subject that lost its key enrols anew; its budgets go on where they are.
+ * Registers a subject and returns their enrollment code. Calling it again issues a new code, so a subject who lost
+ * their key can enroll again and keep their budgets.
  *
- * @param options State, subject.
  * @throws FatalError `PAPERS_DIFFER`, `PAPERS_INVALID`, `SUBJECT_SIMILAR`, `ALREADY_RUNNING`.
  */
 export async function registerSubject(options: RegisterSubjectOptions): Promise<RegisteredSubject> {
@@ -180,10 +177,8 @@ export async function registerSubject(options: RegisterSubjectOptions): Promise<
 }
 
 /**
- * Gives somebody the right reference after it was mistyped. Their records, key and code stay, and nothing changes for
- * them.
+ * Corrects a mistyped reference. The subject's records, key and code are unaffected.
  *
- * @param options State, reference, and what it should be.
  * @throws FatalError `SUBJECT_UNKNOWN`, `SUBJECT_SIMILAR`, `SUBJECT_MISSING`, `ALREADY_RUNNING`.
  */
 export async function renameSubject({ reference, to, ...access }: StateAccess & RenameCommand): Promise<void> {
@@ -191,11 +186,7 @@ export async function renameSubject({ reference, to, ...access }: StateAccess & 
   await withState(access, "rename", order, (state) => applyRename(state, order));
 }
 
-/**
- * Reads the audit log, newest first.
- *
- * @param options State; one subject only, or from a time on (unix s).
- */
+/** Reads the audit log, newest first, optionally for one subject or `since` a time in Unix seconds. */
 export async function auditLog(
   options: StateAccess & {
     readonly reference?: string | undefined;
@@ -208,16 +199,12 @@ export async function auditLog(
   return withState(options, "audit", order, (state) => readAuditEntries(state, order));
 }
 
-/**
- * Tells what a state holds.
- *
- * @param access State.
- */
+/** Summarizes a data provider's state. */
 export async function domainStatus(access: StateAccess): Promise<StateSummary> {
   return withState(access, "status", {}, summarizeState);
 }
 
-/** A root that {@link publishOnce} made. */
+/** A root that {@link publishOnce} published. */
 export type PublishedRoot = {
   readonly dataset: Hex;
   readonly root: bigint;
@@ -227,12 +214,11 @@ export type PublishedRoot = {
 };
 
 /**
- * Publishes a root for every dataset that changed, and waits until they are mined. For a provider whose agent does not
- * run; a running agent publishes by itself.
+ * Publishes a root for every changed dataset, and waits until they're mined. Use it while the agent is stopped, since a
+ * running agent publishes automatically.
  *
- * @param input Configuration of the agent.
- * @param signal Ends the wait; what was handed over is sent by the next start.
- * @param ports Stand-ins.
+ * @param input The agent's configuration.
+ * @param signal Ends the wait. Queued transactions are sent at the next start.
  * @throws FatalError `DATASET_NOT_REGISTERED`, `PUBLICATION_FAILED`, `DOMAIN_CONFIG`, `ALREADY_RUNNING`.
  */
 export async function publishOnce(
@@ -268,7 +254,7 @@ export async function publishOnce(
         const publication = publications.publish(dataset.id, unixSeconds(clock), send);
         if (publication === undefined) continue;
         const { item } = await mined(outbox, publication, dataset, signal);
-        // What the chain says is for the follower of the agent's next start; until then the time of the machine stands.
+        // Use local time until the follower reads the chain's time at the agent's next start.
         publications.published(dataset.id, publication.root, unixSeconds(clock));
         const { root, changes } = publication;
         made.push({ dataset: dataset.dataset, root, changes, transaction: item.minedHash });
@@ -283,7 +269,7 @@ export async function publishOnce(
 
 type Publishing = ReturnType<typeof createPublications>;
 
-/** A publication that an earlier call, or a killed agent, left behind. */
+/** Finishes a publication left by an earlier call or a killed agent. */
 async function finishEarlier(
   dataset: Dataset,
   publications: Publishing,

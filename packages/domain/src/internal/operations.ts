@@ -13,9 +13,9 @@ import { createRecords } from "./records.ts";
 import type { State } from "./state.ts";
 import { createSubjects } from "./subjects.ts";
 
-/** What is imported, and how. */
+/** What to import, and how. */
 export type ImportCommand = ImportSettings & {
-  /** Id or name; may be left out when there is one only. */
+  /** ID or name. Optional if there is only one dataset. */
   readonly dataset?: string | undefined;
   readonly source: ImportSource;
   readonly mapping: ImportMapping;
@@ -48,30 +48,28 @@ export function applyImport(
   );
 }
 
-/** Who is registered. */
+/** Who to register. */
 export type RegisterCommand = {
   readonly reference: string;
   readonly papers?: Papers | undefined;
-  /** Takes other papers than before. */
+  /** Accepts a changed identity document. */
   readonly correct?: boolean | undefined;
-  /** Says that nobody else is meant whose reference looks alike. */
+  /** Confirms a new person despite a similar reference. */
   readonly isNew?: boolean | undefined;
   readonly codeLifeS: number;
 };
 
 /** What registering a subject returns. */
 export type RegisteredSubject = {
-  /** To be handed to the subject; whoever has it and the papers is the subject. */
+  /** Give this to the subject. Anyone with the code and the identity document can enroll as them. */
   readonly code: string;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly expiry: number;
-  /** Number of the person; 0 without papers. */
+  /** The number derived from the identity document, or 0 without one. */
   readonly person: bigint;
-  /** False when records or an earlier call had named the subject. */
+  /** False if an import or an earlier call already added the subject. */
   readonly isNew: boolean;
-  /**
-   * Whether the person's key goes on after papers were corrected: no code is needed, and the person accepts the change.
-   */
+  /** Whether the person's key survives the correction. If so, they need no code and just accept the change. */
   readonly isEnrolled: boolean;
 };
 
@@ -100,7 +98,7 @@ export function applyRegistration(state: State, command: RegisterCommand): Regis
   });
 }
 
-/** Whose reference was mistyped. */
+/** The reference to correct. */
 export type RenameCommand = { readonly reference: string; readonly to: string };
 
 /**
@@ -136,10 +134,10 @@ function getReference(typed: string): string {
   });
 }
 
-/** Which entries of the audit log are wanted. */
+/** A filter for the audit log. */
 export type AuditCommand = {
   readonly reference?: string | undefined;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly since: number;
   readonly limit: number;
 };
@@ -147,11 +145,7 @@ export type AuditCommand = {
 /** An entry of the audit log with the subject's reference. */
 export type AuditLogEntry = Omit<AuditEntry, "subjectId"> & { readonly reference: string };
 
-/**
- * Reads the audit log of an open state.
- *
- * @param order Which entries.
- */
+/** Reads the audit log of an open state. */
 export function readAuditEntries(state: State, { reference, since, limit }: AuditCommand): readonly AuditLogEntry[] {
   const subjects = createSubjects(state);
   const subject = reference === undefined ? undefined : subjects.byReference(reference);
@@ -161,33 +155,31 @@ export function readAuditEntries(state: State, { reference, since, limit }: Audi
     .map(({ subjectId, ...entry }) => ({ reference: subjects.byId(subjectId).reference, ...entry }));
 }
 
-/** What a state holds. */
+/** A summary of a data provider's state. */
 export type StateSummary = {
   readonly datasets: readonly {
     readonly dataset: Hex;
     readonly name: string;
-    /** What its numbers mean. */
+    /** The dataset's definition. */
     readonly definition: DatasetDefinition;
     readonly root?: bigint | undefined;
     readonly records: number;
-    /** Records whose leaf is in no tree yet. */
+    /** Records that aren't in a tree yet. */
     readonly pending: number;
   }[];
   readonly subjects: number;
   readonly enrolled: number;
   /**
-   * References of subjects who have one nullifier key, from a state of an earlier version. They share the answers of
-   * their records; each but one needs another code, and a new key.
+   * References of subjects who share a nullifier key, which earlier versions allowed. They also share their answer
+   * budgets. All but one need a new code and a new key.
    */
   readonly sharing: readonly (readonly string[])[];
-  /**
-   * References of people who had enrolled, and whose papers are those of somebody else since: each needs a new code.
-   */
+  /** References of enrolled people whose identity document is now a different person's. Each needs a new code. */
   readonly toEnrol: readonly string[];
   readonly questions: Readonly<Record<QuestionPhase, number>>;
 };
 
-/** Tells what an open state holds. */
+/** Summarizes an open state. */
 export function summarizeState(state: State): StateSummary {
   const records = createRecords(state);
   const subjects = createSubjects(state);

@@ -10,8 +10,8 @@ import { domainStatus, importRecords, registerSubject, renameSubject } from "./o
 
 const [from, until] = [day(startS - 86_400 * 30), day(startS + 86_400 * 30)];
 
-describe("what happens to people", () => {
-  /** The agent doesn't run meanwhile. */
+describe("changes to people", () => {
+  /** Runs with the agent stopped. */
   const offline = async <T>(world: World, work: () => Promise<T>): Promise<T> => {
     world.close();
     try {
@@ -30,7 +30,7 @@ describe("what happens to people", () => {
   const valuesOf = async (world: World, subject?: Subject): Promise<readonly bigint[]> =>
     (await world.records(subject)).records.map(({ values }) => values[0] as bigint);
 
-  it("two contracts are added up when the office says so, in each month's file again", async () => {
+  it("two contracts are summed on request, in each month's file", async () => {
     using world = await World.start();
     const rows = [`E1,30000.50,${from},${until},3`, `E1,12000,${from},${until},3`];
     await assertCode(take(world, rows), "IMPORT_REFUSED");
@@ -39,7 +39,7 @@ describe("what happens to people", () => {
     assert.deepEqual(await valuesOf(world), [4_200_050n]);
   });
 
-  it("contracts with different dates are added up where they overlap, in any order", async () => {
+  it("contracts with different dates are summed where they overlap, in any order", async () => {
     using world = await World.start();
     const on = (days: number): string => day(startS + 86_400 * days);
     const rows = [`E1,30000,${from},,3`, `E1,12000,${on(-5)},${on(9)},3`, `E1,500,${on(5)},,3`];
@@ -64,7 +64,7 @@ describe("what happens to people", () => {
     }
   });
 
-  it("a new passport or a new name leaves the key and its budget; both at once take a new code", async () => {
+  it("a new passport or a new name keeps the key and budget, but both at once need a new code", async () => {
     using world = await World.start();
     const { dataDir, account } = world;
     const correct = (changes: Partial<typeof papers>): ReturnType<typeof registerSubject> =>
@@ -104,7 +104,7 @@ describe("what happens to people", () => {
     assert.equal(shown.leaf, leafOf({ ...shown, kind: "attribute", attribute: income, value: 6_000_000n }, owner));
   });
 
-  it("a mistyped reference is corrected, and the person notices nothing", async () => {
+  it("a mistyped reference is corrected without affecting the person", async () => {
     using world = await World.start();
     const { dataDir, account } = world;
     const rename = (reference: string, to: string): Promise<void> =>
@@ -118,7 +118,7 @@ describe("what happens to people", () => {
     assert.deepEqual([subjects, corrected, await valuesOf(world)], [0, 1, [5_300_000n]]);
   });
 
-  it("whoever had enrolled goes on when somebody else's papers were a mistake", async () => {
+  it("an enrolled person keeps their key once a mixed-up identity document is corrected", async () => {
     using world = await World.start();
     const { dataDir, account } = world;
     const register = (written: typeof papers): ReturnType<typeof registerSubject> =>

@@ -6,7 +6,7 @@ import { day, startS, World } from "../testing/world.ts";
 const from = day(startS - 86_400 * 30);
 const until = day(startS + 86_400 * 30);
 
-/** Imports records of so many subjects, who enrol, in the order of their names. */
+/** Imports and enrolls this many subjects, in name order. */
 async function add(world: World, names: readonly string[]): Promise<void> {
   world.close();
   const rows = names.map((name) => `${name},1,${from},${until},3`);
@@ -26,15 +26,15 @@ const slots = ({ state }: World): readonly number[] =>
     .all()
     .map(({ slot }) => slot as number);
 
-describe("places of records", () => {
-  it("are drawn at random from thousands, so that nobody knows whose leaf changes beside their own", async () => {
+describe("record slots", () => {
+  it("are drawn at random from thousands, so that nobody knows whose leaf is next to theirs", async () => {
     using world = await World.start();
     const names = Array.from({ length: 12 }, (_, n) => `N${n}`);
     await add(world, names);
     world.publish();
     const places = slots(world);
     assert.equal(new Set(places).size, 13);
-    // By chance once in some thousand million runs.
+    // Fails by chance once in billions of runs.
     assert.ok(Math.max(...places) > 400, places.join());
     assert.notDeepEqual(
       places,
@@ -47,7 +47,7 @@ describe("places of records", () => {
     assert.equal((await world.quote()).quote.root, root);
   });
 
-  it("of an earlier version stay as they are, in the order of the import", async () => {
+  it("from an earlier version stay in import order", async () => {
     using world = await World.start();
     await add(world, ["N1", "N2"]);
     world.publish();

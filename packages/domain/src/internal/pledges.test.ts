@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import { createLiabilities, type LiabilityPorts } from "./pledges.ts";
 
-test("what the provider keeps in reserve covers no bond of its agent's quotes", async () => {
+test("excludes the provider's reserve from the bonds of its agent's quotes", async () => {
   const [provider, agent, token] = [testAddress(1), testAddress(2), testAddress(3)];
   const readBalances = async (signer: typeof agent, reserve: bigint): Promise<bigint> => {
     const pledges = createLiabilities({

@@ -5,17 +5,17 @@ import type { DomainConfig, DomainOfferConfig } from "./config.ts";
 import type { Questions } from "./questions.ts";
 import { refusal } from "./refusal.ts";
 
-/** What the chain says of the money with which the provider keeps its word. */
+/** The on-chain funds that back the provider's quotes. */
 export type Balances = {
-  /** Free balance of the provider in a token, base units. */
+  /** The provider's available balance in a token, in base units. */
   readonly free: bigint;
-  /** Native balance of the agent, wei. */
+  /** The agent's native balance in wei. */
   readonly gasBalance: bigint;
-  /** Wei for a unit of gas. */
+  /** In wei. */
   readonly gasPrice: bigint;
 };
 
-/** Gas that is set aside for an answer: what it costs, and the fifth more with which the outbox signs it. */
+/** Gas reserved per answer: its cost plus the outbox's 20% margin. */
 const ANSWER_GAS = 360_000n;
 
 /** Ports of {@link createLiabilities}. */
@@ -28,12 +28,12 @@ export type LiabilityPorts = {
   readonly questions: Pick<Questions, "bondsIn" | "openCount">;
 };
 
-/** Bonds and gas of everything that was promised and is not over. */
+/** The bonds and gas needed for all live quotes and open questions. */
 export type Liabilities = {
-  /** Asks the chain what there is. */
+  /** Reads the balances from the chain. */
   readBalances(token: Address): Promise<Balances>;
   /**
-   * Refuses one more quote when bond or gas are not there for all of them together. Nobody else may quote until it is
+   * Throws unless the balances cover one more quote on top of the rest. No other quote may be made until this one is
    * stored.
    *
    * @throws FatalError `BOND_SHORT`, `BOND_LIMIT`, `GAS_SHORT`, `GAS_PRICE_HIGH`.
@@ -41,11 +41,7 @@ export type Liabilities = {
   assertCovered(balances: Balances, offer: Pick<DomainOfferConfig, "token" | "bond">): void;
 };
 
-/**
- * Keeps count of what the provider has promised.
- *
- * @param ports Policy, chain, questions.
- */
+/** Creates a tracker of the provider's {@link Liabilities}. */
 export function createLiabilities({ policy, provider, agent, reader, questions }: LiabilityPorts): Liabilities {
   return {
     async readBalances(token) {
@@ -55,7 +51,7 @@ export function createLiabilities({ policy, provider, agent, reader, questions }
         reader.gasBalance(agent),
         reader.gasPrice(),
       ]);
-      // What lies in the reserve is as good as not there: the market refuses quotes that would touch it.
+      // The reserve is unavailable, since the market rejects quotes that would use it.
       return { free: free > reserve ? free - reserve : 0n, gasBalance, gasPrice };
     },
     assertCovered({ free, gasBalance, gasPrice }, { token, bond }) {
@@ -78,11 +74,9 @@ export function createLiabilities({ policy, provider, agent, reader, questions }
 }
 
 /**
- * Wei that answers need. Transactions are signed with room for twice the price, and nodes want to see that much.
+ * The wei needed for a number of answers. Transactions allow for twice the gas price, and nodes require that balance.
  *
- * @param answers Number of answers.
- * @param gasPrice Wei.
- * @param cap Highest price that is signed, wei.
+ * @param cap The maximum fee per gas, in wei.
  */
 export function getRequiredGasBalance(answers: number, gasPrice: bigint, cap: bigint): bigint {
   const price = 2n * gasPrice < cap ? 2n * gasPrice : cap;

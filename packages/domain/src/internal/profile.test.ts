@@ -10,7 +10,7 @@ const account = privateKeyToAccount(`0x${"5".repeat(64)}`);
 const site = { chainId: 31_337, market: testAddress(2) };
 const body = { name: "Tidewater Payroll", agents: [testAddress(3)], engines: [], endpoints: [] };
 
-test("a profile is taken that the provider signed for this market, and no other", async () => {
+test("accepts only a profile that the provider signed for this market", async () => {
   const profile = await signProfile({ body, createdAt: 1, expiry: 2 }, account, site);
   const settings = {
     ...site,

@@ -4,11 +4,11 @@ import { type Address, isAddressEqual } from "viem";
 import { type DomainConfig, domainConfigError } from "./config.ts";
 
 /**
- * Signs the profile by which clients know a domain provider's name.
+ * Signs the profile from which clients learn a data provider's name.
  *
- * @param options Name, the agent's account, and how long the profile is good, seconds.
- * @param signer The provider's key; an EOA.
- * @param site Query market.
+ * @param options `lifetimeS` is how long it's valid.
+ * @param signer The provider's key, which must be an EOA.
+ * @param site The query market.
  * @throws FatalError `INVALID_PROFILE`.
  */
 export function signDomainProfile(
@@ -23,10 +23,9 @@ export function signDomainProfile(
 }
 
 /**
- * Refuses a profile that clients would not believe. Time is not looked at: an agent whose profile expired goes on by
- * its plain name.
+ * Rejects a profile that clients wouldn't accept. Expiry isn't checked: with an expired profile, the agent falls back
+ * to its plain name.
  *
- * @param config Configuration of the agent.
  * @throws FatalError `DOMAIN_CONFIG`.
  */
 export async function assertProfile({

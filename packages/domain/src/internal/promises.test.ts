@@ -14,7 +14,7 @@ const otherPapers = { ...papers, documentNumber: "Y-9", name: "Second Person" };
 const getSubject = (world: World, secret: number): Subject =>
   subjectFromSecret(new Uint8Array(32).fill(secret), world.identity.provider);
 
-/** Registers a second subject with a record like that of the first, and gives its code. */
+/** Registers a second subject with a similar record, and returns their code. */
 async function registerSecond(world: World): Promise<string> {
   world.close();
   await world.importCsv(`employee,income,from,until,budget\nE2,40000,${from},${until},3\n`);
@@ -29,7 +29,7 @@ async function aboutSecond(world: World, second: Subject): Promise<Parameters<Wo
   return { subject: second, leaf: records[0]?.leaf as bigint, root: root as bigint, person: personOf(otherPapers) };
 }
 
-/** Asks again and again until the agent refuses, and answers each question. */
+/** Asks until the agent refuses, and answers each question. */
 async function askAll(world: World, changes: Parameters<World["quote"]>[0] = {}): Promise<(string | undefined)[]> {
   const states: (string | undefined)[] = [];
   for (let n = 0; n < 8; n += 1) {
@@ -49,7 +49,7 @@ const used = (world: World): unknown[] =>
     .map(({ i }) => i);
 
 describe("a nullifier key", () => {
-  it("of another subject is refused like an unknown code, and so is the code from then on", async () => {
+  it("of another subject is refused like an unknown code, and invalidates the code", async () => {
     const logger = recordingLogger();
     using world = await World.start({ logger });
     const code = await registerSecond(world);
@@ -62,7 +62,7 @@ describe("a nullifier key", () => {
     const refused = await assertCode(world.speak("enrol", foreign, second), "CANNOT_ANSWER");
     assert.equal(refused.message, unknown.message);
     assert.equal(logger.entries.filter(({ event }) => event === "nullifier_key_foreign").length, 1);
-    // Had it been good with a key of one's own, the refusal would have told that the other key is known here.
+    // If the code still worked with another key, the refusal would reveal that the first key is known here.
     await assertCode(world.speak("enrol", { ...foreign, nk: second.nk }, second), "CANNOT_ANSWER");
     assert.equal(world.domain.status().subjects.enrolled, 1);
     world.close();
@@ -72,7 +72,7 @@ describe("a nullifier key", () => {
     assert.equal(enrolled.kind, "enrolled");
   });
 
-  it("that a subject gave up is still no other's", async () => {
+  it("stays reserved after its subject abandons it", async () => {
     using world = await World.start();
     world.close();
     const { code: renewing } = await world.register("E1");
@@ -83,7 +83,7 @@ describe("a nullifier key", () => {
     const second = getSubject(world, 99);
     const asFirst = { code, nk: world.subject.nk, papers: otherPapers };
     await assertCode(world.speak("enrol", asFirst, second), "CANNOT_ANSWER");
-    // Who holds the public key as well is the same person, and is told to make another one.
+    // Someone who also holds the public key is the same person, and is told to create a new one.
     world.close();
     const { code: another } = await world.register("E2");
     await world.open();
@@ -91,7 +91,7 @@ describe("a nullifier key", () => {
     assert.deepEqual([reply.kind, reply.kind === "refused" && reply.code], ["refused", "KEY_TAKEN"]);
   });
 
-  it("that two subjects of an earlier version have costs no bond: their records share its answers until one has a new key", async () => {
+  it("shared by two subjects from an earlier version costs no bond, and they share a budget until one rekeys", async () => {
     const logger = recordingLogger();
     using world = await World.start({ logger });
     await registerSecond(world);
@@ -105,7 +105,7 @@ describe("a nullifier key", () => {
     });
     world.publish();
     const changes = await aboutSecond(world, second);
-    // Both at once, then what is left: three answers in all, and none that is owed.
+    // Ask both at once, then the rest: three answers in total, and none owed.
     const [one, two] = [await world.quote(), await world.quote(changes)];
     for (const { quote } of [one, two]) world.ask(quote);
     await world.work();
@@ -141,14 +141,14 @@ describe("a quote", () => {
       i,
     });
 
-  it("is not given for answers that the chain has and a restored backup does not know", async () => {
+  it("isn't issued for answers that are on chain but missing from a restored backup", async () => {
     using world = await World.start();
     for (const i of [0, 1]) world.market.useNullifier(nullifierAt(world, i));
     assert.deepEqual(await askAll(world), ["answered"]);
     assert.deepEqual(used(world), [0, 1, 2]);
   });
 
-  it("costs one bond at most when its last nullifier was used meanwhile, and what the chain said is kept", async () => {
+  it("costs at most one bond if its last nullifier was used in the meantime, and that use is stored", async () => {
     using world = await World.start();
     const { quote } = await world.quote();
     for (const i of [0, 1, 2]) world.market.useNullifier(nullifierAt(world, i));
@@ -159,13 +159,13 @@ describe("a quote", () => {
     await assertCode(world.quote(), "CANNOT_ANSWER");
   });
 
-  it("is given in spite of nodes that disagree, for an index that is sure, and nothing of it is kept", async () => {
+  it("is issued for a certain index when endpoints disagree, without storing their claims", async () => {
     using world = await World.start();
     const disputed = nullifierAt(world, 0);
     world.market.judge = (nullifier) => (nullifier === disputed ? "unsure" : undefined);
     const { quote } = await world.quote();
     assert.deepEqual(used(world), [1]);
-    // When it is due, no node says anything of use: the answer is sent all the same.
+    // No endpoint gives a useful response when the answer is due, but it's still sent.
     world.market.judge = () => "unsure";
     world.ask(quote);
     await world.work();
@@ -176,7 +176,7 @@ describe("a quote", () => {
     assert.deepEqual(used(world), [0, 1]);
   });
 
-  it("is refused like any other when a node fails over a record, and the log has no key of the node", async () => {
+  it("is refused like any other when an endpoint fails, without logging its API key", async () => {
     const lines: string[] = [];
     const logger = createLogger({ stream: { write: (line: string) => lines.push(line) } });
     using world = await World.start({ logger });
@@ -189,7 +189,7 @@ describe("a quote", () => {
     assert.doesNotMatch(lines.join(""), /hunter2/);
   });
 
-  it("is kept whatever nodes say of its answer, as long as there is time", async () => {
+  it("is honored whatever endpoints say about its answer, while there is time", async () => {
     using world = await World.start();
     const { quote } = await world.quote();
     world.ask(quote);
@@ -228,7 +228,7 @@ describe("a quote", () => {
     assert.equal(reason(), "GAS_PRICE_HIGH");
   });
 
-  it("rests on different nodes: one that is named twice has one voice", () => {
+  it("counts a duplicate endpoint only once", () => {
     const { rpcUrls } = new World({
       dataDir: "unused",
       config: { rpcUrls: ["http://a.example", "http://a.example"] },
@@ -236,7 +236,7 @@ describe("a quote", () => {
     assert.deepEqual(rpcUrls, ["http://a.example"]);
   });
 
-  it("binds no more than the balance and the policy allow, however many ask at once", async () => {
+  it("never exceeds the balance or the policy, however many ask at once", async () => {
     const logger = recordingLogger();
     using world = await World.start({ logger, slowSigner: true });
     world.market.free = 9_999n;

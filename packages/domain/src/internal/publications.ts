@@ -5,30 +5,26 @@ import type { Dataset } from "./context.ts";
 import type { Records } from "./records.ts";
 import type { State } from "./state.ts";
 
-/** A root that was made, and what the chain says about it. */
+/** A Merkle root and its on-chain status. */
 export type Publication = {
   readonly id: number;
   readonly root: bigint;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly madeAt: number;
-  /** Leaves that changed since the one before. */
+  /** Leaves changed since the previous root. */
   readonly changes: number;
   /** Key of the transaction in the outbox. */
   readonly outboxKey: string;
-  /** Unix s by the chain; absent until that is final. */
+  /** Chain time in Unix seconds. Absent until it's final. */
   readonly publishedAt?: number | undefined;
   readonly supersededAt?: number | undefined;
   readonly revoked: boolean;
 };
 
-/** Hands the publication of a root over to the outbox, under this key. */
+/** Queues a root's publication in the outbox under this key. */
 export type SendRoot = (outboxKey: string, root: bigint) => void;
 
-/**
- * Root of a dataset that is current by the final chain; builds no tree.
- *
- * @param db Database.
- */
+/** A dataset's current root on the finalized chain. Doesn't build a tree. */
 export function getCurrentRoot(db: State["db"], datasetId: number): bigint | undefined {
   const row = db
     .prepare(
@@ -39,47 +35,43 @@ export function getCurrentRoot(db: State["db"], datasetId: number): bigint | und
   return row === undefined ? undefined : BigInt(row.root as string);
 }
 
-/** Trees of the datasets: the one that was made last, and those that can still be asked about. */
+/** The datasets' Merkle trees: the latest, and those that can still be queried. */
 export type Publications = {
-  /** Publication that was made last. */
+  /** The latest publication. */
   last(datasetId: number): Publication | undefined;
-  /** The one that is current by the final chain. */
+  /** The current one on the finalized chain. */
   current(datasetId: number): Publication | undefined;
-  /** Roots that the final chain has, that aren't revoked, and whose trees are kept. */
+  /** Finalized, unrevoked roots whose trees are still kept. */
   standing(datasetId: number): readonly { readonly root: bigint; readonly publishedAt: number }[];
-  /** Tree of a root that can be asked about at a time: current or in its grace, and not revoked. */
+  /** A root's tree, if it can be queried at this time: it's current or in its grace period, and not revoked. */
   findQueryable(datasetId: number, root: bigint, now: number, graceS: number): QueryableTree | undefined;
   /**
-   * Puts all changes into a new tree and hands its root over; durable together.
+   * Builds a new tree with all changes, and atomically queues its root.
    *
-   * @returns Undefined when there is nothing to publish, or the last publication is not on the chain yet.
+   * @returns Undefined if nothing changed, or if the last publication isn't on chain yet.
    */
   publish(datasetId: number, now: number, send: SendRoot): Publication | undefined;
-  /** Hands the newest root over once more, because its transaction came to nothing or the chain has another one. */
+  /** Queues the newest root again, because its transaction failed or the chain has a different one. */
   resend(datasetId: number, send: SendRoot): void;
-  /** A root of the dataset was published on the final chain, by whomever. */
+  /** Records that someone published a root on the finalized chain. */
   published(datasetId: number, root: bigint, at: number): void;
-  /** A root was revoked on the final chain. */
+  /** Records that a root was revoked on the finalized chain. */
   revoked(datasetId: number, root: bigint): void;
-  /** Forgets trees that nobody can ask about any more. */
+  /** Drops trees that can no longer be queried. */
   prune(datasetId: number, now: number, graceS: number): void;
 };
 
-/** A tree that can be asked about. */
+/** A tree that can be queried. */
 export type QueryableTree = {
   readonly tree: RecordTree;
-  /** Unix s at which the chain stops taking questions about it; undefined while it is current. */
+  /** When the chain stops accepting questions about it, in Unix seconds. Undefined while it's current. */
   readonly until?: number | undefined;
 };
 
 /**
- * Builds the trees of a state. Nodes are hashed once; earlier trees are copies with the changes undone.
+ * Builds a state's Merkle trees. Nodes are hashed once, and earlier trees are copies with the changes undone.
  *
- * @param state Database.
- * @param datasets Of the state.
- * @param records Where the leaves come from.
- * @param logger Where damage is told.
- * @throws FatalError `STATE_CORRUPT` when the leaves do not give the root that was made last.
+ * @throws FatalError `STATE_CORRUPT` if the leaves don't match the latest root.
  */
 export function createPublications(
   { db }: Pick<State, "db">,
@@ -144,7 +136,7 @@ export function createPublications(
     for (const publication of all) {
       byRoot.set(publication.root, tree);
       const changes = selectChanges.all(publication.id);
-      // Pruned: nobody can ask about what lies before.
+      // Earlier trees were pruned and can't be queried.
       if (changes.length === 0) break;
       tree = tree.clone();
       for (const { slot, before } of changes) tree.set(slot as number, BigInt(before as string));
@@ -228,7 +220,7 @@ export function createPublications(
       const kept = all.filter((publication) => !isOver(publication));
       const roots = new Set([...kept.map(({ root }) => root), ...(all[0] === undefined ? [] : [all[0].root])]);
       for (const root of [...byRoot.keys()]) if (!roots.has(root)) byRoot.delete(root);
-      // The changes of the oldest one that is kept lead back to what nobody needs.
+      // The oldest kept publication's changes would only restore a pruned tree.
       const oldest = kept.at(-1) ?? all[0];
       if (oldest !== undefined) dropChanges.run(datasetId, oldest.id);
     },

@@ -9,20 +9,20 @@ import type { State } from "./state.ts";
 import { createUses, type Use, type Uses } from "./uses.ts";
 
 /**
- * Where a question stands at the agent. `quoted`: it may be asked; `asked`: it was, finally; `proven`: proof and
- * transaction are stored; `expiring`: it cannot be answered, the transaction that gives it up is stored; the others are
- * over.
+ * A question's phase in the agent. `quoted`: it may be asked. `asked`: the `ask` is final on chain. `proven`: the proof
+ * and its transaction are stored. `expiring`: it can't be answered, and the forfeit transaction is stored. The others
+ * are terminal.
  */
 export type QuestionPhase = "quoted" | "asked" | "proven" | "expiring" | "answered" | "expired" | "lapsed";
 
-/** Everything that an answer follows from. Encrypted under the question's own key, gone when the question is over. */
+/** All inputs of an answer. Encrypted with a per-question key, and erased when the question ends. */
 export type QuestionBody = {
   readonly statement: Statement;
   readonly nonce: bigint;
   readonly subjectKey: readonly [bigint, bigint];
   readonly subjectNonce: bigint;
   readonly person: bigint;
-  /** Whoever has it reads the answer. */
+  /** The key that decrypts the answer. */
   readonly k: bigint;
   readonly consent: ConsentContent;
   readonly record: RecordData;
@@ -32,31 +32,31 @@ export type QuestionBody = {
   readonly lane: Uint8Array;
 };
 
-/** A proof with what it shows. */
+/** A proof with its public signals. */
 export type StoredProof = {
   readonly cipher: bigint;
   readonly nullifier: bigint;
   readonly proof: ProofWords;
 };
 
-/** A question of the state. */
+/** A stored question. */
 export type StoredQuestion = {
   readonly id: number;
-  /** Digest of the quote; id of the question on chain. */
+  /** The quote's digest, which is the question's on-chain ID. */
   readonly quoteId: Hex;
   readonly datasetId: number;
   readonly quote: Quote;
-  /** Of the quote. */
+  /** The signature over the quote. */
   readonly signature: Hex;
   readonly sealedHash: Hex;
   readonly phase: QuestionPhase;
-  /** Last time for an answer, unix s; known once it is asked. */
+  /** The answer deadline in Unix seconds. Known once it's asked. */
   readonly deadline: number | undefined;
   readonly proof: StoredProof | undefined;
-  /** Transaction that answers or gives up. */
+  /** The transaction that answers or forfeits it. */
   readonly outboxKey: string | undefined;
   readonly failures: number;
-  /** Not before this time, ms since the epoch. */
+  /** Earliest retry, in milliseconds since the epoch. */
   readonly retryAt: number;
 };
 
@@ -65,21 +65,21 @@ export type NewQuestion = {
   readonly quoteId: Hex;
   readonly quote: Quote;
   readonly signature: Hex;
-  /** The one-time key of the question; deleted by the same transaction. */
+  /** The question's one-time key, which is deleted in the same transaction. */
   readonly encryptionKey: Hex;
   readonly sealedHash: Hex;
   readonly datasetId: number;
   readonly body: QuestionBody;
-  /** Reserved for it. */
+  /** The budget index reserved for it. */
   readonly use: Use;
   readonly consentHash: Hex;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly now: number;
 };
 
-/** An entry of the audit log: nothing in it is a secret of subject or asker. */
+/** An audit log entry. It contains no secrets of the subject or the asker. */
 export type AuditEntry = {
-  /** Number of the subject in the state. */
+  /** The subject's row ID. */
   readonly subjectId: number;
   readonly leaf: bigint;
   readonly query: bigint;
@@ -87,67 +87,66 @@ export type AuditEntry = {
   /** keccak256 of the consent. */
   readonly consentHash: Hex;
   readonly outcome: "quoted" | "lapsed" | "asked" | "answered" | "expired" | "refused";
-  /** Code of the rule for which it was refused or given up. */
+  /** The code for why it was refused or forfeited. */
   readonly reason?: string | undefined;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly quotedAt: number;
   readonly askedAt?: number | undefined;
   readonly endedAt?: number | undefined;
 };
 
-/** A one-time key that is given out. */
+/** A newly issued one-time key. */
 export type NewKey = {
   readonly publicKey: Hex;
   readonly privateKey: Hex;
   readonly datasetId: number;
   readonly asker: Address;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly expiry: number;
   /** Pseudonym of the network that asked for it. */
   readonly source: string;
 };
 
-/** One-time keys, questions, audit log. */
+/** Stores one-time keys, questions and the audit log. */
 export type Questions = {
-  /** Stores the private half of a one-time key until its expiry. */
+  /** Stores a one-time private key until it expires. */
   addKey(key: NewKey): void;
-  /** Private half of a key that is in force for a dataset and asker. */
+  /** Returns an unexpired private key for a dataset and asker. */
   findKey(publicKey: Hex, datasetId: number, asker: Address, now: number): Hex | undefined;
   dropKey(publicKey: Hex): void;
-  /** Keys in force that askers got, or subjects: of everybody and of one source. */
+  /** Counts the unexpired keys of askers or of subjects, in total and for one source. */
   openKeys(of: "askers" | "subjects", source: string, now: number): { readonly all: number; readonly ofSource: number };
   dropExpiredKeys(now: number): void;
-  /** Stores a question with its quote, index, audit entry; its one-time key goes. All of it durable together. */
+  /** Atomically stores a question with its quote, index and audit entry, and deletes its one-time key. */
   add(question: NewQuestion): StoredQuestion;
   byEncryptionKey(encryptionKey: Hex): StoredQuestion | undefined;
   byQuoteId(quoteId: Hex): StoredQuestion | undefined;
   /** Whether the query was quoted before. */
   hasQuery(query: bigint): boolean;
   inPhase(phase: QuestionPhase): readonly StoredQuestion[];
-  /** Quotes that could be asked before a time only, unix s. */
+  /** Quotes that expired before a time in Unix seconds. */
   quotedBefore(time: number): readonly StoredQuestion[];
-  /** Quotes of an asker that may still be asked, and all since a time (unix s). */
+  /** Counts an asker's open quotes, and all their quotes since a time in Unix seconds. */
   countQuotes(asker: Address, since: number): { readonly open: number; readonly since: number };
-  /** Sum of the bonds in a token that quotes promise, and of those that questions have locked. */
+  /** Sums a token's bonds that are promised by quotes and locked by questions. */
   sumBonds(token: Address): { readonly promised: bigint; readonly locked: bigint };
-  /** Number of questions that may still want an answer. */
+  /** The number of questions that may still need an answer. */
   openCount(): number;
-  /** What an answer follows from; undefined once erased. */
+  /** Decrypts a question's inputs. Returns undefined once they're erased. */
   open(question: StoredQuestion): QuestionBody | undefined;
   asked(question: StoredQuestion, deadline: number, at: number): void;
   proven(question: StoredQuestion, proof: StoredProof): void;
-  /** Forgets a proof that the chain does not take. */
+  /** Discards a proof that the chain rejects. */
   unproven(question: StoredQuestion): void;
-  /** Names the transaction that carries the answer. */
+  /** Records the transaction that submits the answer. */
   setAnswerTransaction(question: StoredQuestion, outboxKey: string | undefined): void;
-  /** Names the transaction that gives it up; an earlier reason stays when none is given. */
+  /** Records the forfeit transaction. Without a new reason, the earlier one stays. */
   expiring(question: StoredQuestion, outboxKey: string, reason: string | undefined): void;
   failed(question: StoredQuestion, retryAt: number): void;
-  /** Ends a question: erases key, question and proof; gives the index back if it was never shown to anybody. */
+  /** Ends a question and erases its key, content and proof. Releases its index if that was never exposed. */
   end(question: StoredQuestion, phase: "answered" | "expired" | "lapsed", at: number, giveBack: boolean): void;
   /**
-   * A question that was refused though its consent is good. However often that is for one reason, it is one entry:
-   * first and last time.
+   * Records a refusal despite valid consent. Repeats for the same reason share one entry, with the first and last time.
    */
   refused(entry: Omit<AuditEntry, "outcome">): void;
   audit(filter: {
@@ -160,12 +159,7 @@ export type Questions = {
 
 const KEY_BYTES = 32;
 
-/**
- * Questions in a state.
- *
- * @param state Database and vault.
- * @param uses Uses of budgets in the same state.
- */
+/** Opens a state's questions. */
 export function createQuestions({ db, vault }: State, uses: Uses = createUses({ db, vault })): Questions {
   const insertKey = db.prepare("INSERT INTO one_time_key VALUES (?, ?, ?, ?, ?, ?)");
   const selectKey = db.prepare(
@@ -247,7 +241,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
           retryAt: row.retry_at as number,
         };
   const dropKey = (publicKey: Hex): void => {
-    // First the content, in place: a freed page may live on where no statement reaches it.
+    // Overwrite the content in place first, since a freed page may keep its data.
     overwriteKey.run(publicKey);
     deleteKey.run(publicKey);
   };

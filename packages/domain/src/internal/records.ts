@@ -16,23 +16,25 @@ import type { Dataset } from "./context.ts";
 import type { State } from "./state.ts";
 import type { StoredSubject, SubjectKeys } from "./subjects.ts";
 
-/** A record as it is stored: its definition is that of the dataset with this number. */
+/** A record as stored. Its definition comes from its dataset. */
 export type RecordBody = RecordMeta & {
-  /** Number of the attribute or schema. */
+  /** The index of the attribute or schema. */
   readonly topic: bigint;
   readonly values: readonly bigint[];
 };
 
-/** A record of the state. */
+/** A stored record. */
 export type StoredRecord = {
   readonly id: number;
   readonly datasetId: number;
   readonly subjectId: number;
   readonly body: RecordBody;
-  /** Leaf that the tree shall have; 0 for a record that a correction took out, undefined until the subject enrols. */
+  /**
+   * The leaf that the tree should have: 0 if a correction removed the record, and undefined until the subject enrolls.
+   */
   readonly leaf: bigint | undefined;
   readonly slot: number | undefined;
-  /** Leaf in the tree that was made last. */
+  /** The leaf in the latest tree. */
   readonly placed: bigint | undefined;
 };
 
@@ -41,29 +43,27 @@ export type LeafChange = { readonly slot: number; readonly before: bigint; reado
 
 /** Records of a provider. */
 export type Records = {
-  /** Records of a subject in a dataset, by their number. */
+  /** A subject's records in a dataset, ordered by ID. */
   of(subjectId: number, datasetId: number): readonly StoredRecord[];
-  /** Adds a record, whose leaf follows from the subject's keys, and returns its number. */
+  /** Adds a record and returns its ID. Its leaf is derived from the subject's keys. */
   add(dataset: Dataset, subject: StoredSubject, body: RecordBody, leaf?: bigint): number;
-  /** Ends a record before another begins, or takes it out when nothing of it is left. */
+  /** Ends a record before another begins, or removes it if no validity remains. */
   end(dataset: Dataset, subject: StoredSubject, record: StoredRecord, validUntil: number): void;
-  /** Computes the leaves of all records of a subject anew, because its keys changed. */
+  /** Recomputes a subject's leaves after their keys changed. */
   rekey(datasets: readonly Dataset[], subject: StoredSubject): void;
-  /** Number of records whose leaf is not that of the tree. */
+  /** The number of records whose leaf differs from the tree. */
   pending(datasetId: number): number;
-  /** Gives new records a place and moves all changes into the tree; call in a transaction. */
+  /** Assigns slots to new records and applies all changes to the tree. Call it in a transaction. */
   place(datasetId: number): readonly LeafChange[];
-  /** Leaves of all places, in order. */
+  /** The leaves of all slots, in order. */
   leaves(datasetId: number): Iterable<{ readonly slot: number; readonly leaf: bigint }>;
   count(datasetId: number): number;
 };
 
 /**
- * Whole record of what is stored.
+ * Expands a stored record with its dataset's definition.
  *
- * @param definition Of the dataset.
- * @param body Stored part.
- * @throws FatalError `STATE_CORRUPT` when the dataset has no such attribute or scorecard.
+ * @throws FatalError `STATE_CORRUPT` if the dataset has no such attribute or scorecard.
  */
 export function toRecordData(definition: DatasetDefinition, body: RecordBody): RecordData {
   const { topic, values, validFrom, validUntil, budget } = body;
@@ -76,23 +76,13 @@ export function toRecordData(definition: DatasetDefinition, body: RecordBody): R
   throw new FatalError("STATE_CORRUPT", "A record doesn't match anything its dataset defines. Restore a backup.");
 }
 
-/**
- * The part of a record that is stored.
- *
- * @param record Whole record.
- */
+/** Extracts the stored part of a record. */
 export function toStoredBody(record: RecordData): RecordBody {
   const { validFrom, validUntil, budget } = record;
   return { topic: topicOf(record), values: valuesOf(record), validFrom, validUntil, budget };
 }
 
-/**
- * Leaf of a record of a subject with keys.
- *
- * @param definition Of the dataset.
- * @param body Record.
- * @param keys Of its subject; without them there is no leaf.
- */
+/** Computes a record's leaf. There is none until the subject has keys. */
 export function computeLeaf(
   definition: DatasetDefinition,
   body: RecordBody,
@@ -101,18 +91,14 @@ export function computeLeaf(
   return keys === undefined ? undefined : leafOf(toRecordData(definition, body), keys);
 }
 
-/** Leaf of an empty place. */
+/** The leaf of an empty slot. */
 const EMPTY = 0n;
 
 const CAPACITY = TREE_ARITY ** TREE_DEPTH;
-/** Places of a small dataset: in so many, records seldom stand beside each other. */
+/** Even a small dataset gets this many slots, so that records are rarely adjacent. */
 const MIN_SLOTS = 4_096;
 
-/**
- * Records in a state.
- *
- * @param state Database and vault.
- */
+/** Opens a state's records. */
 export function createRecords({ db, vault }: State): Records {
   const select = db.prepare("SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? ORDER BY id");
   const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM record");
@@ -147,9 +133,8 @@ export function createRecords({ db, vault }: State): Records {
     placed: number(row.placed),
   });
   /**
-   * Places for new records, drawn at random from all that are free. A subject sees the leaves beside its own change:
-   * were they given in the order of the import, it would know whose they are. A fifth of all places is kept free, so
-   * that a single record has a choice too.
+   * Draws random free slots for new records. Subjects can see neighboring leaves change, so import order would reveal
+   * whose they are. A fifth of all slots stays free, so that even a single new record gets a random one.
    */
   const drawSlots = (datasetId: number, count: number): number[] => {
     const size = selectSize.get(datasetId)?.size as number;
@@ -205,7 +190,7 @@ export function createRecords({ db, vault }: State): Records {
           before: number(row.placed) ?? EMPTY,
           after: number(row.leaf) ?? EMPTY,
         }))
-        // Taken out before it ever came in.
+        // Removed before it was ever in a tree.
         .filter(({ slot, after }) => slot !== null || after !== EMPTY);
       const added = pending.filter(({ slot }) => slot === null).length;
       const places = added === 0 ? [] : drawSlots(datasetId, added);

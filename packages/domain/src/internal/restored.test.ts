@@ -9,7 +9,7 @@ const from = day(startS - 86_400 * 30);
 const until = day(startS + 86_400 * 30);
 
 describe("a restored backup", () => {
-  it("goes on: its data is published again, and answers that were given since are not promised twice", async () => {
+  it("republishes its data, and doesn't promise answers that were given since the backup", async () => {
     using world = await World.start();
     const file = join(world.dataDir, "domain.db");
     world.close();
@@ -40,7 +40,7 @@ describe("a restored backup", () => {
     await world.work();
     assert.equal(openCipher(world.market.statusOf(quote)?.cipher as bigint, k, query), true);
     assert.equal((await world.records()).records[0]?.used, 2);
-    // Whoever else publishes for the dataset is not fought with.
+    // It doesn't fight another publisher of the dataset.
     world.domain.publishDue();
     assert.equal(world.outbox.intents().filter(({ status }) => status === "queued").length, 0);
   });

@@ -38,19 +38,17 @@ import { getRequiredGasBalance } from "./pledges.ts";
 import { assertProfile } from "./profile.ts";
 import { createWorkerProver } from "./workers.ts";
 
-/** What may stand in for what {@link runDomain} makes itself. */
+/** Overrides for the defaults of {@link runDomain}. */
 export type RunDomainPorts = {
-  /** The agent's key, or the provider's own; instead of `config.keystore`. */
+  /** The agent's key, or the provider's own. Replaces `config.keystore`. */
   readonly account?: KeyAccount | undefined;
-  /** By default proofs are made in a process of their own. */
+  /** By default, proofs are generated in a separate process. */
   readonly prover?: ProverPort | undefined;
   readonly logger?: Logger | undefined;
   readonly clock?: Clock | undefined;
-  /** Called when another agent leads, and this one is ready to take over. */
+  /** Called when another agent is the leader and this one is on standby. */
   readonly onStandby?: (() => void) | undefined;
-  /**
-   * Called when the agent follows the chain's head and answers requests: once, and again whenever it takes the lead.
-   */
+  /** Called when the agent has caught up and is serving requests, and again whenever it becomes the leader. */
   readonly onReady?:
     | ((info: { readonly url: string; readonly healthUrl?: string; readonly domain: Domain }) => void)
     | undefined;
@@ -58,24 +56,19 @@ export type RunDomainPorts = {
   readonly onStep?: ((step: DomainStep) => void) | undefined;
 };
 
-/** Clients of the endpoints, each at the pace that it takes. */
+/** Creates a rate-limited client for each RPC endpoint. */
 export function createClients({ rpcUrls, rpcLimits: limits }: DomainConfig): readonly PublicClient[] {
   return rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
 }
 
-/**
- * Longest time without a successful look at the chain before the agent says that it is not ready, milliseconds. Without
- * work it may look every 2 minutes.
- */
+/** The agent isn't ready after this long without a successful poll. When idle, it may poll every 2 minutes. */
 const STALE_MS = 300_000;
 
 /**
- * Runs a domain provider's agent until aborted. Where its data is in PostgreSQL, it stands by while another agent
- * leads.
+ * Runs a data provider's agent until aborted. Unfinished work resumes at the next start. If its data is in PostgreSQL,
+ * it stays on standby while another agent is the leader.
  *
- * @param input Configuration, checked by `domainConfigSchema`.
- * @param signal Ends it; whatever was under way goes on at the next start.
- * @param ports Stand-ins.
+ * @param input The configuration, validated with `domainConfigSchema`.
  * @throws FatalError `DOMAIN_CONFIG`, `DOMAIN_MISMATCH`, `DATASET_UNKNOWN`, `ALREADY_RUNNING`, `STATE_KEY_WRONG`,
  *   `ARTIFACTS_MISSING`, `PORT_IN_USE`; what the follower throws, such as `CHAIN_RESET`.
  */
@@ -85,7 +78,7 @@ export async function runDomain(input: unknown, signal: AbortSignal, ports: RunD
   const { logger = silentLogger, onStandby } = ports;
   const account = ports.account ?? (await loadAccount(settings));
   const prover = ports.prover ?? (await createProver({ ...settings.prover, logger }));
-  // A process that ends does not count as a reason for Node to wait.
+  // An exiting child process doesn't keep Node's event loop alive.
   const awake = setInterval(() => {}, 60_000);
   await whileLeading(settings.dataDir, { signal, logger, onStandby }, (folder, term) =>
     lead(settings, { ...ports, account, prover, folder }, term),
@@ -157,10 +150,10 @@ async function lead(
     if (admin !== undefined) closers.push(() => admin.close());
     const running = domain.run(inner);
     running.catch(() => {});
-    // Nobody is served by what the chain said yesterday.
+    // Don't serve requests from stale chain state.
     await Promise.race([caughtUp, running]);
     if (inner.aborted) return await running;
-    // A node that does not answer now will later: the agent asks it again and again.
+    // An endpoint may be down now, and the agent keeps retrying it.
     await domain.refresh().catch((error: unknown) => logger.warn("refresh_failed", { error }));
     const server = await listen(
       createDomainApp({
@@ -195,7 +188,7 @@ async function lead(
   }
 }
 
-/** Closes everything, the last one first, whatever fails on the way. */
+/** Closes everything in reverse order, even if some steps fail. */
 async function closeAll(closers: readonly (() => unknown)[]): Promise<void> {
   const failures: unknown[] = [];
   for (const close of closers.toReversed()) {
@@ -208,15 +201,7 @@ async function closeAll(closers: readonly (() => unknown)[]): Promise<void> {
   if (failures.length > 0) throw failures[0];
 }
 
-/**
- * Outbox of the agent's key.
- *
- * @param config Configuration.
- * @param db Database of the state.
- * @param clients One per endpoint.
- * @param account The agent's key.
- * @param ports Clock and logger.
- */
+/** Creates the outbox for the agent's key. */
 export function createDomainOutbox(
   config: DomainConfig,
   db: Parameters<typeof createOutbox>[0]["db"],
@@ -241,10 +226,9 @@ export function createDomainOutbox(
 }
 
 /**
- * Account of a configuration.
+ * Loads the account from the configured keystore.
  *
- * @param config Configuration with a keystore.
- * @throws FatalError `DOMAIN_CONFIG` without one, and what `loadKeystore` throws.
+ * @throws FatalError `DOMAIN_CONFIG` if there is none, or an error from `loadKeystore`.
  */
 export async function loadAccount({ keystore }: DomainConfig): Promise<KeyAccount> {
   if (keystore !== undefined) return loadKeystore(keystore.file, keystore.passphrase);
@@ -263,7 +247,7 @@ function readyChecks(
   return {
     chain: () => {
       const { caughtUp, lastPollAt } = domain.status();
-      // Either way: the clock may have been set back since.
+      // Check both directions, since the clock may have been set back.
       return { ok: caughtUp && lastPollAt !== undefined && Math.abs(clock.now() - lastPollAt) < STALE_MS };
     },
     windows: () => {
@@ -309,7 +293,7 @@ function readyChecks(
     },
     bond: async () => {
       const { asked, proven } = domain.status().questions;
-      // One offer is enough, and what is locked in questions comes back.
+      // One usable offer is enough, and locked bonds will be returned.
       let ok = offers.length === 0 || asked + proven > 0;
       for (const token of new Set(offers.map((offer) => offer.token))) {
         const [free, reserve] = await Promise.all([

@@ -1,4 +1,4 @@
-/** Scripts that bring the schema up to date, in order; never changed, only added to. */
+/** Schema migrations, in order. Append only. */
 export const migrations: readonly string[] = [
   `
 CREATE TABLE meta (name TEXT PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;

@@ -36,24 +36,20 @@ export type SubjectServicePorts = {
   readonly publications: Publications;
   readonly questions: Questions;
   readonly uses: Uses;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly now: () => number;
   readonly logger: Logger;
 };
 
-/** Speaks with subjects. */
+/** Handles messages from subjects. */
 export type SubjectService = {
-  /** @throws `UNKNOWN_DATASET`; `CANNOT_ANSWER` for everybody who does not prove to be a subject */
+  /** @throws `UNKNOWN_DATASET`, or `CANNOT_ANSWER` for anyone who can't prove that they're a subject. */
   handle(action: SubjectAction, message: SubjectMessage): Promise<SealedReply>;
 };
 
 const NK_BITS = 250n;
 
-/**
- * Makes the desk at which subjects enrol and see what is stored about them.
- *
- * @param ports State.
- */
+/** Creates the service through which subjects enroll and view their data. */
 export function createSubjectService(ports: SubjectServicePorts): SubjectService {
   const { identity, state, datasets, subjects, records, publications, questions, uses, logger } = ports;
 
@@ -63,7 +59,7 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
       throw refusal("KEYS_INVALID", "The person's keys aren't valid.");
     const known = subjects.byKey(subjectKey);
     const found = code === undefined ? undefined : subjects.byCode(code, now);
-    // The reply was lost on its way. The code is looked at first: it may be for other records of the same person.
+    // A retry after a lost reply. The code is checked first, since it may be for the same person's other records.
     const isAgain = known?.keys?.nk === nk && (found === undefined || (found.isUsed && found.subject.id === known.id));
     if (known !== undefined && isAgain) return enrolled(known);
     if (code === undefined || found === undefined || (found.isUsed && known === undefined))
@@ -83,8 +79,8 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
     if (claim === "bound" || found.isUsed)
       return refused("KEY_TAKEN", "This key is already linked to other records of yours. Enroll with a different key.");
     if (claim === "foreign") {
-      // Only its subject and this provider know a nullifier key. Whoever tries another's learns nothing: neither this
-      // code nor the next words tell whether there is such a subject.
+      // Only the subject and this provider know a nullifier key. Someone who tries another's must not learn, from this
+      // or later responses, whether that subject exists.
       subjects.dropCode(code);
       logger.error("nullifier_key_foreign", { subject: subject.id });
       return refusal(
@@ -137,7 +133,7 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
     };
   };
 
-  /** What is returned is kept, a refusal as well; what is thrown changes nothing. */
+  /** Changes are committed if this returns, even with a refusal, and rolled back if it throws. */
   const answer = (request: SubjectRequest, dataset: Dataset, now: number): SubjectReply | FatalError => {
     if (request.action === "enrol") return enrol(request, now);
     const subject = subjects.byKey(request.subjectKey);
@@ -159,7 +155,7 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
       throw refusal("MESSAGE_STALE", "The message is for something else, or its time is wrong. Check your clock.");
     if (!verifySignature(request.subjectKey, subjectRequestHash(draft, encryptionKey, context), signature))
       throw refusal("SIGNATURE_INVALID", "The message isn't signed with the person's key.");
-    // Whoever waited for the key to open meanwhile finds it used: one key, one message.
+    // Each key is valid for one message, so a concurrent request finds it used.
     if (questions.findKey(encryptionKey, dataset.id, zeroAddress, now) === undefined)
       throw refusal("KEY_USED", "The one-time key was used before.");
     const reply = inTransaction(state.db, () => {
@@ -195,7 +191,7 @@ function refused(code: string, message: string): SubjectReply {
   return { kind: "refused", code, message };
 }
 
-/** Why the papers of somebody with a good code are not the subject's. What can't be anybody's papers is no guess. */
+/** Explains why a valid code's identity document doesn't match. A malformed document doesn't count as a guess. */
 function describeMismatch(
   { person, papers: known }: StoredSubject,
   papers: Papers | undefined,

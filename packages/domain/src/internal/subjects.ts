@@ -17,40 +17,37 @@ import type { Vault } from "./vault.ts";
 /** A person whose records the provider has. */
 export type StoredSubject = {
   readonly id: number;
-  /** By which the provider knows the subject: a number of a customer or employee. */
+  /** The provider's identifier for the subject, such as a customer or employee number. */
   readonly reference: string;
-  /** 0 where no papers were checked. */
+  /** 0 if no identity document was checked. */
   readonly person: bigint;
-  /** As the provider wrote them; `person` is their number. The first release kept the number alone. */
+  /** The identity document as entered. `person` is derived from it. The first release only stored that number. */
   readonly papers?: Papers | undefined;
   /** Present since the subject enrolled. */
   readonly keys?: SubjectKeys | undefined;
-  /**
-   * Whoever had enrolled before somebody else's papers took the place of theirs: if that was a mistake, their key goes
-   * on.
-   */
+  /** The enrollment from before the identity document was replaced. If that was a mistake, its key is restored. */
   readonly former?: Former | undefined;
 };
 
 type Former = { readonly person: bigint; readonly papers?: Papers | undefined; readonly keys: SubjectKeys };
 
-/** What a subject brings when it enrols. */
+/** The keys that a subject supplies at enrollment. */
 export type SubjectKeys = {
   readonly publicKey: PublicKey;
   readonly nk: bigint;
   readonly subjectId: bigint;
 };
 
-/** A code with which somebody shows that it is the subject. */
+/** A one-time code with which a subject enrolls. */
 export type EnrollmentCode = {
   readonly code: string;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly expiry: number;
 };
 
 /**
- * Whose the keys of an enrolment are. `free`: nobody else ever brought them; `bound`: whoever enrols has shown to hold
- * them, and they belong to other records; `foreign`: the nullifier key is another subject's.
+ * Who owns an enrollment's keys. `free`: nobody else has used them. `bound`: the enrolling person holds them, and they
+ * belong to other records. `foreign`: the nullifier key is another subject's.
  */
 export type KeyClaim = "free" | "bound" | "foreign";
 
@@ -58,31 +55,27 @@ export type KeyClaim = "free" | "bound" | "foreign";
 export type Upserted = {
   readonly subject: StoredSubject;
   readonly isNew: boolean;
-  /** Other papers took the place of earlier ones: the subject's records need new leaves. */
+  /** The identity document was replaced, so the subject's records need new leaves. */
   readonly hasNewPapers: boolean;
-  /**
-   * More than one part of the papers is another one, so that keys and codes of the subject are void: it needs a new
-   * code.
-   */
+  /** More than one part of the document changed, so the subject's keys and codes are void and they need a new code. */
   readonly isCutOff: boolean;
-  /** Parts of the papers that are others now; all of them where the state has none to compare with. */
+  /** The parts of the document that changed. All of them if there was none to compare with. */
   readonly changes: readonly PapersPart[];
 };
 
 /** Subjects of a provider. */
 export type Subjects = {
   byReference(reference: string): StoredSubject | undefined;
-  /** Somebody else whose reference differs from this one in letter case, hyphens, spaces or leading zeros alone. */
+  /** Finds another subject whose reference differs only in case, hyphens, spaces or leading zeros. */
   near(reference: string): StoredSubject | undefined;
   byKey(publicKey: PublicKey): StoredSubject | undefined;
   byId(id: number): StoredSubject;
   /**
-   * Adds a subject, or finds it. Papers of the same person that are written in another way change nothing, unless they
-   * are respelled. Where one part is another one, as in a renewed passport or after a marriage, the other two tell that
-   * it is the same person.
+   * Adds or finds a subject. Another spelling of the same identity document changes nothing, unless it's respelled
+   * explicitly. If one part differs, as after a passport renewal or a marriage, the other two identify the person.
    *
-   * @throws FatalError `PAPERS_DIFFER` for other papers than before, unless they are corrected, and for those of
-   *   somebody else where the correction is for the same person only; `PAPERS_INVALID`.
+   * @throws FatalError `PAPERS_INVALID`, or `PAPERS_DIFFER` for a changed document that isn't a correction, or for
+   *   another person's where the correction only allows the same person.
    */
   upsert(
     reference: string,
@@ -92,49 +85,41 @@ export type Subjects = {
       readonly respell?: boolean | undefined;
     },
   ): Upserted;
-  /** Gives a subject another reference, which has to be free. */
+  /** Changes a subject's reference to an unused one. */
   rename(subject: StoredSubject, reference: string): void;
-  /** Makes a code, good once; earlier codes of the subject are void. */
+  /** Issues a one-time code, and invalidates the subject's earlier codes. */
   createCode(subjectId: number, now: number, lifeS: number): EnrollmentCode;
-  /** Subject of a code that has not expired, and whether it enrolled with it. */
+  /** Finds an unexpired code's subject, and whether they enrolled with it. */
   byCode(code: string, now: number): { readonly subject: StoredSubject; readonly isUsed: boolean } | undefined;
   /**
-   * Counts a failure with a code; it is void after some.
+   * Counts a failed attempt with a code, which is invalidated after a few.
    *
-   * @returns Tries that are left.
+   * @returns The remaining attempts.
    */
   failCode(code: string): number;
-  /** Makes a code void. */
+  /** Invalidates a code. */
   dropCode(code: string): void;
-  /** Whose the keys are that somebody with a good code of a subject brings. */
+  /** Determines who owns the keys presented with a subject's valid code. */
   checkKeyClaim(subjectId: number, publicKey: PublicKey, nk: bigint): KeyClaim;
-  /**
-   * Gives a subject its keys, which have to be free, and uses up its codes.
-   *
-   * @returns The subject with its keys.
-   */
+  /** Assigns unused keys to a subject, consumes their codes, and returns the updated subject. */
   enroll(subjectId: number, publicKey: PublicKey, nk: bigint, papers?: Papers): StoredSubject;
-  /** Those who had enrolled and whose papers are those of somebody else since: each needs a code. */
+  /** Enrolled subjects whose identity document is now a different person's. Each needs a new code. */
   cutOff(): readonly StoredSubject[];
-  /** Groups of subjects who have one nullifier key, from a state of an earlier version. */
+  /** Groups of subjects who share a nullifier key, which earlier versions allowed. */
   sharing(): readonly (readonly StoredSubject[])[];
   counts(): { readonly subjects: number; readonly enrolled: number };
 };
 
 type Body = Omit<StoredSubject, "id">;
 
-/** Letters and digits that nobody confuses (Crockford's base 32). */
+/** Crockford's Base32, which avoids lookalike characters. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-/** 80 bits: nobody guesses one in its life. */
+/** 80 bits, which can't be guessed before the code expires. */
 const CODE_LENGTH = 16;
-/** Failures after which a code is void. */
+/** Failed attempts before a code is invalidated. */
 const MAX_FAILURES = 5;
 
-/**
- * Subjects in a state.
- *
- * @param state Database and vault.
- */
+/** Opens a state's subjects. */
 export function createSubjects({ db, vault }: State): Subjects {
   const byReference = db.prepare("SELECT id, body FROM subject WHERE reference_tag = ?");
   const byKey = db.prepare("SELECT id, body FROM subject WHERE key_tag = ?");
@@ -156,7 +141,7 @@ export function createSubjects({ db, vault }: State): Subjects {
   const othersWith = db.prepare("SELECT subject_id FROM held_key WHERE tag = ? AND subject_id <> ?");
   const holds = db.prepare("SELECT 1 FROM held_key WHERE tag = ? AND subject_id = ?");
   const hold = db.prepare("INSERT INTO held_key VALUES (?, ?) ON CONFLICT DO NOTHING");
-  // Whoever takes a new key leaves one that it shared to the others.
+  // A subject who takes a new key leaves a shared one to the others.
   const leaveShared = db.prepare(
     "DELETE FROM held_key WHERE subject_id = ?1 AND tag IN (SELECT tag FROM held_key WHERE subject_id <> ?1)",
   );
@@ -188,7 +173,7 @@ export function createSubjects({ db, vault }: State): Subjects {
     setKey.run(vault.seal(context(id), body), tag, id);
   };
 
-  /** Keys that go on because the papers are those of whoever had enrolled with them again. */
+  /** Restores the former keys if the identity document is back to the one that enrolled with them. */
   const restoreFormerKeys = ({ id, keys, former }: StoredSubject, papers: Papers): SubjectKeys | undefined => {
     if (keys !== undefined || former === undefined) return undefined;
     const isBack =
@@ -219,14 +204,14 @@ export function createSubjects({ db, vault }: State): Subjects {
       }
       const found = { subject: existing, isNew: false, hasNewPapers: false, isCutOff: false, changes: [] };
       if (papers === undefined) return found;
-      // The first release kept the number alone: other spellings of it are tried.
+      // The first release only stored the derived number, so try other spellings.
       const person = existing.papers === undefined ? personLike(papers, existing.person) : typed;
       if (person === existing.person) {
         if (existing.papers === undefined && typed === person) write({ ...existing, papers });
         return found;
       }
       const differing = existing.papers && differingParts(existing.papers, papers);
-      // Whoever enrolled would have to accept the same papers again.
+      // Otherwise, an enrolled subject would have to accept the same document again.
       const isRespelled = respell || (correct && existing.keys === undefined);
       if (differing?.length === 0 && !isRespelled) return found;
       const hasNewPapers = existing.person !== NOBODY || existing.keys !== undefined;
@@ -308,23 +293,12 @@ export function createSubjects({ db, vault }: State): Subjects {
   };
 }
 
-/**
- * Compares papers, Chinese names too.
- *
- * @param one As somebody wrote them.
- * @param other As somebody else did.
- * @returns The parts that differ; none for the same person.
- */
+/** Lists the parts in which two identity documents differ. Handles Chinese names too. */
 export function differingParts(one: Papers, other: Papers): readonly PapersPart[] {
   return comparePapers(one, other, { romanize: romanizeChinese });
 }
 
-/**
- * Name under which a reference is found again that was typed with other letter case, hyphens, spaces or leading zeros.
- *
- * @param vault Of the state.
- * @param reference As somebody typed it.
- */
+/** A lookup tag for a reference that ignores case, hyphens, spaces and leading zeros. */
 export function getFuzzyTag(vault: Pick<Vault, "tag">, reference: string): Uint8Array {
   const plain = reference
     .normalize("NFKC")
@@ -341,9 +315,9 @@ const partLabels: Readonly<Record<PapersPart, string>> = {
 };
 
 /**
- * Begin of a sentence that says what is wrong with papers, and never what they say.
+ * Starts a sentence about a mismatched identity document, without revealing its content.
  *
- * @param parts That differ; undefined where the state has no papers to compare with.
+ * @param parts Undefined if there is no stored document to compare with.
  */
 export function describeDifference(parts: readonly PapersPart[] | undefined): string {
   const named = (parts ?? []).map((part) => partLabels[part]);
@@ -351,11 +325,7 @@ export function describeDifference(parts: readonly PapersPart[] | undefined): st
   return `The ${named.join(" and the ")} ${named.length === 1 ? "is" : "are"}`;
 }
 
-/**
- * Names under which a subject's keys are found again.
- *
- * @param vault Of the state.
- */
+/** The lookup tags for a subject's keys. */
 export function keyTags(vault: Pick<Vault, "tag">): {
   readonly keyTag: (publicKey: PublicKey) => Uint8Array;
   readonly nkTag: (nk: bigint) => Uint8Array;

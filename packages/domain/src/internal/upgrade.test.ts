@@ -5,7 +5,7 @@ import { assertCode } from "@quorate/testkit";
 import { World } from "../testing/world.ts";
 import { createSubjects } from "./subjects.ts";
 
-/** What later migrations changed, taken back: the state is as the first release left it. */
+/** Reverts later migrations, to get a state from the first release. */
 const downgrade = `
   DROP INDEX one_time_key_holders; CREATE INDEX one_time_key_by_expiry ON one_time_key (expiry);
   DROP INDEX audit_by_query;
@@ -18,14 +18,14 @@ const downgrade = `
   PRAGMA user_version = 1;
 `;
 
-describe("a state of the first release", () => {
-  it("opens whole: quotes are answered, bonds counted, keys known", async () => {
+describe("a state from the first release", () => {
+  it("opens with its quotes, bonds and keys intact", async () => {
     using world = await World.start();
     const { quote, k, query } = await world.quote();
     const before = world.state.db.prepare("SELECT * FROM use").all();
     const keys = world.state.db.prepare("SELECT * FROM held_key").all();
     world.state.db.exec(downgrade);
-    // With money for one bond: that of the quote is still promised.
+    // There are funds for one bond, and the quote still reserves it.
     world.market.free = 9_999n;
     await world.restart();
     assert.deepEqual(world.state.db.prepare("SELECT * FROM use").all(), before);

@@ -6,12 +6,7 @@ import type { QuestionBody } from "./questions.ts";
 import type { State } from "./state.ts";
 import { getFuzzyTag, keyTags, type StoredSubject } from "./subjects.ts";
 
-/**
- * Fills in what a migration of the schema cannot, because it follows from what is encrypted. Does nothing to a state
- * that has it.
- *
- * @param state Just opened.
- */
+/** Fills in what SQL migrations can't, because it's derived from encrypted data. Idempotent. */
 export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
   const subjects = db.prepare(
     `SELECT id, body FROM subject WHERE key_tag IS NOT NULL AND id > ?
@@ -23,7 +18,7 @@ export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
   );
   const setQuote = db.prepare("UPDATE question SET expiry = ?, token = ?, bond = ? WHERE id = ?");
   const selectIndex = db.prepare("SELECT i FROM use WHERE question_id = ?");
-  // Two questions of a state from before may have reserved one nullifier: the first has it, the other looks for another
+  // In an old state, two questions may have reserved the same nullifier. The first keeps it, and the other gets a new
   // one.
   const setNullifier = db.prepare("UPDATE OR IGNORE use SET nullifier = ? WHERE question_id = ?");
   const { keyTag, nkTag } = keyTags(vault);

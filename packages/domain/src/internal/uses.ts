@@ -1,7 +1,7 @@
 import { nullifierOf } from "@quorate/proofs";
 import type { State } from "./state.ts";
 
-/** Answers that a record may give. */
+/** The number of answers that a record allows. */
 export type Budget = {
   /** Subject, topic and period, whatever the record says otherwise; from {@link Uses.getLane}. */
   readonly lane: Uint8Array;
@@ -10,48 +10,44 @@ export type Budget = {
   /** Nullifier key of the subject. */
   readonly nk: bigint;
   readonly topic: bigint;
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly validFrom: number;
 };
 
 /** One answer of a budget. */
 export type Use = {
-  /** From 0, below the budget. */
+  /** The zero-based index, less than the budget. */
   readonly i: number;
-  /** The chain takes it once. */
+  /** The chain accepts it only once. */
   readonly nullifier: bigint;
 };
 
-/** Uses of budgets. An index has one question at most, and so has a nullifier, whoever's records give it. */
+/** Tracks budget usage. Each index and each nullifier belongs to at most one question, across all subjects. */
 export type Uses = {
-  /** Name of a budget. */
+  /** Returns a budget's identifier. */
   getLane(subjectId: number, topic: bigint, validFrom: number): Uint8Array;
   /** Number of indexes of a lane that are used or reserved. */
   count(lane: Uint8Array): number;
-  /** Uses that this agent has neither given nor promised, smallest first. */
+  /** Uses that are neither spent nor reserved, lowest first. */
   free(budget: Budget): Generator<Use>;
   /** Reserves a use for a question. */
   reserve(questionId: number, lane: Uint8Array, use: Use): void;
   /** Index that is reserved for a question. */
   of(questionId: number): number | undefined;
   /**
-   * Reserves the next free use in turn instead of that of a question, because a node refused its nullifier. The node
-   * may be wrong, so the old one goes back.
+   * Moves a question to the next free use, because an endpoint rejected its nullifier. The endpoint may be wrong, so
+   * the old use is released.
    */
   rotate(questionId: number, budget: Budget): void;
-  /** The chain has the nullifier of an index: it stays taken, by nobody's question. */
+  /** Marks an index as spent on chain, without a question. */
   spend(lane: Uint8Array, i: number): void;
-  /** The same for the index of a question, which needs another one. */
+  /** Marks a question's index as spent, so that the question needs another. */
   spendReserved(questionId: number): void;
-  /** Gives back the index of a question whose nullifier nobody saw. */
+  /** Releases the index of a question whose nullifier was never exposed. */
   release(questionId: number): void;
 };
 
-/**
- * Uses of budgets in a state.
- *
- * @param state Database and vault.
- */
+/** Opens a state's budget usage. */
 export function createUses({ db, vault }: Pick<State, "db" | "vault">): Uses {
   const indexes = db.prepare("SELECT i FROM use WHERE lane = ?");
   const count = db.prepare("SELECT count(*) AS n FROM use WHERE lane = ?");

@@ -15,7 +15,7 @@ function database(): DatabaseSync {
 }
 
 describe("a vault", () => {
-  it("opens what it sealed, after a restart too, and never seals alike twice", () => {
+  it("decrypts what it encrypted, even after a restart, and never repeats a ciphertext", () => {
     const db = database();
     const value = { income: 5_200_000n, names: ["Ada"], bytes: new Uint8Array([1, 2]) };
     const sealed = openVault(db, account).seal("record/1", value);
@@ -24,7 +24,7 @@ describe("a vault", () => {
     assert.notDeepEqual(again.seal("record/1", value), sealed);
   });
 
-  it("refuses what was altered, cut or moved to another place", async () => {
+  it("rejects altered, truncated or relocated ciphertext", async () => {
     const vault = openVault(database(), account);
     const sealed = vault.seal("record/1", "secret");
     await assertCode(() => vault.open("record/2", sealed), "STATE_CORRUPT");
@@ -37,7 +37,7 @@ describe("a vault", () => {
       await assertCode(() => vault.open("record/1", sealed.subarray(0, length)), "STATE_CORRUPT");
   });
 
-  it("names things by hashes that only its key makes", () => {
+  it("derives tags that depend on its key", () => {
     const vault = openVault(database(), account);
     assert.deepEqual(vault.tag("code", "A"), vault.tag("code", "A"));
     assert.notDeepEqual(vault.tag("code", "A"), vault.tag("reference", "A"));

@@ -15,32 +15,26 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const KEY_BYTES = 32;
 
-/** Encrypts what lies on the disk: AES-256-GCM, a fresh nonce each time, bound to what and where it is. */
+/** Encrypts data at rest with AES-256-GCM, a fresh nonce each time, and its context as associated data. */
 export type Vault = {
   /**
-   * Encrypts plain data.
+   * Encrypts serializable data.
    *
-   * @param context What it is and whose, such as `record/12`: it opens nowhere else.
-   * @param value Plain data, as the journal takes it.
-   * @param key Key of its own, 32 bytes; that of the state when absent.
+   * @param context Such as `record/12`. Decryption requires the same context.
+   * @param key A 32-byte key. The state's key by default.
    */
   seal(context: string, value: unknown, key?: Uint8Array): Uint8Array;
   /**
-   * Opens what {@link Vault.seal} made.
+   * Decrypts the output of {@link Vault.seal}.
    *
-   * @throws FatalError `STATE_CORRUPT` when it is damaged, or of another context or key.
+   * @throws FatalError `STATE_CORRUPT` if it's damaged, or the context or key is wrong.
    */
   open<T>(context: string, sealed: Uint8Array, key?: Uint8Array): T;
-  /**
-   * Name under which something is found again without showing it: a keyed hash.
-   *
-   * @param kind What it names.
-   * @param text The secret name.
-   */
+  /** A keyed hash, for looking up a secret value without storing it. */
   tag(kind: string, text: string): Uint8Array;
 };
 
-/** Random bytes for many nonces: to ask the system for each one takes longer than to encrypt a record. */
+/** Random bytes are fetched in bulk, since one call per nonce takes longer than encrypting a record. */
 const nonces: { bytes: Buffer; used: number } = { bytes: Buffer.alloc(0), used: 0 };
 
 function nextNonce(): Buffer {
@@ -67,12 +61,11 @@ function openBytes(key: KeyObject | Uint8Array, context: string, sealed: Uint8Ar
 }
 
 /**
- * Opens the vault of a database, or makes it. The key of the data is random and lies in the database, wrapped under a
- * key that follows from the account: who has the database alone reads nothing.
+ * Opens or creates a database's vault. The random data key is stored in the database, wrapped with a key derived from
+ * the account, so the database alone reveals nothing.
  *
- * @param db Database with a table `meta (name, value)`.
- * @param account The agent's key.
- * @throws FatalError `STATE_KEY_WRONG` when the database belongs to another account.
+ * @param db Must have a table `meta (name, value)`.
+ * @throws FatalError `STATE_KEY_WRONG` if the database belongs to another account.
  */
 export function openVault(db: DatabaseSync, account: Pick<KeyAccount, "deriveSecret" | "address">): Vault {
   const wrapping = account.deriveSecret("domain-data");
@@ -80,7 +73,7 @@ export function openVault(db: DatabaseSync, account: Pick<KeyAccount, "deriveSec
   const root = stored === undefined ? randomBytes(KEY_BYTES) : unwrap(wrapping, stored, account.address);
   if (stored === undefined)
     db.prepare("INSERT INTO meta (name, value) VALUES ('data-key', ?)").run(sealBytes(wrapping, "data-key", root));
-  // Node makes a key of bytes anew at each use, which takes longer than to encrypt a record.
+  // Node would otherwise import the raw key on each use, which takes longer than encrypting a record.
   const derive = (info: string): KeyObject => {
     const bytes = hkdfSync("sha256", root, new Uint8Array(0), `quorate/domain/${info}/v1`, KEY_BYTES);
     return createSecretKey(new Uint8Array(bytes));

@@ -4,7 +4,7 @@ import { silentLogger } from "@quorate/core";
 import type { ProverPort } from "./answerer.ts";
 import { createWorkerProver, proofTasks } from "./workers.ts";
 
-test("workers make the proofs, and the data provider makes those that they don't", async ({ signal }) => {
+test("proves on workers, and falls back to the local prover", async ({ signal }) => {
   const proverOf = (mark: bigint): ProverPort => ({
     prove: async (_, inputs) => ({ proof: [mark], signals: [inputs as never] }),
   });

@@ -1,17 +1,16 @@
-// Both ends of a proof on another machine. The worker reads the one record that it proves something about, and keeps
-// nothing.
+// Both sides of remote proving. The worker sees only the record in question, and stores nothing.
 import type { Tasks, Workers } from "@quorate/cluster";
 import type { Logger } from "@quorate/core";
 import type { ProverPort } from "./answerer.ts";
 
 const KIND = "prove";
-/** Longest wait for a free worker, milliseconds: long programs may have all slots. */
+/** Maximum wait for a free worker, since long programs may occupy all slots. */
 const QUEUE_MS = 5_000;
 
 type Task = readonly [circuit: Parameters<ProverPort["prove"]>[0], inputs: Parameters<ProverPort["prove"]>[1]];
 type Proved = Awaited<ReturnType<ProverPort["prove"]>>;
 
-/** The data provider's end. Whatever workers don't prove, it proves itself: a late answer costs the bond. */
+/** The data provider's side. It falls back to proving locally, because a late answer costs the bond. */
 export function createWorkerProver(
   workers: Pick<Workers, "slots" | "run">,
   own: ProverPort,
@@ -34,10 +33,9 @@ export function createWorkerProver(
 }
 
 /**
- * What a worker needs to make the proofs of data providers.
+ * Creates the `runWorker` tasks that generate data providers' proofs.
  *
- * @param prover From `createProver`, with the same keys as the data provider's.
- * @returns Tasks for `runWorker`.
+ * @param prover From `createProver`, with the same proving keys as the data provider.
  */
 export function proofTasks(prover: ProverPort): Tasks {
   return { [KIND]: ([circuit, inputs]: Task, signal) => prover.prove(circuit, inputs, { signal }) };

@@ -1,4 +1,4 @@
-/** The query market as far as an agent sees it, on a chain that moves only when told. Used by tests only. */
+/** A fake query market for tests, on a chain that only advances on request. */
 import { existsSync, readFileSync } from "node:fs";
 import { queryMarketAbi } from "@quorate/abi";
 import type { Batch, FollowedBlock, RawLog } from "@quorate/chain";
@@ -12,7 +12,7 @@ import type { State } from "../internal/state.ts";
 type Asked = { quote: Quote; deadline: number; status: "pending" | "answered" | "expired"; cipher?: bigint };
 type Stored = { blocks: FollowedBlock[]; time: number; questions: Map<string, Asked>; nullifiers: Set<bigint> };
 
-/** A call that the contract refuses. */
+/** A reverted contract call. */
 export class Reverted extends Error {
   readonly errorName: string;
   constructor(errorName: string) {
@@ -29,20 +29,20 @@ export class FakeMarket {
   readonly #file: string | undefined;
   #state: Stored;
   #fork = 0;
-  /** Grace of every dataset, seconds. */
+  /** Every dataset's grace period, in seconds. */
   graceS = 3_600;
-  /** Free balance of everybody. */
+  /** Every account's available balance. */
   free: bigint = 10n ** 18n;
   provider: Address = zeroAddress;
-  /** Error with which the nodes refuse every answer. */
+  /** If set, the endpoints reject every answer with this error. */
   refuses: string | undefined;
-  /** What the nodes say of a nullifier instead of the truth. */
+  /** Overrides what the endpoints report for a nullifier. */
   judge: (nullifier: bigint) => NullifierState | undefined = () => undefined;
-  /** Of every verifier; one of its own unless set. */
+  /** Overrides every verifier's code hash. */
   codeHash: Hex | undefined;
-  /** Of everybody, wei. */
+  /** Every account's balance in wei. */
   gasBalance: bigint = 10n ** 18n;
-  /** Wei. */
+  /** In wei. */
   gasPrice: bigint = 10n ** 9n;
 
   constructor(domain: MarketDomain, startS: number, file?: string) {
@@ -94,13 +94,13 @@ export class FakeMarket {
     this.#save();
   }
 
-  /** Takes back blocks; what their events did to the contract stays undone by the caller. */
+  /** Removes blocks. The caller must undo their effects on the contract. */
   reorganize(blocks: number): void {
     this.#state.blocks.splice(-blocks);
     this.#fork += 1;
   }
 
-  /** Blocks after a number, as the follower brings them. */
+  /** The blocks after a number, as a follower batch. */
   batch(after: number, confirmations: number, rollback?: Batch["rollback"]): Batch {
     const { blocks } = this.#state;
     const head = blocks.at(-1) as FollowedBlock;
@@ -115,7 +115,7 @@ export class FakeMarket {
     };
   }
 
-  /** An asker asks. */
+  /** Submits a quote as its asker. */
   ask(quote: Quote): void {
     if (this.#state.questions.has(quote.query.toString())) throw new Reverted("AlreadyAsked");
     if (this.#state.time >= quote.expiry) throw new Reverted("QuoteExpired");
@@ -228,18 +228,14 @@ export class FakeMarket {
   }
 }
 
-/** An outbox that keeps intents in the agent's database, as the real one does, and sends only when told. */
+/** An outbox that stores intents in the agent's database like the real one, but only sends on request. */
 export type FakeOutbox = Pick<Outbox, "enqueue" | "status"> & {
-  /** Sends what waits, oldest first. */
+  /** Sends pending intents, oldest first. */
   deliver(market: FakeMarket): number;
   intents(): readonly OutboxItem[];
 };
 
-/**
- * Makes an outbox in a state.
- *
- * @param state State of the agent.
- */
+/** Creates a {@link FakeOutbox} in an agent's state. */
 export function fakeOutbox({ db }: State): FakeOutbox {
   db.exec("CREATE TABLE IF NOT EXISTS fake_outbox (key TEXT PRIMARY KEY, item TEXT NOT NULL) STRICT");
   const insert = db.prepare("INSERT INTO fake_outbox VALUES (?, ?)");

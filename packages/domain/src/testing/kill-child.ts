@@ -1,6 +1,6 @@
 /**
- * An agent that dies at a step. Arguments: folder, step ("" for none). Goes on from wherever an earlier one died: a
- * quote, the question, its answer; prints what the chain says in the end. Used by tests only.
+ * A test agent that dies at a given step. Arguments: folder, step ("" for none). It resumes where the last one died
+ * (quote, question, answer), and finally prints the on-chain status.
  */
 import { World } from "./world.ts";
 
@@ -18,7 +18,7 @@ if (domain.status().datasets[0]?.root === undefined) {
   world.settle();
 }
 if (market.questions().length === 0) {
-  // An asker whose quote was lost asks anew; one that has it goes to the chain.
+  // An asker whose quote was lost requests another. Otherwise they submit it on chain.
   if (domain.status().questions.quoted === 0) await world.quote();
   world.askStored();
 }

@@ -1,8 +1,8 @@
-/** A prover that computes what a proof would show, and proves nothing. Used by tests only. */
+/** A test prover that computes the public signals without a real proof. */
 import { FIELD_MODULUS, hash, pathRoot } from "@quorate/proofs";
 import type { ProverPort } from "../internal/answerer.ts";
 
-/** Signals that follow from the inputs of the circuit for single attributes, computed anew. */
+/** Recomputes the signals from the inputs of the single-attribute circuit. */
 export const stubProver: ProverPort = {
   prove: async (circuit, inputs) => {
     if (circuit !== "sealed-answer") throw new Error("the stub knows one circuit");

@@ -1,4 +1,4 @@
-/** An agent with everything around it, and the people who speak with it. Used by tests only. */
+/** A test fixture with an agent, a fake chain, a subject and an asker. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -83,19 +83,18 @@ export const payroll: DatasetDefinition = {
     },
   ],
 };
-/** Papers of the subject. */
+/** The subject's identity document. */
 export const papers: Papers = { name: "Ada Lovelace", birthDate: "1985-12-10", documentNumber: "X 123-456" };
-/** Unix s at which tests begin. */
+/** When tests start, in Unix seconds. */
 export const startS = 1_790_000_000;
 /** Verifier of the offers. */
 export const verifier: Address = testAddress(77);
 const token: Address = testAddress(88);
 const account: KeyAccount = keyAccountFrom(testHash(0xd0));
-/** The asker. */
 export const asker: PrivateKeyAccount = privateKeyToAccount(testHash(0xa5));
 const identity: Identity = { ...testDomain, provider: account.address };
 
-/** A day as the mapping reads it. */
+/** Formats a date for the mapping. */
 export const day = (unixS: number): string => new Date(unixS * 1000).toISOString().slice(0, 10);
 
 /** Columns of the files that {@link World.importCsv} takes. */
@@ -122,9 +121,9 @@ export type WorldOptions = {
   readonly confirmations?: number;
   readonly onStep?: (step: DomainStep) => void;
   readonly logger?: Logger;
-  /** Signing takes its time, as with a remote signer. */
+  /** Simulates a slow remote signer. */
   readonly slowSigner?: boolean;
-  /** Folder of an earlier world that goes on. */
+  /** Reuses an earlier world's folder. */
   readonly dataDir?: string;
 };
 
@@ -154,7 +153,7 @@ export class World implements Disposable {
     this.confirmations = options.confirmations ?? 0;
   }
 
-  /** A world with a dataset, a subject of 52,000 EUR who enrolled, and a published root. */
+  /** Creates a world with a dataset, an enrolled subject who earns 52,000 EUR, and a published root. */
   static async start(options: WorldOptions = {}): Promise<World> {
     const world = new World(options);
     await world.init();
@@ -215,7 +214,7 @@ export class World implements Disposable {
     });
   }
 
-  /** Opens the state and makes the agent; it reads what it has not seen of the chain. */
+  /** Opens the state, creates the agent and catches up with the chain. */
   async open(): Promise<void> {
     this.state = openState(this.dataDir, account);
     this.outbox = fakeOutbox(this.state);
@@ -270,7 +269,7 @@ export class World implements Disposable {
     rmSync(this.dataDir, { recursive: true, force: true });
   }
 
-  /** The agent reads the chain, as its follower would: in one transaction with its cursor. */
+  /** Feeds new blocks to the agent, in one transaction with its cursor, as the follower would. */
   follow(rollbackTo?: number): void {
     const rollback =
       rollbackTo === undefined
@@ -285,7 +284,7 @@ export class World implements Disposable {
     this.cursor = batch.head.number;
   }
 
-  /** Publishes what changed, and the chain takes it. */
+  /** Publishes changes and mines them. */
   publish(): bigint {
     const made = this.domain.publish(this.domain.datasets[0] as Domain["datasets"][0]);
     if (made === undefined) throw new Error("nothing to publish");
@@ -293,7 +292,7 @@ export class World implements Disposable {
     return made.root;
   }
 
-  /** Everything that waits is sent, mined, and final. */
+  /** Sends, mines and finalizes everything pending. */
   settle(): void {
     this.outbox.deliver(this.market);
     for (let block = 0; block <= this.confirmations; block += 1) this.market.mine();
@@ -317,7 +316,7 @@ export class World implements Disposable {
     return { ...identity, dataset: this.dataset, asker: forAsker };
   }
 
-  /** A subject speaks with the agent. */
+  /** Sends a subject's message to the agent. */
   async speak(
     action: SubjectAction,
     parts: Partial<SubjectRequestDraft> = {},
@@ -343,7 +342,7 @@ export class World implements Disposable {
     return openSubjectReply(answer.sealed, reply.privateKey, context);
   }
 
-  /** The subject's records with their paths. */
+  /** The subject's records with their Merkle proofs. */
   async records(subject: Subject = this.subject): Promise<Extract<SubjectReply, { kind: "records" }>> {
     const reply = await this.speak("records", {}, subject);
     if (reply.kind !== "records") throw new Error("no records");
@@ -424,13 +423,13 @@ export class World implements Disposable {
     return { ...prepared, ...(await this.domain.question(prepared.message)) };
   }
 
-  /** The asker, which kept the quote, asks with the one that the agent stored last. */
+  /** Submits the agent's last stored quote on chain, as the asker who kept it. */
   askStored(): void {
     const row = this.state.db.prepare("SELECT quote FROM question ORDER BY id DESC LIMIT 1").get();
     this.ask(decodeState(row?.quote as string) as Quote);
   }
 
-  /** The asker asks on chain, and the agent sees it. */
+  /** Submits a quote on chain, and lets the agent see it. */
   ask(quote: Quote): void {
     this.market.ask(quote);
     for (let block = 0; block < this.confirmations; block += 1) this.market.mine();
@@ -438,7 +437,7 @@ export class World implements Disposable {
   }
 }
 
-/** What differs from a good question. */
+/** Overrides of a valid question. */
 export type PrepareChanges = {
   readonly statement?: Statement;
   readonly subject?: Subject;

@@ -22,7 +22,7 @@ export function createApp(context: RelayContext, getProblem: () => "closing" | "
   app.set("case sensitive routing", true);
   app.set("trust proxy", context.config.trustProxy);
 
-  // Whether a whole host speaks https only is for whoever runs the host to say.
+  // HSTS applies to a whole host, so it's the operator's decision.
   app.use(helmet({ crossOriginResourcePolicy: { policy: "cross-origin" }, strictTransportSecurity: false }));
   app.use(crossOrigin);
   app.use(measure(context.metrics.request));
@@ -57,7 +57,7 @@ export function createApp(context: RelayContext, getProblem: () => "closing" | "
       res.set("Cache-Control", "no-store").json({ name, version: context.version, markets, limits });
     })
     .all(methodNotAllowed("GET"));
-  // What one process has acknowledged, the next one behind the same address must know.
+  // Every process behind the load balancer must see what another has acknowledged.
   app.use((_req, _res, next) => context.refresh().then(() => next()));
   mountMessages(app, context);
   mountProfiles(app, context);
@@ -68,7 +68,7 @@ export function createApp(context: RelayContext, getProblem: () => "closing" | "
   return app;
 }
 
-/** Any page may read and write: nothing here depends on cookies or on who asks. */
+/** Allows any origin, since nothing here relies on cookies or the caller's identity. */
 const crossOrigin: RequestHandler = (req, res, next) => {
   res.set({
     "Access-Control-Allow-Origin": "*",
@@ -83,7 +83,7 @@ const crossOrigin: RequestHandler = (req, res, next) => {
   res.status(204).end();
 };
 
-/** A budget a minute for each of writes, uploads and reads of one source. */
+/** Per-source, per-minute limits for writes, uploads and reads. */
 function limitRates({ config, getSource: sourceOf }: RelayContext): RequestHandler {
   const writes = createRateLimiter(config.limits.writesPerMinute);
   const uploads = createRateLimiter(config.limits.uploadsPerMinute);

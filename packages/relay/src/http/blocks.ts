@@ -9,17 +9,15 @@ import { methodNotAllowed } from "./errors.ts";
 
 const RAW_TYPE = "application/vnd.ipld.raw";
 
-/** Types of an upload; browsers send the second when a page names none. */
+/** Accepted upload types. Browsers send the second by default. */
 const UPLOAD_TYPES = [RAW_TYPE, "application/octet-stream", "application/vnd.ipld.dag-pb"];
 
-/** Block without bytes (identity hash), by which IPFS clients probe whether a gateway is alive. */
+/** The empty identity-hash block, which IPFS clients use to probe a gateway. */
 const PROBE_CID = "bafkqaaa";
 
 /**
- * Mounts the routes of blocks: an IPFS trustless gateway for raw blocks, and uploads.
+ * Mounts the block routes: uploads, and an IPFS trustless gateway for raw blocks.
  *
- * @param router Where to.
- * @param context Stores and ports.
  * @see https://specs.ipfs.tech/http-gateways/trustless-gateway/
  */
 export function mountBlocks(router: Router, context: RelayContext): void {
@@ -40,7 +38,7 @@ export function mountBlocks(router: Router, context: RelayContext): void {
       const cid = parseCidParam(req);
       const found = context.blocks.find(cid, unixSeconds(context.clock));
       if (found === undefined) throw notFound(cid);
-      // Requesters skip an upload, or pay, on the strength of this answer.
+      // Requesters rely on this response to skip an upload or to pay.
       (await readVerified(req, cid, found.size, context)).destroy();
       res.set("Cache-Control", "no-store").json(found);
     })
@@ -51,7 +49,7 @@ function notFound(cid: string): Error {
   return relayError("BLOCK_NOT_FOUND", `The block ${cid} isn't here. It was never uploaded, or it has expired.`);
 }
 
-/** A block that has a record, once its bytes have been checked. */
+/** Reads a recorded block and verifies its bytes. */
 async function readVerified(req: Request, cid: string, size: number, context: RelayContext): Promise<Readable> {
   spendRead(req, size, context);
   const file = await context.blocks.read(cid);
@@ -61,10 +59,10 @@ async function readVerified(req: Request, cid: string, size: number, context: Re
   throw relayError("BLOCK_NOT_FOUND", `The block ${cid} was lost or damaged. Upload it again.`);
 }
 
-/** An upload under way. */
+/** An upload in progress. */
 type Upload = { readonly req: Request; readonly bytesBefore: number; readonly startedAt: number; leave(): void };
 
-/** Bytes and time that every upload is given, so that the first packets do not decide which one is slow. */
+/** Bytes and time credited to every upload, so that the first packets don't decide which is slowest. */
 const HEAD_START = { bytes: 65_536, ms: 1_000 };
 
 function getSpeed({ req, bytesBefore, startedAt }: Upload): number {
@@ -73,8 +71,8 @@ function getSpeed({ req, bytesBefore, startedAt }: Upload): number {
 }
 
 /**
- * Uploads sit in memory until they are checked: so many at once, the rest is told to come back. Who has none takes the
- * place of the slowest, so that nobody keeps places by sending drop by drop.
+ * Limits concurrent uploads, which are buffered until verified. A source without a slot evicts the slowest upload, so
+ * that trickling clients can't hold slots.
  */
 function uploadSlots({ config, getSource: sourceOf }: RelayContext): RequestHandler {
   const { concurrentUploads: max, sourceShare } = config.limits;
@@ -118,19 +116,19 @@ async function download(req: Request, res: Response, context: RelayContext): Pro
   }
   if (isNotModified(req, cid)) return void blockHead(res, cid, undefined).status(304).end();
   if (req.method === "HEAD") return void blockHead(res, cid, size).end();
-  // Opened before the answer begins, so that a lost file is an error and not a torn answer.
+  // Open the file before responding, so that a lost file gives an error instead of a truncated response.
   const file = await readVerified(req, cid, size, context);
   try {
     await pipeline(file, blockHead(res, cid, size));
   } catch (error) {
     context.logger.debug("download_cut", { cid, error });
     res.destroy();
-    // No pipeline begins for a reader that has hung up.
+    // Don't start a pipeline for a client that has disconnected.
     file.destroy();
   }
 }
 
-/** `format` goes before `Accept`, as the specification recommends. */
+/** `format` takes precedence over `Accept`, as the specification recommends. */
 function asksForRaw(req: Request): boolean {
   const { format } = req.query;
   return format === undefined ? (req.get("accept") ?? "").includes(RAW_TYPE) : format === "raw";
@@ -160,7 +158,7 @@ function blockHead(res: Response, cid: string, size: number | undefined): Respon
   return res;
 }
 
-/** Names a download; letters beyond ASCII and quotes stand in a second name, by RFC 8187. */
+/** Builds the download's filename header. Non-ASCII characters and quotes go in an RFC 8187 parameter. */
 function attachment(name: string): string {
   const short = name.slice(0, 255).toWellFormed();
   const plain = short.replace(/[^ -~]|["\\]/g, "_");

@@ -8,7 +8,7 @@ import type { RelayMetrics } from "../metrics.ts";
 import type { ProfileStore } from "../profiles.ts";
 import type { Streams } from "../streams.ts";
 
-/** What the routes of a relay share. */
+/** State shared by a relay's routes. */
 export type RelayContext = {
   readonly config: RelayConfig;
   readonly version: string;
@@ -21,23 +21,20 @@ export type RelayContext = {
   readonly metrics: RelayMetrics;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Pseudonym of the network that a request came from; addresses themselves are never stored. */
+  /** Returns a pseudonym for the request's network. IP addresses are never stored. */
   getSource(req: Call): string;
   /** Bytes that each source may still read. */
   readonly readBytes: RateLimiter;
-  /** Whether the operator knows an account. */
+  /** Whether the operator trusts an account. */
   isTrusted(account: Address): boolean;
-  /** Markets in the order of the configuration. */
+  /** In configuration order. */
   readonly markets: readonly MarketDomain[];
 };
 
 /**
- * Counts what a caller reads.
+ * Charges bytes to the caller's read limit.
  *
- * @param req Who reads.
- * @param bytes How much.
- * @param context Budgets.
- * @throws RetryableError `RATE_LIMITED` when its source read as much as it may in a minute
+ * @throws RetryableError `RATE_LIMITED` if the source has used up this minute's limit.
  */
 export function spendRead(req: Call, bytes: number, { readBytes, getSource: sourceOf }: RelayContext): void {
   if (readBytes.spend(sourceOf(req), bytes)) return;

@@ -3,7 +3,7 @@ import { readBody } from "@quorate/service";
 import { RELAY_DOCS_PATH, type RelayErrorBody, type RelayErrorCode, relayError, relayErrors } from "@quorate/wire";
 import type { ErrorRequestHandler, Request, RequestHandler, Response } from "express";
 
-/** Seconds after which a client may try again, by code. */
+/** `Retry-After` seconds by error code. */
 const RETRY_AFTER_S: Partial<Record<RelayErrorCode, number>> = {
   RATE_LIMITED: 60,
   TOO_MANY_STREAMS: 15,
@@ -14,13 +14,7 @@ const RETRY_AFTER_S: Partial<Record<RelayErrorCode, number>> = {
   RELAY_FULL: 300,
 };
 
-/**
- * Answers with an error in the one shape that clients know.
- *
- * @param res Response that has not begun.
- * @param code Stable code; gives the status.
- * @param message What happened and what to do.
- */
+/** Sends an error in the standard format. The code determines the HTTP status. */
 export function sendError(res: Response, code: RelayErrorCode, message: string): void {
   const body: RelayErrorBody = { error: { code, message, docs: RELAY_DOCS_PATH } };
   const retryAfterS = RETRY_AFTER_S[code];
@@ -28,16 +22,12 @@ export function sendError(res: Response, code: RelayErrorCode, message: string):
   res.status(relayErrors[code].status).set("Cache-Control", "no-store").json(body);
 }
 
-/** Answers what no route took. */
+/** Responds to an unknown route. */
 export const notFound: RequestHandler = (req, res) => {
   sendError(res, "NOT_FOUND", `There is nothing at ${req.path.slice(0, 120)}. The routes are in the documentation.`);
 };
 
-/**
- * Answers a route that exists with another method.
- *
- * @param allowed Methods of the route.
- */
+/** Responds to a known route with an unsupported method. */
 export function methodNotAllowed(allowed: string): RequestHandler {
   return (req, res) => {
     res.set("Allow", allowed);
@@ -45,11 +35,7 @@ export function methodNotAllowed(allowed: string): RequestHandler {
   };
 }
 
-/**
- * Turns whatever a handler threw into an answer; what was not expected is logged and answered without its message.
- *
- * @param logger Where unexpected errors go.
- */
+/** Converts thrown errors to responses. Unexpected ones are logged, and their message is withheld. */
 export function errorHandler(logger: Logger): ErrorRequestHandler {
   return (error: unknown, req, res, _next) => {
     if (res.headersSent) {

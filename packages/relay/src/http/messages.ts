@@ -20,18 +20,13 @@ import type { StoredPage } from "../messages.ts";
 import { type RelayContext, spendRead } from "./context.ts";
 import { methodNotAllowed, readJsonBody } from "./errors.ts";
 
-/** Silence on an event stream after which a comment is sent, so that proxies keep it open. Milliseconds. */
+/** An idle event stream sends a comment this often, so that proxies keep it open. */
 const HEARTBEAT_MS = 15_000;
 
-/** How long a reader of an event stream may leave its buffer full before it is cut. Milliseconds. */
+/** How long a stream's buffer may stay full before the reader is disconnected. */
 const STALLED_MS = 30_000;
 
-/**
- * Mounts the routes of messages.
- *
- * @param router Where to.
- * @param context Stores and ports.
- */
+/** Mounts the message routes. */
 export function mountMessages(router: Router, context: RelayContext): void {
   router
     .route(routes.postMessage.path)
@@ -51,7 +46,7 @@ export function mountMessages(router: Router, context: RelayContext): void {
     .all(methodNotAllowed("GET"));
 }
 
-/** Checks a message from the cheap to the dear: shape, time, whether it is here, signature, quotas. */
+/** Validates a message, cheapest check first: schema, time, duplicate, signature, quotas. */
 async function post(json: unknown, source: string, context: RelayContext): Promise<PostedMessage> {
   const envelope = parseEnvelope(json);
   assertFresh(envelope, unixSeconds(context.clock), context.config.limits.messageLifetimeS);
@@ -101,7 +96,7 @@ async function longPoll(req: Request, res: Response, context: RelayContext): Pro
   res.set("Cache-Control", "no-store").type("application/json").send(bytes);
 }
 
-/** Bytes of a page, made once for all who read it. */
+/** Serializes a page once for all its readers. */
 function once<T extends object>(make: (of: T) => string): (of: T) => Buffer {
   const made = new WeakMap<T, Buffer>();
   return (of) => {
@@ -111,7 +106,7 @@ function once<T extends object>(make: (of: T) => string): (of: T) => Buffer {
   };
 }
 
-// The messages are JSON already: parsing them to print them again would double the work of every read.
+// Messages are stored as JSON. Parsing and serializing them again would double the cost of a read.
 const toItem = ({ seq, json }: StoredPage["messages"][number]): string => `{"seq":${seq},"message":${json}}`;
 
 const toJson = once<StoredPage>(
@@ -125,7 +120,8 @@ const toEvents = once<StoredPage>(({ messages, cursor }) => {
 });
 
 /**
- * Server-sent events (WHATWG HTML, section 9.2). Reads page after page, so that a slow reader costs one page of memory.
+ * Server-sent events (WHATWG HTML, section 9.2). Reads one page at a time, so a slow reader only costs one page of
+ * memory.
  */
 async function eventStream(req: Request, res: Response, context: RelayContext): Promise<void> {
   const topic = parseTopic(req);
@@ -150,7 +146,7 @@ async function eventStream(req: Request, res: Response, context: RelayContext): 
         const events = toEvents(page);
         spendRead(req, events.length, context);
         await write(res, events, gone.signal);
-        // A reader that keeps up would have the relay for itself until the end of its topic.
+        // Yield, or a fast reader would block the relay until the end of its topic.
         await new Promise((resolve) => setImmediate(resolve));
         continue;
       }

@@ -9,7 +9,7 @@ import { relayErrorBodySchema } from "@quorate/wire";
 import fc from "fast-check";
 import { startRelay } from "../relay.ts";
 
-test("whatever stands in a path, a query or a header is answered, or refused as the caller's mistake", async (t) => {
+test("handles any path, query or header, or rejects it as a client error", async (t) => {
   const dataDir = mkdtempSync(join(tmpdir(), "quorate-parameters-"));
   const relay = await startRelay({ dataDir, markets: [testDomain], port: 0 });
   const agent = new Agent({ keepAlive: true });
@@ -19,7 +19,7 @@ test("whatever stands in a path, a query or a header is answered, or refused as 
     rmSync(dataDir, { recursive: true });
   });
   const { port } = new URL(relay.url);
-  // Byte by byte as written: `fetch` would clean the path.
+  // Send the raw bytes, since `fetch` would normalize the path.
   const get = (path: string, headers: Readonly<Record<string, string>>): Promise<{ status: number; body: string }> =>
     new Promise((resolve, reject) => {
       const options = { host: "127.0.0.1", port, path, headers, agent };

@@ -18,12 +18,7 @@ import { getAddress, isAddressEqual } from "viem";
 import type { RelayContext } from "./context.ts";
 import { methodNotAllowed, readJsonBody } from "./errors.ts";
 
-/**
- * Mounts the routes of profiles.
- *
- * @param router Where to.
- * @param context Stores and ports.
- */
+/** Mounts the profile routes. */
 export function mountProfiles(router: Router, context: RelayContext): void {
   router
     .route(routes.getProfiles.path)
@@ -105,7 +100,7 @@ function sendPage(res: Response, name: string, items: readonly string[], next: A
     .send(`{"${name}":[${items.join(",")}]${more}}`);
 }
 
-/** Reads what a provider says of itself, at the path of its own address. */
+/** Reads a body that must be about the provider in the path. */
 async function readOwn<T extends { readonly provider: Address }>(
   schema: Parameters<typeof parseWire<T>>[0],
   what: string,

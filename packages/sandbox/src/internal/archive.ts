@@ -1,19 +1,14 @@
-/** Size of an archive's blocks, bytes. */
+/** The tar block size in bytes. */
 const BLOCK = 512;
-/** Longest name that fits into a header, bytes. */
+/** The longest name that fits in a header, in bytes. */
 const MAX_NAME = 100;
 
-/** A file of an archive. */
+/** A file in an archive. */
 export type Entry = { readonly name: string; readonly content: Uint8Array };
 
 const encoder = new TextEncoder();
 
-/**
- * Writes a tar archive (POSIX ustar) that says nothing of its files but names and contents: equal files give equal
- * bytes.
- *
- * @param entries In their order. A name of more than 100 bytes stands before its file, as POSIX says (pax).
- */
+/** Writes a reproducible ustar archive with only names and contents. Names over 100 bytes get a pax header. */
 export function createArchive(entries: readonly Entry[]): Uint8Array {
   const whole = new Uint8Array(
     entries.reduce((sum, { name, content }) => sum + entryBytes(name, content.length), ARCHIVE_END_BYTES),
@@ -35,12 +30,7 @@ export function createArchive(entries: readonly Entry[]): Uint8Array {
 /** Two empty blocks end an archive. */
 export const ARCHIVE_END_BYTES: number = 2 * BLOCK;
 
-/**
- * Bytes that a file takes in an archive.
- *
- * @param name Of the file.
- * @param length Of its content.
- */
+/** The bytes that a file of this name and length takes in an archive. */
 export function entryBytes(name: string, length: number): number {
   const bytes = encoder.encode(name);
   const named = bytes.length > MAX_NAME ? BLOCK + padToBlock(createPaxRecord(bytes).length) : 0;
@@ -51,7 +41,7 @@ function padToBlock(length: number): number {
   return Math.ceil(length / BLOCK) * BLOCK;
 }
 
-/** A record `LENGTH path=NAME` whose length counts its own digits. */
+/** A `LENGTH path=NAME` record, whose length includes its own digits. */
 function createPaxRecord(name: Uint8Array): Uint8Array {
   const rest = name.length + " path=\n".length;
   let length = rest + `${rest}`.length;
@@ -68,7 +58,7 @@ function createHeader(name: Uint8Array, type: string, size: number): Uint8Array 
   write(116, "0000000\0");
   write(124, `${size.toString(8).padStart(11, "0")}\0`);
   write(136, "00000000000\0");
-  // Counts as spaces in its own sum.
+  // The checksum field counts as spaces.
   write(148, "        ");
   write(156, type);
   write(257, "ustar\x0000");

@@ -1,19 +1,18 @@
-/** Size of the pieces of a file that has more than one, bytes. */
+/** The chunk size of a file with several chunks. */
 const CHUNK_BYTES = 65_536;
-/** Smallest piece, bytes. */
 const MIN_CHUNK_BYTES = 4_096;
 
 /**
- * Bytes of a file: those that it came with until they change, then in pieces, so that the host takes little more than
- * the file has.
+ * A copy-on-write file buffer. Changed files are stored in chunks, so that the host uses little more memory than the
+ * file's size.
  */
 export class FileContent {
   #length: number;
   #chunks: Uint8Array[];
-  /** Bytes of a piece; what the file came with is one, however long. */
+  /** The original content counts as one chunk of any size. */
   #chunkBytes: number;
 
-  /** @param bytes What it came with; never changed. */
+  /** The initial bytes are never modified. */
   constructor(bytes: Uint8Array) {
     this.#length = bytes.length;
     this.#chunks = [bytes];
@@ -24,34 +23,30 @@ export class FileContent {
     return this.#length;
   }
 
-  /** Whether these are still the bytes that it came with. */
+  /** Whether the file still has its initial bytes. */
   get isUnchanged(): boolean {
     return this.#chunkBytes === Number.POSITIVE_INFINITY;
   }
 
-  /**
-   * Memory that so many bytes take.
-   *
-   * @param length Of a file that was changed.
-   */
+  /** The memory that a modified file of this length uses. */
   static getAllocatedBytes(length: number): number {
     if (length > CHUNK_BYTES) return Math.ceil(length / CHUNK_BYTES) * CHUNK_BYTES;
     return length === 0 ? 0 : Math.max(MIN_CHUNK_BYTES, 2 ** Math.ceil(Math.log2(length)));
   }
 
-  /** Copies from a position into the target, and says how much there was. */
+  /** Copies from a position into the target, and returns the byte count. */
   read(position: number, target: Uint8Array): number {
     const count = Math.max(0, Math.min(target.length, this.#length - position));
     this.#each(position, count, (part, done) => target.set(part, done));
     return count;
   }
 
-  /** Copies the source to a position; the file has to be long enough, and its own. */
+  /** Copies the source to a position. Call `resize` first, so that the file is long enough and owns its bytes. */
   write(position: number, source: Uint8Array): void {
     this.#each(position, source.length, (part, done) => part.set(source.subarray(done, done + part.length)));
   }
 
-  /** Makes the file so long, with zeros for what it didn't have, and its bytes its own. */
+  /** Resizes the file, padding it with zeros. Afterward it owns its bytes. */
   resize(length: number): void {
     const kept = this.isUnchanged ? this.#chunks[0]?.subarray(0, length) : undefined;
     if (kept !== undefined) {
@@ -61,7 +56,7 @@ export class FileContent {
     }
     const count = Math.ceil(length / CHUNK_BYTES);
     this.#chunks.length = Math.min(this.#chunks.length, count);
-    // The first grows by doubling, until there are others.
+    // The first chunk doubles until it's full size.
     this.#fitFirst(count > 1 ? CHUNK_BYTES : FileContent.getAllocatedBytes(length));
     while (this.#chunks.length < count) this.#chunks.push(new Uint8Array(CHUNK_BYTES));
     if (length < this.#length) this.#chunks.at(-1)?.fill(0, length - (count - 1) * CHUNK_BYTES);
@@ -69,7 +64,7 @@ export class FileContent {
     if (kept !== undefined) this.write(0, kept);
   }
 
-  /** All of it, as a copy. */
+  /** Returns a copy of the content. */
   bytes(): Uint8Array {
     const whole = new Uint8Array(this.#length);
     this.read(0, whole);

@@ -1,34 +1,34 @@
 import type { FailureCause, Manifest, ReportCode } from "@quorate/core";
 
 /**
- * What an engine is given. The engine imports only types of `@quorate/core`, so that the process which runs strangers'
- * programs loads little code.
+ * An engine's input. Engines only import types from `@quorate/core`, so that the process that runs untrusted code loads
+ * little else.
  */
 export type EngineInput = {
   readonly manifest: Manifest;
   readonly files: ReadonlyMap<string, Uint8Array>;
-  /** The program with its metering, from an earlier run on this host; the file in its place is empty then. */
+  /** The instrumented program from an earlier run on this host. If set, the program's file is empty. */
   readonly metered?: MeteredProgram | undefined;
-  /** Is given the program with its metering, before it starts. */
+  /** Receives the instrumented program before it starts. */
   readonly onMetered?: ((bytes: Uint8Array) => void) | undefined;
 };
 
-/** A program that an earlier run has left ready to start. */
+/** An instrumented program that an earlier run cached. */
 export type MeteredProgram = {
-  /** SHA-256 of the program as it came, in hex. */
+  /** The original program's SHA-256, in hex. */
   readonly sha256: string;
-  /** The module, without the contents of its memory. */
+  /** The module without its initial memory. */
   readonly code: Uint8Array;
-  /** The same, compiled already. */
+  /** That module, already compiled. */
   readonly module?: WebAssembly.Module;
-  /** Puts these into the memory. */
+  /** Writes the initial memory. */
   fill(memory: Uint8Array): void;
 };
 
-/** Counted by the engine; equal on every host. */
+/** Resource usage as counted by the engine, which is deterministic. */
 export type EngineUsage = { readonly fuel: number; readonly memoryBytes: number; readonly outputBytes: number };
 
-/** How a run ended, with names in place of codes. */
+/** How a run ended, with names instead of numeric codes. */
 export type EngineResult =
   | { readonly kind: "ok"; readonly output: Uint8Array; readonly usage: EngineUsage; readonly diagnostics: string }
   | {
@@ -45,24 +45,19 @@ export type EngineResult =
       readonly usage: EngineUsage;
     };
 
-/** Usage of a run that never began. */
+/** The usage of a run that never started. */
 export const NO_USAGE: EngineUsage = { fuel: 0, memoryBytes: 0, outputBytes: 0 };
 
-/** Kept of standard error for the requester's diagnosis, bytes. */
+/** How much of stderr is kept for the requester. */
 export const DIAGNOSTICS_BYTES = 8_192;
 
-/** Size of a WebAssembly page, bytes. */
+/** The WebAssembly page size. */
 export const PAGE_BYTES = 65_536;
 
-/**
- * Result of a run that ended by an error which the engine did not raise on purpose: only this host knows of it.
- *
- * @param error What was thrown.
- * @param usage Until then.
- */
+/** The result for an unexpected error, which is specific to this host. */
 export function hostFailure(error: unknown, usage: EngineUsage): EngineResult {
   const why = error instanceof Error ? `${error.name}: ${error.message.slice(0, DIAGNOSTICS_BYTES)}` : "unknown";
-  // The words of V8 and Safari, then those of Firefox.
+  // The message in V8 and Safari, then in Firefox.
   const detail = /call stack|too much recursion/.test(why)
     ? "The program calls itself, or nests its data, deeper than this host's call stack reaches. Use a loop, or smaller steps."
     : `The host could not go on with the run: ${why}.`;

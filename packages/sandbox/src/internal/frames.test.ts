@@ -16,7 +16,7 @@ function forged(header: string, body: Uint8Array = new Uint8Array(0)): Uint8Arra
 }
 
 describe("frames between parent and child", () => {
-  it("a package arrives as it was sent", () => {
+  it("round-trips a package", () => {
     const pkg = quickjsPackage("1", { files: { a: "é", "b/c": Uint8Array.of(0, 1) }, env: { X: "y" } });
     const { manifest, files } = decodeInput(Buffer.concat(encodeInput(pkg)));
     assert.deepEqual(manifest, pkg.manifest);
@@ -26,7 +26,7 @@ describe("frames between parent and child", () => {
     );
   });
 
-  it("each kind of result arrives as it was sent", () => {
+  it("round-trips each kind of result", () => {
     const output = Uint8Array.of(1, 2, 3);
     const results: EngineResult[] = [
       { kind: "ok", output, usage: { ...usage, outputBytes: 3 }, diagnostics: "d" },
@@ -60,12 +60,12 @@ describe("frames between parent and child", () => {
     `{"kind":"report","code":"HostFailure","detail":"","usage":{"fuel":-1,"memoryBytes":0,"outputBytes":0}}`,
     `{"kind":"__proto__",${counts}}`,
   ]) {
-    it(`a child cannot answer ${header.slice(0, 60)}`, () => {
+    it(`rejects the response ${header.slice(0, 60)}`, () => {
       assert.throws(() => decodeResult(forged(header), 100));
     });
   }
 
-  it("output beyond the limit is no answer", () => {
+  it("rejects output over the limit", () => {
     const result: EngineResult = {
       kind: "ok",
       output: new Uint8Array(5),
@@ -77,7 +77,7 @@ describe("frames between parent and child", () => {
     assert.throws(() => decodeResult(bytes, 4), /too long/);
   });
 
-  it("any bytes are either a result or an error", () => {
+  it("decodes any bytes to a result or an error", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), fc.string(), (bytes, text) => {
         for (const candidate of [bytes, forged(text), forged(text, bytes)]) {

@@ -3,18 +3,18 @@ import type { EngineInput, EngineResult } from "./engine.ts";
 import type { ModuleWithImage } from "./wasm/memory-image.ts";
 
 /**
- * Messages between the parent and the process that runs a program: length of the header, length of the rest, the header
- * as JSON, the rest.
- * Parent to child: manifest and files. Child to parent: one byte {@link READY}, then the result.
+ * The protocol between the parent and the process that runs a program. A frame is the header length, the body length, a
+ * JSON header and the body. The parent sends the manifest and files. The child sends the byte {@link READY}, then the
+ * result.
  */
 
-/** What the child sends once it has loaded everything that it needs. */
+/** Sent by the child once it has loaded everything. */
 export const READY = 0x52;
 
-/** Bytes of a frame's two lengths. */
+/** The size of a frame's two length fields. */
 export const PREFIX_BYTES = 8;
 
-/** Longest header, bytes; names, manifest and diagnostics together stay far below. */
+/** Far more than the names, manifest and diagnostics need. */
 export const MAX_HEADER_BYTES = 1_048_576;
 
 const encoder = new TextEncoder();
@@ -33,26 +33,18 @@ function frame(header: unknown, bodies: readonly Uint8Array[]): Uint8Array[] {
   return [prefix, text, ...bodies];
 }
 
-/**
- * Length of a whole frame, as its first bytes say.
- *
- * @param bytes At least {@link PREFIX_BYTES} bytes.
- */
+/** Reads a frame's total length from its first {@link PREFIX_BYTES} bytes. */
 export function frameLength(bytes: Uint8Array): number {
   const lengths = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return PREFIX_BYTES + lengths.getUint32(0, true) + lengths.getUint32(4, true);
 }
 
-/**
- * Where the rest of a frame begins, behind its header.
- *
- * @param bytes At least {@link PREFIX_BYTES} bytes.
- */
+/** Reads the offset of a frame's body from its first {@link PREFIX_BYTES} bytes. */
 export function bodyStart(bytes: Uint8Array): number {
   return PREFIX_BYTES + new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0, true);
 }
 
-/** Splits a frame into its header and the rest. */
+/** Splits a frame into header and body. */
 function split(bytes: Uint8Array): { header: unknown; body: Uint8Array } {
   if (bytes.length < PREFIX_BYTES || bytes.length !== frameLength(bytes)) throw new Error("a frame is cut short");
   const end = bodyStart(bytes);
@@ -60,20 +52,15 @@ function split(bytes: Uint8Array): { header: unknown; body: Uint8Array } {
   return { header: JSON.parse(decoder.decode(bytes.subarray(PREFIX_BYTES, end))), body: bytes.subarray(end) };
 }
 
-/** What the child is told of the program beside the package. */
+/** Caching information that the child gets with the package. */
 type ProgramNotes = {
-  /** SHA-256 of the program, in hex, if the child has it with its metering from a file that the parent has opened. */
+  /** The program's SHA-256 in hex, if the child has it instrumented from a file that the parent opened. */
   readonly metered?: string | undefined;
-  /** Whether the parent wants the program with its metering. */
+  /** Whether the parent wants the instrumented program back. */
   readonly keeps?: boolean;
 };
 
-/**
- * What the child is given.
- *
- * @param input Manifest and files.
- * @param notes On the program.
- */
+/** Encodes the child's input. */
 export function encodeInput(
   { manifest, files }: Pick<EngineInput, "manifest" | "files">,
   { metered, keeps = false }: ProgramNotes = {},
@@ -84,7 +71,7 @@ export function encodeInput(
   ]);
 }
 
-/** Reads what {@link encodeInput} wrote; the parent is trusted. */
+/** Decodes the output of {@link encodeInput}. The parent is trusted. */
 export function decodeInput(bytes: Uint8Array): Pick<EngineInput, "manifest" | "files"> & ProgramNotes {
   const { header, body } = split(bytes);
   type Header = { manifest: Manifest; files: [string, number][] } & ProgramNotes;
@@ -101,7 +88,7 @@ export function decodeInput(bytes: Uint8Array): Pick<EngineInput, "manifest" | "
   };
 }
 
-/** Header of a program with its metering, which is followed by its code and the parts of its memory. */
+/** The header of an instrumented program. Its code and memory segments follow. */
 export type MeteredHeader = {
   readonly kind: "metered";
   /** Length of the code. */
@@ -110,7 +97,7 @@ export type MeteredHeader = {
   readonly memory: readonly (readonly [at: number, length: number])[];
 };
 
-/** What the child sends first if the parent keeps it: no program has started then. */
+/** Encodes the instrumented program. The child sends it first, before any untrusted code has run. */
 export function encodeMetered({ code, memory }: ModuleWithImage): Uint8Array[] {
   const parts = memory.map(({ at, bytes }) => [at, bytes.length] as const);
   const header: MeteredHeader = { kind: "metered", code: code.length, memory: parts };
@@ -118,9 +105,8 @@ export function encodeMetered({ code, memory }: ModuleWithImage): Uint8Array[] {
 }
 
 /**
- * Tells whether the child has sent what {@link encodeMetered} wrote, or a result: the program can't start then.
- *
- * @param bytes First frame of the child.
+ * Whether the child's first frame is from {@link encodeMetered}. Otherwise it's a result, because the program can't
+ * start.
  */
 export function isMetered(bytes: Uint8Array): boolean {
   try {
@@ -130,7 +116,7 @@ export function isMetered(bytes: Uint8Array): boolean {
   }
 }
 
-/** What the child answers. */
+/** Encodes the child's result. */
 export function encodeResult(result: EngineResult): Uint8Array[] {
   const { output, ...rest } = result.kind === "ok" ? result : { ...result, output: new Uint8Array(0) };
   return frame(rest, [output]);
@@ -147,11 +133,10 @@ const FAILURE_CAUSES = [
 const REPORT_CODES = ["HostFailure", "EngineUnavailable", "PackageUnavailable"] as const;
 
 /**
- * Reads what the child answered. The child may have been taken over by its program: nothing of its shape is assumed.
+ * Decodes the child's result. The child may be compromised, so everything is validated.
  *
  * @param bytes Everything after {@link READY}.
- * @param outputLimit Most output, bytes.
- * @throws {Error} If it is no result.
+ * @throws {Error} If it isn't a valid result.
  */
 export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResult {
   const { header, body } = split(bytes);

@@ -1,12 +1,11 @@
 import { OutputExceeded } from "./stops.ts";
 
-/** Collects what a program writes, up to its limit. */
+/** Collects a program's output, up to a limit in bytes. */
 export class OutputBuffer {
   readonly #limit: number;
   readonly #chunks: Uint8Array[] = [];
   length = 0;
 
-  /** @param limit Most bytes. */
   constructor(limit: number) {
     this.#limit = limit;
   }
@@ -14,12 +13,12 @@ export class OutputBuffer {
   /**
    * Appends a copy of the bytes.
    *
-   * @throws {OutputExceeded} If they do not fit; nothing of them is kept.
+   * @throws {OutputExceeded} If they don't fit, in which case none are kept.
    */
   write(bytes: Uint8Array): void {
     if (bytes.length > this.#limit - this.length) throw new OutputExceeded();
     if (bytes.length === 0) return;
-    // Many small writes share a chunk, or each byte of output would cost the host an object.
+    // Small writes share a chunk, or each output byte could cost the host an object.
     const last = this.#chunks.at(-1);
     const used = this.#used;
     if (last !== undefined && bytes.length <= last.length - used) {
@@ -50,12 +49,11 @@ export class OutputBuffer {
   }
 }
 
-/** Keeps the end of what a program writes for a person to read. */
+/** Keeps the last bytes of a program's diagnostics. */
 export class TailBuffer {
   readonly #bytes: Uint8Array;
   #total = 0;
 
-  /** @param limit Most bytes kept. */
   constructor(limit: number) {
     this.#bytes = new Uint8Array(limit);
   }
@@ -71,7 +69,7 @@ export class TailBuffer {
     this.#total += part.length;
   }
 
-  /** The kept end, with what is no UTF-8 replaced. */
+  /** The kept bytes as text, with invalid UTF-8 replaced. */
   text(): string {
     const size = this.#bytes.length;
     if (this.#total <= size) return new TextDecoder().decode(this.#bytes.subarray(0, this.#total));

@@ -6,8 +6,8 @@ const BLOCK_BYTES = 4_096;
 const NONCE = new Uint8Array(12);
 
 /**
- * Random bytes that are equal on every host: the ChaCha20 stream (RFC 8439, zero nonce) under a key that the package
- * determines. They are a secret only from those who cannot read the package: no program may rely on them as a key.
+ * Deterministic random bytes: the ChaCha20 stream (RFC 8439, zero nonce) for a 32-byte seed derived from the package.
+ * Anyone who can read the package can predict them, so programs must not use them as keys.
  */
 export class DeterministicRandom {
   readonly #key: Uint8Array;
@@ -15,12 +15,10 @@ export class DeterministicRandom {
   #offset = BLOCK_BYTES;
   #counter = 0;
 
-  /** @param seed 32 bytes. */
   constructor(seed: Uint8Array) {
     this.#key = seed;
   }
 
-  /** Fills the bytes. */
   fill(target: Uint8Array): void {
     let position = 0;
     while (position < target.length) {
@@ -40,11 +38,7 @@ export class DeterministicRandom {
   }
 }
 
-/**
- * Seed of a package's random bytes: SHA-256 over everything that the program can see.
- *
- * @param input Manifest and files.
- */
+/** A package's random seed: the SHA-256 of everything that the program can see. */
 export async function randomSeed({ manifest, files, metered }: EngineInput): Promise<Uint8Array> {
   const sha256 = async (bytes: Uint8Array): Promise<Uint8Array> =>
     new Uint8Array(await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>));
@@ -58,7 +52,7 @@ export async function randomSeed({ manifest, files, metered }: EngineInput): Pro
     "quorate/random/v1",
     [engine.name, engine.version],
     [program, args, Object.entries(env).sort(([a], [b]) => (a < b ? -1 : 1)), stdin ?? null],
-    // A task's limits depend on how many share its job, so with them it couldn't be repeated alone.
+    // A task's limits depend on the number of tasks in its job, so including them would prevent rerunning it alone.
     isLikeNode(engine) ? [] : [limits.fuel, limits.memoryBytes, limits.outputBytes],
     hashes,
   ];

@@ -5,11 +5,7 @@ import { runTasks } from "./run-tasks.ts";
 
 type Run = (input: EngineInput) => Promise<EngineResult>;
 
-/**
- * Loads an engine, and nothing of the other: a process that runs one program starts in half the time.
- *
- * @param name Engine.
- */
+/** Loads only the named engine, which halves the startup time of a single-program process. */
 export async function loadEngine(name: Engine["name"]): Promise<Run> {
   switch (name) {
     case "wasi-p1":
@@ -21,11 +17,7 @@ export async function loadEngine(name: Engine["name"]): Promise<Run> {
   }
 }
 
-/**
- * Runs a package in the engine that its manifest names.
- *
- * @param input Manifest and files.
- */
+/** Runs a package in the engine that its manifest names. */
 export async function runEngine(input: EngineInput): Promise<EngineResult> {
   const { engine, shared = {} } = input.manifest;
   if (!isKnownEngine(engine)) {

@@ -33,7 +33,7 @@ describe("a package with several tasks", () => {
     ]);
   });
 
-  it("gives an archive that tar reads", async () => {
+  it("produces an archive that tar can read", async () => {
     const result = await runPackage(
       quickjsPackage("export default ({ args }) => args[0]", { tasks: [task("a"), task("b")] }),
     );
@@ -44,7 +44,7 @@ describe("a package with several tasks", () => {
     assert.equal(tar("-xO", "2"), "b");
   });
 
-  it("is told from any other result, and from one that lost a part", async () => {
+  it("is distinguishable from any other result, and from a truncated one", async () => {
     const result = await runPackage(quickjsPackage("export default 'x'.repeat(600)", { tasks: [task(), task()] }));
     assert.ok(result.kind === "ok");
     const { output } = result;
@@ -76,7 +76,7 @@ describe("a package with several tasks", () => {
     assert.deepEqual(await results(runPackage(wasiPackage(text, { tasks, files: { a: "x", b: "y" } }))), ["x1", "y1"]);
   });
 
-  it("keeps its limits however many tasks there are", async () => {
+  it("stays within its limits however many tasks there are", async () => {
     const tasks = Array.from({ length: 50 }, () => task());
     const limits = { outputBytes: 100_000, fuel: 1_000_000_000 };
     const result = await runPackage(quickjsPackage("export default 'x'.repeat(900)", { tasks, limits }));
@@ -86,7 +86,7 @@ describe("a package with several tasks", () => {
     assert.deepEqual(more[0], { kind: "failed", cause: "OutputExceeded", exitCode: 0 });
   });
 
-  it("fails as a whole when its program is none", async () => {
+  it("fails as a whole if its program is invalid", async () => {
     const result = await runPackage(wasiPackage(new Uint8Array([1, 2]), { tasks: [task(), task()] }));
     assert.equal(result.kind === "failed" ? result.cause : result.kind, FailureCause.ProgramInvalid);
   });

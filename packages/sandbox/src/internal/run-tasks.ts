@@ -5,13 +5,10 @@ import { DIAGNOSTICS_BYTES, type EngineInput, type EngineResult, type EngineUsag
 type Run = (input: EngineInput) => Promise<EngineResult>;
 
 /**
- * Runs a program once for each task of its manifest. A task that fails leaves the others alone.
+ * Runs a program once per task in its manifest. A failed task doesn't affect the others, but a host-specific failure
+ * ends them all, since other hosts may get further.
  *
- * @param input Manifest with tasks, and files.
- * @param run Runs one.
- * @returns A tar archive (POSIX ustar): what task 1 wrote is the file `1`; a failure is `1.failed`, as JSON with its
- *   cause and exit code. What only this host can't do ends them all: other hosts may get further, so it can't be part
- *   of an answer.
+ * @returns A ustar archive. Task 1's output is the file `1`, or `1.failed` with the cause and exit code as JSON.
  */
 export async function runTasks(input: EngineInput, run: Run): Promise<EngineResult> {
   const { tasks = [], ...rest } = input.manifest;
@@ -28,7 +25,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
       outputBytes: 0,
     };
     if (result.kind === "report") return { ...result, usage };
-    // It is no program for the others either.
+    // The program is invalid for the other tasks too.
     if (result.kind === "failed" && result.cause === "ProgramInvalid") return { ...result, usage };
     if (result.kind === "ok") entries.push({ name: `${index + 1}`, content: result.output });
     else {
@@ -47,9 +44,9 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
   };
 }
 
-/** What each task may use, so that all of them keep the limits of the whole. Memory is given back between them. */
+/** Each task's share of the limits. Memory isn't divided, since it's released between tasks. */
 function getTaskLimits({ limits }: Pick<Manifest, "limits">, count: number): Manifest["limits"] {
-  // Each has a header and is filled up to a whole block.
+  // Each entry has a header and is padded to a whole block.
   const outputBytes = Math.floor((limits.outputBytes - ARCHIVE_END_BYTES) / count) - entryBytes("", 1);
   return { ...limits, fuel: Math.max(1, Math.floor(limits.fuel / count)), outputBytes: Math.max(0, outputBytes) };
 }

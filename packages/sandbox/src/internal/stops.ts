@@ -1,7 +1,7 @@
-/** Thrown by the host through the program to end it, as the engine's rules say: a computed answer, equal everywhere. */
+/** Unwinds the program for a reason defined by the engine's rules, which gives a deterministic answer. */
 export class RunEnded extends Error {}
 
-/** Thrown by the host through the program to end it: the program called for its end. */
+/** The program called exit. */
 export class ProgramExit extends RunEnded {
   readonly exitCode: number;
 
@@ -11,14 +11,14 @@ export class ProgramExit extends RunEnded {
   }
 }
 
-/** Thrown by the host through the program: it wrote more than its limit. */
+/** The program exceeded its output limit. */
 export class OutputExceeded extends RunEnded {}
 
-/** Thrown by the host through the program: its memory had no room for what the host should put there. */
+/** The program's memory had no room for data from the host. */
 export class MemoryExceeded extends RunEnded {}
 
-/** Thrown by the host through the program: work of the host used up its fuel. */
+/** Host work used up the program's fuel. */
 export class FuelExhausted extends RunEnded {}
 
-/** Thrown by the host through the program: this host could not do what it must. */
+/** This host failed, regardless of the program. */
 export class HostFailed extends Error {}

@@ -3,10 +3,10 @@ import { newestEngine } from "../internal/engines.ts";
 import { type Isolation, unavailable } from "./isolation.ts";
 import { type HostLimits, runIsolated } from "./run-isolated.ts";
 
-/** Stores the square roots of a vector: needs the instructions that old processors lack. */
+/** Computes a vector's square roots, which needs instructions that old processors lack. */
 const VECTORS =
   "AGFzbQEAAAABBAFgAAADAgEABQMBAAEHEwIGbWVtb3J5AgAGX3N0YXJ0AAAKHwEdAEEA/QwAAAAAAAAAQAAAAAAAAAhA/e8B/QsEAAs=";
-/** Goes as deep as programs can, which needs more stack than a process usually has. */
+/** Recurses as deeply as programs can, which needs more than the default stack. */
 const DEPTH =
   "let depth = 0; const f = () => { depth += 1; f(); }; try { f(); } catch {} export default [depth, Math.sin(1e10)];";
 
@@ -25,11 +25,11 @@ const probes = [
 ];
 
 /**
- * Finds out by a run of each engine whether this host gives the answers that all hosts give. An agent does this before
- * it offers anything: on a host that cannot, every job would end in a report.
+ * Runs each engine once to check that this host gives the expected answers. An agent does this before making offers,
+ * since every job would otherwise end in a report.
  *
- * @param options Mode, and the largest limits of a job that the host is to run.
- * @throws FatalError `ISOLATION_UNAVAILABLE` naming what is missing.
+ * @param options The isolation mode, and the largest job limits that the host should support.
+ * @throws FatalError `ISOLATION_UNAVAILABLE`, naming what is missing.
  */
 export async function checkHost({
   isolation,

@@ -1,6 +1,6 @@
 /**
- * Entry of the process that runs one program. It reads the package from standard input, answers on standard output and
- * ends. It loads everything before it says that it is ready, because the parent then takes its right to open anything.
+ * The entry point of the process that runs one program. It reads the package from stdin, writes the result to stdout
+ * and exits. It loads everything before reporting ready, because the parent then revokes its ability to open files.
  */
 import { readSync, writeSync } from "node:fs";
 import type { MeteredProgram } from "../internal/engine.ts";
@@ -11,7 +11,7 @@ import { extractMemoryImage } from "../internal/wasm/memory-image.ts";
 import { readCached } from "./kept-program.ts";
 import { rehearse } from "./rehearse.ts";
 
-/** Starts what would start late: the threads that hash, and the code that the interpreter loads with its first run. */
+/** Triggers lazy initialization: the hashing threads, and the code that the interpreter loads on its first run. */
 async function warmUp(name: string | undefined, version = ""): Promise<void> {
   await crypto.subtle.digest("SHA-256", new Uint8Array(1));
   const engine = engines.find((each) => each.name === name);
@@ -26,7 +26,8 @@ async function warmUp(name: string | undefined, version = ""): Promise<void> {
 }
 
 /**
- * Has the program ready that the parent has opened. The parent checks meanwhile whether it is whole, and uses no other.
+ * Loads the cached program that the parent opened. The parent verifies it concurrently, and only uses it if it's
+ * intact.
  */
 async function loadCached(): Promise<Omit<MeteredProgram, "sha256"> | undefined> {
   try {
@@ -37,7 +38,7 @@ async function loadCached(): Promise<Omit<MeteredProgram, "sha256"> | undefined>
   }
 }
 
-/** Reads or writes all of these bytes, without a stream: loading and running one takes longer than a small program. */
+/** Reads or writes all bytes synchronously. Loading Node's streams takes longer than a small program. */
 function transfer(bytes: Uint8Array, step: (from: number) => number): void {
   let offset = 0;
   while (offset < bytes.length) {
@@ -46,7 +47,7 @@ function transfer(bytes: Uint8Array, step: (from: number) => number): void {
       if (count === 0) throw new Error("The other side has left.");
       offset += count;
     } catch (error) {
-      // The pipe is full or empty, and does not wait.
+      // The non-blocking pipe is full or empty.
       if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
     }
@@ -57,7 +58,7 @@ const readAll = (bytes: Uint8Array): void =>
   transfer(bytes, (from) => readSync(0, bytes, from, Math.min(bytes.length - from, 2 ** 30), null));
 const writeAll = (bytes: Uint8Array): void => transfer(bytes, (from) => writeSync(1, bytes, from));
 
-/** Reads the package into one piece of memory of its length: large ones are not held twice. */
+/** Reads the package into a single buffer, so that large ones aren't held twice. */
 function readInput(): Uint8Array {
   const prefix = new Uint8Array(PREFIX_BYTES);
   readAll(prefix);
@@ -70,13 +71,13 @@ function readInput(): Uint8Array {
 const [, , name, version, ...notes] = process.argv;
 await warmUp(name, version);
 const kept = notes.includes("kept") ? await loadCached() : undefined;
-// Nobody waits for a process that was started ahead. What it has compiled already comes with no metering.
+// Nobody is waiting for a prestarted process. A precompiled program needs no instrumentation.
 if (notes.includes("ahead") && name === "wasi-p1" && kept === undefined) await rehearse();
 writeAll(Uint8Array.of(READY));
 const { metered, keeps, ...given } = decodeInput(readInput());
 const result = await runEngine({
   ...given,
-  // What couldn't be made ready says why when it runs.
+  // If preparation fails, the run reports why.
   metered: metered === undefined ? undefined : { ...(kept ?? readCached()), sha256: metered },
   onMetered: keeps ? (program) => encodeMetered(extractMemoryImage(program)).forEach(writeAll) : undefined,
 });

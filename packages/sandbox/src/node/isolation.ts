@@ -18,9 +18,9 @@ export type Isolation = "bubblewrap" | "process";
 
 const SEARCH_PATHS = ["/usr/bin", "/bin", "/usr/local/bin", "/usr/sbin", "/sbin", "/opt/homebrew/bin"];
 
-/** Absolute path of a system tool; the environment's search path is not consulted. */
+/** Finds a system tool's absolute path without consulting `PATH`. */
 export function findTool(name: string): string | undefined {
-  // There these paths would be on the current drive, where any user can create them.
+  // On Windows, these paths would be on the current drive, where any user can create them.
   if (process.platform === "win32") return undefined;
   return SEARCH_PATHS.map((directory) => join(directory, name)).find((path) => {
     try {
@@ -32,46 +32,42 @@ export function findTool(name: string): string | undefined {
   });
 }
 
-/** Stack of the process, KiB; the engine's part of it is smaller. */
+/** The process's stack. The engine uses only part of it. */
 const STACK_KIB = 65_520;
 
-/** Size of the JavaScript heap at which its garbage is first collected, MiB; V8 would take it from the heap's limit. */
+/** The heap size at which V8 first collects garbage. By default it's derived from the heap limit. */
 const INITIAL_HEAP_MEBIBYTES = 128;
 
-/** What the process may use. */
+/** A process's resource limits. */
 export type ProcessLimits = {
-  /** Writable memory of the process, bytes. */
+  /** Writable memory. */
   readonly dataBytes: number;
-  /** Processor time, whole seconds. */
+  /** CPU time in whole seconds. */
   readonly cpuSeconds: number;
-  /** Linear memory of the program, pages of 64 KiB. */
+  /** The program's linear memory, in 64 KiB pages. */
   readonly memoryPages: number;
-  /** Limit of the JavaScript heap, MiB. The kernel holds it to {@link dataBytes} with all else. */
+  /** The JavaScript heap limit. The heap also counts toward {@link dataBytes}. */
   readonly heapMebibytes: number;
-  /** The engine's part of the stack, KiB. */
+  /** The engine's share of the stack. */
   readonly stackKib: number;
-  /** Whether V8 may inline functions. Their frames grow then, by an amount that depends on when it compiles what. */
+  /** Whether V8 may inline functions, which makes frame sizes depend on JIT timing. */
   readonly inlines: boolean;
-  /** Whether all threads take memory from one pool: that saves some megabytes, and costs some milliseconds. */
+  /** Whether all threads share one malloc arena, which saves a few megabytes and costs a few milliseconds. */
   readonly sharesMemory: boolean;
 };
 
-/** Exit code of a child that never began: the system allows less than its limits. Its standard error names which. */
+/** The exit code if the system's hard limits are too low to start the child. Its stderr says which. */
 export const LIMIT_REFUSED = 90;
 
 /** A command line, to be started with an empty environment. */
 export type Command = { readonly file: string; readonly args: readonly string[] };
 
-// The child lies beside this file, as TypeScript in the workspace and as JavaScript when packed.
+// The child is next to this file: TypeScript in the workspace, JavaScript when packed.
 const childPath = realpathSync(
   fileURLToPath(new URL(import.meta.url.endsWith(".ts") ? "./child.ts" : "./child.js", import.meta.url)),
 );
 
-/**
- * Script that runs one program, with the engine to prepare before the package comes.
- *
- * @param engine Name and version.
- */
+/** The child's script, and the engine that it should preload. */
 export function childEntry({ name, version }: Engine): readonly string[] {
   return [childPath, name, version];
 }
@@ -79,8 +75,8 @@ export function childEntry({ name, version }: Engine): readonly string[] {
 let readable: readonly string[] | undefined;
 
 /**
- * Folders that the child loads code from: this package and its dependencies, each by the path where Node looks for it
- * and, where that is a link, by the path that it leads to.
+ * The folders that the child loads code from: this package and its dependencies, by both their lookup paths and their
+ * symlink targets.
  */
 function readablePaths(): readonly string[] {
   if (readable !== undefined) return readable;
@@ -88,7 +84,7 @@ function readablePaths(): readonly string[] {
   const paths = [own];
   const add = (name: string, from: string): string => {
     const path = installedPath(name, from);
-    // An installation may have the child in one piece, with all that it loads.
+    // An installed child may be a single bundle.
     if (path === undefined) return from;
     paths.push(path, realpathSync(path));
     return realpathSync(path);
@@ -101,7 +97,7 @@ function readablePaths(): readonly string[] {
   return readable;
 }
 
-/** Folder of a dependency, found as Node finds it: in the nearest `node_modules` on the way up. */
+/** Resolves a dependency's folder as Node does, in the nearest `node_modules`. */
 function installedPath(name: string, from: string): string | undefined {
   for (let folder = from; ; folder = dirname(folder)) {
     const path = join(folder, "node_modules", name);
@@ -111,8 +107,8 @@ function installedPath(name: string, from: string): string | undefined {
 }
 
 /**
- * The Node that computes: the pinned version, and no other. What a program can see of limits and errors
- * differs from version to version, and whoever differs from the others loses a bond.
+ * Finds the pinned Node version. Limits and errors that programs can observe differ between versions, and a provider
+ * that disagrees with the others loses its bond.
  *
  * @throws FatalError `ISOLATION_UNAVAILABLE` naming the build.
  */
@@ -131,7 +127,7 @@ function findPinnedNode(): string {
   );
 }
 
-/** Package descriptions that Node looks at on its way up from a file, beside those in the folders themselves. */
+/** The `package.json` files in parent folders that Node reads while resolving. */
 function listPackageJsons(): readonly string[] {
   const found = new Set<string>();
   for (const path of readablePaths()) {
@@ -142,11 +138,9 @@ function listPackageJsons(): readonly string[] {
 }
 
 /**
- * Builds the command line of the child.
+ * Builds the child's command line.
  *
- * @param isolation Mode.
- * @param entry Script of the child below this package, and its arguments.
- * @param limits Resource limits.
+ * @param entry The child's script within this package, and its arguments.
  * @throws FatalError `ISOLATION_UNAVAILABLE` naming what is missing.
  */
 export function buildCommand(
@@ -167,7 +161,7 @@ export function buildCommand(
   const node = [
     nodePath,
     "--permission",
-    // SQLite opens files past the permission model.
+    // SQLite bypasses the permission model.
     "--no-experimental-sqlite",
     ...paths.map((path) => `--allow-fs-read=${path}`),
     "--no-warnings",
@@ -186,7 +180,7 @@ export function buildCommand(
     isolation === "bubblewrap"
       ? [...bubblewrapArguments(nodePath, paths, setting), ...node]
       : [...dieWithParent(), ...node];
-  // The shell sets its own limits and becomes the child. Where the system allows less, it says of what.
+  // The shell sets the limits and then execs the child. If one is refused, it says which.
   const limit = (option: string, value: number, what: string): string =>
     `ulimit ${option} ${value} 2>/dev/null || { echo "this system allows no ${what}" >&2; exit ${LIMIT_REFUSED}; }`;
   const dataKib = Math.ceil(limits.dataBytes / 1_024);
@@ -204,7 +198,7 @@ export function buildCommand(
   return { file: shell, args: ["-c", script, "sandbox", ...inner] };
 }
 
-/** Ends the child with its parent, where the system can. */
+/** Kills the child when its parent dies, where the system supports it. */
 function dieWithParent(): string[] {
   const setpriv = findTool("setpriv");
   return setpriv === undefined ? [] : [setpriv, "--pdeathsig", "KILL", "--no-new-privs", "--"];
@@ -215,7 +209,7 @@ function bubblewrapArguments(nodePath: string, paths: readonly string[], setting
   if (bubblewrap === undefined) throw unavailable("bubblewrap", "`bwrap` is not installed (package `bubblewrap`)");
   const bind = (path: string): string[] => {
     const real = realpathSync(path);
-    // A link stays a link: what lies behind it looks for its own dependencies from there.
+    // Keep symlinks, since their targets resolve their own dependencies from there.
     return real === path ? ["--ro-bind", path, path] : ["--symlink", real, path];
   };
   return [
@@ -247,7 +241,7 @@ function bubblewrapArguments(nodePath: string, paths: readonly string[], setting
   ];
 }
 
-/** The error of a host that cannot run programs in a mode. */
+/** Creates the error for an unavailable isolation mode. */
 export function unavailable(isolation: Isolation, why: string): FatalError {
   return new FatalError(
     "ISOLATION_UNAVAILABLE",
@@ -255,7 +249,7 @@ export function unavailable(isolation: Isolation, why: string): FatalError {
   );
 }
 
-/** Tells whether namespaces can be had here. */
+/** Whether bubblewrap can create namespaces here. */
 function canUseBubblewrap(): Promise<boolean> {
   const bubblewrap = findTool("bwrap");
   if (bubblewrap === undefined) return Promise.resolve(false);
@@ -266,11 +260,7 @@ function canUseBubblewrap(): Promise<boolean> {
   });
 }
 
-/**
- * Modes that this host offers, the strongest first.
- *
- * @returns A list that may be empty, for example on Windows.
- */
+/** Lists this host's isolation modes, strongest first. The list may be empty, for example on Windows. */
 export async function availableIsolations(): Promise<readonly Isolation[]> {
   if (findTool("sh") === undefined) return [];
   return (await canUseBubblewrap()) ? ["bubblewrap", "process"] : ["process"];

@@ -4,19 +4,16 @@ import { bodyStart, type MeteredHeader, PREFIX_BYTES } from "../internal/frames.
 
 /** Length of a hash. */
 export const HASH_BYTES = 32;
-/** Where the program begins in its file, behind two hashes that the parent has checked. */
+/** The program's offset in a cache file, after two hashes that the parent verifies. */
 export const FRAME_START: number = 2 * HASH_BYTES;
 
-/** Descriptor of the file, as the parent opened it: no path leads there. */
+/** The cache file's inherited descriptor. The child has no path to it. */
 export const CACHE_DESCRIPTOR = 3;
 
-/** Most buffers that the system fills in one call. */
+/** Maximum buffers per `readv` call. */
 const MAX_BUFFERS = 1_024;
 
-/**
- * Reads a program that an earlier run left. The contents of its memory go there from the file, without a stop on the
- * way.
- */
+/** Reads a cached program. Its initial memory is read straight from the file into place. */
 export function readCached(): Omit<MeteredProgram, "sha256"> {
   const take = (at: number, length: number): Uint8Array => {
     const bytes = new Uint8Array(length);
@@ -36,7 +33,7 @@ export function readCached(): Omit<MeteredProgram, "sha256"> {
   };
 }
 
-/** Fills buffers one after the other from a place of the file on. */
+/** Fills the buffers in order from a file offset. */
 function fill(buffers: readonly Uint8Array[], start: number): void {
   let at = start;
   for (let first = 0; first < buffers.length; first += MAX_BUFFERS) {

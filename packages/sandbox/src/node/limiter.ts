@@ -4,20 +4,18 @@ import { findTool } from "./isolation.ts";
 /** Runs `prlimit` once. */
 export type Limiter = {
   /**
-   * Tells whether the limits were set.
+   * Applies the limits, and returns whether that worked.
    *
-   * @param args For `prlimit`, without spaces in them.
+   * @param args For `prlimit`. They must not contain spaces.
    */
   set(args: readonly string[]): Promise<boolean>;
-  /** Lets it go unused. */
+  /** Ends it unused. */
   end(): void;
 };
 
 /**
- * Starts what sets the limits of another process, and has it wait for them: starting anything takes a parent 50 ms for
- * each GiB that it has.
- *
- * @returns Undefined where the tool isn't installed.
+ * Prestarts `prlimit` and has it wait for its arguments, since spawning costs 50 ms per GiB of the parent's memory.
+ * Returns undefined if it isn't installed.
  */
 export function startLimiter(): Limiter | undefined {
   const [shell, prlimit] = [findTool("sh"), findTool("prlimit")];
@@ -30,7 +28,7 @@ export function startLimiter(): Limiter | undefined {
     tool.on("error", () => resolve(false));
     tool.on("close", (code) => resolve(code === 0));
   });
-  // How it ended tells more than the broken pipe. Where nothing could be started, there is no pipe.
+  // The exit status is more informative than the broken pipe. If spawning failed, there is no pipe.
   tool.stdin?.on("error", () => {});
   return {
     set(args) {

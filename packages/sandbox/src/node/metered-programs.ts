@@ -9,39 +9,36 @@ import { FRAME_START, HASH_BYTES } from "./kept-program.ts";
 
 /** A program that is the same in many jobs, such as an interpreter. */
 export type SharedProgram = {
-  /** File of the program with its metering, whether it is there or not. */
+  /** The path of its cache file, which may not exist. */
   readonly path: string;
-  /** SHA-256 of the program, in hex, if a file has this program and every bit of it. */
+  /** Returns the program's SHA-256 in hex if an intact cache file has it. */
   check(kept: CachedProgram): Promise<string | undefined>;
-  /** Keeps the program with its metering, as the child sent it, for later runs. What can't be kept is made again. */
+  /** Caches the instrumented program from the child. If that fails, it's instrumented again next time. */
   keep(frame: Uint8Array): Promise<void>;
 };
 
-/** What an earlier run left, open for reading. */
+/** An open cache file. */
 export type CachedProgram = {
   readonly path: string;
   readonly descriptor: number;
   /**
-   * SHA-256 of the program that the file says to have, in hex, if it is whole. Closes it: a process that reads it has
-   * been started before.
+   * Returns the cached program's SHA-256 in hex if the file is intact. This closes the file, so start any process that
+   * reads it first.
    */
   check(): Promise<string | undefined>;
 };
 
-/** Each interpreter, with the limits of memory that people choose. */
+/** Enough for each interpreter with the common memory limits. */
 const MAX_FILES = 16;
-/** Hashed in one go: in less than a millisecond, so that whatever else this process does goes on. */
+/** Hashing one slice takes under a millisecond, so the event loop isn't blocked. */
 const SLICE_BYTES = 2 ** 19;
 
 /**
- * Tells which program of a package is kept with its metering, which takes most of the time that an interpreter needs to
- * start.
+ * Finds a package's cacheable program. Instrumentation is most of an interpreter's startup time.
  *
- * @param folder Of the user who runs programs here: whoever writes to it decides what they compute. Made when missing.
- * @param pkg Manifest and files.
- * @returns Undefined for programs that come with their package, since hardly anybody runs them twice; for those that
- *   name their functions, as people need the names where it traps, and metering leaves them out; and for those that
- *   read themselves.
+ * @param folder Created if needed. Anyone who can write to it controls the results.
+ * @returns Undefined for programs inside their package, which rarely run twice, for those with function names, which
+ *   stack traces need and instrumentation drops, and for those that read their own file.
  */
 export function findShared(folder: string, { manifest, files }: Package): SharedProgram | undefined {
   const { engine, program, shared = {}, tasks = [] } = manifest;
@@ -50,7 +47,7 @@ export function findShared(folder: string, { manifest, files }: Package): Shared
   if (engine.name !== "wasi-p1" || source === undefined || named === undefined) return undefined;
   if ([manifest, ...tasks].some(({ stdin }) => stdin === program) || readFunctionNames(source).size > 0)
     return undefined;
-  // What the name promises is checked while the child starts.
+  // The content is verified while the child starts.
   const path = getCachePath(folder, named.cid, manifest);
   return {
     path,
@@ -62,13 +59,7 @@ export function findShared(folder: string, { manifest, files }: Package): Shared
   };
 }
 
-/**
- * File of a shared program with its metering.
- *
- * @param folder Where they are kept.
- * @param cid Of the program.
- * @param manifest Engine and limits that it is metered for.
- */
+/** The cache path for a shared program, given its engine and limits. */
 export function getCachePath(
   folder: string,
   cid: string,
@@ -78,7 +69,7 @@ export function getCachePath(
   return join(folder, `${name}-${engine.version}-${Math.floor(limits.memoryBytes / PAGE_BYTES)}`);
 }
 
-/** Opens what an earlier run left; undefined if there is nothing. */
+/** Opens a cache file, if it exists. */
 export async function openCached(path: string): Promise<CachedProgram | undefined> {
   const file = await open(path).catch(() => undefined);
   if (file === undefined) return undefined;
@@ -87,7 +78,7 @@ export async function openCached(path: string): Promise<CachedProgram | undefine
   return { path, descriptor: file.fd, check };
 }
 
-/** A file begins with its own hash, since a disk that forgets a bit would cost a bond, and that of the program. */
+/** A file starts with its own hash, since a flipped bit would cost a bond, and then the program's hash. */
 async function checkFile(file: FileHandle): Promise<string | undefined> {
   try {
     const slice = Buffer.alloc(SLICE_BYTES);
@@ -123,7 +114,7 @@ async function write(path: string, source: Uint8Array, frame: Uint8Array): Promi
   await writeFileAtomic(path, [Buffer.from(await hashBytes(program, frame), "hex"), program, frame], {
     durable: false,
   });
-  // The command line keeps its downloads in a folder here.
+  // The CLI keeps its downloads in a subfolder.
   const files = (await readdir(folder, { withFileTypes: true })).filter((entry) => entry.isFile());
   const paths = files.map(({ name }) => join(folder, name));
   const dated = await Promise.all(paths.map(async (path) => ({ path, at: (await stat(path)).mtimeMs })));

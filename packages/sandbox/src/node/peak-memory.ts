@@ -1,13 +1,9 @@
 import { readFileSync } from "node:fs";
 
 /**
- * Largest resident set that a process or one below it has had.
+ * The peak resident set size in bytes of a live process or its descendants. Undefined without `/proc`.
  *
- * The process cannot say this itself: what `getrusage` gives begins with the size of the parent that it was forked
- * from.
- *
- * @param pid Process that is still alive.
- * @returns Bytes; undefined where the system has no `/proc`.
+ * The process can't report this itself, because `getrusage` starts at the size of the parent that forked it.
  */
 export function readPeakMemory(pid: number): number | undefined {
   let peak: number | undefined;
@@ -18,11 +14,7 @@ export function readPeakMemory(pid: number): number | undefined {
   return peak;
 }
 
-/**
- * Processes that a process has started, and those that they have, the youngest generation last.
- *
- * @param pid Process that is still alive.
- */
+/** Lists a live process's descendants, with the youngest generation last. */
 export function listDescendants(pid: number): readonly number[] {
   const found = [pid];
   for (const each of found)
@@ -30,7 +22,7 @@ export function listDescendants(pid: number): readonly number[] {
   return found.slice(1);
 }
 
-/** Nothing if the process has ended meanwhile, or there is no such folder. */
+/** Returns nothing if the process has exited or the folder doesn't exist. */
 function read(path: string): string {
   try {
     return readFileSync(path, "latin1");

@@ -5,40 +5,40 @@ import { type Limiter, startLimiter } from "./limiter.ts";
 import { type CachedProgram, getCachePath, openCached } from "./metered-programs.ts";
 import { type Child, killProcess, processLimits, startProcess } from "./start-process.ts";
 
-/** What is known of a package before it is there, as its requirements say. */
+/** What a job's requirements say about a package before it arrives. */
 export type PackageSpec = { readonly engine: Engine; readonly limits: RunLimits };
 
-/** A process that was started before its package was there, and has run none. */
+/** A prestarted process that hasn't run a package yet. */
 export type StartedProcess = {
   readonly child: Child;
   /** What it was started for. */
   readonly coming: PackageSpec;
-  /** The interpreter that it has ready. */
+  /** The interpreter that it has preloaded. */
   readonly kept: CachedProgram | undefined;
   /** Waits for the package's own limits. */
   readonly limiter?: Limiter | undefined;
 };
 
-/** A package that is on its way. */
+/** A package that is still downloading. */
 export type ExpectedPackage = {
-  /** Settles when a process waits for it, or none will. */
+  /** Resolves once a process is waiting for it, or none will be. */
   readonly ready: Promise<void>;
   /**
-   * The package is there: gives the process away, for `runIsolated`; undefined if there is none for it.
+   * Takes the prestarted process for `runIsolated`, if there is one.
    *
-   * @param manifest Of the package. The next one is expected to have the same interpreter.
+   * @param manifest The next package is assumed to use the same interpreter.
    */
   take(manifest: Manifest): Promise<StartedProcess | undefined>;
-  /** Says that the package doesn't come. After `take` it changes nothing. */
+  /** Cancels the expectation. Does nothing after `take`. */
   end(): void;
 };
 
-/** Largest package for such a process: some of its limits can't be changed later, and leave room for that. */
+/** The largest package for a prestarted process. Some limits can't be changed later, so they allow for this size. */
 export const MAX_PRESTART_BYTES: number = 2 ** 28;
 
 /**
- * Starts the process for a package while the package is on its way: loading Node and the engine takes longer than many
- * programs run. One process waits, however many packages are expected, and none when there are none.
+ * Starts a process while its package is downloading, since loading Node and the engine takes longer than many programs.
+ * At most one process waits, and only while a package is expected.
  */
 export class ProcessesAhead {
   readonly #isolation: Isolation;
@@ -46,12 +46,12 @@ export class ProcessesAhead {
   readonly #entryFor: (engine: Engine) => readonly string[];
   readonly #expected = new Map<ExpectedPackage, PackageSpec>();
   #waiting: { readonly coming: PackageSpec; readonly started: Promise<StartedProcess | undefined> } | undefined;
-  /** Names the shared program that ran last: who sends many jobs sends them for the same interpreter. */
+  /** The last shared program. A requester's jobs tend to use the same interpreter. */
   #lastProgram: string | undefined;
 
   /**
-   * @param options Mode, and the folder for interpreters, as `runIsolated` gets them.
-   * @param entryFor Script and arguments of the child, by engine; another one for tests.
+   * @param options The isolation mode and cache folder, as for `runIsolated`.
+   * @param entryFor Overrides the child's script and arguments, for tests.
    */
   constructor(
     { isolation, keep }: { readonly isolation: Isolation; readonly keep?: string | undefined },
@@ -62,11 +62,7 @@ export class ProcessesAhead {
     this.#entryFor = entryFor;
   }
 
-  /**
-   * Has a process ready for a package.
-   *
-   * @param coming Engine and limits of its manifest.
-   */
+  /** Prestarts a process for a package with this engine and these limits. */
   expect(coming: PackageSpec): ExpectedPackage {
     const expected: ExpectedPackage = {
       ready: Promise.resolve().then(async () => {
@@ -96,12 +92,12 @@ export class ProcessesAhead {
   #startNext(): void {
     const [coming] = this.#expected.values();
     if (coming === undefined || this.#waiting !== undefined) return;
-    // What can't be started is started again with its package, and says why then.
+    // If starting fails, it's retried with the package, and reported then.
     this.#waiting = { coming, started: this.#start(coming).catch(() => undefined) };
   }
 
   async #start(coming: PackageSpec): Promise<StartedProcess | undefined> {
-    // Without that tool a package's own limits couldn't be set later.
+    // Without `prlimit`, the package's own limits couldn't be applied later.
     if (!isKnownEngine(coming.engine) || findTool("prlimit") === undefined) return undefined;
     const [folder, program] = [this.#keep, coming.engine.name === "wasi-p1" ? this.#lastProgram : undefined];
     const isKept = folder !== undefined && program !== undefined;
@@ -111,7 +107,7 @@ export class ProcessesAhead {
     try {
       limiter = startLimiter();
       const child = startProcess(this.#isolation, [...this.#entryFor(coming.engine), "ahead"], most, kept?.descriptor);
-      // Whoever gives it a package sees that it is gone.
+      // The caller notices that it has exited when sending the package.
       child.on("error", () => {});
       child.stdin.on("error", () => {});
       for (const event of ["exit", "error"]) child.once(event, () => limiter?.end());
@@ -125,12 +121,7 @@ export class ProcessesAhead {
   }
 }
 
-/**
- * Tells whether a process that was started for one package has the limits of another.
- *
- * @param one Engine and limits.
- * @param other The same of the other.
- */
+/** Whether two packages need the same process limits. */
 export function hasSameLimits(one: PackageSpec, other: PackageSpec): boolean {
   return (
     one.engine.name === other.engine.name &&
@@ -139,17 +130,17 @@ export function hasSameLimits(one: PackageSpec, other: PackageSpec): boolean {
   );
 }
 
-/** Ends a process that gets no package. */
+/** Ends an unused process. */
 export function endProcess(started: StartedProcess | undefined): void {
   if (started !== undefined && isAlive(started)) killProcess(started.child);
 }
 
-/** Tells whether a process can still get a package. */
+/** Whether a process can still accept a package. */
 export function isAlive({ child }: StartedProcess): boolean {
   return child.exitCode === null && child.signalCode === null;
 }
 
-/** Waits for the first byte of a process, and leaves it to whoever runs a package there. */
+/** Waits for a process's first byte without consuming it. */
 function waitUntilReady({ stdout }: Child): Promise<void> {
   return new Promise((resolve) => {
     for (const event of ["readable", "end", "close"]) stdout.once(event, () => resolve());

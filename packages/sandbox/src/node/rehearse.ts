@@ -3,17 +3,17 @@ import { newestEngine } from "../internal/engines.ts";
 import { runEngine } from "../internal/run-engine.ts";
 import { ByteWriter } from "../internal/wasm/bytes.ts";
 
-/** Functions of the program: enough for V8 to compile what reads them. */
+/** Enough functions for V8 to optimize the code that reads them. */
 const FUNCTIONS = 120;
-// V8 compiles the metering anew for each kind of instruction that it hasn't met, so this has the usual ones.
+// V8 recompiles the instrumenter for each new kind of instruction, so this includes the common ones.
 const BODY = [
   ...[0x02, 0x02, 0x7f, 0x01, 0x7c],
-  // A long straight run: large constants, a global, floats that are kept and stored, and a choice.
+  // A long basic block with large constants, a global, stored floats and a select.
   ...Array.from({ length: 6 }, () => [0x42, 0xff, 0x80, 0x04, 0x1a, 0x23, 0x00, 0x24, 0x00, 0x3f, 0x00, 0x1a]).flat(),
   ...Array<number>(40).fill(0x01),
   ...[0x41, 0x00, 0x20, 0x02, 0x44, ...Array<number>(8).fill(0), 0xa0, 0x22, 0x02, 0x39, 0x03, 0x80, 0x01],
   ...[0x43, 0x00, 0x00, 0x00, 0x00, 0x8c, 0x43, 0x00, 0x00, 0x00, 0x00, 0x20, 0x00, 0x1b, 0xfc, 0x00, 0x1a],
-  // A table of branches, a call by a table, a copy, growth, and ways out.
+  // A branch table, an indirect call, a copy, memory growth and exits.
   ...[0x02, 0x40, 0x20, 0x00, 0x0e, 0x01, 0x00, 0x01, 0x0b, 0x02, 0x7f, 0x20, 0x00, 0x0c, 0x00, 0x0b, 0x11, 0x00, 0x00],
   ...[0x20, 0x00, 0x20, 0x00, 0x20, 0x00, 0xfc, 0x0a, 0x00, 0x00, 0x20, 0x00, 0x40, 0x00, 0x04, 0x40, 0x0f, 0x00, 0x0b],
   // A loop with arithmetic, loads, stores and branches, then a call behind a condition.
@@ -23,10 +23,7 @@ const BODY = [
 ];
 const EMPTY_BODY = [0x00, 0x0b];
 
-/**
- * Runs a program that does nothing, so that V8 has compiled the engine before a package comes: a small program would
- * take most of its time for that.
- */
+/** Runs a no-op program to warm up V8, which would otherwise take most of a small program's time. */
 export function rehearse(): Promise<EngineResult> {
   const engine = newestEngine("wasi-p1");
   const limits = { fuel: 1_000_000, memoryBytes: 2 ** 20, outputBytes: 1, wallTimeMs: 1 };

@@ -27,54 +27,49 @@ import { listDescendants, readPeakMemory } from "./peak-memory.ts";
 import { endProcess, hasSameLimits, isAlive, MAX_PRESTART_BYTES, type StartedProcess } from "./processes-ahead.ts";
 import { type Child, killProcess, processLimits, START_TIMEOUT_MS, startProcess } from "./start-process.ts";
 
-/** The operator's own ceilings for one run. */
+/** The operator's limits for one run. */
 export type HostLimits = Omit<RunLimits, "fuel">;
 
 /** Options of {@link runIsolated}. */
 export type IsolatedRunOptions = {
-  /** Mode; a run never falls back to a weaker one. */
+  /** The isolation mode. A run never falls back to a weaker one. */
   readonly isolation: Isolation;
   /** Ends the process; the call rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Ceilings of this host. A package that asks more is reported, not run. */
+  /** This host's limits. A package that exceeds them gets a report without running. */
   readonly limits?: Partial<HostLimits>;
-  /** Folder where shared programs, such as interpreters, are kept ready to start. Only this user may write to it. */
+  /** Cache folder for shared programs, such as interpreters. Only this user may have write access. */
   readonly keep?: string;
   /**
    * Binary of the pinned Node version, if it's installed elsewhere than beside this package. The caller vouches for its
    * version.
    */
   readonly pinnedNode?: string;
-  /**
-   * A process that has waited for this package, with the same isolation. One that doesn't fit is ended, and another one
-   * started.
-   */
+  /** A process prestarted for this package with the same isolation. If it doesn't fit, it's replaced. */
   readonly started?: StartedProcess | undefined;
-  /** Hears when the process is ready and the program's own time begins. */
+  /** Called when the process is ready and the program's wall time starts. */
   readonly onStart?: () => void;
   readonly clock?: Clock;
 };
 
-/** Kept of the child's standard error for the operator, bytes. */
+/** How much of the child's stderr is kept for the operator. */
 const STDERR_BYTES = 8_192;
-/** What Node writes behind the reason for which it ended. */
+/** The trace that Node prints after a fatal error. */
 const TRACE = "----- Native stack trace -----";
-/** Metering makes a module of at most 128 MiB a few times as large. */
+/** Instrumentation multiplies the size of a module, which is at most 128 MiB. */
 const MAX_METERED_BYTES = 2 ** 30;
-/** Those that are open stay so. No further one can be had, not even in place of one that is closed. */
+/** Open descriptors stay open, but no new one can be opened, even to replace a closed one. */
 const NO_FURTHER_DESCRIPTORS = 0;
 
 /**
- * Runs a package in a process of its own and ends that process on every overrun.
+ * Runs a package in its own process, which is killed if it exceeds a limit.
  *
- * What the engine counts is a computed answer; what only this host observes, wall time, the end of its memory, a
- * process that dies, is a report. A process that ends before it is given the package has seen nothing of the program:
- * this host can run none then, and the call throws.
+ * Anything that the engine counts gives a computed answer. Anything host-specific, such as wall time, running out of
+ * memory or a crash, gives a report. If the process dies before it receives the package, the host is at fault, and the
+ * call throws.
  *
- * @param pkg Package, or its encoding from anywhere.
- * @param options Mode, signal, ceilings.
- * @throws FatalError `PACKAGE_MALFORMED` for bytes that are no package; `ISOLATION_UNAVAILABLE` naming what is missing;
- *   the signal's reason.
+ * @param pkg A package, or its untrusted encoding.
+ * @throws FatalError `PACKAGE_MALFORMED`, `ISOLATION_UNAVAILABLE` naming what is missing, or the signal's reason.
  */
 export async function runIsolated(pkg: Package | Uint8Array, options: IsolatedRunOptions): Promise<RunResult> {
   try {
@@ -85,12 +80,10 @@ export async function runIsolated(pkg: Package | Uint8Array, options: IsolatedRu
 }
 
 /**
- * {@link runIsolated} with a child of the caller's choice, for tests of what a child may do that its program has taken
- * over.
+ * {@link runIsolated} with a custom child, for testing what a compromised child can do.
  *
- * @param entryFor Script and arguments of the child, by engine.
- * @param mayKeep Whether a shared program that isn't kept yet is metered by a process of its own first: what that takes
- *   of memory and time isn't the program's.
+ * @param mayKeep Whether an uncached shared program is first instrumented in a separate process, so that this doesn't
+ *   count against its memory and time.
  */
 export async function runInChild(
   pkg: Package | Uint8Array,
@@ -143,14 +136,14 @@ export async function runInChild(
     throw error;
   }
   const run = new ChildRun(child, decoded, {
-    // What was started ahead has room for larger packages.
+    // A prestarted process has limits for larger packages.
     takes: { isolation, dataBytes: started === undefined ? undefined : needed.dataBytes, limiter: started?.limiter },
     metered: kept && shared?.check(kept),
     mayKeep: mayKeep && shared !== undefined,
     onStart: options.onStart,
   });
   const ending = await run.wait(signal);
-  // It may have been lost while it waited. Another one shows what this host can do.
+  // It may have died while waiting. A fresh process shows whether the host works.
   if (started !== undefined && !run.hasPackage)
     return runInChild(decoded, { ...options, started: undefined }, entryFor, mayKeep);
   const elapsedMs = clock.now() - startedAt;
@@ -181,28 +174,26 @@ export async function runInChild(
   }
 }
 
-/** What a process loses before it gets its package. */
+/** The restrictions applied to a process before it gets its package. */
 type Restrictions = {
-  /**
-   * With `process`, the right to open any further descriptor and to start anything; namespaces keep that away already.
-   */
+  /** In `process` mode, it can no longer open descriptors or spawn anything. Namespaces already prevent that. */
   readonly isolation: Isolation;
-  /** Writable memory beyond this. */
+  /** The new limit on writable memory. */
   readonly dataBytes: number | undefined;
-  /** What takes them, if it was started ahead. */
+  /** The prestarted `prlimit`, if any. */
   readonly limiter: Limiter | undefined;
 };
 
 type Ending =
   | { readonly kind: "result"; readonly bytes: Uint8Array; readonly peakProcessBytes: number | undefined }
-  /** The program with its metering; it hasn't started. */
+  /** The instrumented program, which hasn't started. */
   | { readonly kind: "metered"; readonly frame: Uint8Array }
   | { readonly kind: "wallTime" }
   /** The process could not be prepared; nothing was run. */
   | { readonly kind: "refused"; readonly why: string }
   | { readonly kind: "died"; readonly detail: string };
 
-/** One child from its start to its end. */
+/** One child process, from start to exit. */
 class ChildRun {
   readonly #child: Child;
   readonly #pkg: Package;
@@ -215,12 +206,12 @@ class ChildRun {
   #ready = false;
   #ending: Ending | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** Ends with the tool that lowers the child's limits, which must not outlive the run either. */
+  /** Resolves when `prlimit` exits, which must not outlive the run either. */
   #lowering: Promise<boolean> = Promise.resolve(true);
   readonly #metered: Promise<string | undefined> | undefined;
   readonly #mayKeep: boolean;
   #hasPackage = false;
-  /** Whether the child is to send the program with its metering. */
+  /** Whether the child should send the instrumented program. */
   #awaitsMetered = false;
 
   constructor(
@@ -233,7 +224,7 @@ class ChildRun {
       onStart,
     }: {
       readonly takes: Restrictions;
-      /** SHA-256 of the program that the child has ready, if it is the package's. */
+      /** The SHA-256 of the child's preloaded program, if it matches the package. */
       readonly metered: Promise<string | undefined> | undefined;
       readonly mayKeep: boolean;
       readonly onStart: (() => void) | undefined;
@@ -247,7 +238,7 @@ class ChildRun {
     this.#onStart = onStart;
   }
 
-  /** Whether the child was given its package: before that it has seen nothing of the program. */
+  /** Whether the child has received its package. Until then, it has seen no untrusted code. */
   get hasPackage(): boolean {
     return this.#hasPackage;
   }
@@ -262,7 +253,7 @@ class ChildRun {
       child.stderr.on("data", (chunk: Buffer) => {
         this.#stderr = (this.#stderr + chunk.toString("latin1")).slice(-STDERR_BYTES);
       });
-      // A child that dies early closes its input; how it ended tells more than the broken pipe.
+      // A child that dies early closes its stdin. Its exit status is more informative than the broken pipe.
       child.stdin.on("error", () => {});
       child.on("error", (error) => this.#end({ kind: "died", detail: error.message }));
       child.on("close", async (code, killedBy) => {
@@ -301,8 +292,7 @@ class ChildRun {
 
   #take(rest: Uint8Array): void {
     this.#received += rest.length;
-    // A flood is cut off here, whatever the engine inside thinks of its limits. No program starts before the first
-    // frame.
+    // Cap the output here too, in case the engine is compromised. No program starts before the first frame.
     const most = this.#awaitsMetered ? MAX_METERED_BYTES : this.#pkg.manifest.limits.outputBytes;
     if (this.#received > most + MAX_HEADER_BYTES + PREFIX_BYTES) {
       this.#end({ kind: "died", detail: "it answered with more than it may" });
@@ -312,7 +302,7 @@ class ChildRun {
     }
   }
 
-  /** Once the answer is whole the child is of no more use; on its own it would wait for its compiler's threads. */
+  /** Kills the child once the result is complete. It would otherwise wait for its compiler threads. */
   #finishIfWhole(): void {
     if (this.#expected === undefined && this.#received >= PREFIX_BYTES) {
       this.#chunks.splice(0, this.#chunks.length, Buffer.concat(this.#chunks));
@@ -326,7 +316,7 @@ class ChildRun {
     }
   }
 
-  /** Hands over the package: with its program, or none where the child has it with its metering already. */
+  /** Sends the package, without the program if the child has it preloaded. */
   #send(metered: string | undefined): void {
     const { manifest, files } = this.#pkg;
     this.#hasPackage = true;
@@ -337,12 +327,12 @@ class ChildRun {
     this.#child.stdin.end();
   }
 
-  /** Takes the right to open anything, then hands over the package; the program's time begins. */
+  /** Applies the restrictions, sends the package and starts the program's wall time. */
   async #begin(): Promise<void> {
     clearTimeout(this.#timer);
     this.#lowering = this.#lowerLimits();
     const [lowered, metered] = await Promise.all([this.#lowering, this.#metered]);
-    // Nobody can lower the limits of a process that is gone: how it went tells more.
+    // Lowering limits fails if the process has exited, and its exit status is more informative.
     if (this.#child.exitCode !== null || this.#child.signalCode !== null || this.#ending !== undefined) return;
     if (!lowered) {
       this.#end({ kind: "refused", why: "`prlimit` could not take a process's right to open descriptors" });
@@ -370,7 +360,7 @@ class ChildRun {
     return await limiter.set(["--pid", String(engine), ...limits]);
   }
 
-  /** Decides how the run ended and ends the child; the first decision stands. */
+  /** Sets the run's outcome and kills the child. The first outcome wins. */
   #end(ending: Ending): void {
     this.#ending ??= ending;
     this.#kill();

@@ -1,7 +1,4 @@
-/**
- * Runs one program after the other as the child that runs one does: packages on standard input, results on standard
- * output.
- */
+/** A child that runs many programs in sequence, with packages on stdin and results on stdout. */
 import { writeSync } from "node:fs";
 import { decodeInput, encodeResult, frameLength } from "../internal/frames.ts";
 import { runEngine } from "../internal/run-engine.ts";

@@ -6,9 +6,8 @@ import { newestEngine } from "../internal/engines.ts";
 const COMPACT_IMPORTS = 1 << 26;
 
 /**
- * Builds a module from its text form with every feature on, so that tests can write what the engine must refuse.
- *
- * @param text Module in the text form of Binaryen.
+ * Compiles Binaryen's text format with all features enabled, so that tests can write modules that the engine must
+ * reject.
  */
 export function wasm(text: string): Uint8Array {
   const module = binaryen.parseText(text);
@@ -29,7 +28,7 @@ export const generousLimits: Manifest["limits"] = {
 
 /** Parts of a package that a test changes. */
 export type PackageOptions = {
-  /** Of the engine; the current one unless told. */
+  /** The engine version. The current one by default. */
   readonly version?: string;
   readonly limits?: Partial<Manifest["limits"]>;
   readonly files?: Readonly<Record<string, string | Uint8Array>>;

@@ -14,7 +14,7 @@ test("the deepest JavaScript source gives its answer even when V8 has optimized 
   assert.deepEqual((await runBatch([make()], "process", ["--no-liftoff"])).map(summarizeResult), [record[name]]);
 });
 
-test("every package on record gives its answer, byte for byte", async () => {
+test("every recorded package gives its recorded answer, byte for byte", async () => {
   const packages = [...conformancePackages.values()].map((make) => make());
   const answers = (await runBatch(packages, "process")).map(summarizeResult);
   assert.deepEqual(Object.fromEntries([...conformancePackages.keys()].map((name, at) => [name, answers[at]])), record);

@@ -16,7 +16,7 @@ const wasi = (name: string, body: string, rest = "", memory?: string, options?: 
   () => wasiPackage(command(body, rest, memory), options),
 ];
 
-/** Declares functions of the host beside those that every command has; stands before the memory. */
+/** Declares additional host imports. It must come before the memory. */
 const importing = (functions: Readonly<Record<string, string>>, memory = '(memory (export "memory") 4)'): string =>
   `${Object.entries(functions)
     .map(
@@ -31,12 +31,12 @@ const copy = (descriptor: string): string => `(loop $more
   (i32.store (i32.const 16) (i32.const 1024)) (i32.store (i32.const 20) (i32.const 1000))
   (drop (call $fd_read ${descriptor} (i32.const 16) (i32.const 1) (i32.const 24)))
   (if (i32.load (i32.const 24)) (then (call $write (i32.const 1024) (i32.load (i32.const 24))) (br $more))))`;
-/** Opens the file whose name lies at 512; its descriptor is at 32, what the call said at 36. */
+/** Opens the file whose name is at 512. The descriptor goes to 32, and the error number to 36. */
 const open = (name: string, rights = 2, descriptorFlags = 0): string =>
   `(i32.store (i32.const 36) (call $path_open (i32.const 3) (i32.const 0) (i32.const 512) (i32.const ${name.length})
     (i32.const 0) (i64.const ${rights}) (i64.const 0) (i32.const ${descriptorFlags}) (i32.const 32)))`;
 
-/** Bytes that repeat late and hold each value. */
+/** Bytes with a long period that cover every value. */
 const content = (size: number): Uint8Array =>
   Uint8Array.from({ length: size }, (_, at) => (at * 167 + (at >> 8)) % 256);
 
@@ -173,7 +173,7 @@ function scripts(): readonly Case[] {
       "(() => { let depth = 0; const f = () => { depth += 1; f() }; try { f() } catch (e) { return [depth, e.name, e.message] } })()",
     "depth of nested text":
       "(() => { try { JSON.parse('['.repeat(100000)) } catch (e) { return [e.name, e.message] } })()",
-    // Needs the most of the host's stack for what it takes of the program's own.
+    // This has the highest ratio of native stack to interpreter stack.
     "depth of a nested program":
       "(() => { try { (0, eval)('a||('.repeat(100000)) } catch (e) { return [e.name, e.message] } })()",
     "timers and text":
@@ -222,7 +222,7 @@ function scripts(): readonly Case[] {
   ];
 }
 
-/** Operands with which floating point goes wrong, as bits. */
+/** Floating-point edge cases, as bits. */
 const BITS = {
   f32: ["0", "80000000", "3f800000", "bfc00000", "7f800000", "ffc00001", "7fa00000", "1", "4b800001"],
   f64: [
@@ -442,7 +442,7 @@ function limits(): readonly Case[] {
     });
   const memory = (pages: number): string => `(memory (export "memory") ${pages})`;
   return [
-    // What the program uses, and a unit more and less.
+    // The exact usage, and one unit more and less.
     ...at("fuel", 1_012, (fuel) =>
       wasi(
         "",
@@ -513,7 +513,7 @@ const current: readonly Case[] = [
   ...limits(),
 ];
 
-/** Programs that see the most of an engine, for each version that packages may still name. */
+/** The programs that exercise the most of an engine, run on every supported version. */
 const KEPT = [
   "js: globals",
   "js: logs",
@@ -549,7 +549,7 @@ function earlierVersions(): readonly Case[] {
 }
 
 /**
- * Packages whose answers are on record, by name: what programs do with files, text, numbers, time and randomness, every
- * way to fail, and every limit at its edge.
+ * Packages with recorded answers, by name. They cover files, text, numbers, time, randomness, every failure and every
+ * limit.
  */
 export const conformancePackages: ReadonlyMap<string, () => Package> = new Map([...current, ...earlierVersions()]);

@@ -1,7 +1,4 @@
-/**
- * Stands in for a child whose program has broken out of the engine: it has the child's rights and does what it likes.
- * Its one argument says what.
- */
+/** Simulates a child whose program has escaped the engine. Its one argument selects what it attempts. */
 import { spawn, spawnSync } from "node:child_process";
 import { closeSync, readdirSync, readFileSync, writeFileSync, writeSync } from "node:fs";
 import { connect } from "node:net";
@@ -28,7 +25,7 @@ async function readInput(): Promise<void> {
   for await (const _ of process.stdin);
 }
 
-/** What an attempt gives: "done", or the code of its error. */
+/** Returns "done", or the error code. */
 function attempt(action: () => unknown): string {
   try {
     action();
@@ -62,7 +59,7 @@ async function probe(): Promise<void> {
     kill: attempt(() => process.kill(Number(argument.split("/")[0]), 0)),
     environment: Object.keys(process.env).sort().join(),
   };
-  // What is closed could make room for another.
+  // Closing a descriptor could free a slot for another.
   closeSync(0);
   outcomes.network = await new Promise((resolve) => {
     const socket = connect({ host: "127.0.0.1", port: Number(argument.split("/")[1] ?? 9) });

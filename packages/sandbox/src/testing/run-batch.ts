@@ -10,13 +10,11 @@ import { getStackLimits } from "../node/start-process.ts";
 const child = fileURLToPath(new URL("./batch-child.ts", import.meta.url));
 
 /**
- * Runs packages one after the other in a fresh process for each engine, started like the one that runs a single
- * package. A process that dies takes its package with it, which is a report, and another one goes on with the rest.
+ * Runs packages in sequence in one process per engine, started like a single-package child. If the process dies, that
+ * package gets a report and a new process continues.
  *
- * @param packages What to run.
- * @param isolation Mode.
- * @param flags More switches of Node, such as those that choose V8's compiler.
- * @param node Command that replaces Node, such as an emulator with another build.
+ * @param flags Extra Node flags, such as those that select V8's compiler.
+ * @param node A command that replaces Node, such as an emulator with another build.
  */
 export async function runBatch(
   packages: readonly Package[],
@@ -53,7 +51,7 @@ async function runUntilEnd(
     ...getStackLimits(engine),
     sharesMemory: false,
   });
-  // Node's path stands right before its first switch.
+  // Node's path comes right before its first flag.
   const command = node === undefined ? args : args.toSpliced(args.indexOf("--permission") - 1, 1, ...node);
   const running = spawn(file, command, { stdio: ["pipe", "pipe", "pipe"], env: {}, cwd: "/" });
   let words = "";
@@ -74,10 +72,8 @@ async function runUntilEnd(
 }
 
 /**
- * What must be equal on every host, in a line: how the run ended, its bytes, fuel and memory. A report is only named:
- * it is no answer.
- *
- * @param result How a run ended; with causes by name or by number.
+ * Summarizes a result's deterministic parts in one line: outcome, bytes, fuel and memory. A report is only named, since
+ * it isn't an answer.
  */
 export function summarizeResult(
   result: Pick<EngineResult, "usage"> &

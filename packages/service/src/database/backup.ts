@@ -7,7 +7,7 @@ import { FatalError } from "@quorate/core";
 import { syncDirectory } from "@quorate/core/node";
 import { lockState } from "./open.ts";
 
-/** What a backup holds; kept in it as `backup.json`. */
+/** A backup's contents, stored in it as `backup.json`. */
 export type BackupManifest = {
   readonly version: 1;
   /** ISO time. */
@@ -17,9 +17,9 @@ export type BackupManifest = {
 };
 
 const manifestName = "backup.json";
-/** Files that belong to a moment of a running process, not to the state. */
+/** Runtime files that aren't part of the state. */
 const transient = /\.(lock|tmp)$|\.lock-journal$/;
-/** What SQLite keeps beside a database while it is open. */
+/** SQLite's auxiliary files for an open database. */
 const companion = /-(wal|shm|journal)$/;
 
 async function listFiles(directory: string, prefix = ""): Promise<string[]> {
@@ -44,10 +44,7 @@ async function sha256(file: string): Promise<string> {
   return hash.digest("hex");
 }
 
-/**
- * By its first bytes: services name their files as they like, and a database that is copied while it is written is
- * damaged.
- */
+/** Detects a database by its header, since file names vary, and a plain copy of a live database would be corrupt. */
 async function isDatabase(path: string): Promise<boolean> {
   const handle = await open(path, "r");
   try {
@@ -74,9 +71,8 @@ async function finishCopy(original: string, copy: string): Promise<void> {
 }
 
 /**
- * Tells whether a state directory holds a SQLite database. Only then does {@link backupState} need `node:sqlite`.
+ * Whether a state directory holds a SQLite database. Only then does {@link backupState} need `node:sqlite`.
  *
- * @param directory State directory.
  * @throws `STATE_MISSING`.
  */
 export async function hasDatabase(directory: string): Promise<boolean> {
@@ -85,7 +81,7 @@ export async function hasDatabase(directory: string): Promise<boolean> {
   return false;
 }
 
-/** Locks every database of a directory for the time of `work`. */
+/** Locks every database in a directory while `work` runs. */
 async function locked<R>(directory: string, work: () => Promise<R>): Promise<R> {
   const locks: DatabaseSync[] = [];
   try {
@@ -100,11 +96,10 @@ async function locked<R>(directory: string, work: () => Promise<R>): Promise<R> 
 }
 
 /**
- * Copies a state directory: databases through SQLite's backup, so that what is still in the write-ahead log comes
- * along; all else byte by byte, with its mode.
+ * Backs up a stopped service's state directory. Databases go through SQLite's backup API, which includes the
+ * write-ahead log. Other files are copied with their mode.
  *
- * @param directory State directory of a service that does not run.
- * @param target New directory; appears complete or not at all.
+ * @param target A new directory, which is created atomically.
  * @throws `ALREADY_RUNNING` while a process uses a database in it; `FILE_EXISTS`; `STATE_MISSING`.
  */
 export async function backupState(directory: string, target: string): Promise<BackupManifest> {
@@ -143,7 +138,7 @@ async function copyDatabase(from: string, to: string): Promise<void> {
       throw new FatalError("STATE_CORRUPT", `${from} is damaged (${String(verdict)}). Use an earlier backup.`, {
         details: { file: from },
       });
-    // One file without a log beside it.
+    // Leave a single file without a WAL.
     copy.exec("PRAGMA journal_mode = DELETE");
   } finally {
     copy.close();
@@ -151,11 +146,11 @@ async function copyDatabase(from: string, to: string): Promise<void> {
 }
 
 /**
- * Brings a backup back. The outbox finds out from the chain what happened since; votes fixed since the backup are not
- * in it, so a service must not act on jobs that were open at the time of the backup before it has read the chain.
+ * Restores a backup. The outbox catches up from the chain. Votes recorded after the backup are missing, so a service
+ * must read the chain before acting on jobs that were open at the time.
  *
- * @param source Directory that {@link backupState} made.
- * @param directory State directory; must not exist, or be empty.
+ * @param source A directory from {@link backupState}.
+ * @param directory Must be missing or empty.
  * @throws `BACKUP_INVALID` when a file is missing, damaged or unexpected; `FILE_EXISTS`; `STATE_MISSING`.
  */
 export async function restoreState(source: string, directory: string): Promise<BackupManifest> {
@@ -189,7 +184,7 @@ async function readManifest(source: string): Promise<BackupManifest> {
   return manifest;
 }
 
-/** Builds a directory beside its place and moves it there when complete. */
+/** Builds a directory under a temporary name, and renames it when it's complete. */
 async function buildAtomically<R>(target: string, build: (temporary: string) => Promise<R>): Promise<R> {
   const place = resolve(target);
   const existing = await readdir(place).catch((error: { code?: string }) => {

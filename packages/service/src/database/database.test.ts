@@ -42,7 +42,7 @@ test("a state database is durable: WAL and full synchronization", () => {
   db.close();
 });
 
-test("one process at a time; death in whatever way frees the lock; readers may look", async () => {
+test("allows one writer and any readers, and releases the lock however the process dies", async () => {
   const path = join(fresh(), "state.db");
   const db = openDatabase(path, { migrations: ["CREATE TABLE t (v INTEGER)"] });
   db.exec("INSERT INTO t VALUES (1)");
@@ -62,12 +62,12 @@ test("one process at a time; death in whatever way frees the lock; readers may l
   openDatabase(path, { migrations: ["CREATE TABLE t (v INTEGER)"] }).close();
 });
 
-test("what was deleted just before a crash is gone from the log when the database is opened again", () => {
+test("erases data deleted just before a crash from the WAL on reopening", () => {
   const path = join(fresh(), "state.db");
   const secret = "c".repeat(40);
   const db = openDatabase(path, { migrations: ["CREATE TABLE t (v TEXT)"] });
   db.exec(`INSERT INTO t VALUES ('${secret}'); DELETE FROM t`);
-  // What a killed process leaves: both files, and no lock.
+  // A killed process leaves both files and no lock.
   const crashed = join(fresh(), "state.db");
   mkdirSync(dirname(crashed));
   for (const end of ["", "-wal"]) copyFileSync(path + end, crashed + end);
@@ -78,7 +78,7 @@ test("what was deleted just before a crash is gone from the log when the databas
   again.close();
 });
 
-test("migrations run once each, all or nothing, and a newer schema is refused", () => {
+test("migrations run once each and atomically, and a newer schema is rejected", () => {
   const path = join(fresh(), "state.db");
   openDatabase(path, { migrations: ["CREATE TABLE a (v)"] }).close();
   assert.throws(
@@ -91,7 +91,7 @@ test("migrations run once each, all or nothing, and a newer schema is refused", 
   assert.throws(() => openDatabase(path, { migrations: ["CREATE TABLE a (v)"] }), hasCode("STATE_NEWER"));
 });
 
-test("a folder in which nothing can be written is named", () => {
+test("names an unwritable folder in its error", () => {
   const path = join(fresh(), "state.db");
   mkdirSync(`${path}.lock`, { recursive: true });
   assert.throws(
@@ -100,7 +100,7 @@ test("a folder in which nothing can be written is named", () => {
   );
 });
 
-test("a damaged file is named, and its lock is free again", () => {
+test("names a corrupt file in its error, and releases the lock", () => {
   const path = join(fresh(), "state.db");
   mkdirSync(join(path, ".."), { recursive: true });
   writeFileSync(path, "this is no database, however long the text of it may be ".repeat(40));
@@ -108,7 +108,7 @@ test("a damaged file is named, and its lock is free again", () => {
   assert.throws(() => openDatabase(path), hasCode("STATE_CORRUPT"));
 });
 
-test("a backup brings back databases and files, and is refused while a process runs", async () => {
+test("a backup restores databases and files, and is refused while a process is running", async () => {
   const state = fresh();
   const db = openDatabase(join(state, "state.db"));
   const numbers = (handle: typeof db) =>
@@ -131,14 +131,14 @@ test("a backup brings back databases and files, and is refused while a process r
   await assert.rejects(restoreState(target, restored), hasCode("FILE_EXISTS"));
 });
 
-test("a database is known by what is in it, however its service calls it", async () => {
+test("a database is detected by its content, not its name", async () => {
   const state = fresh();
   const path = join(state, "relay.sqlite");
   const db = openDatabase(path, { migrations: ["CREATE TABLE t (v INTEGER)"] });
   db.exec("INSERT INTO t VALUES (7)");
   writeFileSync(join(state, "my-journal"), "a file of a person");
   await assert.rejects(backupState(state, fresh()), hasCode("ALREADY_RUNNING"));
-  // Killed, a process leaves its last writes in the log beside the database.
+  // A killed process leaves its last writes in the WAL.
   const killed = fresh();
   mkdirSync(killed);
   for (const name of ["relay.sqlite", "relay.sqlite-wal", "my-journal"])

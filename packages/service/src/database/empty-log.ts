@@ -1,12 +1,10 @@
 import type { DatabaseSync } from "node:sqlite";
 
 /**
- * Writes what stands in the write-ahead log into the database and empties the log. `secure_delete` overwrites what is
- * deleted in the database only: its log goes on holding it for as long as nothing needs the room. Call it after secrets
- * were deleted, outside of a transaction.
+ * Checkpoints and truncates the write-ahead log. `secure_delete` only overwrites the main file, so deleted data can
+ * linger in the log. Call this outside a transaction after deleting secrets.
  *
- * @param db Open database.
- * @returns False when somebody reads it just now and the log stays: call again later. It waits for nobody.
+ * @returns False if a reader blocked it. It doesn't wait, so call it again later.
  */
 export function checkpointWal(db: DatabaseSync): boolean {
   const { timeout } = db.prepare("PRAGMA busy_timeout").get() as { timeout: number };

@@ -8,18 +8,15 @@ import { checkpointWal } from "./empty-log.ts";
 
 /** Settings of {@link openDatabase}. */
 export type OpenDatabaseOptions = {
-  /**
-   * SQL scripts; number `i` brings the schema from `user_version` i to i + 1, each in a transaction. Never changed,
-   * only added to.
-   */
+  /** SQL scripts, each run in a transaction. Script `i` moves `user_version` from i to i + 1. Append only. */
   readonly migrations?: readonly string[];
-  /** Opens for reading beside a running process; takes no lock and changes nothing. */
+  /** Opens read-only and without the lock, which is safe next to a running process. */
   readonly readOnly?: boolean;
-  /** Opens a file that may be a working copy of data in PostgreSQL. Without it, such a file is refused. */
+  /** Allows a working copy of data in PostgreSQL, which is otherwise refused. */
   readonly openCopy?: (lock: DatabaseSync) => StateDatabase;
 };
 
-/** The table that makes a file a working copy: it says how far the copy has come. */
+/** The table that marks a file as a working copy, and holds its replication position. */
 export const COPY_TABLE = "quorate_copy";
 
 /** An open database that holds the lock of its file until it is closed. */
@@ -41,11 +38,9 @@ export class StateDatabase extends DatabaseSync {
 }
 
 /**
- * Takes the exclusive lock of a file. It is a lock of the operating system on a SQLite file beside it, which the kernel
- * releases when the process dies in whatever way: there are no stale locks.
+ * Takes an exclusive OS lock on `<path>.lock`, a SQLite file. The kernel releases it however the process dies, so there
+ * are no stale locks. Call `close()` to release it.
  *
- * @param path File or directory to lock; the lock is `<path>.lock`.
- * @returns The held lock; `close()` releases it.
  * @throws `ALREADY_RUNNING`, `STATE_NOT_WRITABLE`.
  */
 export function lockState(path: string): DatabaseSync {
@@ -53,12 +48,10 @@ export function lockState(path: string): DatabaseSync {
 }
 
 /**
- * Opens a state database: WAL, `synchronous=FULL` (a commit survives loss of power), one process at a time.
+ * Opens a state database for one process, with WAL and `synchronous=FULL`, so that commits survive a power failure.
+ * Creates the directory if needed.
  *
- * @param path File; its directory is made if need be.
- * @param options Migrations; read-only.
- * @throws `ALREADY_RUNNING`; `STATE_NOT_WRITABLE`; `STATE_NEWER` when a newer version of the program wrote it;
- *   `STATE_CORRUPT`.
+ * @throws `ALREADY_RUNNING`, `STATE_NOT_WRITABLE`, `STATE_CORRUPT`, or `STATE_NEWER` if a newer version wrote it.
  */
 export function openDatabase(path: string, options: OpenDatabaseOptions = {}): StateDatabase {
   if (options.readOnly === true) return new StateDatabase(path, undefined, true);
@@ -69,7 +62,7 @@ export function openDatabase(path: string, options: OpenDatabaseOptions = {}): S
     db = options.openCopy?.(lock) ?? new StateDatabase(path, lock, false);
     if (options.openCopy === undefined) assertNotCopy(db);
     db.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;");
-    // Who names no schema, like a tool that copies the file, has no opinion on its version.
+    // A caller without migrations, such as a backup tool, accepts any schema version.
     if (options.migrations !== undefined) migrate(db, options.migrations);
     // A process that was killed may have deleted secrets just before.
     checkpointWal(db);

@@ -1,11 +1,11 @@
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
 import { type Logger, silentLogger } from "@quorate/core";
 
-/** Child processes of a service, all ended with it. */
+/** A service's child processes, which end with it. */
 export type Children = {
-  /** Starts a program and remembers it until it ends. */
+  /** Spawns a program and tracks it until it exits. */
   spawn(command: string, args: readonly string[], options?: SpawnOptions): ChildProcess;
-  /** Those that run now. */
+  /** The running children. */
   running(): ChildProcess[];
   /** SIGTERM to all, SIGKILL to those left after the deadline; resolves when all have ended. */
   stopAll(deadlineMs: number): Promise<void>;
@@ -13,11 +13,7 @@ export type Children = {
   killAll(): void;
 };
 
-/**
- * Makes an empty set of children.
- *
- * @param options Logger.
- */
+/** Creates an empty set of child processes. */
 export function createChildren(options: { readonly logger?: Logger } = {}): Children {
   const logger = options.logger ?? silentLogger;
   const alive = new Set<ChildProcess>();
@@ -27,7 +23,7 @@ export function createChildren(options: { readonly logger?: Logger } = {}): Chil
       alive.add(child);
       const gone = (): void => void alive.delete(child);
       child.once("exit", gone);
-      // A program that could not be started has no exit.
+      // A failed spawn emits no exit event.
       child.once("error", gone);
       return child;
     },

@@ -3,23 +3,22 @@ import { formatEther } from "viem";
 import type { Metrics } from "./metrics.ts";
 
 /**
- * Notes what a service that signs has left. A figure appears once it was read, so that no alert takes an unknown one
- * for zero.
+ * Gauges for a service's remaining funds. Each only appears once it's known, so that alerts don't mistake unknown for
+ * zero.
  */
 export type FundGauges = {
-  /** Gas money of its key, and what the next job or answer needs, wei. */
+  /** Sets the key's gas balance, and what the next job or answer needs, in wei. */
   gas(balance: bigint, needed: bigint): void;
-  /** Balance that it may still lock in bonds, base units. */
+  /** Sets the balance available for bonds, in base units. */
   bonds(token: Address, available: bigint): void;
-  /** Until when it may sign, unix s. */
+  /** Sets when the authorization expires, in Unix seconds. */
   authorization(token: Address, validUntil: number): void;
 };
 
 /**
- * Registers the same gauges for providers and data providers, so that one alert serves both.
+ * Registers the same gauges for providers and data providers, so that one alert covers both.
  *
- * @param metrics Registry.
- * @param account Key that signs and pays for gas.
+ * @param account The key that signs and pays for gas.
  */
 export function createFundGauges(metrics: Pick<Metrics, "gauge">, account: Address): FundGauges {
   const has = metrics.gauge("gas_balance_coins", "Gas money, in the chain's coin", ["account"]);

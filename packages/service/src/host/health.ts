@@ -6,18 +6,18 @@ import { listenHttp } from "../http/listen.ts";
 import type { Metrics } from "./metrics.ts";
 import { redact } from "./redact.ts";
 
-/** What a check found. */
+/** The result of a readiness check. */
 export type CheckResult = { readonly ok: boolean; readonly detail?: string };
 
 /** Settings of {@link startHealthServer}. */
 export type HealthOptions = {
-  /** `127.0.0.1` by default; anything else shows the state of the service to the network. */
+  /** `127.0.0.1` by default. Any other address exposes the service's state to the network. */
   readonly host?: string;
   /** 0 for any free port. */
   readonly port: number;
-  /** Named checks of `/ready`: chain reachable, relay reachable, gas left. One that throws or takes 5 s has failed. */
+  /** Named checks for `/ready`, such as chain, relay and gas. A check fails if it throws or takes 5 seconds. */
   readonly ready: Readonly<Record<string, () => CheckResult | Promise<CheckResult>>>;
-  /** With `gauge`, they also tell what the checks found. */
+  /** If it has `gauge`, the check results are exported as metrics too. */
   readonly metrics?: Pick<Metrics, "text" | "contentType"> & Partial<Pick<Metrics, "gauge">>;
   /** Shown by `/health`: name and version. */
   readonly info?: Readonly<Record<string, string>>;
@@ -29,17 +29,16 @@ export type HealthOptions = {
 export type HealthServer = { readonly url: string; close(): Promise<void> };
 
 const checkTimeoutMs = 5000;
-/** How long what the checks found is told to others who ask, milliseconds: each asks a node. */
+/** How long check results are cached, since each run makes RPC calls. */
 const cacheMs = 2000;
-/** The same for metrics, which are collected day and night: that mustn't use up a node's free plan. */
+/** Longer for metrics, since continuous scraping must not exhaust an endpoint's free plan. */
 const metricsCacheMs = 120_000;
-/** Whoever watches a service needs a few. */
+/** Monitoring needs only a few connections. */
 const limits = { connections: 64, connectionsPerSource: 16 };
 
 /**
- * Serves `/health` (the process lives), `/ready` (200 or 503 with every check by name) and `/metrics`.
+ * Serves `/health` (liveness), `/ready` (200 or 503, with each check by name) and `/metrics`.
  *
- * @param options Address, checks, metrics.
  * @throws `PORT_BUSY`.
  */
 export async function startHealthServer(options: HealthOptions): Promise<HealthServer> {
@@ -53,8 +52,7 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
   const stopped = new AbortController();
 
   async function check(name: string, run: () => CheckResult | Promise<CheckResult>): Promise<[string, CheckResult]> {
-    // Whoever watches a service reads this, and URLs of nodes have keys in them: what no log may say is not said here
-    // either.
+    // Redact this like a log, since RPC URLs contain API keys.
     try {
       return [name, redact(await withTimeout(checkTimeoutMs, stopped.signal, async () => await run())) as CheckResult];
     } catch (error) {
@@ -129,9 +127,7 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
   };
 }
 
-/**
- * A page in the operator's browser can have its own name lead here; it then sends that name, which is one with a dot.
- */
+/** Guards against DNS rebinding: a malicious page would send its own host name, which contains a dot. */
 function isOwnName(header = ""): boolean {
   const name = header.replace(/:\d+$/, "");
   return !name.includes(".") || isIP(name) !== 0 || name.endsWith(".localhost");

@@ -19,7 +19,7 @@ import { endpointName, redact } from "./redact.ts";
 const directory = mkdtempSync(join(tmpdir(), "quorate-host-"));
 after(() => rmSync(directory, { recursive: true, force: true }));
 
-test("secrets never reach a log, however deep, in whatever spelling, in errors and in URLs", () => {
+test("redacts secrets at any depth, in any spelling, and in errors and URLs", () => {
   const lines: string[] = [];
   const secret = `0x${"ab".repeat(32)}`;
   const cause = new FatalError("X", "at https://user:hunter2@node.example/v3/0123456789abcdef?key=hunter2", {
@@ -59,7 +59,7 @@ test("secrets never reach a log, however deep, in whatever spelling, in errors a
   assert.equal(endpointName("https://mainnet.example/v3/secret"), "mainnet.example");
 });
 
-test("levels are honoured and the pretty form is one line an event", () => {
+test("honors log levels, and prints one line per event in the pretty format", () => {
   const lines: string[] = [];
   const logger = createLogger({
     level: "warn",
@@ -72,7 +72,7 @@ test("levels are honoured and the pretty form is one line an event", () => {
   assert.match(lines[0] ?? "", /^\d\d:\d\d:\d\d ERROR loud why="two words" n=1\n$/);
 });
 
-test("no control character of a stranger reaches the terminal that shows a log", () => {
+test("escapes untrusted control characters in logs", () => {
   for (const format of ["json", "pretty"] as const) {
     const lines: string[] = [];
     const name = "\u001b[2J\u009b2J\u202e";
@@ -82,7 +82,7 @@ test("no control character of a stranger reaches the terminal that shows a log",
   }
 });
 
-test("strangers do not fill a log", () => {
+test("throttles logs caused by untrusted callers", () => {
   const lines: string[] = [];
   let nowMs = 0;
   const logger = throttleInfoLogs(
@@ -105,7 +105,7 @@ test("strangers do not fill a log", () => {
   );
 });
 
-test("a policy file may have comments; its problems are named with path, line and column", async () => {
+test("allows comments in a policy file, and reports problems with path, line and column", async () => {
   const schema = z.strictObject({
     price: z.string().regex(/^\d+$/),
     offers: z.strictObject({ live: z.number().int().positive() }),
@@ -139,7 +139,7 @@ test("a policy file may have comments; its problems are named with path, line an
   );
 });
 
-test("a process whose metrics nobody reads isn't woken to measure them, and a reader gets them all", async () => {
+test("doesn't sample process metrics until they're read, and then returns them all", async () => {
   const script = `import { setTimeout } from "node:timers/promises";
     import { createMetrics } from ${JSON.stringify(import.meta.resolve("./metrics.ts"))};
     const metrics = createMetrics({ defaults: true });
@@ -220,7 +220,7 @@ test("health, readiness with named checks, and metrics are served on loopback", 
   await assert.rejects(fetch(server.url));
 });
 
-test("readiness names no key of an endpoint, whoever wrote the words", async () => {
+test("redacts endpoint keys from all readiness messages", async () => {
   const url = "https://node.example/v3/hunter2";
   const server = await startHealthServer({
     port: 0,
@@ -243,7 +243,7 @@ test("readiness names no key of an endpoint, whoever wrote the words", async () 
   await server.close();
 });
 
-/** A killed process stays listed until its new parent looks at it; it does not run any more. */
+/** A killed process stays listed as a zombie until it's reaped. */
 function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -271,7 +271,7 @@ async function service(manner: string, ...signals: NodeJS.Signals[]): Promise<{ 
   const closed = once(child, "close");
   for (const signal of signals) {
     child.kill(signal);
-    // Two pending signals of one kind are one: let the first arrive.
+    // Pending signals of one kind are merged, so let the first arrive.
     await new Promise((resolve) => setTimeout(resolve, 150));
   }
   const [code] = (await closed) as [number | null];
@@ -284,16 +284,16 @@ async function service(manner: string, ...signals: NodeJS.Signals[]): Promise<{ 
   return { code, output };
 }
 
-test("the first signal ends a service in order, its children too, even those that ignore SIGTERM", async () => {
+test("the first signal stops a service gracefully, along with children that ignore SIGTERM", async () => {
   const { code, output } = await service("clean", "SIGTERM");
   assert.equal(code, 0);
   assert.match(output, /clean/);
 });
 
-test("a second signal forces a service that hangs", async () => {
+test("a second signal force-stops a hung service", async () => {
   assert.equal((await service("hang", "SIGINT", "SIGINT")).code, 130);
 });
 
-test("a service that throws ends with code 1 and takes its children along", async () => {
+test("a service that throws exits with code 1 and stops its children", async () => {
   assert.equal((await service("throw")).code, 1);
 });

@@ -3,26 +3,22 @@ import { pino, stdTimeFunctions } from "pino";
 import { createRateLimiter } from "../http/places.ts";
 import { redact } from "./redact.ts";
 
-/** How grave an event is. */
+/** An event's severity. */
 export type LogLevel = "debug" | "info" | "warn" | "error" | "silent";
 
 /** Settings of {@link createLogger}. */
 export type LoggerOptions = {
-  /** Events below are left out; `info` by default. */
+  /** The minimum level to log. `info` by default. */
   readonly level?: LogLevel;
-  /** One JSON object a line, or lines for people; `json` by default. */
+  /** JSON lines or human-readable lines. `json` by default. */
   readonly format?: "json" | "pretty";
-  /** Where lines go; standard error by default, so that standard output stays free for results. */
+  /** The destination. Stderr by default, which keeps stdout free for results. */
   readonly stream?: { write(line: string): unknown };
-  /** Fields of every event. */
+  /** Fields added to every event. */
   readonly fields?: LogFields;
 };
 
-/**
- * Makes a logger. Every field is redacted: no private keys, passphrases, salts, or URLs with API keys.
- *
- * @param options Level, format, stream.
- */
+/** Creates a logger that redacts private keys, passphrases, salts and API keys in URLs from every field. */
 export function createLogger(options: LoggerOptions = {}): Logger {
   const stream = options.stream ?? process.stderr;
   const format = options.format === "pretty" ? pretty : String;
@@ -34,7 +30,7 @@ export function createLogger(options: LoggerOptions = {}): Logger {
       timestamp: stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
     },
-    // JSON escapes some control characters only, and strangers choose words that are logged.
+    // JSON only escapes some control characters, and logged strings may be untrusted.
     { write: (line: string) => void stream.write(visibleText(format(line))) },
   );
   return wrap(root, options.fields === undefined ? {} : (redact(options.fields) as LogFields));

@@ -1,16 +1,16 @@
 import { setTimeout } from "node:timers/promises";
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 
-/** A registry of metrics and what makes them. */
+/** A metrics registry with its factory methods. */
 export type Metrics = {
   readonly registry: Registry;
-  /** A number that only grows. The same name gives the same counter. */
+  /** Returns the counter with this name, creating it if needed. */
   counter(name: string, help: string, labels?: readonly string[]): Counter<string>;
-  /** A number that goes up and down; `read` is called at each collection. */
+  /** Registers a gauge. `read` is called at each scrape. */
   gauge(name: string, help: string, labels?: readonly string[], read?: () => number): Gauge<string>;
-  /** A gauge with a value for each label that `read` gives at a collection. */
+  /** Registers a gauge with one value per label that `read` returns. */
   labelled(name: string, help: string, label: string, read: () => Iterable<readonly [string, number]>): void;
-  /** A distribution; buckets in the unit of the name. */
+  /** Registers a histogram. Buckets use the unit in its name. */
   histogram(name: string, help: string, labels?: readonly string[], buckets?: readonly number[]): Histogram<string>;
   /** Everything in Prometheus' text format. */
   text(): Promise<string>;
@@ -18,10 +18,10 @@ export type Metrics = {
 };
 
 /**
- * Makes a registry of its own, so that two services in one process do not mix.
+ * Creates a separate registry, so that two services in one process don't mix.
  *
- * @param options Prefix of all names, `quorate_` by default; with `defaults` also memory, CPU and event loop of the
- *   process, from the first reading on: to watch the event loop, Node wakes up 100 times a second.
+ * @param options `prefix` is `quorate_` by default. `defaults` adds memory, CPU and event loop metrics, starting at the
+ *   first scrape, because monitoring the event loop wakes Node 100 times per second.
  */
 export function createMetrics(options: { readonly prefix?: string; readonly defaults?: boolean } = {}): Metrics {
   const prefix = options.prefix ?? "quorate_";
@@ -42,7 +42,7 @@ export function createMetrics(options: { readonly prefix?: string; readonly defa
     async text() {
       const isFirst = isDue;
       withDefaults();
-      // Without a sample, the event loop's lag would be NaN. One is taken every 10 ms, from the second time on.
+      // Without a sample, the event loop lag would be NaN. Sampling runs every 10 ms, starting at the second tick.
       for (let samples = 0; isFirst && samples < 3; samples++) await setTimeout(11);
       return registry.metrics();
     },

@@ -4,21 +4,21 @@ import { findJsonMember, locateOffset, parseWrittenJson, readJsonValue } from "@
 import { applyEdits, modify } from "jsonc-parser";
 import type { ZodType } from "zod";
 
-/** One thing that is wrong with a file. */
+/** One problem in a file. */
 export type PolicyProblem = {
-  /** Path within the file, like `offers.minBond`; empty for the whole. */
+  /** The path within the file, such as `offers.minBond`. Empty for the whole file. */
   readonly path: string;
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
-  /** From 1. */
+  /** 1-based. */
   readonly column: number;
   readonly message: string;
 };
 
-/** Problems that are told: whoever names a wrong file has thousands. */
+/** Passing the wrong file can produce thousands. */
 const MAX_PROBLEMS = 20;
 
-/** A policy file that cannot be used, with the first of its problems. */
+/** An invalid policy file, with its first few problems. */
 export class PolicyError extends FatalError {
   readonly problems: readonly PolicyProblem[];
 
@@ -34,28 +34,25 @@ export class PolicyError extends FatalError {
 }
 
 /**
- * Reads a policy from text: JSON that may have comments and trailing commas.
+ * Parses a policy from JSON that may have comments and trailing commas. A strict schema rejects unknown fields.
  *
- * @param text Content.
- * @param file Name for messages.
- * @param schema What the policy must be; unknown fields are errors when the schema is strict.
+ * @param file The name to use in messages.
  * @throws {@link PolicyError}, code `POLICY_INVALID`.
  */
 export function parsePolicy<T>(text: string, file: string, schema: ZodType<T>): T {
   try {
     return readPolicy(text, file, schema);
   } catch (error) {
-    // The parser goes a call deeper with each level.
+    // The parser recurses once per nesting level.
     if (!(error instanceof RangeError)) throw error;
     throw new PolicyError(file, [{ path: "", line: 1, column: 1, message: "the file is nested too deep" }]);
   }
 }
 
 /**
- * Sets members in JSON that a person wrote, and leaves comments and line ends as they are.
+ * Sets members in handwritten JSON, preserving comments and line endings. New members are inserted first.
  *
- * @param text Content of a file that `readWrittenJson` took.
- * @param members New ones come first.
+ * @param text File content that `readWrittenJson` accepts.
  */
 export function setJsonMembers(text: string, members: object): string {
   const options = { formattingOptions: { insertSpaces: true, tabSize: 2 }, getInsertionIndex: () => 0 };
@@ -86,10 +83,8 @@ function readPolicy<T>(text: string, file: string, schema: ZodType<T>): T {
 }
 
 /**
- * Reads a policy file.
+ * Reads and validates a policy file.
  *
- * @param file Path.
- * @param schema What the policy must be.
  * @throws {@link PolicyError}; `POLICY_MISSING`.
  */
 export async function loadPolicyFile<T>(file: string, schema: ZodType<T>): Promise<T> {

@@ -7,9 +7,8 @@ const hidden = "[redacted]";
 const maxDepth = 8;
 
 /**
- * The host of a URL: enough to know an endpoint, without the path and query in which providers put API keys.
- *
- * @param url Any string; what is no URL is returned as it is.
+ * Returns a URL's host, which identifies an endpoint without the API key in its path or query. Other strings are
+ * returned unchanged.
  */
 export function endpointName(url: string): string {
   try {
@@ -32,10 +31,8 @@ function withoutUrls(text: string): string {
 }
 
 /**
- * Makes a value fit for a log: secrets by field name replaced, credentials in URLs cut, bigint as decimal text, bytes
- * as their length, errors with code and causes, no cycles.
- *
- * @param value Anything.
+ * Makes a value safe to log. It replaces secrets by field name, strips credentials from URLs and breaks cycles. Bigints
+ * become decimal strings, bytes become their length, and errors keep their code and causes.
  */
 export function redact(value: unknown): unknown {
   return clean(value, 0, new Set());
@@ -74,7 +71,7 @@ function cleanError(error: Error, depth: number, above: Set<object>): unknown {
   return {
     name: error.name,
     ...(typeof code === "string" || typeof code === "number" ? { code } : {}),
-    // viem appends request bodies to its messages, raw transactions among them; the first line says what happened.
+    // viem appends request bodies, including raw transactions, to its messages. The first line is enough.
     message: withoutUrls(error instanceof QuorateError ? error.message : (error.message.split("\n")[0] ?? "")),
     ...(error instanceof QuorateError && error.details !== undefined
       ? { details: clean(error.details, depth + 1, above) }

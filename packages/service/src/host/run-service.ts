@@ -6,11 +6,14 @@ export type RunServiceOptions = {
   /** Time for a graceful end after the first signal; 10 s by default. */
   readonly deadlineMs?: number;
   readonly logger?: Logger;
-  /** Signals that ask for the end. */
+  /** The signals that trigger a shutdown. */
   readonly signals?: readonly NodeJS.Signals[];
-  /** Ends the process at once; only the caller may: `process.exit`. Called at the deadline and at a second signal. */
+  /**
+   * Exits immediately, at the deadline or on a second signal. Pass `process.exit`, which libraries must not call
+   * themselves.
+   */
   readonly exit: (code: number) => void;
-  /** Ended after `main`. */
+  /** Stopped after `main` returns. */
   readonly children?: Children;
 };
 
@@ -18,12 +21,11 @@ export type RunServiceOptions = {
 export const serviceExitCodes = { ok: 0, failed: 1, forced: 130 } as const;
 
 /**
- * Runs a service until it ends or the process is asked to. The first signal aborts; a second one, or the deadline,
- * forces.
+ * Runs a service until it ends or is signaled. The first signal aborts it. A second one, or the deadline, forces an
+ * exit.
  *
- * @param main Works until its signal is aborted, cleans up, returns.
- * @param options Deadline, signals, children.
- * @returns The exit code: 0 after a graceful end, 1 when `main` threw (logged with its code).
+ * @param main Runs until its signal aborts, then cleans up and returns.
+ * @returns The exit code: 0 after a graceful shutdown, or 1 if `main` threw, which is logged.
  */
 export async function runService(
   main: (signal: AbortSignal) => Promise<void>,

@@ -1,20 +1,18 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { FatalError } from "@quorate/core";
 
-/** What a route takes. */
+/** What a route accepts. */
 export type BodyLimits = {
-  /** Bytes. */
+  /** Maximum size in bytes. */
   readonly most: number;
   /** Content types. */
   readonly types: readonly string[];
 };
 
 /**
- * Reads the body of a request. Of one that is too large no more is read than shows it.
+ * Reads a request's unconsumed body. It stops reading as soon as the limit is exceeded.
  *
- * @param request Request whose body nobody has read.
- * @param limits Size and types.
- * @throws FatalError `PAYLOAD_TOO_LARGE`, `UNSUPPORTED_MEDIA_TYPE`, `MALFORMED_URL` when it was cut
+ * @throws FatalError `PAYLOAD_TOO_LARGE`, `UNSUPPORTED_MEDIA_TYPE`, or `MALFORMED_URL` if the body was truncated.
  */
 export async function readBody(
   request: IncomingMessage,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { getNetwork } from "./callers.ts";
 
-test("a caller counts by its IPv4 address or IPv6 site, whatever a proxy writes around it", () => {
+test("identifies a caller by IPv4 address or IPv6 site, however a proxy formats it", () => {
   for (const [given, address] of [
     ["203.0.113.1", "203.0.113.1"],
     ["203.0.113.1:5678", "203.0.113.1"],

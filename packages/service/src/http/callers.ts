@@ -3,22 +3,21 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { isIP } from "node:net";
 import type { RateLimiter } from "./places.ts";
 
-/** A request as Express hands it on. */
+/** An Express request. */
 export type Call = IncomingMessage & {
-  /** Address of the caller, by the connection or the proxies that are believed. */
+  /** The client's address, from the connection or trusted proxies. */
   readonly ip?: string | undefined;
   readonly route?: { readonly path?: unknown } | undefined;
 };
 
-/** A handler of Express that hands on what it does not answer. */
+/** An Express middleware. */
 export type Middleware = (request: Call, response: ServerResponse, next: () => void) => void;
 
 /**
- * The network by which a caller counts: an IPv4 address, or an IPv6 /48, of which a site or a customer of a host has
- * one.
+ * Returns the network that a caller is counted under: an IPv4 address, or an IPv6 /48, the usual size of one site. All
+ * invalid addresses count together as `0.0.0.0`.
  *
- * @param address What the connection or `X-Forwarded-For` says. Some proxies write the port behind it.
- * @returns `0.0.0.0` for whatever is no address, so that all of it counts together.
+ * @param address From the connection or `X-Forwarded-For`. Some proxies append a port.
  */
 export function getNetwork(address: string | undefined): string {
   const [, inBrackets, v4] = /^(?:\[(.*)\]|(?:::ffff:)?([\d.]+))(?::\d+)?$/i.exec(address ?? "") ?? [];
@@ -30,19 +29,15 @@ export function getNetwork(address: string | undefined): string {
   return `${site.map((group) => Number.parseInt(group, 16).toString(16)).join(":")}::/48`;
 }
 
-/**
- * Names callers by a pseudonym of their network; addresses themselves are never kept.
- *
- * @param secret Key of the pseudonyms.
- */
+/** Creates a function that identifies callers by a keyed pseudonym of their network. IP addresses are never stored. */
 export function createSourceResolver(secret: string | Uint8Array): (request: Call) => string {
   return ({ ip }) => createHmac("sha256", secret).update(getNetwork(ip)).digest("hex").slice(0, 24);
 }
 
 /**
- * Measures each answer.
+ * Times each response.
  *
- * @param onAnswer Told the route's pattern, its status and the time that it took, seconds.
+ * @param onAnswer Receives the route pattern, the status and the duration in seconds.
  */
 export function measure(onAnswer: (route: string, status: number, seconds: number) => void): Middleware {
   return (request, response, next) => {
@@ -50,7 +45,7 @@ export function measure(onAnswer: (route: string, status: number, seconds: numbe
     response.once("finish", () => {
       const { statusCode } = response;
       const path = request.route?.path;
-      // Labels must stay few: neither paths nor methods that a route does not have make one.
+      // Keep label cardinality low: unknown paths and methods don't get their own.
       const route = typeof path === "string" && statusCode !== 405 ? `${request.method} ${path}` : "none";
       onAnswer(route, statusCode, (performance.now() - startedAt) / 1000);
     });

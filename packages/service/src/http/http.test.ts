@@ -10,7 +10,7 @@ import { type ListeningServer, listenHttp } from "./listen.ts";
 const servers: ListeningServer[] = [];
 after(() => Promise.all(servers.map((server) => server.close())));
 
-/** Codes of bodies that were not taken. */
+/** Error codes of rejected bodies. */
 const refused: string[] = [];
 
 async function serve(): Promise<number> {
@@ -52,7 +52,7 @@ async function send(port: number, head: string, chunk: string): Promise<{ answer
   return { answer, sent: socket.bytesWritten };
 }
 
-test("a body that is too large is refused when that shows, and not read on", async () => {
+test("rejects an oversized body as soon as it exceeds the limit, and stops reading", async () => {
   const port = await serve();
   const response = await fetch(`http://127.0.0.1:${port}`, { method: "POST", body: "x".repeat(1_000) });
   assert.equal(await response.text(), "1000 bytes");
@@ -64,17 +64,17 @@ test("a body that is too large is refused when that shows, and not read on", asy
   ] as const) {
     const { answer, sent } = await send(port, head, body);
     assert.match(answer, expected);
-    // The system takes some megabytes for a server that does not read.
+    // The OS buffers a few megabytes even if the server doesn't read.
     assert.ok(sent < 100e6, `${sent} bytes`);
   }
 });
 
-test("an idle connection stays open for longer than the minute that load balancers reuse it", async () => {
+test("keeps an idle connection open longer than the minute for which load balancers reuse it", async () => {
   const { headers } = await fetch(`http://127.0.0.1:${await serve()}/unread`);
   assert.equal(headers.get("keep-alive"), "timeout=75, max=10000");
 });
 
-test("a body whose sender goes away is the sender's mistake", async () => {
+test("treats an aborted upload as a client error", async () => {
   const socket = connect(await serve(), "127.0.0.1");
   refused.length = 0;
   socket.write(

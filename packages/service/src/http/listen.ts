@@ -4,36 +4,33 @@ import { FatalError } from "@quorate/core";
 import { getNetwork } from "./callers.ts";
 import { createConcurrencyLimiter } from "./places.ts";
 
-/** Where a server listens and how many it serves. */
+/** A server's address and connection limits. */
 export type ListenOptions = {
   readonly host: string;
   /** 0 for any free port. */
   readonly port: number;
-  /** Connections at once. */
+  /** Maximum concurrent connections. */
   readonly connections: number;
-  /** Connections of one source at once. Leave it out behind a proxy, which makes them all. */
+  /** Maximum concurrent connections per source. Omit it behind a proxy, which is the source of them all. */
   readonly connectionsPerSource?: number | undefined;
-  /** Page that helps when it cannot listen. */
+  /** The docs page to link if listening fails. */
   readonly docsPath?: string | undefined;
 };
 
-/** An HTTP server that listens. */
+/** A listening HTTP server. */
 export type ListeningServer = {
   readonly url: string;
-  /** Lets requests end that are under way, for some seconds. */
+  /** Closes the server, giving active requests a few seconds to finish. */
   close(): Promise<void>;
 };
 
-/** How long open requests may still take when a server closes, milliseconds. */
+/** The grace period for active requests on close. */
 const CLOSE_MS = 5_000;
 
-/**
- * How much of a body is still read after the answer, and for how long: a connection that is cut at once takes the
- * answer along.
- */
+/** How much of a body is drained after responding, and for how long. Closing at once could discard the response. */
 const LINGER = { bytes: 1024 ** 2, steps: 20, stepMs: 50 };
 
-/** Ends the connection of a request that was answered before its body was read, unless the rest comes soon. */
+/** Closes the connection of a request that was answered before its body was read, unless the rest arrives soon. */
 function closeIfUnread(request: IncomingMessage): void {
   const { socket } = request;
   const max = socket.bytesRead + LINGER.bytes;
@@ -47,11 +44,8 @@ function closeIfUnread(request: IncomingMessage): void {
 }
 
 /**
- * Serves requests on the open internet: callers that send or read drop by drop are cut, and no few of them take every
- * connection.
+ * Starts a server for the public internet. It disconnects slow clients, and keeps a few from taking all connections.
  *
- * @param listener Answers requests.
- * @param options Address and limits.
  * @throws FatalError `PORT_IN_USE`, `CANNOT_LISTEN`.
  */
 export async function listenHttp(listener: RequestListener, options: ListenOptions): Promise<ListeningServer> {
@@ -75,7 +69,7 @@ export async function listenHttp(listener: RequestListener, options: ListenOptio
   server.maxHeadersCount = 64;
   server.maxRequestsPerSocket = 10_000;
   server.maxConnections = connections;
-  // Without a byte in either direction. Long polls are shorter, event streams send comments.
+  // The inactivity timeout. Long polls are shorter, and event streams send heartbeats.
   server.setTimeout(90_000, (socket) => socket.destroy());
   if (connectionsPerSource !== undefined) {
     const places = createConcurrencyLimiter({ most: connections, mostOfSource: connectionsPerSource });

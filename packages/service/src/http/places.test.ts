@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createConcurrencyLimiter, createRateLimiter } from "./places.ts";
 
-test("a source alone gets its share; with every other one there is less, and something is left for the next", () => {
+test("a lone source gets its full share, which shrinks as others join and always leaves some for the next", () => {
   const places = createConcurrencyLimiter({ most: 100, mostOfSource: 25 });
   const takeAll = (source: string): number => {
     while (places.take(source) !== undefined);
@@ -20,7 +20,7 @@ test("a source alone gets its share; with every other one there is less, and som
   assert.equal(places.size, size - 1);
 });
 
-test("a budget is whole again after a minute, and each source has its own", () => {
+test("a rate limit resets after a minute, and is separate for each source", () => {
   let nowMs = 5_000;
   const bytes = createRateLimiter(100, () => nowMs);
   assert.deepEqual(

@@ -1,19 +1,18 @@
-/** Something that callers share. */
+/** A quota that callers share. */
 export type SharedQuota = {
-  /** In all. */
+  /** The total. */
   readonly most: number;
-  /** The most that one source gets, which it does while no other has any. */
+  /** The maximum per source, which applies while no other source holds any. */
   readonly mostOfSource: number;
 };
 
 /**
- * Whether a source may take more of what callers share. The more the others hold, the smaller is its share, by the
- * square: a few sources never take up everything, and whoever has nothing gets something while anything is left.
+ * Whether a source may take more of a shared quota. Its share shrinks quadratically as others hold more, so a few
+ * sources can't take everything, and a newcomer gets something while anything is left.
  *
- * @param shared How much there is.
- * @param taken What all sources hold.
- * @param own What this one holds.
- * @param size What it asks for.
+ * @param taken The amount held by all sources.
+ * @param own The amount held by this source.
+ * @param size The amount requested.
  */
 export function hasShare({ most: max, mostOfSource }: SharedQuota, taken: number, own: number, size = 1): boolean {
   if (taken + size > max) return false;
@@ -21,21 +20,17 @@ export function hasShare({ most: max, mostOfSource }: SharedQuota, taken: number
   return own === 0 || own + size <= mostOfSource * leftByOthers ** 2;
 }
 
-/** Places that callers take for a while. */
+/** A pool of slots that callers hold temporarily. */
 export type ConcurrencyLimiter = {
-  /** Taken now. */
+  /** Slots in use. */
   readonly size: number;
-  /** Taken now by one source. */
+  /** Slots in use by one source. */
   of(source: string): number;
-  /** Takes a place, unless this source has its share. What it returns gives it back, once or more often. */
+  /** Takes a slot, unless the source has used its share. Returns an idempotent function that releases it. */
   take(source: string): (() => void) | undefined;
 };
 
-/**
- * Makes places that no few sources can take up.
- *
- * @param shared How many there are.
- */
+/** Creates a pool of slots that a few sources can't monopolize. */
 export function createConcurrencyLimiter(shared: SharedQuota): ConcurrencyLimiter {
   const bySource = new Map<string, number>();
   let size = 0;
@@ -62,14 +57,14 @@ export function createConcurrencyLimiter(shared: SharedQuota): ConcurrencyLimite
   };
 }
 
-/** What each source may use up in a minute: calls, bytes. */
+/** A per-source, per-minute limit on calls or bytes. */
 export type RateLimiter = {
   readonly most: number;
-  /** Takes some of a source's budget; false when nothing was left of it. The last piece may pass the limit. */
+  /** Uses some of a source's allowance. Returns false if none was left. The last use may exceed the limit. */
   spend(source: string, amount?: number): boolean;
-  /** What is left to a source. */
+  /** A source's remaining allowance. */
   left(source: string): number;
-  /** Seconds until everybody has a whole budget again. */
+  /** Seconds until all allowances reset. */
   readonly resetS: number;
 };
 

@@ -3,7 +3,9 @@ import { FatalError, isQuorateError } from "@quorate/core";
 /** JSON has no bigint and no bytes: both are wrapped under this key, and a real key of this name is wrapped too. */
 const tag = "$q";
 
-/** A copy with each member changed. Several times as fast as by entries, and an import makes millions. */
+/**
+ * Maps an object's values. This is several times faster than using entries, and an import does it millions of times.
+ */
 function mapMembers(value: object, change: (item: unknown) => unknown): Record<string, unknown> {
   const copy: Record<string, unknown> = { ...value };
   for (const key of Object.keys(copy)) copy[key] = change(copy[key]);
@@ -59,10 +61,8 @@ function unstorable(what: string): FatalError {
 }
 
 /**
- * Writes plain data as text; unlike JSON also bigint, `Uint8Array`, `Map` and `Set`. `undefined` fields are left out.
+ * Serializes data as JSON, with support for bigint, `Uint8Array`, `Map` and `Set`. Omits `undefined` fields.
  *
- * @param value Plain data, nested as deep as need be.
- * @returns JSON.
  * @throws `STATE_UNSTORABLE` for class instances, functions, NaN and infinities.
  */
 export function encodeState(value: unknown): string {
@@ -70,10 +70,8 @@ export function encodeState(value: unknown): string {
 }
 
 /**
- * Reads what {@link encodeState} wrote.
+ * Parses the output of {@link encodeState}.
  *
- * @param text JSON.
- * @returns The data, equal to what was written.
  * @throws `STATE_CORRUPT`.
  */
 export function decodeState(text: string): unknown {

@@ -36,7 +36,7 @@ const open = (
   return { db, journal };
 };
 
-test("what was appended is there after opening again, in order", () => {
+test("keeps appended entries in order after reopening", () => {
   const path = fresh();
   const first = open(path);
   first.journal.append(1n, 2n);
@@ -59,7 +59,7 @@ test("what was appended is there after opening again, in order", () => {
   second.db.close();
 });
 
-test("state follows the disk: a failed reducer or an outer rollback leaves both as they were", () => {
+test("leaves state and disk unchanged after a reducer error or an outer rollback", () => {
   const { db, journal } = open(fresh());
   journal.append(5n);
   assert.throws(() => journal.append(1n, -1n), RangeError);
@@ -77,7 +77,7 @@ test("state follows the disk: a failed reducer or an outer rollback leaves both 
   db.close();
 });
 
-test("a snapshot spares the replay, compacting removes what it covers, another version of the reducer replays", () => {
+test("skips replay with a snapshot, compacts what it covers, and replays for a new reducer version", () => {
   const path = fresh();
   const first = open(path, { snapshotEvery: 3 });
   for (let i = 1n; i <= 7n; i += 1n) first.journal.append(i);
@@ -109,7 +109,7 @@ test("a snapshot spares the replay, compacting removes what it covers, another v
   );
 });
 
-test("a missing entry is not passed over", () => {
+test("detects a missing entry", () => {
   const path = fresh();
   const { db, journal } = open(path);
   journal.append(1n, 2n, 3n);
@@ -121,7 +121,7 @@ test("a missing entry is not passed over", () => {
   );
 });
 
-test("stored data comes back as it was, with bigint, bytes, Map, Set and awkward keys", () => {
+test("round-trips bigint, bytes, Map, Set and awkward keys", () => {
   const leaf = fc.oneof(
     fc.string(),
     fc.double({ noNaN: true, noDefaultInfinity: true }).map((n) => (Object.is(n, -0) ? 0 : n)),
@@ -165,7 +165,7 @@ test("stored data comes back as it was, with bigint, bytes, Map, Set and awkward
   }
 });
 
-test("SIGKILL at any moment loses nothing that was acknowledged, and journal and effect never part", async () => {
+test("loses nothing acknowledged on SIGKILL, and keeps the journal and its effects consistent", async () => {
   const path = fresh();
   const script = fileURLToPath(new URL("../testing/journal-child.ts", import.meta.url));
   let acknowledged = 0;

@@ -3,7 +3,7 @@ import { inTransaction, onRollback } from "@quorate/chain/sqlite";
 import { type Clock, FatalError, systemClock } from "@quorate/core";
 import { decodeState, encodeState } from "./codec.ts";
 
-/** What a journal is about. */
+/** Options for {@link createJournal}. */
 export type JournalOptions<S, E> = {
   /** Distinguishes journals of one database. */
   readonly name: string;
@@ -11,11 +11,11 @@ export type JournalOptions<S, E> = {
   readonly initial: S;
   /** Pure; never mutates the state it is given. */
   readonly reduce: (state: S, entry: E) => S;
-  /** Checks an entry read from disk, for example an older shape; the identity by default. */
+  /** Validates or upgrades an entry from disk. The identity function by default. */
   readonly parse?: (stored: unknown) => E;
   /** Version of `reduce`: a snapshot made by another version is not used, the entries are replayed. 1 by default. */
   readonly version?: number;
-  /** Entries after which a snapshot is stored by itself; never by default. */
+  /** Takes a snapshot automatically after this many entries. Never by default. */
   readonly snapshotEvery?: number;
   readonly clock?: Clock;
 };
@@ -29,7 +29,7 @@ export type JournalRecord<E> = {
   readonly entry: E;
 };
 
-/** An append-only list of facts and the state that follows from them. */
+/** An append-only event log and the state derived from it. */
 export type Journal<S, E> = {
   /** The state after all entries. */
   state(): S;
@@ -42,7 +42,7 @@ export type Journal<S, E> = {
   append(...entries: E[]): S;
   /** Entries after a number, oldest first; read lazily. */
   replay(after?: number): Iterable<JournalRecord<E>>;
-  /** Stores the present state, so that the next start needs only later entries. */
+  /** Stores the current state, so that the next start only replays later entries. */
   snapshot(): void;
   /** Removes entries that the newest snapshot covers. Their history is gone; the state is not. */
   compact(): void;
@@ -59,8 +59,6 @@ CREATE TABLE IF NOT EXISTS journal_snapshot (
 /**
  * Opens a journal and replays it.
  *
- * @param db Database opened by `openDatabase`.
- * @param options Name, reducer, initial state.
  * @throws `STATE_CORRUPT` when entries are missing or unreadable, or compacted entries are needed by another version.
  */
 export function createJournal<S, E>(db: DatabaseSync, options: JournalOptions<S, E>): Journal<S, E> {
@@ -112,7 +110,7 @@ export function createJournal<S, E>(db: DatabaseSync, options: JournalOptions<S,
         onRollback(db, restore);
         for (const entry of entries) {
           const text = encodeState(entry);
-          // Reduced from what will be read back, so that a replay cannot differ.
+          // Reduce the decoded entry, so that a replay gives the same state.
           const next = reduce(state, parse(decodeState(text)));
           seq += 1;
           insert.run(name, seq, clock.now(), text);

@@ -2,22 +2,17 @@ import { hkdfSync } from "node:crypto";
 import { type Hex, hexToBytes, type LocalAccount } from "viem";
 import { fastAccount } from "./fast-account.ts";
 
-/** An account that signs, and derives further secrets; it never shows its private key. */
+/** An account that signs and derives secrets without exposing its private key. */
 export type KeyAccount = LocalAccount & {
   /**
-   * A secret that follows from the key and a purpose, the same after every restart and from every copy of the keystore.
+   * Derives a stable 32-byte secret from the key and a purpose, using unsalted HKDF-SHA256 (RFC 5869).
    *
-   * @param purpose For example `salts`; goes into the HKDF info as `quorate/<purpose>/v1`.
-   * @returns 32 bytes (HKDF-SHA256 without salt, RFC 5869).
+   * @param purpose Such as `salts`. The HKDF info is `quorate/<purpose>/v1`.
    */
   deriveSecret(purpose: string): Uint8Array;
 };
 
-/**
- * Makes an account of a private key.
- *
- * @param privateKey 32 bytes.
- */
+/** Creates an account from a 32-byte private key. */
 export function keyAccountFrom(privateKey: Hex): KeyAccount {
   const account = fastAccount(privateKey);
   return Object.freeze({

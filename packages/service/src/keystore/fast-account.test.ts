@@ -8,7 +8,7 @@ import { fastAccount } from "./fast-account.ts";
 const ORDER = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
 const word = (number: bigint): Hex => numberToHex(number, { size: 32 });
 
-/** Everything that an account can say. */
+/** Produces every kind of signature. */
 function signEverything(account: PrivateKeyAccount, hash: Hex, nonce: number): Promise<readonly unknown[]> {
   const call = { chainId: 8_453, nonce, to: testAddress(1), data: hash, gas: 50_000n };
   const types = { T: [{ name: "hash", type: "bytes32" }] } as const;
@@ -27,7 +27,7 @@ function signEverything(account: PrivateKeyAccount, hash: Hex, nonce: number): P
   ]);
 }
 
-test("an account signs everything byte for byte as viem's does", async () => {
+test("signs byte for byte like viem's account", async () => {
   const edges = [1n, ORDER - 1n].map(word);
   const keys = [...edges, ...Array.from({ length: 30 }, (_, n) => keccak256(numberToHex(n)))];
   for (const [nonce, key] of keys.entries()) {
@@ -39,7 +39,7 @@ test("an account signs everything byte for byte as viem's does", async () => {
   }
 });
 
-test("what isn't a key makes no account", () => {
+test("rejects an invalid private key", () => {
   for (const key of [word(0n), word(ORDER), "0x01", `0x${"zz".repeat(32)}`, `${word(1n)}00`] as const)
     assert.throws(() => fastAccount(key), key);
 });

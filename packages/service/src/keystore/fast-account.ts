@@ -14,7 +14,7 @@ import { privateKeyToAccount, publicKeyToAddress } from "viem/accounts";
 
 let loaded: Promise<typeof import("tiny-secp256k1") | undefined> | undefined;
 
-/** Undefined for what isn't a key, and where the platform lacks the curve. */
+/** Returns undefined for an invalid key, or if the platform lacks the curve. */
 function derivePublicKey(privateKey: Hex): Hex | undefined {
   if (!/^0x[0-9a-f]{64}$/i.test(privateKey)) return undefined;
   try {
@@ -27,11 +27,8 @@ function derivePublicKey(privateKey: Hex): Hex | undefined {
 }
 
 /**
- * An account with the same signatures as viem's, made by libsecp256k1. That takes constant time, and viem spends a
- * tenth of a second on a table before its first one. Viem does whatever is rare, and everything where a bundle has left
- * the library's file behind.
- *
- * @param privateKey 32 bytes.
+ * An account that signs like viem's, but with libsecp256k1, which is constant-time and avoids viem's 100 ms of
+ * precomputation. It falls back to viem for rare operations, and entirely if a bundle omits the library's file.
  */
 export function fastAccount(privateKey: Hex): PrivateKeyAccount {
   const publicKey = derivePublicKey(privateKey);

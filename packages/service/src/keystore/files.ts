@@ -1,22 +1,14 @@
 import { FatalError } from "@quorate/core";
 import { writeFileAtomic } from "@quorate/core/node";
 
-/**
- * Writes a file that only its owner may read, in place of what is there: after a crash the old text or the new one is
- * there.
- *
- * @param path Target.
- * @param content Text.
- */
+/** Atomically writes or replaces a file that only its owner can read. */
 export function replaceSecretFile(path: string, content: string): Promise<void> {
   return writeFileAtomic(path, content);
 }
 
 /**
- * Writes a new file that only its owner may read: complete and durable, or not there. Never replaces a file.
+ * Atomically and durably creates a file that only its owner can read. Never overwrites.
  *
- * @param path Target.
- * @param content Text.
  * @throws `FILE_EXISTS`.
  */
 export async function writeSecretFile(path: string, content: string): Promise<void> {

@@ -16,7 +16,7 @@ const key: Hex = "0x59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78
 const scrypt = { N: 1024 };
 const hasCode = (code: string) => (error: unknown) => isQuorateError(error, code);
 
-test("a key file is version 3, for its owner only, opens with the passphrase and in other tools", async () => {
+test("a keystore is version 3, private to its owner, and opens here and in other tools", async () => {
   const { file, address } = await createKeystore(directory, { passphrase: "correct horse", privateKey: key, scrypt });
   assert.equal(address, "0x70997970C51812dc3A010C7d01b50e0d17dc79C8");
   assert.equal(statSync(file).mode & 0o777, 0o600);
@@ -47,7 +47,7 @@ test("a key file is never replaced", async () => {
   assert.equal(readFileSync(file, "utf8"), before);
 });
 
-test("what cannot be opened has a name, and no error shows the passphrase", async () => {
+test("each failure has an error code, and none reveals the passphrase", async () => {
   const { file } = await createKeystore(directory, { passphrase: "open sesame", name: "bad.json", scrypt });
   const wrong = await loadKeystore(file, "swordfish").catch((error: unknown) => error);
   assert.ok(isQuorateError(wrong, "PASSPHRASE_WRONG"));
@@ -78,7 +78,7 @@ test("a damaged key file says what's wrong with it, at once", async () => {
   }
 });
 
-test("a key file opens whose tool didn't normalize the passphrase", async () => {
+test("opens a keystore from a tool that didn't normalize the passphrase", async () => {
   const [passphrase, { address }] = ["pass²e\u0301", keyAccountFrom(key)];
   const file = join(directory, "geth.json");
   const content = await encryptKeystoreJson({ address, privateKey: key }, Buffer.from(passphrase), { scrypt });

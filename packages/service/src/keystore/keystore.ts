@@ -11,7 +11,7 @@ import { unlock } from "./unlock.ts";
 /** Settings of {@link createKeystore}. */
 export type CreateKeystoreOptions = {
   readonly passphrase: string;
-  /** Key to keep; a fresh random one when absent. */
+  /** The key to store. A random one by default. */
   readonly privateKey?: Hex;
   /** File name without directory; `<address>.json` by default. */
   readonly name?: string;
@@ -20,10 +20,9 @@ export type CreateKeystoreOptions = {
 };
 
 /**
- * Creates an encrypted key file (Web3 Secret Storage, version 3), readable by its owner only.
+ * Creates an encrypted keystore (Web3 Secret Storage, version 3) that only its owner can read. Creates the directory if
+ * needed.
  *
- * @param directory Made if need be.
- * @param options Passphrase and, to import, the key.
  * @throws `FILE_EXISTS`, `PASSPHRASE_EMPTY`.
  */
 export async function createKeystore(
@@ -45,9 +44,8 @@ export async function createKeystore(
 }
 
 /**
- * Opens a key file.
+ * Opens a Web3 Secret Storage file from any tool.
  *
- * @param file Web3 Secret Storage file of any tool.
  * @throws `KEYSTORE_MISSING`, `KEYSTORE_OPEN_TO_OTHERS`, `KEYSTORE_INVALID`, `PASSPHRASE_WRONG`.
  */
 export async function loadKeystore(file: string, passphrase: string): Promise<KeyAccount> {
@@ -78,7 +76,7 @@ export async function loadKeystore(file: string, passphrase: string): Promise<Ke
   try {
     account = keyAccountFrom(unlocked.privateKey);
   } catch {
-    // No cause goes on: it may show the number.
+    // Omit the cause, which may contain the key.
     throw invalid(file, "What it holds isn't a key.");
   }
   const named = unlocked.address?.toLowerCase().replace(/^(0x)?/, "0x");

@@ -4,7 +4,7 @@ import type { Hex } from "viem";
 import * as z from "zod";
 import { loadEthers } from "./load-ethers.ts";
 
-/** Of scrypt or PBKDF2: about a minute, and 64 times what geth asks for. */
+/** For scrypt or PBKDF2. This takes about a minute, and is 64 times geth's default. */
 const MAX_ROUNDS = 2 ** 27;
 
 const bytes = z
@@ -29,18 +29,13 @@ const schema = z.object({
   }),
 });
 
-/** What a key file holds, or why it gives nothing. */
+/** A keystore's content, or why it couldn't be decrypted. */
 export type Unlocked =
   | { readonly kind: "key"; readonly privateKey: Hex; readonly address: string | undefined }
   | { readonly kind: "wrong-passphrase" }
   | { readonly kind: "damaged"; readonly why: string };
 
-/**
- * Decrypts a key file.
- *
- * @param content Its text.
- * @param passphrase As typed.
- */
+/** Decrypts a keystore's JSON text. */
 export async function unlock(content: string, passphrase: string): Promise<Unlocked> {
   const damaged = (why: string): Unlocked => ({ kind: "damaged", why });
   const parsed = schema.safeParse(parseAnyCase(content));

@@ -6,7 +6,7 @@ import { Endpoint } from "./endpoints.ts";
 import { createOutboxStore, type OutboxStore } from "./store.ts";
 import type { OutboxItem, OutboxOptions, OutboxPolicy, OutboxReason, OutboxStep } from "./types.ts";
 
-/** What all parts of one outbox share: its settings, its store, and who is told of changes. */
+/** The settings, store and listeners that an outbox's modules share. */
 export class OutboxContext {
   readonly options: OutboxOptions;
   readonly address: Address;
@@ -17,15 +17,16 @@ export class OutboxContext {
   readonly logger: Logger;
   /** Tells that an item has ended, under {@link getEndEvent} its key. */
   readonly ended: EventEmitter = new EventEmitter().setMaxListeners(0);
-  /** By item: passes in a row that saw what would end the call or take its nonce. One alone may be mistaken. */
-  readonly doubts: Map<number, number> = new Map();
-  /** Items whose newest transaction is refused for its fee. */
-  readonly underpriced: Set<number> = new Set();
   /**
-   * Lowest priority fee that nodes of the chain take, wei per unit of gas: what is known of it, or what a refusal said.
+   * Per item, the consecutive passes with evidence that would end the call or change its nonce. A single pass may be
+   * wrong.
    */
+  readonly doubts: Map<number, number> = new Map();
+  /** Items whose newest transaction was rejected as underpriced. */
+  readonly underpriced: Set<number> = new Set();
+  /** The chain's minimum priority fee in wei per gas, from its profile or from a rejection. */
   minTip: bigint;
-  /** Since when the lowest open nonce is next in line; bumping counts from there. */
+  /** When the lowest open nonce became next in line. The fee bump timer starts then. */
   front: { readonly nonce: number; readonly since: number } | undefined;
 
   constructor(options: OutboxOptions) {
@@ -58,13 +59,13 @@ export class OutboxContext {
     this.logger = (options.logger ?? silentLogger).child({ outbox: this.address });
   }
 
-  /** Tells those who observe the outbox of a step. */
+  /** Reports a step to observers. */
   step(step: OutboxStep, item: OutboxItem): void {
     this.logger.debug(`outbox.${step}`, { key: item.key, nonce: item.nonce });
     this.options.onStep?.(step, item);
   }
 
-  /** Stores what an item waits for; nothing when it is only time. */
+  /** Records what is blocking an item, if anything. */
   waitFor(item: OutboxItem, problem?: OutboxReason): void {
     if (item.problem?.code === problem?.code) return;
     if (problem !== undefined)
@@ -91,11 +92,7 @@ export class OutboxContext {
   }
 }
 
-/**
- * Name of the event that an item has ended.
- *
- * @param key Key of the item.
- */
+/** The name of the event that fires when the item with this key ends. */
 export function getEndEvent(key: string): string {
   return `end of ${key}`;
 }

@@ -2,7 +2,7 @@ import { withTimeout } from "@quorate/chain";
 import { type Logger, RetryableError } from "@quorate/core";
 import { type Hex, hexToBigInt, hexToNumber, type PublicClient } from "viem";
 
-/** A block as far as fees and time need it. */
+/** The block fields needed for fees and time. */
 export type ChainHead = {
   readonly number: number;
   readonly hash: Hex;
@@ -10,48 +10,44 @@ export type ChainHead = {
   readonly baseFee: bigint | undefined;
 };
 
-/** A receipt as far as the outbox needs it. */
+/** The receipt fields that the outbox needs. */
 export type ReceiptView = {
   readonly hash: Hex;
   readonly blockNumber: number;
   readonly blockHash: Hex;
   readonly succeeded: boolean;
   readonly gasUsed: bigint;
-  /** All that it cost, wei; rollups ask for their data besides. Absent where a node doesn't say at what price. */
+  /** The total cost in wei, including a rollup's data fee. Absent if the endpoint omits the gas price. */
   readonly fee?: bigint;
 };
 
-/** One endpoint and how far it is. */
+/** An endpoint with its head and nonce. */
 export type EndpointView = { readonly endpoint: Endpoint; readonly head: ChainHead; readonly nonce: number };
 
-/** An answer or its absence; absence never means "no". */
+/** A response or an error. An error never means "no". */
 export type Answer<T> =
   | { readonly endpoint: Endpoint; readonly value: T }
   | { readonly endpoint: Endpoint; readonly error: unknown };
 
-/** Longest time that an endpoint is left alone, milliseconds. */
+/** The longest that a failing endpoint is skipped. */
 const MAX_BACKOFF_MS = 30_000;
 
 /**
- * Whether a pause is over. A time that lies further ahead than the pause is long was noted before the clock was set
- * back.
- *
- * @param since Milliseconds since the epoch.
- * @param pauseMs Length of the pause.
- * @param now Milliseconds since the epoch.
+ * Whether a delay has elapsed, with times in milliseconds. A start time that is further ahead than the delay means that
+ * the clock was set back.
  */
 export function hasElapsed(since: number, pauseMs: number, now: number): boolean {
   return now - since >= pauseMs || since - now > pauseMs;
 }
 
-/** A JSON-RPC endpoint with a deadline on every question. */
+/** A JSON-RPC endpoint with a timeout on every request. */
 export class Endpoint {
   readonly name: string;
   readonly #client: PublicClient;
   readonly #timeoutMs: number;
   #chainId: number | undefined;
   #streak = 0;
-  /** Milliseconds since the epoch until which it need not be asked. */
+  /** In milliseconds since the epoch. */
   #backoffUntil = 0;
 
   constructor(client: PublicClient, index: number, timeoutMs: number) {
@@ -60,18 +56,18 @@ export class Endpoint {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Notes whether the endpoint answered; one that does not is left alone for up to half a minute. */
+  /** Records whether the endpoint responded. A failing one is skipped for up to 30 seconds. */
   recordOutcome(failed: boolean, now: number): void {
     this.#streak = failed ? this.#streak + 1 : 0;
     this.#backoffUntil = failed ? now + Math.min(MAX_BACKOFF_MS, 1000 * 2 ** Math.min(this.#streak, 5)) : 0;
   }
 
-  /** Whether it may be asked. */
+  /** Whether its backoff is over. */
   isAvailable(now: number): boolean {
     return this.#backoffUntil <= now || this.#backoffUntil - now > MAX_BACKOFF_MS;
   }
 
-  /** Asks; rejects with the client's error or a `TimeoutError`. */
+  /** Sends a request. Rejects with the client's error or a `TimeoutError`. */
   async request<T>(method: string, params: unknown[], signal: AbortSignal): Promise<T> {
     const request = this.#client.request as (
       args: { method: string; params: unknown[] },
@@ -82,13 +78,13 @@ export class Endpoint {
         request({ method, params }, { retryCount: 0, signal: inner }),
       );
     } catch (error) {
-      // After an outage another chain may answer under the same address.
+      // After an outage, the same URL may serve another chain.
       if (!isRpcAnswer(error)) this.#chainId = undefined;
       throw error;
     }
   }
 
-  /** Head and transaction count, once the endpoint has shown that it serves the right chain. */
+  /** Reads the head and transaction count, after verifying the chain ID. */
   async view(chainId: number, address: Hex, signal: AbortSignal): Promise<EndpointView> {
     if (this.#chainId !== chainId) {
       this.#chainId = hexToNumber(await this.request<Hex>("eth_chainId", [], signal));
@@ -98,7 +94,7 @@ export class Endpoint {
           `${this.name} serves chain ${this.#chainId}, expected ${chainId}. Correct the RPC URL.`,
         );
     }
-    // One after the other: a block between the two may make the count newer than the head, never older.
+    // Read them in order, so that the count can be newer than the head, but never older.
     const block = await this.request<{ number: Hex; hash: Hex; timestamp: Hex; baseFeePerGas?: Hex }>(
       "eth_getBlockByNumber",
       ["latest", false],
@@ -150,11 +146,7 @@ function isRpcAnswer(error: unknown): boolean {
   return !(error instanceof DOMException) && typeof (error as { code?: unknown } | null)?.code === "number";
 }
 
-/**
- * Asks several endpoints the same at once.
- *
- * @returns An answer or the error of each, in the same order; never rejects but for an abort.
- */
+/** Queries several endpoints at once, and returns each one's response or error in order. Only rejects on abort. */
 export async function askAll<T>(
   endpoints: readonly Endpoint[],
   signal: AbortSignal,

@@ -7,23 +7,17 @@ import { sign } from "./sign.ts";
 import { findRevertReason } from "./simulate.ts";
 import type { StoredItem, StoredTransaction } from "./store.ts";
 
-/** Passes over which a nonce must be seen as used by a stranger before the call gets a new one. */
+/** Passes in which a nonce must appear used by another transaction before the call gets a new one. */
 const FOREIGN_NONCE_ROUNDS = 3;
 
-/** A receipt, and which endpoint showed it. */
+/** A receipt and the endpoint that returned it. */
 type FoundReceipt = {
   readonly view: EndpointView;
   readonly receipt: ReceiptView;
   readonly kind: StoredTransaction["kind"];
 };
 
-/**
- * Brings an item with a nonce on: signs it, looks for receipts, sends it again.
- *
- * @param context Of the outbox.
- * @param item What has a nonce.
- * @param pass What the chain says.
- */
+/** Advances an item that has a nonce: signs it, checks for receipts and rebroadcasts it. */
 export async function track(context: OutboxContext, item: StoredItem, pass: Pass): Promise<void> {
   const nonce = item.nonce as number;
   const kind = isExpired(item, pass) ? "cancel" : "call";
@@ -67,7 +61,7 @@ async function settle(
 ): Promise<void> {
   const { doubts, policy, store } = context;
   doubts.delete(item.id);
-  // The block that most endpoints name, so that one liar cannot hold the item up; the newer one among equals.
+  // Use the block that most endpoints report, so that one liar can't stall the item. Ties go to the newer one.
   const support = (each: FoundReceipt): number =>
     found.filter((other) => other.receipt.blockHash === each.receipt.blockHash).length;
   const [best] = found.toSorted((a, b) => support(b) - support(a) || b.receipt.blockNumber - a.receipt.blockNumber) as [
@@ -96,7 +90,7 @@ async function settle(
   else context.finish(current, "reverted", await findRevertReason(context, current, receipt, pass));
 }
 
-/** The transaction is in no block any more: every endpoint gets it again at once. */
+/** The transaction was reorged out, so rebroadcast it to every endpoint now. */
 async function handleReorg(
   context: OutboxContext,
   item: StoredItem,
@@ -111,8 +105,8 @@ async function handleReorg(
 }
 
 /**
- * The nonce is used, and no endpoint knows a receipt of ours: somebody else signs with this key, or receipts lag.
- * Only when it stays so, deep enough for finality and by every endpoint's word, the call gets another nonce.
+ * Handles a used nonce without any receipt of ours: either someone else signs with this key, or receipts lag. The call
+ * only gets a new nonce once every endpoint confirms this at finality depth.
  */
 async function checkForeignNonce(
   context: OutboxContext,

@@ -8,19 +8,17 @@ export type Pass = {
   readonly views: readonly EndpointView[];
   /** Newest head among the endpoints. */
   readonly head: ChainHead;
-  /** Transactions of the key in blocks, by enough endpoints. */
+  /** The key's transaction count, as confirmed by enough endpoints. */
   readonly nonce: number;
   readonly signal: AbortSignal;
-  /** What the endpoints suggest as priority fee; asked for once. */
+  /** The suggested priority fee, fetched once per pass. */
   priorityFee?: Promise<bigint>;
 };
 
 /**
- * Reads head and transaction count of every endpoint.
+ * Reads every endpoint's head and transaction count.
  *
- * @param context Of the outbox.
- * @param signal Ends the pass.
- * @throws RetryableError `SOURCE_UNAVAILABLE` when too few answer.
+ * @throws RetryableError `SOURCE_UNAVAILABLE` if too few respond.
  */
 export async function readChain(context: OutboxContext, signal: AbortSignal): Promise<Pass> {
   const { address, clock, endpoints, logger, options, policy } = context;
@@ -37,7 +35,7 @@ export async function readChain(context: OutboxContext, signal: AbortSignal): Pr
       { cause: cause !== undefined && "error" in cause ? cause.error : undefined },
     );
   }
-  // What `agreement` endpoints have reached: one that runs ahead or lies does not move it alone.
+  // Use the count that `agreement` endpoints have reached, so that one that is ahead or lying can't move it.
   const nonces = views.map((view) => view.nonce).sort((a, b) => b - a);
   const heads = views.map((view) => view.head).sort((a, b) => b.number - a.number);
   return {
@@ -48,12 +46,7 @@ export async function readChain(context: OutboxContext, signal: AbortSignal): Pr
   };
 }
 
-/**
- * Whether a call is of no use any more, by chain time.
- *
- * @param item The call.
- * @param pass What the chain says.
- */
+/** Whether a call has expired in chain time. */
 export function isExpired(item: OutboxItem, pass: Pass): boolean {
   return item.validUntil !== undefined && pass.head.timestamp >= item.validUntil;
 }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { encodeErrorResult, parseAbi } from "viem";
 import { explainRevert } from "./revert.ts";
 
-test("revert data is put into words", () => {
+test("decodes revert data into a readable reason", () => {
   const abi = parseAbi(["error SeatNotLate(bytes32 id, uint8 seat, uint40 deadline)"]);
   const data = encodeErrorResult({ abi, errorName: "SeatNotLate", args: [`0x${"01".repeat(32)}`, 2, 99] });
   const reason = explainRevert("REVERTED", data, abi);

@@ -11,9 +11,8 @@ import { isFinal } from "./store.ts";
 import type { Intent, Outbox, OutboxItem, OutboxOptions, OutboxResult } from "./types.ts";
 
 /**
- * Makes the outbox of one key on one chain. It does nothing before `run` or `tick`.
+ * Creates the transaction outbox for one key on one chain. It does nothing until `run` or `tick` is called.
  *
- * @param options Database, endpoints, account, policy.
  * @throws `OUTBOX_CONFIG`.
  */
 export function createOutbox(options: OutboxOptions): Outbox {
@@ -21,7 +20,7 @@ export function createOutbox(options: OutboxOptions): Outbox {
   const { address, ended, logger, policy, store } = context;
   const passes = new Mutex();
   let wake: (() => void) | undefined;
-  /** Something was submitted that no pass has looked at. */
+  /** Whether something was submitted since the last pass. */
   let isDirty = false;
   let isRunning = false;
   let lastError: QuorateError | undefined;
@@ -113,15 +112,15 @@ export function createOutbox(options: OutboxOptions): Outbox {
   };
 }
 
-/** Looks at the chain, gives numbers to what waits, and brings everything with a number on. */
+/** Reads the chain, assigns nonces to queued calls, and advances every item that has one. */
 async function runPass(context: OutboxContext, signal: AbortSignal): Promise<void> {
   const { store } = context;
   if (store.open().length === 0) return;
   const pass = await readChain(context, signal);
   await fillNonceGap(context, pass);
   await assignNonces(context, pass);
-  // Each has a number of its own: where a node is slow, one after the other would take minutes. All end before the next
-  // pass begins.
+  // Items have separate nonces, so run them concurrently. With a slow endpoint, a sequence would take minutes. All
+  // finish before the next pass.
   const numbered = store.open().filter(({ nonce }) => nonce !== undefined);
   const done = await Promise.allSettled(numbered.sort(byUrgency).map((item) => track(context, item, pass)));
   for (const outcome of done) if (outcome.status === "rejected") throw outcome.reason;

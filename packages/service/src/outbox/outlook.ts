@@ -2,31 +2,30 @@ import type { DatabaseSync } from "node:sqlite";
 import { decodeState } from "../journal/codec.ts";
 import type { OutboxReason } from "./types.ts";
 
-/** A call that has not ended. */
+/** A pending call. */
 export type WaitingCall = {
   readonly key: string;
-  /** Number of its transaction; absent before it has one. */
+  /** Absent until one is assigned. */
   readonly nonce?: number;
   /** Milliseconds since the epoch. */
   readonly since: number;
-  /** What it waits for, when it is more than time. */
+  /** What is blocking it, if anything. */
   readonly problem?: OutboxReason;
 };
 
-/** What an outbox has before it, and what it used. */
+/** An outbox's pending calls and recent gas usage. */
 export type OutboxOutlook = {
-  /** In the order in which the calls go. */
+  /** In sending order. */
   readonly waiting: readonly WaitingCall[];
-  /** Gas of all calls of the last day. */
+  /** Total gas used in the last day. */
   readonly gasOfDay: bigint;
 };
 
 const DAY_MS = 86_400_000;
 
 /**
- * Reads the outbox of a program that may be running: nothing is locked or changed.
+ * Reads an outbox without locking or changing it, so the service may be running and `db` may be read-only.
  *
- * @param db Its database, also opened to read alone.
  * @param now Milliseconds since the epoch.
  */
 export function readOutbox(db: DatabaseSync, now: number): OutboxOutlook {
@@ -49,15 +48,13 @@ export function readOutbox(db: DatabaseSync, now: number): OutboxOutlook {
 
 /** What a transaction cost. */
 export type GasCost = {
-  /** When it was through, milliseconds since the epoch. */
+  /** When it became final, in milliseconds since the epoch. */
   readonly at: number;
   readonly wei: bigint;
 };
 
 /**
- * What the calls of an outbox cost. Of calls of earlier versions the most that they can have cost is known.
- *
- * @param db Its database, also opened to read alone.
+ * Lists what an outbox's calls cost. For calls from earlier versions, it gives an upper bound. `db` may be read-only.
  */
 export function readGasCosts(db: DatabaseSync): readonly GasCost[] {
   const columns = db.prepare("SELECT name FROM pragma_table_info('outbox_item')").all();

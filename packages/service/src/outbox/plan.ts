@@ -5,26 +5,16 @@ import { send } from "./send.ts";
 import { findGasLimit } from "./simulate.ts";
 import type { OutboxItem } from "./types.ts";
 
-/** Most transactions in flight; nodes keep a limited number for each account. */
+/** Nodes limit the pending transactions per account. */
 const MAX_IN_FLIGHT = 16;
 
-/**
- * Order in which items go on: what has a number first; of the rest, what is of no use soonest, then what came first.
- *
- * @param a One item.
- * @param b Another one.
- */
+/** Sorts items with a nonce first, then by earliest expiry, then by submission order. */
 export function byUrgency(a: OutboxItem, b: OutboxItem): number {
   const last = Number.MAX_SAFE_INTEGER;
   return (a.nonce ?? last) - (b.nonce ?? last) || (a.validUntil ?? last) - (b.validUntil ?? last) || a.id - b.id;
 }
 
-/**
- * Gives numbers to calls that wait: simulates where asked, finds gas limits, for as many at once as may be in flight.
- *
- * @param context Of the outbox.
- * @param pass What the chain says.
- */
+/** Assigns nonces to queued calls up to the in-flight limit, after simulating them if requested and estimating gas. */
 export async function assignNonces(context: OutboxContext, pass: Pass): Promise<void> {
   const { options, store } = context;
   const waiting = store.open().filter(({ status }) => status === "queued");
@@ -39,7 +29,7 @@ export async function assignNonces(context: OutboxContext, pass: Pass): Promise<
     if (inFlight >= MAX_IN_FLIGHT) return;
     const group = planned.splice(0, MAX_IN_FLIGHT - inFlight);
     const limits = await Promise.all(group.map((item) => findGasLimit(context, item, pass)));
-    // Numbers follow urgency, not the order of answers. Somebody may have dropped a call meanwhile.
+    // Assign nonces by urgency, not response order. A call may have been dropped in the meantime.
     for (const [index, { id }] of group.entries()) {
       const gasLimit = limits[index];
       if (gasLimit === undefined || store.byId(id).status !== "queued") continue;
@@ -53,18 +43,15 @@ export async function assignNonces(context: OutboxContext, pass: Pass): Promise<
 }
 
 /**
- * Closes a gap below the open numbers. A reorganisation deeper than the confirmations can take back transactions that
- * were final here; later nonces would wait for ever. The stored ones are sent again; a nonce that nobody here ever
- * signed is used up by a transfer of nothing.
- *
- * @param context Of the outbox.
- * @param pass What the chain says.
+ * Fills a gap below the open nonces. A reorg deeper than the confirmations can remove transactions that were final
+ * here, which would block later nonces forever. Stored transactions are rebroadcast, and a nonce that this outbox never
+ * signed is consumed with an empty transfer.
  */
 export async function fillNonceGap(context: OutboxContext, pass: Pass): Promise<void> {
   const { address, logger, store } = context;
   const held = store.open().flatMap((item) => (item.nonce === undefined ? [] : [item.nonce]));
   const lowest = Math.min(...held);
-  // By the most advanced endpoint: one that lags shows a gap where there is none.
+  // Use the most advanced endpoint, since a lagging one shows a false gap.
   const reached = Math.max(...pass.views.map((view) => view.nonce));
   if (held.length === 0 || reached >= lowest) return;
   for (let nonce = reached; nonce < lowest; nonce += 1) {

@@ -13,11 +13,9 @@ function shown(value: unknown): string {
 }
 
 /**
- * Puts revert data into words.
+ * Decodes revert data into a readable reason, using the ABI's custom errors.
  *
- * @param code Code of the reason.
- * @param data Revert data, `undefined` or `0x` when the node gave none.
- * @param abi Contract whose custom errors are known.
+ * @param data `undefined` or `0x` if the endpoint returned none.
  */
 export function explainRevert(code: string, data: Hex | undefined, abi: Abi | undefined): OutboxReason {
   if (data === undefined || data === "0x")

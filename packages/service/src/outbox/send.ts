@@ -6,12 +6,9 @@ import { sign } from "./sign.ts";
 import { isFinal, type StoredItem, type StoredTransaction } from "./store.ts";
 
 /**
- * Hands the item to the endpoints when it is time, with a higher fee or as a cancellation where that is due.
+ * Broadcasts the item when it's due, with a fee bump or as a cancellation if needed.
  *
- * @param context Of the outbox.
- * @param item What was signed.
  * @param known Its transactions, oldest first.
- * @param pass What the chain says.
  */
 export async function sendIfDue(
   context: OutboxContext,
@@ -35,7 +32,7 @@ export async function sendIfDue(
   if (signed === undefined && !isDue) return;
   const verdict = await send(context, signed === undefined ? known : store.transactions(item.id, nonce), pass);
   if (verdict === "underpriced" && isFront && !bump && !cancel) {
-    // Below what the node's pool takes, or an unknown transaction of this key holds the nonce: offer more at once.
+    // The fee is below the mempool's minimum, or an unknown transaction holds the nonce, so bump it now.
     const dearer = await sign(context, store.byId(item.id), pass, newest.kind);
     if (dearer !== undefined) await send(context, store.transactions(item.id, nonce), pass);
   }
@@ -44,9 +41,7 @@ export async function sendIfDue(
 /**
  * Broadcasts to every endpoint.
  *
- * @param context Of the outbox.
- * @param transactions Of one item and nonce, oldest first.
- * @param pass What the chain says.
+ * @param transactions For one item and nonce, oldest first.
  */
 export async function send(
   context: OutboxContext,
@@ -61,7 +56,7 @@ export async function send(
   const item = store.byId(newest.itemId);
   if (isFinal(item.status)) return "sent";
   context.step("broadcast-sent", item);
-  // The next pass sends it again at once where it came too early.
+  // If it arrived too early, the next pass resends it immediately.
   if (!verdicts.every((verdict) => verdict === "early")) store.markSent(newest.hash);
   const stored = store.change(item.id, item.status === "signed" ? { status: "broadcast" } : {});
   context.step("broadcast-stored", stored);
@@ -92,7 +87,7 @@ export async function send(
 
 type Verdict = ReturnType<typeof judgeBroadcast> | "accepted" | "early";
 
-/** Offers one endpoint the newest transaction, and older ones where that one is refused. */
+/** Sends the newest transaction to one endpoint, and falls back to older ones if it's rejected. */
 async function sendToEndpoint(
   context: OutboxContext,
   endpoint: Endpoint,
@@ -110,9 +105,9 @@ async function sendToEndpoint(
       const verdict = judgeBroadcast(error);
       logger.debug("outbox.broadcast-answer", { endpoint: endpoint.name, hash, verdict, error });
       const least = leastTipIn(error) ?? 0n;
-      // What one node names is followed up to what is ever offered for a call.
+      // Trust one endpoint's minimum only up to the most that is ever offered for a call.
       if (least > context.minTip && least <= context.policy.maxFeeCap / 2n) context.minTip = least;
-      // Some nodes keep nothing that overtook the transaction before it.
+      // Some nodes drop a transaction that arrives before its predecessor.
       if (/nonce too high/i.test(errorText(error))) return "early";
       if (verdict !== "insufficient-funds" && verdict !== "underpriced") return verdict;
       if (first === "unknown") first = verdict;

@@ -5,17 +5,14 @@ import type { Pass } from "./look.ts";
 import { estimateTransferGas } from "./simulate.ts";
 import type { StoredItem, StoredTransaction } from "./store.ts";
 
-/** Versions that are signed while today's fees ask for no more: a pool may have lost one. */
+/** How many versions are signed even if current fees haven't risen, since a mempool may have dropped one. */
 const MAX_RESIGNS = 4;
 
 /**
- * Signs and stores; the next line that could broadcast comes after the raw transaction is on disk.
+ * Signs a transaction and persists it before anything can broadcast it. Returns the item, or `undefined` if nothing can
+ * be signed now.
  *
- * @param context Of the outbox.
- * @param item What has a nonce.
- * @param pass What the chain says.
- * @param kind The call, or the transfer of nothing that uses up its nonce.
- * @returns The item; `undefined` when nothing can be signed now.
+ * @param kind The call itself, or an empty transfer that consumes its nonce.
  */
 export async function sign(
   context: OutboxContext,
@@ -51,7 +48,7 @@ export async function sign(
   return stored;
 }
 
-/** Today's fees, enough to replace what was signed before; `undefined` when the policy does not allow them. */
+/** Current fees, high enough to replace earlier signatures. Returns `undefined` if the policy forbids them. */
 async function computeFees(
   context: OutboxContext,
   item: StoredItem,
@@ -71,9 +68,8 @@ async function computeFees(
   // Each signature offered more than the one before.
   const previous = earlier.at(-1);
   pass.priorityFee ??= suggestPriorityFee(context, pass);
-  // Nodes replace a transaction by one that offers more. Calls leave room for that below the cap; where one of an
-  // earlier version left none, the transfer that cancels it passes the cap by as much, or its nonce would be blocked
-  // for good.
+  // A replacement must pay more, so calls leave headroom below the cap. If an earlier version left none, the
+  // cancellation may exceed the cap by that much, or the nonce would be blocked forever.
   const room = (maxFeeCap * 4n) / 5n;
   const isBlocked = kind === "cancel" && previous !== undefined && previous.maxFee > room;
   const cap = kind === "call" ? room : isBlocked ? maxFeeCap + maxFeeCap / 4n : maxFeeCap;

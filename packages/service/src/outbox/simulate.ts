@@ -7,16 +7,12 @@ import { explainRevert } from "./revert.ts";
 import type { StoredItem } from "./store.ts";
 import type { OutboxReason } from "./types.ts";
 
-/** Rounds in which every endpoint must refuse a simulation before the call is given up: one may just be late. */
+/** Rounds in which every endpoint must reject a simulation before the call is abandoned, since one may be lagging. */
 const ROUNDS = 3;
 
 /**
- * The gas limit of a call that waits; simulates it where nobody gave a limit, or where it was asked for.
- *
- * @param context Of the outbox.
- * @param item The call.
- * @param pass What the chain says.
- * @returns `undefined` when the call waits or was given up.
+ * Returns a queued call's gas limit, simulating it if it has none or if requested. Returns `undefined` if the call has
+ * to wait or was abandoned.
  */
 export async function findGasLimit(context: OutboxContext, item: StoredItem, pass: Pass): Promise<bigint | undefined> {
   const { gas } = item;
@@ -29,7 +25,7 @@ export async function findGasLimit(context: OutboxContext, item: StoredItem, pas
         ? endpoint.request<Hex>("eth_estimateGas", [call], pass.signal)
         : endpoint.request<Hex>("eth_call", [call, "latest"], pass.signal));
       context.doubts.delete(item.id);
-      // A fifth more than estimated: state moves between estimate and block.
+      // Add 20%, since state can change between the estimate and the block.
       return gas ?? (hexToBigInt(answer) * 6n) / 5n;
     } catch (error) {
       pass.signal.throwIfAborted();
@@ -53,15 +49,12 @@ export async function findGasLimit(context: OutboxContext, item: StoredItem, pas
   return undefined;
 }
 
-/** What a transfer of nothing costs on chains that charge for execution alone. */
+/** The gas of an empty transfer on chains that only charge for execution. */
 const TRANSFER_GAS = 21_000n;
 
 /**
- * Gas limit of a transfer of nothing. Some chains charge for data too, at a price that moves: there it is twice the
- * estimate, since what is not used is not paid.
- *
- * @param context Of the outbox.
- * @param pass What the chain says.
+ * The gas limit for an empty transfer. On chains with a variable data fee, it's twice the estimate, since unused gas is
+ * free.
  */
 export async function estimateTransferGas({ address }: OutboxContext, { views, signal }: Pass): Promise<bigint> {
   for (const { endpoint } of views) {
@@ -76,14 +69,7 @@ export async function estimateTransferGas({ address }: OutboxContext, { views, s
   return TRANSFER_GAS;
 }
 
-/**
- * Replays a reverted call on the state of its block to learn the contract's error.
- *
- * @param context Of the outbox.
- * @param item The call.
- * @param receipt Of its transaction.
- * @param pass What the chain says.
- */
+/** Replays a reverted call at its block to get the contract's error. */
 export async function findRevertReason(
   context: OutboxContext,
   item: StoredItem,

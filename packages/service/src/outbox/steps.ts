@@ -1,8 +1,8 @@
 import type { OutboxStep } from "./types.ts";
 
 /**
- * Every step after which the outbox may die and must still end with exactly one effect; the kill tests run over this
- * list. `broadcast-sent` is the only one at which the world knows more than the disk.
+ * Every step after which the outbox may crash and must still take effect exactly once. The crash tests iterate over
+ * this list. `broadcast-sent` is the only step at which the network knows more than the disk.
  */
 export const outboxSteps: readonly OutboxStep[] = [
   "intent-stored",

@@ -22,7 +22,7 @@ CREATE TABLE IF NOT EXISTS outbox_transaction (
 ) STRICT;
 CREATE INDEX IF NOT EXISTS outbox_transaction_item ON outbox_transaction (item_id, nonce);`;
 
-/** A signed transaction. `cancel` is a transfer of nothing to oneself that uses up the nonce. */
+/** A signed transaction. `cancel` is an empty self-transfer that consumes the nonce. */
 export type StoredTransaction = {
   readonly hash: Hex;
   readonly itemId: number;
@@ -33,20 +33,16 @@ export type StoredTransaction = {
   readonly priorityFee: bigint;
   /** Milliseconds since the epoch. */
   readonly signedAt: number;
-  /** Milliseconds since the epoch of the last hand-over to an endpoint. */
+  /** The last broadcast, in milliseconds since the epoch. */
   readonly sentAt: number | undefined;
 };
 
-/**
- * Whether an item has ended.
- *
- * @param status Of the item.
- */
+/** Whether an item has ended. */
 export function isFinal(status: OutboxStatus): status is OutboxResult["status"] {
   return status === "mined" || status === "reverted" || status === "abandoned";
 }
 
-/** An item with what only the outbox needs. */
+/** An item with the outbox's internal fields. */
 export type StoredItem = OutboxItem & { readonly gasLimit?: bigint; readonly blockHash?: Hex };
 
 /** Fields of an item that change; `null` clears. */
@@ -75,24 +71,17 @@ export type OutboxStore = {
   byId(id: number): StoredItem;
   open(): StoredItem[];
   change(id: number, change: ItemChange): StoredItem;
-  /** Gives the item the next nonce: the larger of `least` and one above every nonce ever used here. */
+  /** Assigns the next nonce: the larger of the given minimum and one above the highest ever used here. */
   assignNonce(id: number, minNonce: number): StoredItem;
   addTransaction(transaction: Omit<StoredTransaction, "sentAt">): StoredItem;
   /** Transactions of an item for a nonce, oldest first. */
   transactions(itemId: number, nonce: number): StoredTransaction[];
-  /** Every transaction ever signed for a nonce, by whatever item. */
+  /** Every transaction ever signed with a nonce, across all items. */
   byNonce(nonce: number): StoredTransaction[];
   markSent(hash: Hex): void;
 };
 
-/**
- * Opens the tables.
- *
- * @param db Database opened by `openDatabase`.
- * @param chainId Chain of the key.
- * @param signer Address of the key.
- * @param clock Dates what changes.
- */
+/** Opens the outbox's tables for one key and chain, in a database from `openDatabase`. */
 export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Address, clock: Clock): OutboxStore {
   db.exec(schema);
   // Databases of earlier versions don't have it.

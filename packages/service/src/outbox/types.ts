@@ -2,9 +2,9 @@ import type { DatabaseSync } from "node:sqlite";
 import type { Clock, Logger, QuorateError } from "@quorate/core";
 import type { Abi, Address, Hex, LocalAccount, PublicClient, TransactionReceipt } from "viem";
 
-/** What somebody wants done on chain, exactly once. */
+/** A call to execute on chain exactly once. */
 export type Intent = {
-  /** Idempotency key: the same key with the same call is the same item, for ever. */
+  /** The idempotency key. The same key and call always refer to the same item. */
   readonly key: string;
   readonly to: Address;
   readonly data: Hex;
@@ -12,11 +12,11 @@ export type Intent = {
   readonly value?: bigint;
   /** Gas limit; estimated when absent. */
   readonly gas?: bigint;
-  /** Chain time in unix seconds from which the call is of no use; the item is then abandoned unless it was mined. */
+  /** When the call expires, as chain time in Unix seconds. The item is then abandoned unless it was mined. */
   readonly validUntil?: number;
   /** Simulate with `eth_call` before the first signature; a call that reverts on every endpoint is abandoned. */
   readonly simulate?: boolean;
-  /** Anything that the submitter wants to find again; JSON. */
+  /** Arbitrary JSON for the submitter's own use. */
   readonly context?: unknown;
 };
 
@@ -67,7 +67,7 @@ export type OutboxItem = Intent & {
   readonly fee?: bigint;
   /** Final reason of `reverted` or `abandoned`. */
   readonly reason?: OutboxReason;
-  /** What a waiting item waits for, when it is more than time. */
+  /** What is blocking a pending item, if anything. */
   readonly problem?: OutboxReason;
   /** Milliseconds since the epoch. */
   readonly createdAt: number;
@@ -84,7 +84,7 @@ export type OutboxResult = {
   readonly reason?: OutboxReason;
 };
 
-/** How the outbox spends and waits. */
+/** The outbox's fee and timing settings. */
 export type OutboxPolicy = {
   /** Highest fee per gas that is ever signed, in wei. */
   readonly maxFeeCap: bigint;
@@ -97,11 +97,11 @@ export type OutboxPolicy = {
   readonly confirmations?: number;
   /** Age of the newest signature after which the next in line is replaced with a higher fee; 30 s by default. */
   readonly bumpAfterMs?: number;
-  /** Interval of handing unmined transactions to the endpoints again; 15 s by default. */
+  /** How often unmined transactions are rebroadcast. 15 s by default. */
   readonly rebroadcastMs?: number;
-  /** Interval of the loop; 1 s by default. */
+  /** Time between passes. 1 s by default. */
   readonly pollIntervalMs?: number;
-  /** Longest wait for one answer of an endpoint; 10 s by default. */
+  /** The timeout of one RPC request. 10 s by default. */
   readonly requestTimeoutMs?: number;
   /** Endpoints that must agree before an outcome is final; 2 with three or more endpoints, else 1. */
   readonly agreement?: number;
@@ -117,7 +117,7 @@ export type OutboxStep =
   | "receipt-stored"
   | "outcome-stored";
 
-/** Ports and settings of {@link createOutbox}. */
+/** Dependencies and settings of {@link createOutbox}. */
 export type OutboxOptions = {
   readonly db: DatabaseSync;
   /** One client per endpoint; at least one. */
@@ -135,7 +135,7 @@ export type OutboxOptions = {
   readonly sleep?: (ms: number, signal: AbortSignal) => Promise<void>;
 };
 
-/** Sends transactions of one key, each intent exactly once whatever dies in between. */
+/** Sends one key's transactions, executing each intent exactly once, even across crashes. */
 export type Outbox = {
   /** The address whose nonces this outbox assigns. Nobody else should send with this key. */
   readonly address: Address;
@@ -150,9 +150,9 @@ export type Outbox = {
   /** The item of a key, or `undefined`. */
   status(key: string): OutboxItem | undefined;
   /**
-   * Takes back a call that is of no use any more, while nobody has signed it; the item is then abandoned.
+   * Abandons a call that hasn't been signed yet.
    *
-   * @returns False when it is signed already, has ended, or was never submitted: then it goes on.
+   * @returns False if it's already signed, has ended or was never submitted. Nothing changes then.
    */
   drop(key: string): boolean;
   /** Items without a final status, in order of submission. */
@@ -163,7 +163,7 @@ export type Outbox = {
    * @throws `OUTBOX_UNKNOWN_KEY`; the signal's reason when aborted (the item goes on).
    */
   wait(key: string, signal: AbortSignal): Promise<OutboxResult>;
-  /** Works until aborted; failures of endpoints are retried, never thrown. */
+  /** Runs until aborted. Endpoint failures are retried, never thrown. */
   run(signal: AbortSignal): Promise<void>;
   /** One pass over all items. */
   tick(signal?: AbortSignal): Promise<void>;

@@ -11,7 +11,7 @@ import { fileSendingStore } from "./sending-store.ts";
 const folder = mkdtempSync(join(tmpdir(), "quorate-sending-"));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-test("one task of an account runs at a time; other accounts do not wait for it", async () => {
+test("runs one task per account at a time, without blocking other accounts", async () => {
   const stores = [fileSendingStore(folder), fileSendingStore(folder)] as const;
   let inside = 0;
   const work = async (): Promise<number> => {
@@ -23,7 +23,7 @@ test("one task of an account runs at a time; other accounts do not wait for it",
   await stores[0].alone("1-0xa", () => stores[1].alone("1-0xb", async () => {}));
 });
 
-test("a note is what was written last, for whoever reads it", async () => {
+test("returns the last written note to any reader", async () => {
   const store = fileSendingStore(folder);
   assert.equal(await store.read("1-0xc"), undefined);
   await store.alone("1-0xc", () => store.write("1-0xc", "one"));
@@ -31,7 +31,7 @@ test("a note is what was written last, for whoever reads it", async () => {
   assert.equal(await fileSendingStore(folder).read("1-0xc"), "two");
 });
 
-test("the turn of a process that is killed ends, and who is stopped stops waiting", async () => {
+test("releases a killed process's lock, and stops waiting on abort", async () => {
   const child = spawn(
     process.execPath,
     [fileURLToPath(new URL("../testing/sending-child.ts", import.meta.url)), folder],

@@ -5,24 +5,24 @@ import { isQuorateError } from "@quorate/core";
 import { type FileLock, lockFile } from "@quorate/core/node";
 import { replaceSecretFile } from "../keystore/files.ts";
 
-/** Between two tries for a turn, milliseconds. The kernel has no queue for these locks. */
+/** Delay between lock attempts. The kernel doesn't queue waiters for these locks. */
 const PAUSE_MS = 50;
 
-/** Turns and notes of accounts, as clients of the SDK take them in `sending`. */
+/** Per-account locks and notes, for the SDK clients' `sending` option. */
 export type FileSendingStore = {
-  /** Runs a task while no other one of the account runs, in any process of the folder. */
+  /** Runs a task under the account's lock, which covers all processes that use this folder. */
   alone<T>(account: string, task: () => Promise<T>, signal?: AbortSignal): Promise<T>;
-  /** What was written last for an account. */
+  /** Reads an account's last note. */
   read(account: string): Promise<string | undefined>;
-  /** Keeps a text for an account, durable when the promise resolves. */
+  /** Durably stores an account's note. */
   write(account: string, text: string): Promise<void>;
 };
 
 /**
- * Lets several processes of one machine send with the same account: they take turns, and each knows what the others
- * have under way. The turn is a lock of the operating system, so it ends with its process, however that dies.
+ * Lets several processes on one machine send from the same account. They take turns, and each sees the others' pending
+ * transactions. The lock is an OS lock, so it's released however its process dies.
  *
- * @param folder Folder of the notes; made when it is first used.
+ * @param folder Where notes are stored. Created on first use.
  */
 export function fileSendingStore(folder: string): FileSendingStore {
   const fileOf = (account: string): string => join(folder, `${account}.json`);

@@ -2,7 +2,7 @@ import { inTransaction } from "@quorate/chain/sqlite";
 import { openDatabase } from "../database/open.ts";
 import { createJournal } from "../journal/journal.ts";
 
-// Appends numbers for ever, beside a row in a table of its own, and says each number once it is durable.
+// Appends numbers forever, each with a row in another table, and prints each once it's durable.
 const [path] = process.argv.slice(2);
 const db = openDatabase(path as string, { migrations: ["CREATE TABLE effect (n INTEGER PRIMARY KEY) STRICT"] });
 const journal = createJournal<{ last: number }, { n: number }>(db, {

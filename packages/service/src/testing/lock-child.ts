@@ -1,6 +1,6 @@
 import { openDatabase } from "../database/open.ts";
 
-// Opens a state and keeps it until killed; says how it went.
+// Opens a state database, prints the outcome, and holds it until killed.
 try {
   openDatabase(process.argv[2] as string);
   process.stdout.write("opened\n");

@@ -1,4 +1,4 @@
-// Takes the turn of an account and keeps it until it is killed.
+// Takes an account's lock and holds it until killed.
 import { fileSendingStore } from "../sending/sending-store.ts";
 
 await fileSendingStore(process.argv[2] as string).alone("1-0xd", async () => {

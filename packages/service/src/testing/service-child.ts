@@ -2,7 +2,7 @@ import { untilAborted } from "@quorate/core";
 import { createChildren } from "../host/children.ts";
 import { runService } from "../host/run-service.ts";
 
-// A service with a child of its own; its manner of ending is chosen by the caller.
+// A service with its own child process. The caller chooses how it ends.
 const [manner] = process.argv.slice(2);
 const children = createChildren();
 const code = await runService(

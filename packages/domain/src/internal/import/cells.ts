@@ -6,28 +6,18 @@ import type { Row } from "./row.ts";
 import { parseTimestamp, resolveTimestamp, type Timestamp, type TimestampSettings, toLocal } from "./timestamps.ts";
 
 const DAY_S = 86_400;
-/** What is left of a long number after a spreadsheet showed it: `1.23457E+11`. */
+/** A long number that a spreadsheet has truncated, such as `1.23457E+11`. */
 const TRUNCATED_NUMBER = /^\d([.,]\d+)?E\+?\d+$/i;
 const LIKE_THOUSANDS = /^\D*[1-9]\d{0,2}([.,])\d{3}\D*$/;
-/** The hour of a day that has none: databases and programs write it all the same, in some zone. */
+/** The time that databases and programs append to a plain date, in any zone. */
 const MIDNIGHT = /T00:00:00.*$/;
 
-/**
- * A refusal of a row.
- *
- * @param code Rule that it breaks.
- * @param message Holds no value of the row.
- */
+/** Creates the error for a rejected row. The message must not contain any of the row's values. */
 export function rowError(code: string, message: string): FatalError {
   return new FatalError(code, message, { docsPath: "operate/data-provider.md#import" });
 }
 
-/**
- * Text of a cell.
- *
- * @param column Its name.
- * @returns Undefined for one that is empty.
- */
+/** Reads a cell as text. Returns undefined if it's empty. */
 export function readText(row: Row, column: string): string | undefined {
   if (row.nested?.has(column) === true)
     throw rowError(
@@ -40,12 +30,7 @@ export function readText(row: Row, column: string): string | undefined {
   return text === "" ? undefined : text;
 }
 
-/**
- * A number or name that a spreadsheet hasn't shortened: two people would become one.
- *
- * @param column Its name.
- * @param code Rule that a shortened one breaks.
- */
+/** Reads an identifier, and rejects it with `code` if a spreadsheet truncated it, which could merge two people. */
 export function readIdentifier(row: Row, column: string, code: string): string | undefined {
   const text = readText(row, column);
   if (text === undefined || !TRUNCATED_NUMBER.test(text)) return text;
@@ -55,24 +40,22 @@ export function readIdentifier(row: Row, column: string, code: string): string |
   );
 }
 
-/** What programs write for `104500.5`, or a spreadsheet for any number near it. */
+/** Scientific notation, which programs write exactly and spreadsheets round. */
 const WITH_EXPONENT = /^([+-]?\d)(?:[.,](\d+))?E([+-]?\d{1,2})$/i;
 
 /**
- * What the number in a cell can mean.
+ * Lists the possible readings of a cell's number. Returns undefined for an empty cell.
  *
- * @param column Its name.
- * @param mark Decimal mark of the file, if it was said.
- * @returns Undefined for an empty cell.
+ * @param mark The file's decimal separator, if specified.
  */
 export function readNumber(row: Row, column: string, mark: "." | "," | undefined): NumberReadings | undefined {
-  // East Asian keyboards write digits and signs in a wide form.
+  // East Asian keyboards produce full-width digits and signs.
   const text = readText(row, column)?.replace(/[\uff0b-\uff19]/g, (sign) => sign.normalize("NFKC"));
   if (text === undefined) return undefined;
   const isExact = row.numbers?.has(column) === true;
   const [, first = "", digits = "", exponent] = WITH_EXPONENT.exec(text) ?? [];
   if (exponent === undefined) return numberReadings(text, isExact ? "." : (mark ?? row.notation?.decimal.get(column)));
-  // A spreadsheet leaves digits out, a program writes them all.
+  // A spreadsheet drops digits, while a program writes them all.
   if (!isExact && digits.length < Number(exponent)) return { readings: [], unit: "" };
   const power = Number(exponent) - digits.length;
   const all = { digits: BigInt(first + digits) * 10n ** BigInt(Math.max(0, power)), scale: Math.max(0, -power) };
@@ -80,12 +63,9 @@ export function readNumber(row: Row, column: string, mark: "." | "," | undefined
 }
 
 /**
- * Encoded value of a cell, in any notation with one reading.
+ * Reads and encodes a cell's value in any unambiguous notation. Returns undefined for an empty cell.
  *
- * @param from Its column, and how often it counts.
- * @param attribute What it is.
- * @param mark Decimal mark of the file, if it was said.
- * @returns Undefined for an empty cell.
+ * @param mark The file's decimal separator, if specified.
  * @throws FatalError `VALUE_INVALID`
  */
 export function readValue(
@@ -109,7 +89,7 @@ export function readValue(
       `The column "${column}" has a formula that wasn't calculated. Open the file in a spreadsheet and save it again.`,
     );
   if (reading === undefined) throw rowError("VALUE_INVALID", `The column "${column}" holds no plain number.`);
-  // What other cells say doesn't make three decimals of thousands, where values never have so many.
+  // Other cells can't justify reading three digits as decimals if the attribute never has that many.
   const [, sign] =
     mark === undefined && attribute.scale < 3 ? (LIKE_THOUSANDS.exec(readText(row, column) ?? "") ?? []) : [];
   const isDoubtful = sign !== undefined && sign === row.notation?.decimal.get(column) && !row.numbers?.has(column);
@@ -126,23 +106,14 @@ export function readValue(
   return encodeValue(multiply(reading, times), attribute);
 }
 
-/**
- * A number as often as it counts.
- *
- * @param decimal Exact, such as `1234.5`.
- * @param times How often; once unless it was said.
- */
+/** Multiplies an exact decimal, such as `1234.5`, by `times`, which defaults to 1. */
 export function multiply(decimal: string, times = 1): string {
   const [one, other] = times === 1 ? [] : [parseDecimal(decimal), parseDecimal(String(times))];
   if (one === undefined || other === undefined) return decimal;
   return formatDecimal({ digits: one.digits * other.digits, scale: one.scale + other.scale });
 }
 
-/**
- * A whole number of a cell; not a number for anything else.
- *
- * @param column Its name.
- */
+/** Reads a cell as an integer. Returns NaN for anything else. */
 export function readInteger(row: Row, column: string): number {
   const { readings, unit } = numberReadings(readText(row, column) ?? "");
   return readings.length === 1 && unit === "" && /^\d{1,15}$/.test(readings[0] ?? "")
@@ -150,12 +121,9 @@ export function readInteger(row: Row, column: string): number {
     : Number.NaN;
 }
 
-/**
- * The days or moments that a date can mean, as the table writes them: `YYYY-MM-DD`, with a time and a zone if there are
- * some.
- */
+/** Lists a date's possible readings as `YYYY-MM-DD`, with any time and zone. */
 export function readDates(text: string, known: DateOrder | undefined): readonly string[] {
-  // Eight digits are a day here.
+  // Eight digits are a date here.
   if (/^\d{8}$/.test(text)) return dayReadings(text);
   const readings = dateReadings(text);
   const order = known ?? (hasDots(text) ? "dmy" : undefined);
@@ -164,11 +132,9 @@ export function readDates(text: string, known: DateOrder | undefined): readonly 
 }
 
 /**
- * The day of a birth, which has no hour.
+ * Reads a birth date as `YYYY-MM-DD`. Returns an empty string for an empty cell.
  *
- * @param column Its name.
- * @param said Order of dates and time zone, if they were said.
- * @returns `YYYY-MM-DD`; empty for an empty cell.
+ * @param said The date order and time zone, if specified.
  * @throws FatalError `PAPERS_INVALID`
  */
 export function readBirthDateCell(row: Row, column: string, said: Pick<ImportMapping, "dates" | "timeZone">): string {
@@ -200,10 +166,10 @@ export function toBirthDay(date: string, timeZone: string | undefined): string {
   return local?.time === "00:00:00" ? local.day : date.replace(MIDNIGHT, "");
 }
 
-/** The timestamp in a cell; undefined for anything else, a plain day or an ambiguous one too. */
+/** Reads a cell's timestamp. Returns undefined for anything else, including plain and ambiguous dates. */
 export function readTimestamp(row: Row, column: string, order: DateOrder | undefined): Timestamp | undefined {
   const text = row.values.get(column)?.trim() ?? "";
-  // Most cells hold a plain day, and reading dates takes time.
+  // Most cells hold a plain date, and parsing is slow.
   if (text.length <= 10 && !isUnixTime(text)) return undefined;
   const [date = "", other] = listMoments(text, row.notation?.dates.get(column) ?? order);
   return other === undefined ? parseTimestamp(date) : undefined;
@@ -213,20 +179,18 @@ function listMoments(text: string, order: DateOrder | undefined): readonly strin
   return isUnixTime(text) ? [new Date(Number(text) * 1_000).toISOString().replace(".000", "")] : readDates(text, order);
 }
 
-/** Seconds, but not `202601010000`. */
+/** Matches Unix seconds, but not `202601010000`. */
 function isUnixTime(text: string): boolean {
   return /^\d{9,12}$/.test(text) && !isCompactTime(text);
 }
 
 /**
- * A moment. A day means its first second as a beginning and its last second as an end, by UTC.
+ * Parses a date, a zoned time or Unix seconds into Unix seconds. A date means its first second in UTC, or its last if
+ * `isEnd`.
  *
- * @param text A day, a time with its zone, or unix s.
- * @param where Names it in the error.
- * @param isEnd Whether something ends then.
- * @param order Whether the day or the month comes first, if that's known.
- * @param settings How to read a time with its zone; as that very second by default.
- * @returns Unix s.
+ * @param where Names the value in errors.
+ * @param order Whether the day or the month comes first, if known.
+ * @param settings How to read a zoned time. By default, as that exact second.
  * @throws FatalError `DATE_INVALID`
  */
 export function parseMoment(
@@ -238,7 +202,7 @@ export function parseMoment(
 ): number {
   const [date, other] = listMoments(text, order);
   const timestamp = parseTimestamp(date ?? "");
-  // Seconds reach beyond the year 9999.
+  // Unix seconds can exceed the year 9999.
   if (timestamp === undefined && isUnixTime(text)) return Number(text);
   if (date !== undefined && other !== undefined)
     throw rowError(
@@ -246,7 +210,7 @@ export function parseMoment(
       `The ${where} can mean two days. Say --dates dmy if the day comes first, or --dates mdy if the month does (in the mapping: "dates"), or write dates as 2026-03-01.`,
     );
   const [day = "", time] = (date ?? "").split("T");
-  // Without a zone, midnight is the day itself, and so is its last minute for an end.
+  // Without a zone, midnight means the whole day, and so does the last minute for an end date.
   if (time === undefined || time === "00:00:00" || (isEnd && /^23:59:\d\d$/.test(time))) {
     const begin = Date.parse(`${day}T00:00:00Z`) / 1_000;
     if (begin >= 0) return isEnd ? begin + DAY_S - 1 : begin;

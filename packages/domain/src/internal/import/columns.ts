@@ -8,11 +8,11 @@ import type { ImportSource } from "./source.ts";
 /** Columns that a mapping names. */
 export type NamedColumns = {
   readonly needed: ReadonlySet<string>;
-  /** May be empty for everybody. */
+  /** These may be empty in every row. */
   readonly values: ReadonlySet<string>;
 };
 
-/** Objects of JSON after which another layout is refused without reading on. */
+/** After this many JSON objects, a mismatched layout is rejected without reading further. */
 const SAMPLE_OBJECTS = 1_000;
 
 /**
@@ -57,7 +57,7 @@ export function createColumnCheck(
       isFirst = false;
       count += 1;
       if (count !== SAMPLE_OBJECTS) return;
-      // Nobody is without a number, and a value that nobody has so far may go by another name.
+      // Everyone has a reference, and a value that no row has had so far may have another name.
       const [subject = ""] = needed;
       const isRenamed = (name: string): boolean =>
         missing.has(name) && suggestColumn(name, [...seen], mapped) !== undefined;
@@ -75,7 +75,7 @@ export function createColumnCheck(
   };
 }
 
-/** Columns that a mapping names. */
+/** Lists the columns that a mapping names. */
 export function listMappedColumns({ subject, papers, records }: ImportMapping): NamedColumns {
   const named = (items: readonly unknown[]): readonly string[] =>
     items.flatMap((item) => {
@@ -109,26 +109,26 @@ function describeMissing(
   const missing = `there is no column "${name}"`;
   const near = suggestColumn(name, columns, mapped);
   if (near !== undefined) return lacking(`${missing}. Did you mean "${near}"?`);
-  // A file without a header: its first row is somebody's.
+  // Without a header, the first row holds personal data.
   if (columns.some((column) => /^\P{L}*\d\P{L}*$/u.test(column)))
     return mappingError(`${missing}, and the first line looks like data. Put the names of the columns above it`);
   const hint = columns.length === 1 ? ". Delete titles above the names of the columns, or name the delimiter" : "";
   return lacking(`${missing}. ${listColumns(columns, format !== "csv")}${hint}`);
 }
 
-/** A column that differs in capitals, spaces or signs alone. */
+/** Finds a column that only differs in case, spaces or punctuation. */
 function findSimilar(name: string, columns: readonly string[]): string | undefined {
   return columns.find((column) => isSameColumn(column, name));
 }
 
-/** The one column that a mapping leaves out and may have meant. */
+/** Finds the one unmapped column that the mapping may have meant. */
 function suggestColumn(name: string, columns: readonly string[], mapped: ReadonlySet<string>): string | undefined {
   const free = columns.filter((column) => !mapped.has(column));
   const found = [isMistyped, isLike, isSynonym].map((fits) => free.filter((column) => fits(column, name)));
   return found.find(({ length }) => length === 1)?.[0];
 }
 
-/** A name with two neighboring letters at most that are wrong, swapped, missing or too many. */
+/** Whether at most two adjacent letters are wrong, swapped, missing or extra. */
 function isMistyped(column: string, name: string): boolean {
   const [one, other] = [column.toLowerCase(), name.toLowerCase()];
   const shortest = Math.min(one.length, other.length);
@@ -138,7 +138,7 @@ function isMistyped(column: string, name: string): boolean {
   return same >= 4 && Math.max(one.length, other.length) - same <= 2;
 }
 
-/** A column whose name has another one in it, such as `Gross income 2026` and `gross income`. */
+/** Whether one name contains the other, such as `Gross income 2026` and `gross income`. */
 function isLike(column: string, name: string): boolean {
   const [long, short] = [column, name]
     .map((text) => text.toLowerCase().replace(/[\s_.-]/g, ""))

@@ -35,11 +35,11 @@ async function read(source: ImportSource): Promise<readonly Row[]> {
 
 const plain = (rows: readonly Row[]): unknown => rows.map(({ line, values }) => [line, Object.fromEntries(values)]);
 
-/** Digits that no double holds. */
+/** More digits than a double can hold. */
 const many = "9007199254740993.10";
 
 describe("rows", () => {
-  it("come from CSV with their lines: quotes, line breaks within, byte order mark, empty cells", async () => {
+  it("are read from CSV with line numbers, quotes, embedded newlines, a BOM and empty cells", async () => {
     const path = file("a.csv", `\ufeffid,name,value\nE1,"Ada, ""A""\nLovelace",${many}\n\nE2,,1\n`);
     assert.deepEqual(plain(await read({ format: "csv", path })), [
       [2, { id: "E1", name: 'Ada, "A"\nLovelace', value: many }],
@@ -51,7 +51,7 @@ describe("rows", () => {
     ]);
   });
 
-  it("come from JSON, as an array or line by line, and keep every digit of a number", async () => {
+  it("are read from JSON or JSON Lines without losing digits", async () => {
     const expected = [
       [1, { id: "E1", value: many, active: "true" }],
       [2, { id: "E2", value: "-0.5" }],
@@ -62,7 +62,7 @@ describe("rows", () => {
     assert.deepEqual(plain(await read({ format: "json", path: file("a.jsonl", lines) })), expected);
   });
 
-  it("come from SQLite, and keep integers of 64 bits", async () => {
+  it("are read from SQLite with 64-bit integers intact", async () => {
     const path = join(dir, "a.db");
     const db = new DatabaseSync(path);
     db.exec("CREATE TABLE t (id TEXT, value INTEGER, note TEXT)");
@@ -76,7 +76,7 @@ describe("rows", () => {
     await assertCode(read({ format: "sqlite", path, query: "SELECT nothing FROM t" }), "SOURCE_UNREADABLE");
   });
 
-  it("that cannot be read are refused without repeating what they hold", async () => {
+  it("are rejected without echoing their content if they're unreadable", async () => {
     const sources: readonly ImportSource[] = [
       { format: "csv", path: file("bad.csv", "id,value\nSECRET,1,2\n") },
       { format: "csv", path: file("quote.csv", 'id,value\n"SECRET,1\n') },
@@ -144,7 +144,7 @@ const toRow = (changes: Record<string, string | undefined>): Row => ({
 describe("a mapping", () => {
   const map = createRowMapper(mapping, payroll);
 
-  it("makes records: scaled values, first and last seconds of days, fields in their order", () => {
+  it("builds records with scaled values, day boundaries and ordered fields", () => {
     const mapped = map(toRow({}));
     assert.ok("records" in mapped);
     assert.equal(mapped.reference, "E1");
@@ -162,20 +162,20 @@ describe("a mapping", () => {
     );
   });
 
-  it("makes no record of what is empty", () => {
+  it("builds no record for an empty value", () => {
     const mapped = map(toRow({ income: undefined, debt: undefined, score: undefined }));
     assert.ok("records" in mapped);
     assert.deepEqual(mapped.records, []);
   });
 
-  it("takes an empty last day for one that isn't known yet, and dots for days that come first", () => {
+  it("treats an empty end date as open-ended, and dotted dates as day-first", () => {
     const mapped = map(toRow({ until: undefined, from: "01.02.2026" }));
     assert.ok("records" in mapped);
     const [{ validFrom, validUntil } = { validFrom: 0, validUntil: 0 }] = mapped.records;
     assert.deepEqual([validFrom, validUntil], [Date.UTC(2026, 1, 1) / 1_000, Date.UTC(10_000, 0, 1) / 1_000 - 1]);
   });
 
-  it("names line and rule of whatever is wrong, without the value", () => {
+  it("reports the line and rule of each problem, without the value", () => {
     const cases: readonly (readonly [Record<string, string | undefined>, string])[] = [
       [{ id: undefined }, "SUBJECT_MISSING"],
       [{ id: "x".repeat(201) }, "SUBJECT_MISSING"],
@@ -210,7 +210,7 @@ describe("a mapping", () => {
     }
   });
 
-  it("that does not fit the dataset is refused before a row is read", async () => {
+  it("is rejected before any row is read if it doesn't match the dataset", async () => {
     const twice: DatasetDefinition = { ...payroll, attributes: [income, { ...income, unit: "USD" }] };
     const [first, second] = mapping.records;
     const wrong: readonly (readonly [unknown, DatasetDefinition])[] = [
@@ -270,7 +270,7 @@ describe("an import", () => {
     }
   };
 
-  it("takes everything or nothing: one bad row of many, at the end, and nothing is there", async () => {
+  it("is atomic: one bad row at the end imports nothing", async () => {
     await withWorld(async (world) => {
       const rows = Array.from({ length: 1_200 }, (_, n) => `E${n},${n},2026-01-01,2026-12-31,5`);
       const problems = await refusedFor(load(world, [...rows, "E9999,x,2026-01-01,2026-12-31,5"]));
@@ -289,7 +289,7 @@ describe("an import", () => {
     });
   });
 
-  it("refuses overlapping validity of one subject and attribute, within a file and with what is there", async () => {
+  it("rejects overlapping validity for a subject and attribute, within the file and against stored records", async () => {
     await withWorld(async (world) => {
       assert.deepEqual(
         await refusedFor(load(world, ["E1,1,2026-01-01,2026-06-30,5", "E1,2,2026-06-30,2026-12-31,5"])),
@@ -308,7 +308,7 @@ describe("an import", () => {
     });
   });
 
-  it("that corrects ends what it overlaps, leaves alone what is the same, and can be repeated", async () => {
+  it("in correct mode ends overlapping records, skips identical ones and is idempotent", async () => {
     await withWorld(async (world) => {
       const original = "E1,1,2026-01-01,2026-12-31,5";
       await load(world, [original]);
@@ -341,7 +341,7 @@ describe("an import", () => {
     });
   });
 
-  it("refuses papers that are not those of the subject", async () => {
+  it("rejects an identity document that isn't the subject's", async () => {
     await withWorld(async (world) => {
       await world.register("E1", { name: "Ada", birthDate: "1985-12-10", documentNumber: "X1" });
       const source = {
@@ -353,7 +353,7 @@ describe("an import", () => {
     });
   });
 
-  it("that is ended imports nothing", async () => {
+  it("imports nothing if it's aborted", async () => {
     await withWorld(async (world) => {
       const rows = Array.from({ length: 1_200 }, (_, n) => `E${n},${n},2026-01-01,2026-12-31,5`);
       const stop = new AbortController();

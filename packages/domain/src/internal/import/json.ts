@@ -22,17 +22,16 @@ type JsonSource = Extract<ImportSource, { format: "json" }> & { readonly habits?
 type Step = ReturnType<typeof streamValues>;
 
 const OPTIONS = { numberAsString: true, packKeys: true, jsonStreaming: true } as const;
-/** Objects that tell how numbers and dates in texts are written. A later one that contradicts them is refused. */
+/** Objects sampled to detect number and date formats. A later object that contradicts them is rejected. */
 const FIRST_OBJECTS = 1_000;
-/** What a step of the parser's chain gives when it has nothing. */
+/** What a parser stage returns when it has no output. */
 const NOTHING = Symbol.for("object-stream.none");
 
 /**
- * Reads the objects of a list, which may lie within other objects, or those that follow each other.
+ * Reads objects from a possibly nested array, or from JSON Lines.
  *
- * @param source File, and what is known of it.
- * @param watcher Told what stands beside the list.
- * @throws TableProblem in words that hold nothing of a row.
+ * @param watcher Receives the data outside the array.
+ * @throws TableProblem, whose message contains no row data.
  */
 export async function* readJson(source: JsonSource, watcher: TableWatcher): AsyncGenerator<Row, void> {
   const text = await openJson(source);
@@ -43,11 +42,7 @@ export async function* readJson(source: JsonSource, watcher: TableWatcher): Asyn
   watcher.onAsides?.(remarks, []);
 }
 
-/**
- * Finds the encoding of a file.
- *
- * @param source File, and what is known of it.
- */
+/** Detects a JSON file's encoding. */
 export async function openJson({ path, encoding, habits }: JsonSource): Promise<OpenText> {
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(path);
   const text = await openText(bytes, encoding);
@@ -55,11 +50,9 @@ export async function openJson({ path, encoding, habits }: JsonSource): Promise<
 }
 
 /**
- * Learns from the first objects how numbers and dates are written.
+ * Detects number and date formats from the first objects.
  *
- * @param source File, and what is known of it.
- * @param text From {@link openJson}.
- * @param decimal What marks decimals, if that was said.
+ * @param decimal The decimal separator, if specified.
  */
 export async function scanJson(
   source: JsonSource,
@@ -99,18 +92,18 @@ async function* readObjects(
       yield toRow(line, spell(value as Record<string, unknown>));
     }
   } catch (error) {
-    // The parser's own words repeat what it could not read.
+    // The parser's own message would echo the input.
     if (!/^Parser /.test((error as Error).message)) throw error;
     throw new TableProblem("it isn't valid JSON: it may be cut off, or have a comment, a comma at an end or NaN");
   }
   if (said !== undefined && line === 0) throw new TableProblem(`it has no list "${said}" with people in it`);
 }
 
-/** Where the parser stands in a file. */
+/** Tracks the parser's position in the JSON structure. */
 class JsonPosition {
-  /** Members that lead to the outermost list, or to here. */
+  /** The keys leading to the outermost array, or to the current position. */
   readonly #keys: string[] = [];
-  /** Of the outermost list, such as `d.results`, while the last token stood between its brackets. */
+  /** The outermost array's path, such as `d.results`, while the parser is inside it. */
   list: string | undefined;
   #depth = 0;
 
@@ -118,7 +111,7 @@ class JsonPosition {
     return this.#keys.join(".");
   }
 
-  /** Whether no list or object is open. */
+  /** Whether the parser is outside all arrays and objects. */
   get isOutside(): boolean {
     return this.#depth === 0 && this.#keys.length === 0;
   }
@@ -139,7 +132,7 @@ class JsonPosition {
 const getLength = (token: Token): number =>
   token.name.endsWith("Chunk") ? String((token as { value: unknown }).value).length : 1;
 
-/** The path of the list of people: empty if the file is one, undefined if its objects are people themselves. */
+/** Finds the path of the array of people. It's empty for a top-level array, and undefined for JSON Lines. */
 async function findList(text: OpenText, subject: string | undefined): Promise<string | undefined> {
   const place = new JsonPosition();
   let list: string | undefined;
@@ -158,8 +151,8 @@ async function findList(text: OpenText, subject: string | undefined): Promise<st
 }
 
 /**
- * Puts objects together. The parser tells numbers from texts, what it makes of them does not. And it would hold an
- * object of any size.
+ * Assembles objects from tokens. The library's assembler loses the distinction between numbers and strings, and has no
+ * size limit.
  */
 function assembleObjects(list: string | undefined, mustBeAlone: boolean, remarks: string[]): () => Step {
   return (() => {
@@ -189,7 +182,7 @@ function assembleObjects(list: string | undefined, mustBeAlone: boolean, remarks
   }) as () => Step;
 }
 
-/** Names the members of an object as a mapping spells them: `Income` is its `income`, if there is one only. */
+/** Matches an object's keys to the mapping's spelling: `Income` becomes `income` if that's unambiguous. */
 function createKeyNormalizer(
   wanted: readonly string[] = [],
 ): (cells: Record<string, unknown>) => Record<string, unknown> {
@@ -197,7 +190,7 @@ function createKeyNormalizer(
   let names = before;
   return (cells) => {
     const keys = Object.keys(cells);
-    // Most objects have the members of the one before.
+    // Most objects have the same keys as the previous one.
     if (keys.length !== before.length || keys.some((key, n) => key !== before[n]))
       [before, names] = [keys, normalizeNames(wanted, keys)];
     return Object.fromEntries(keys.map((key, n) => [names[n], cells[key]]));

@@ -3,22 +3,20 @@ import { FatalError } from "@quorate/core";
 import { documentNumberOf, type Papers, personOf } from "@quorate/proofs";
 import { differingParts, type StoredSubject, type Subjects } from "../subjects.ts";
 
-/** Somebody known who may be the one that a new reference means. */
+/** An existing subject who may be the same person as a new reference. */
 export type Lookalike = { readonly reference: string; readonly by: "reference" | "papers" };
 
 /**
- * Finds people of a state who come again under another reference: a spreadsheet dropped zeros, or somebody mistyped a
- * digit.
+ * Finds existing subjects who reappear under another reference, because of dropped zeros or a mistyped digit.
  *
- * @param subjects Of the state.
- * @param last Highest number of a subject that was known before the import.
+ * @param last The highest subject ID before the import.
  */
 export function createKnownPeople(
   subjects: Pick<Subjects, "byId" | "near">,
   last: number,
 ): { like(reference: string, papers: Papers | undefined): Lookalike | undefined } {
   let index: BigUint64Array | undefined;
-  // Everybody is read once, and only if somebody is new. Eight bytes of each are kept: a checksum, and their number.
+  // All subjects are loaded once, and only if someone is new. Each takes eight bytes: a checksum and an ID.
   const withMark = (mark: string): readonly StoredSubject[] => {
     index ??= BigUint64Array.from({ length: last }, (_, n) =>
       toEntry(computeChecksum(subjects.byId(n + 1)), n + 1),
@@ -42,7 +40,7 @@ export function createKnownPeople(
   };
 }
 
-/** What is equal in all papers of one person, however a name is spelled. */
+/** The identity fields that don't depend on how the name is spelled. */
 const getStableFields = ({ birthDate, documentNumber }: Papers): string =>
   `${birthDate}/${documentNumberOf(documentNumber)}`;
 
@@ -50,7 +48,7 @@ const computeChecksum = ({ papers, person }: StoredSubject): string =>
   papers === undefined ? String(person) : getStableFields(papers);
 const toEntry = (mark: string, id: number): bigint => (BigInt(crc32(mark)) << 32n) + BigInt(id);
 
-/** How many of some sorted numbers are below another one. */
+/** Counts the sorted numbers that are below a value. */
 function lowerBound(sorted: BigUint64Array, value: bigint): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
@@ -61,12 +59,7 @@ function lowerBound(sorted: BigUint64Array, value: bigint): number {
   return low;
 }
 
-/**
- * A question that has to be answered before anything is stored.
- *
- * @param reference New one.
- * @param known Whom it may mean.
- */
+/** The question that the operator must answer before anything is stored. */
 export function describeLookalike(reference: string, known: Lookalike): FatalError {
   const why =
     known.by === "papers"

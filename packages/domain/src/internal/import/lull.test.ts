@@ -10,7 +10,7 @@ import { importRecords } from "../offline.ts";
 import { applyImport, type ImportCommand } from "../operations.ts";
 import { createMaintenanceWindow } from "./lull.ts";
 
-it("a large import waits for open questions and lets no new one in; a small one doesn't wait", async (t) => {
+it("a large import waits for open questions and blocks new ones, while a small one doesn't wait", async (t) => {
   using world = await World.start();
   const { dataDir, account, state, domain } = world;
   let waits = (): void => {};
@@ -31,7 +31,7 @@ it("a large import waits for open questions and lets no new one in; a small one 
   const { quote } = await world.quote();
   assert.equal((await take("few", 2)).added, 2);
 
-  // Whoever stops waiting has imported nothing, and quotes go on.
+  // If the caller aborts, nothing is imported and quoting resumes.
   const stop = new AbortController();
   const stopped = take("gone", 2_001, stop.signal);
   await waiting();

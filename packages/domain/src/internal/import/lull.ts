@@ -5,25 +5,18 @@ import type { Domain } from "../domain.ts";
 import { createQuestions } from "../questions.ts";
 import type { State } from "../state.ts";
 
-/**
- * A time without open questions, for work during which the agent can do nothing else: a missed deadline costs a bond.
- */
+/** A period without open questions, for work that blocks the agent. A missed deadline would cost a bond. */
 export type MaintenanceWindow = {
-  /** Stops new quotes, waits until no question is open, does the work and publishes what it changed. */
+  /** Pauses quoting, waits until no question is open, runs the work and publishes its changes. */
   during<T>(work: () => T, signal: AbortSignal): Promise<T>;
-  /** The agent's own `question`, which says `DOMAIN_BUSY` meanwhile. */
+  /** The agent's `question`, except that it throws `DOMAIN_BUSY` during maintenance. */
   readonly question: Domain["question"];
 };
 
-/** Between two looks at the questions, ms. */
+/** How often to check for open questions. */
 const POLL_MS = 250;
 
-/**
- * Makes lulls for a running agent, one at a time.
- *
- * @param domain Agent.
- * @param logger Told when work has to wait.
- */
+/** Creates a {@link MaintenanceWindow} for a running agent. Tasks run one at a time. */
 export function createMaintenanceWindow(
   domain: Pick<Domain, "question" | "publishDue">,
   state: State,
@@ -42,8 +35,7 @@ export function createMaintenanceWindow(
         if (open() > 0) logger.info("import_waits", { questions: open() });
         while (open() > 0) await setTimeout(POLL_MS, undefined, { signal }).catch(() => signal.throwIfAborted());
         const result = work();
-        // Building the tree takes long as well. If it fails, the work is done all the same, and the next round
-        // publishes.
+        // Building the tree is slow too. If it fails, the work still stands, and the next round publishes it.
         try {
           domain.publishDue();
         } catch (error) {

@@ -16,7 +16,7 @@ import type { FromColumn, FromColumns, ImportMapping, RecordMapping } from "./ma
 import { assertSameMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
 
-/** What a row says. */
+/** A row converted to records. */
 export type MappedRow = {
   readonly line: number;
   readonly reference: string;
@@ -24,17 +24,16 @@ export type MappedRow = {
   readonly records: readonly RecordBody[];
 };
 
-/** A rule that a row breaks. The message holds no value of the row. */
+/** A rule that a row violates. The message contains none of the row's values. */
 export type RowProblem = { readonly line: number; readonly rule: string; readonly message: string };
 
-/** Reads rows of a source by a mapping. */
+/** Converts source rows with a mapping. */
 export type RowMapper = (row: Row) => MappedRow | { readonly problems: readonly RowProblem[] };
 
 /**
- * Prepares a mapping for a dataset.
+ * Compiles a mapping for a dataset.
  *
- * @param definition Of the dataset.
- * @throws FatalError `MAPPING_INVALID` when it names what the dataset does not define, or defines otherwise.
+ * @throws FatalError `MAPPING_INVALID` if it doesn't match the dataset's definition.
  */
 export function createRowMapper(mapping: ImportMapping, definition: DatasetDefinition): RowMapper {
   const builders = mapping.records.map((record) =>
@@ -64,7 +63,7 @@ export function createRowMapper(mapping: ImportMapping, definition: DatasetDefin
 }
 
 type RecordBuilder = (row: Row) => RecordBody | undefined;
-/** What was said of numbers and dates. */
+/** The specified number and date formats. */
 type Notation = Pick<ImportMapping, "decimal" | "dates" | "timestamps" | "timeZone">;
 type Of<K extends string> = Extract<ImportMapping["records"][number], Record<K, unknown>>;
 
@@ -92,7 +91,7 @@ function createAttributeBuilder(
     return candidates.find((attribute) => (text === "" ? attribute.unit === "" : isSameUnit(text, attribute.unit)));
   };
   return (row) => {
-    // No value, no record: not everybody has everything.
+    // An empty value produces no record.
     if (readText(row, mapping.value.column) === undefined) return undefined;
     const attribute = attributeIn(row);
     if (attribute === undefined)
@@ -163,7 +162,7 @@ function readIdentity(row: Row, papers: NonNullable<ImportMapping["papers"]>, sa
     birthDate: readBirthDateCell(row, papers.birthDate.column, said),
     documentNumber: readIdentifier(row, papers.documentNumber.column, "PAPERS_INVALID") ?? "",
   };
-  // Refuses what is none, by its own code.
+  // Throws with its own code if the value is invalid.
   normalPapers(found);
   return found;
 }
@@ -181,12 +180,12 @@ function readMeta(
 
 function readTime(row: Row, from: FromColumn | string, which: "validFrom" | "validUntil", said: Notation): number {
   const text = typeof from === "string" ? from : readText(row, from.column);
-  // Whoever has no last day yet is still employed.
+  // No end date means still employed.
   if (text === undefined && which === "validUntil") return NO_END;
   const where = typeof from === "string" ? which : `column "${from.column}" (${which})`;
   if (text === undefined) throw rowError("DATE_MISSING", `The ${where} is empty.`);
   const isEnd = which === "validUntil";
-  // What the mapping says of its source doesn't apply to the mapping's own dates.
+  // The source's date format doesn't apply to dates in the mapping itself.
   if (typeof from === "string") return parseMoment(text, where, isEnd);
   return parseMoment(text, where, isEnd, row.notation?.dates.get(from.column) ?? said.dates, said);
 }

@@ -4,8 +4,7 @@ import { isCurrency } from "@quorate/tables";
 import type { ImportMapping } from "./mapping.ts";
 
 /**
- * Words by which a name says what its numbers are, in the languages of most offices. What is said first isn't looked
- * for again.
+ * Words in column names that indicate a unit or period, in common languages. A word that matched isn't matched again.
  */
 const WORDS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   period: {
@@ -30,12 +29,12 @@ const WORDS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   },
 };
 
-/** A thousand that's a number of rows or of a company, and no unit. */
+/** A "thousand" that is a row count or part of a company name, not a unit. */
 const COUNT = /(?<!\b(?:in|en|x) ?(?:\p{Sc}|[A-Z]{3})? ?)\b1[ .,']?000\b(?! ?(?:\p{Sc}|[A-Z]{3}\b))/gu;
 
 type Aspect = "period" | "pay" | "multiple";
 
-/** What a text says of its numbers. */
+/** The unit and period that a text indicates. */
 type Measures = { readonly [A in Aspect]: readonly string[] };
 
 function detectMeasures(text: string): Measures {
@@ -55,17 +54,13 @@ function detectMeasures(text: string): Measures {
   return { period: found("period"), pay: found("pay"), multiple: found("multiple") };
 }
 
-/**
- * Tells whether a column names a year's amounts, in whole units: then nobody has to be asked what they are.
- *
- * @param column Its name.
- */
+/** Whether a column's name indicates yearly amounts in whole units, so that there's no need to ask. */
 export function isYearly(column: string): boolean {
   const { period, pay, multiple } = detectMeasures(column);
   return period.join() === "year" && pay.join() !== "net" && multiple.length === 0;
 }
 
-/** How often something counts in a year, or in whole units. */
+/** Multipliers for converting to yearly amounts in whole units. */
 const TIMES: Readonly<Record<string, number>> = {
   "half a month": 24,
   "two weeks": 26,
@@ -77,12 +72,10 @@ const TIMES: Readonly<Record<string, number>> = {
 };
 
 /**
- * Refuses a column whose numbers are of something else than what they would become: a month's pay, the net one,
- * thousands. A mapping that says how often they count has answered that.
+ * Rejects a column that measures something other than its attribute, such as monthly pay, net pay or thousands. A
+ * mapping with an explicit `times` passes.
  *
- * @param mapping Which columns become which records.
- * @param definition Of the dataset.
- * @param titles What stands above and below the table.
+ * @param titles Text above and below the table.
  * @throws FatalError `MAPPING_INVALID`
  */
 export function assertSameMeasures(
@@ -123,10 +116,7 @@ export function assertSameMeasures(
   }
 }
 
-/**
- * What is wrong with a column, as the end of a sentence that begins with it, and how often its numbers count if that's
- * known.
- */
+/** Describes a column's mismatch as the end of a sentence, with the multiplier if it's known. */
 function findMeasureMismatch(
   column: string,
   titles: readonly string[],
@@ -146,7 +136,7 @@ function findMeasureMismatch(
   return { why: `is in ${multiple}`, factor: TIMES[multiple] };
 }
 
-/** The same for a column whose name, or else a title, says that its amounts are in another currency. */
+/** The same for a column whose name, or else a title, indicates another currency. */
 function findCurrencyMismatch(
   column: string,
   titles: readonly string[],
@@ -155,7 +145,7 @@ function findCurrencyMismatch(
   const currenciesIn = (text: string, pattern: RegExp): readonly string[] =>
     (text.match(pattern) ?? []).filter((word) => word.length === 1 || isCurrency(word));
   const own = currenciesIn(column, /(?<!\p{L})[A-Z]{3}(?!\p{L})|\p{Sc}/gu);
-  // Companies have three capitals too.
+  // Company names can be three capital letters too.
   const named =
     own.length > 0
       ? own
@@ -169,16 +159,12 @@ function article([period = ""]: readonly string[]): string {
   return period === "hour" ? "an hour" : `a ${period}`;
 }
 
-/**
- * The time that a text names, such as a month for `Monthly`.
- *
- * @param text Name of a column, or a cell beside an amount.
- */
+/** Detects the period in a column name or cell, such as a month for `Monthly`. */
 export function detectPeriod(text: string): string | undefined {
   return detectMeasures(text).period[0];
 }
 
-/** The times that an attribute's values are for, as its definition says. */
+/** The periods that an attribute's definition mentions. */
 export function listPeriods({ name, description }: AttributeDefinition): readonly string[] {
   return detectMeasures(`${name} ${description}`).period;
 }

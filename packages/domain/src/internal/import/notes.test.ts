@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { createNotes } from "./notes.ts";
 import { proposeMapping } from "./presets.ts";
 
-test("today's pay that counts from the hire date is pointed out where the past can be asked about", () => {
+test("warns if current pay is dated from the hire date and the past can be queried", () => {
   const days = { attribute: "income", validFrom: "2026-01-01", validUntil: "2026-12-31" };
   const notesOf = (history: boolean, ...columns: string[]): readonly string[] => {
     const { mapping } = proposeMapping(["employee", "income", ...columns], days);

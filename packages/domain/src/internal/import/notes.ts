@@ -8,12 +8,12 @@ import { isHireDate, isLastDay } from "./presets.ts";
 import type { Row } from "./row.ts";
 
 const MAX_LISTED = 10;
-/** An amount whose thousands separator was taken for the end of its cell. */
+/** An amount whose thousands separator was mistaken for a delimiter. */
 const SPLIT = /^\d{1,3},\d{3}(\.\d+)?$/;
-/** Objects of JSON may each bring new ones. */
+/** Each JSON object may add new columns. */
 const MAX_COLUMNS = 1_000;
 
-/** The first of some lines or references, and how many more there are. */
+/** Lists the first few lines or references, and how many more there are. */
 export function listFirst(items: readonly (number | string)[]): string {
   return (
     items.slice(0, MAX_LISTED).join(", ") + (items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : "")
@@ -21,18 +21,16 @@ export function listFirst(items: readonly (number | string)[]): string {
 }
 
 /**
- * Notices what may be right, and may as well mean that rows or values were lost. No note holds a value.
- *
- * @param mapping Which columns become which records.
- * @param definition Of the dataset.
+ * Collects warnings about things that may be fine, but may also mean that rows or values were lost. No warning contains
+ * a value.
  */
 export function createNotes(
   mapping: ImportMapping,
   { attributes, history }: DatasetDefinition,
 ): {
-  /** Call it before the rows, or their totals aren't checked. */
+  /** Call it before the rows, or totals aren't checked. */
   seeAsides(remarks: readonly string[], totals: readonly Row[]): void;
-  /** Rows that the office leaves out have no records, and count for totals alone. */
+  /** Excluded rows have no records, and only count toward totals. */
   see(row: Row, mapped?: MappedRow): void;
   end(): readonly string[];
 } {
@@ -44,12 +42,12 @@ export function createNotes(
       );
   const [empty, swallowing, hidden]: [number[], number[], number[]] = [[], [], []];
   const { needed, values } = listMappedColumns(mapping);
-  /** Characters of the shortest value so far in the last column. */
+  /** Length of the shortest value so far in the last column. */
   let shortest: number | undefined;
-  /** Lines whose value and next cell look like one number, and whether that cell is a number in all lines. */
+  /** Lines where the value and the next cell look like one number, and whether that cell is always numeric. */
   const split = { lines: [] as number[], isUsual: true };
   const sums = new Map<string, number>();
-  /** By column, the lines with a last day that the mapping doesn't read; undefined for columns about something else. */
+  /** Per column, the lines with an unmapped end date. Undefined for unrelated columns. */
   const leavers = new Map<string, number[] | undefined>();
   let totals: readonly Row[] = [];
   const amountIn = (row: Row, column: string): number =>
@@ -96,7 +94,7 @@ export function createNotes(
     end() {
       for (const [column, sum] of sums) {
         const stated = totals.map((row) => amountIn(row, column)).filter((amount) => amount !== 0);
-        // The last one is of all rows, or each is of a group. They may be rounded.
+        // Either the last is a grand total, or each is a subtotal. They may be rounded.
         const candidates = [stated.at(-1) ?? sum, stated.reduce((all, amount) => all + amount, 0)];
         if (candidates.every((amount) => Math.abs(amount - sum) > stated.length))
           notes.push(

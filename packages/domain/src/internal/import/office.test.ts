@@ -32,7 +32,7 @@ const withPapers: ImportMapping = {
   papers: { name: column("name"), birthDate: column("born"), documentNumber: column("passport") },
 };
 
-/** The value stands in the second column, whatever it's called. */
+/** The value is in the second column, whatever it's called. */
 const times = (count?: number): Try => ({ times: count ?? "unsaid" });
 
 type Try = {
@@ -76,7 +76,7 @@ async function take(world: World, bytes: string | Uint8Array, how: Try = {}): Pr
   return readValues(world);
 }
 
-/** Every value that is in force, by reference. */
+/** Every current value, by reference. */
 function readValues(world: World): readonly string[] {
   const state = openState(world.dataDir, world.account);
   try {
@@ -102,7 +102,7 @@ const euros = (text: string): string => `id,income\nE1,${text}\n`;
 const latin1 = (text: string): Uint8Array => Buffer.from(text, "latin1");
 const people = "id,name,born,passport,income";
 
-describe("a file of an office", () => {
+describe("an organization's export", () => {
   const read: readonly (readonly [string, string | Uint8Array, readonly string[], Try?])[] = [
     ["with grouped digits and a currency", euros('"€ 104,500.50"'), ["E1 104500.5"]],
     ["with the code of the currency", euros("EUR 104500.50"), ["E1 104500.5"]],
@@ -382,12 +382,12 @@ describe("a file of an office", () => {
     ],
   ];
   for (const [what, bytes, words, how] of refused) {
-    it(`${what} is refused by its cause`, async () => {
+    it(`${what} is rejected with the cause`, async () => {
       await within(async (world) => {
         await assert.rejects(take(world, bytes, how), ({ message }: Error) => {
           assert.match(message, words);
-          // Below the names of the columns all is somebody's; short texts stand in any message, as do an example of a
-          // date and the name of the column.
+          // Everything below the header is personal data. Short strings, the example date and the column name may
+          // appear in any message.
           const cells = String(bytes)
             .split("\n")
             .slice(1)
@@ -403,7 +403,7 @@ describe("a file of an office", () => {
     });
   }
 
-  it("that names one person twice corrects nothing, whatever was there before", async () => {
+  it("corrects nothing if it lists one person twice", async () => {
     await within(async (world) => {
       const both = "id,income\nE1,30000\nE1,45000\n";
       await assert.rejects(take(world, both, { mode: "correct" }), /line 3: VALIDITY_OVERLAPS: An earlier row/);
@@ -420,7 +420,7 @@ describe("a file of an office", () => {
   });
 });
 
-it("what may be lost is noted: a wrong total, empty values, rows within a cell, people who are gone", async () => {
+it("warns about a wrong total, empty values, rows inside a cell and missing people", async () => {
   await within(async ({ dataDir, account }) => {
     const source = { format: "csv", path: join(dir, "noted.csv") } as const;
     const notesOf = async (rows: string, said = {}): Promise<string> => {
@@ -437,7 +437,7 @@ it("what may be lost is noted: a wrong total, empty values, rows within a cell, 
   });
 });
 
-it("a query with two columns of one name is refused if the mapping needs it", async () => {
+it("rejects a query with a duplicate column name if the mapping uses it", async () => {
   const path = join(dir, "joined.db");
   const db = new DatabaseSync(path);
   db.exec("CREATE TABLE person (id, age); CREATE TABLE pay (id, person, income)");
@@ -457,11 +457,11 @@ it("a query with two columns of one name is refused if the mapping needs it", as
   });
 });
 
-describe("papers", () => {
+describe("identity documents", () => {
   const row = (name: string, passport: string): string => `${people}\nE1,${name},1975-02-03,${passport},5\n`;
   const correct = { mode: "correct", mapping: withPapers } as const;
 
-  it("that were mistyped or renewed are corrected, and records go on", async () => {
+  it("are corrected when mistyped or renewed, and the records remain", async () => {
     await within(async (world) => {
       await take(world, row("Jorg", "L1"), { mapping: withPapers });
       await assert.rejects(
@@ -472,7 +472,7 @@ describe("papers", () => {
     });
   });
 
-  it("that are somebody else's free the key of whoever had enrolled, who is named and enrols again", async () => {
+  it("of a different person release the enrolled key, and the subject is listed for enrollment", async () => {
     await within(async (world) => {
       await take(world, row("Jorg", "L1"), { mapping: withPapers });
       const { publicKey, nk } = world.subject;
@@ -511,7 +511,7 @@ describe("papers", () => {
     });
   });
 
-  it("that were swapped between two people are refused, and one new passport is listed", async () => {
+  it("are rejected if swapped between two people, while one new passport is listed", async () => {
     await within(async (world) => {
       const [maria, karl] = ["Maria Weber,1980-01-02,M1", "Karl Berg,1971-03-04,K1"];
       const both = (one: string, other: string): string => `${people}\n4001,${one},48000\n4002,${other},72000\n`;
@@ -526,7 +526,7 @@ describe("papers", () => {
     });
   });
 
-  it("or a reference of somebody known under a new one are a question, until it's said that they're new", async () => {
+  it("or references that resemble a known person's need confirmation that the person is new", async () => {
     await within(async (world) => {
       await take(world, `${people}\n0042,Maria Weber,1980-01-02,M1,5\n`, { mapping: withPapers });
       const again = `${people}\n42,Lou Low,1990-01-02,L1,6\n4030,"Weber, Maria",1980-01-02,m-1,7\n`;
@@ -544,7 +544,7 @@ describe("papers", () => {
   });
 });
 
-it("a file that ends within its last value is noted, and one that only lacks a line end is not", async () => {
+it("warns about a file that is cut off in its last value, but not about a missing final newline", async () => {
   await within(async ({ dataDir, account }) => {
     const source = { format: "csv", path: join(dir, "cut.csv") } as const;
     const notesOf = async (last: string): Promise<string> => {
@@ -557,7 +557,7 @@ it("a file that ends within its last value is noted, and one that only lacks a l
   });
 });
 
-it("an amount that its comma split into two columns is noted, and a column of small numbers beside it is not", async () => {
+it("warns about an amount split at its comma, but not about an adjacent column of small numbers", async () => {
   await within(async ({ dataDir, account }) => {
     const source = { format: "csv", path: join(dir, "split.csv") } as const;
     const notesOf = async (text: string): Promise<string> => {
@@ -579,7 +579,7 @@ describe("a workbook", () => {
     });
   const error = cell("#N/A", 'formula="of:=NA()"');
 
-  it("with hidden rows is refused until it's said whether they count", async () => {
+  it("with hidden rows is rejected until it's specified whether they count", async () => {
     const bytes = ods(row(cell("E1") + cell("10")) + row(cell("E2") + cell("20"), 'visibility="filter"'));
     await within(async (world) => {
       await assert.rejects(take(world, bytes), /hides line 3.*--hidden-rows keep or --hidden-rows skip.*`hiddenRows`/);
@@ -588,7 +588,7 @@ describe("a workbook", () => {
     });
   });
 
-  it("is refused for an unreliable cell, but only in a column that the mapping reads", async () => {
+  it("is rejected for an unreliable cell, but only in a mapped column", async () => {
     const merged = row(cell("E1") + cell("10", 'number-rows-spanned="2"')) + row(`${cell("E2")}<covered-table-cell/>`);
     await within(async (world) => {
       await assert.rejects(

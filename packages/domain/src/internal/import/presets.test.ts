@@ -17,7 +17,7 @@ const propose = (columns: string, times?: number): unknown => {
 };
 const column = (name: string): object => ({ column: name });
 
-it("exports of known systems get their mapping from the names of their columns", () => {
+it("derives a mapping from the column names of known systems' exports", () => {
   assert.deepEqual(propose("Personal-Nr.;Name;Vorname;Geburtsdatum;Ausweisnummer;Gesamtbrutto;Eintritt", 12), [
     "datev",
     "Personal-Nr.",
@@ -72,7 +72,7 @@ const mapRecord = (columns: string): unknown[] => {
   return [...parts, papers?.documentNumber].map((part) => (typeof part === "object" ? part.column : part));
 };
 
-it("a leaver's record ends, whichever system names the day", () => {
+it("ends a former employee's record, whichever system exported the date", () => {
   for (const id of ["File #", "Worker ID", "PERNR", "Personalnummer", "id"])
     for (const [from, until] of [
       ["Hire Date", "Termination Date"],
@@ -82,7 +82,7 @@ it("a leaver's record ends, whichever system names the day", () => {
       assert.deepEqual(mapRecord(`${id};income;${from};${until}`), ["income", from, until, undefined]);
 });
 
-it("columns are found inside objects and before a currency or a year, unless two fit", () => {
+it("finds nested columns and those with a currency or year suffix, unless two match", () => {
   const person =
     "id;person.firstName;person.lastName;person.dateOfBirth;person.passport.number;person.passport.validUntil";
   assert.deepEqual(mapRecord(`${person};pay.bonus.amount;pay.annualGross.amount;job.terminationDate`), [

@@ -3,7 +3,7 @@ import { isCurrency, isSameColumn } from "@quorate/tables";
 import type { FromColumn, FromColumns, ImportMapping } from "./mapping.ts";
 import { isYearly } from "./measures.ts";
 
-/** What a system calls its columns, the likeliest name first. */
+/** A system's column names, most likely first. */
 type Names = {
   readonly subject: readonly string[];
   readonly name: readonly string[];
@@ -20,8 +20,8 @@ type Names = {
 export type Preset = "datev" | "sap" | "adp" | "workday" | "spreadsheet";
 
 /**
- * What each of them calls its columns, by public descriptions. Reports of ADP and Workday have those that their owners
- * chose: these are usual.
+ * Column names by system, from public documentation. ADP and Workday reports are customizable, so these are just common
+ * names.
  */
 export const presets: Readonly<Record<Preset, Names>> = {
   datev: {
@@ -92,7 +92,7 @@ export const presets: Readonly<Record<Preset, Names>> = {
   },
 };
 
-/** What any system may call the first and the last day of somebody's employment. */
+/** Generic names for employment start and end dates. */
 const JOINED = ["Hire Date", "Date of Hire", "Date Hired", "Eintrittsdatum", "Eintritt"];
 const LEFT = [
   "Termination Date",
@@ -108,52 +108,37 @@ const LEFT = [
   "Austritt",
 ];
 
-/** A column's name without the objects of JSON around it, and without a currency or a year behind it. */
+/** A column's name without its JSON path prefix and any currency or year suffix. */
 function getBaseName(column: string): string {
   if (/^\w+(?:\.\w+)+$/.test(column)) return column.replace(/\.(?:amount|value|number)$/i, "").replace(/^.*\./, "");
   const [, name = column, last = ""] = /^(.+?)(?: in)? \(?([A-Z]{3}|\p{Sc}|20\d\d)\)?$/u.exec(column) ?? [];
   return /^[A-Z]/.test(last) && !isCurrency(last) ? column : name;
 }
 
-/**
- * Tells whether a column says when people left.
- *
- * @param column Its name.
- */
+/** Whether a column holds termination dates. */
 export function isLastDay(column: string): boolean {
   return LEFT.some((name) => isSameColumn(name, getBaseName(column)));
 }
 
-/**
- * Tells whether a column says when people were hired.
- *
- * @param column Its name.
- */
+/** Whether a column holds hire dates. */
 export function isHireDate(column: string): boolean {
   return JOINED.some((name) => isSameColumn(name, getBaseName(column)));
 }
 
-/**
- * Tells whether known systems have two names for the same column, such as `born` and `Geburtsdatum`.
- *
- * @param one Name of a column.
- * @param other Another one.
- */
+/** Whether two column names mean the same in known systems, such as `born` and `Geburtsdatum`. */
 export function isSynonym(one: string, other: string): boolean {
   const isFor = (part: keyof Names, column: string): boolean =>
     Object.values(presets).some((names) => names[part].some((name) => isSameColumn(name, column)));
   return (Object.keys(presets.spreadsheet) as (keyof Names)[]).some((part) => isFor(part, other) && isFor(part, one));
 }
 
-/** Names that a message lists. */
+/** Maximum number of names in a message. */
 const MAX_NAMES = 20;
 
 /**
- * Names columns in a message. In a file without names the first line is somebody's, so only what a system calls a
- * column is repeated.
+ * Lists columns for a message. A headerless file's first line is personal data, so only known column names are echoed.
  *
- * @param columns Of the source.
- * @param areNames Whether they're names for sure, as in a database.
+ * @param areNames Whether they're certainly names, as in a database.
  */
 export function listColumns(columns: readonly string[], areNames: boolean): string {
   const usual = Object.values(presets).flatMap((names) => Object.values(names).flat());
@@ -166,13 +151,10 @@ export function listColumns(columns: readonly string[], areNames: boolean): stri
 }
 
 /**
- * Makes a mapping for a table of a known system.
+ * Proposes a mapping for a known system's export.
  *
- * @param columns Names of its columns.
- * @param input Attribute of the dataset; days for which records are valid if no column says so; the system, found out
- *   unless told; how often numbers count.
- * @throws FatalError `MAPPING_INVALID` if a column that every mapping needs isn't among them, or nobody can tell what
- *   its numbers are.
+ * @param input The attribute, default validity dates, the system (detected if omitted) and the multiplier.
+ * @throws FatalError `MAPPING_INVALID` if a required column is missing, or the unit of its numbers is unclear.
  */
 export function proposeMapping(
   columns: readonly string[],
@@ -181,10 +163,7 @@ export function proposeMapping(
     readonly validFrom: string;
     readonly validUntil: string;
     readonly preset?: Preset | undefined;
-    /**
-     * How often each number counts, such as 12 for a month's pay. Needed where the column's name doesn't say that it's
-     * a year's.
-     */
+    /** A multiplier, such as 12 for monthly pay. Required unless the column's name says that it's yearly. */
     readonly times?: number | undefined;
   },
 ): { readonly preset: Preset; readonly mapping: ImportMapping } {
@@ -192,7 +171,7 @@ export function proposeMapping(
     const column = names.flatMap((name) => columns.find((one) => isSameColumn(one, name)) ?? [])[0];
     return column === undefined ? undefined : { column };
   };
-  /** By a name itself, or else the one column that has it as its core. */
+  /** Matches an exact name, or else the one column with that base name. */
   const findLike = (names: readonly string[]): FromColumn | undefined => {
     const like = names.map((name) => columns.filter((one) => isSameColumn(getBaseName(one), name)));
     const [column, ...others] = like.find(({ length }) => length > 0) ?? [];
@@ -205,10 +184,10 @@ export function proposeMapping(
   }));
   const preset = fits.reduce((best, other) => (other.count > best.count ? other : best)).preset;
   const names = presets[preset];
-  // Offices name their own columns, so one file mixes the words of several systems.
+  // Organizations name their own columns, so one file may mix several systems' names.
   const anyOf = (part: keyof Names): readonly string[] =>
     [names, ...Object.values(presets)].flatMap((one) => one[part]);
-  // In another system's export, these may only count the rows.
+  // In another system's export, these may just be row numbers.
   const references = anyOf("subject").filter((name) => !["number", "no", "nr"].includes(name));
   const subject = find(names.subject) ?? find(references);
   const value = findLike([input.attribute, ...anyOf("value")]);

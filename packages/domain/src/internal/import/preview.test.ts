@@ -38,7 +38,7 @@ const cases = [
 ] as const;
 
 for (const { option, rows, advice, ofSource, ofMapping } of cases)
-  it(`a doubt about ${option} is returned by inspectRecords, and refused by previewRecords until it's answered`, async () => {
+  it(`an ambiguous ${option} is returned by inspectRecords, and rejected by previewRecords until it's set`, async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), "quorate-preview-"));
     const source = { format: "csv", path: join(folder.path, "pay.csv") } as const;
     writeFileSync(source.path, `id,pay,until\n${rows}`);

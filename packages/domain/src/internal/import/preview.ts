@@ -13,31 +13,31 @@ import { assertUnambiguous, openFile, scanTable, toNamedRow, withFormatHints } f
 import { createTimestampCheck, type ImportDoubt } from "./timestamp-check.ts";
 import { resolveTimestamp } from "./timestamps.ts";
 
-/** What an import would read. It holds values of people: for whoever may see the file, not for logs. */
+/** What an import would read. It contains personal data, so don't log it. */
 export type ImportPreview = {
-  /** Of a table or JSON in a file. */
+  /** Present for a table or JSON file. */
   readonly table?: {
     readonly known: Partial<Omit<OpenTable["known"], "format">> & {
       readonly format: OpenTable["known"]["format"] | "json";
     };
     readonly decimal: readonly string[];
     readonly dates: readonly string[];
-    /** Why, in words that hold no value. */
+    /** The evidence for it, without any values. */
     readonly evidence: OpenTable["evidence"];
   };
-  /** What can mean two things, where the mapping needs it. Say the option that each names, and look again. */
+  /** Ambiguities that affect the mapping. Set the option that each names, and preview again. */
   readonly doubts: readonly Doubt[];
-  /** Absent while it's in doubt which lines are rows. */
+  /** Absent while it's unclear which lines are rows. */
   readonly read?: SourceReport;
   readonly leftOut: readonly LeftOut[];
   readonly rows: number;
-  /** The first ones, by column. */
+  /** The first few people, by column. */
   readonly people: readonly Readonly<Record<string, string>>[];
-  /** What each column of values adds up to, exactly. */
+  /** The exact totals of each value column. */
   readonly values: readonly ColumnSummary[];
 };
 
-/** An {@link ImportPreview} with doubts of every kind: also those about single lines, hidden rows and timestamps. */
+/** An {@link ImportPreview} that also reports ambiguous lines, hidden rows and timestamps. */
 export type ImportInspection = Omit<ImportPreview, "doubts"> & { readonly doubts: readonly ImportDoubt[] };
 
 type PreviewInput = {
@@ -46,23 +46,23 @@ type PreviewInput = {
   readonly definition?: DatasetDefinition | undefined;
 };
 
-/** A column of values, as they would be stored. */
+/** A summary of a value column, as it would be stored. */
 export type ColumnSummary = {
   readonly column: string;
-  /** How often each number counts, if the mapping says so. */
+  /** The mapping's multiplier, if any. */
   readonly times?: number | undefined;
-  /** What the numbers become, if the dataset's definition was given. */
+  /** The target attribute, if the dataset's definition was given. */
   readonly attribute?: AttributeDefinition | undefined;
   readonly count: number;
   readonly smallest: string;
   readonly largest: string;
   readonly total: string;
-  /** Cells that are no number. The import names their lines. */
+  /** Non-numeric cells. The import reports their lines. */
   readonly invalid: number;
 };
 
 /**
- * Names of the columns of a source.
+ * Reads a source's column names.
  *
  * @throws FatalError `SOURCE_UNREADABLE`
  */
@@ -80,7 +80,7 @@ export async function readColumns(source: ImportSource): Promise<readonly string
 }
 
 /**
- * What a file leaves open before any mapping is held against it, such as its encoding or its sheet.
+ * Lists a file's ambiguities that don't depend on a mapping, such as its encoding or sheet.
  *
  * @throws FatalError `SOURCE_UNREADABLE`
  */
@@ -93,12 +93,11 @@ const MAX_PEOPLE = 5;
 const DIGITS = 18;
 
 /**
- * Reads a source as an import would, and changes nothing.
+ * Reads a source as an import would, without changing anything.
  *
- * @param input Source and mapping; the dataset's definition, to hold the columns against it.
- * @param signal Ends it.
- * @throws FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`; the message holds no value. A doubt about single lines,
- *   hidden rows or timestamps is refused once no other is left: {@link inspectRecords} lets you ask instead.
+ * @param input With `definition`, the columns are also checked against the dataset.
+ * @throws FatalError `MAPPING_INVALID` or `SOURCE_UNREADABLE`, without values in the message. Ambiguous lines, hidden
+ *   rows or timestamps throw once no other ambiguity is left. Use {@link inspectRecords} to get those back instead.
  */
 export async function previewRecords(input: PreviewInput, signal?: AbortSignal): Promise<ImportPreview> {
   const seen = await inspectRecords(input, signal);
@@ -115,11 +114,9 @@ function isAboutNotation(doubt: ImportDoubt): doubt is Doubt {
 }
 
 /**
- * Reads a source like {@link previewRecords}, and returns doubts of every kind.
+ * Like {@link previewRecords}, but returns every kind of ambiguity.
  *
- * @param input Source and mapping; the dataset's definition, to hold the columns against it.
- * @param signal Ends it.
- * @throws FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`; the message holds no value.
+ * @throws FatalError `MAPPING_INVALID` or `SOURCE_UNREADABLE`, without values in the message.
  */
 export async function inspectRecords(
   input: PreviewInput,
@@ -204,7 +201,7 @@ export async function inspectRecords(
   return result({ ...understood(table.known, table.evidence, seen), read: report.end(table), leftOut: table.leftOut });
 }
 
-/** Columns of values, each with what its numbers become. */
+/** Lists the value columns with their target attributes. */
 function listValueColumns(
   { records }: ImportMapping,
   { attributes, scorecards }: Pick<DatasetDefinition, "attributes" | "scorecards"> = { attributes: [], scorecards: [] },
@@ -223,7 +220,7 @@ function listValueColumns(
   );
 }
 
-/** Cells that the mapping names, with numbers and dates as they were understood; others as they stand there. */
+/** A row's mapped cells, with numbers and dates as parsed and the rest unchanged. */
 function previewPerson(row: Row, mapping: ImportMapping): Readonly<Record<string, string>> {
   const { needed, values } = listMappedColumns(mapping);
   const dates = [

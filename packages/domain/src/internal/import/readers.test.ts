@@ -27,7 +27,7 @@ async function refused(reading: Promise<unknown>, why: RegExp): Promise<void> {
 
 const text = fc.string({ unit: "grapheme", maxLength: 12 });
 const cell = fc.oneof(text, fc.constantFrom('"', '""', ",", "\n", "\r\n", "\r", " ", "1,234.50", "\ufeff"));
-/** Columns, and rows that have a text in each. */
+/** Generates columns, and rows with a string in each. */
 const table = fc
   .uniqueArray(
     text.filter((name) => name !== "" && name !== "__proto__"),
@@ -40,11 +40,11 @@ const table = fc
     }),
   );
 
-describe("files of records", () => {
-  it("that are JSON give back every table, as an array and line by line", async () => {
+describe("record files", () => {
+  it("round-trip any table as JSON and as JSON Lines", async () => {
     await fc.assert(
       fc.asyncProperty(table, fc.boolean(), async ({ columns, rows }, isWritten) => {
-        // A file without a line is no table of nobody, but a failed export.
+        // An empty file is a failed export, not an empty table.
         const isArray = isWritten || rows.length === 0;
         const objects = rows.map((cells) => Object.fromEntries(columns.map((name, n) => [name, cells[n]])));
         const lines = objects.map((object) => `${JSON.stringify(object)}\n`).join("");
@@ -55,7 +55,7 @@ describe("files of records", () => {
     );
   });
 
-  it("that are damaged are read or refused, by the one code and in time", async () => {
+  it("are read or rejected promptly with the one error code when damaged", async () => {
     const samples = {
       csv: 'id,name\nE1,"Ada ""A""\nLovelace"\nE2,Bob\n',
       json: '[{"id":"E1","value":1.50,"in":{"a":[null]}}, {"id":"E2"}]',
@@ -71,7 +71,7 @@ describe("files of records", () => {
     );
   });
 
-  it("have rows of a megabyte at most, and end where one is longer", async () => {
+  it("are limited to a megabyte per row", async () => {
     const long = "x".repeat(1_000_000);
     assert.deepEqual(await read("csv", `a,b\n"${long}",1\n`), [
       [

@@ -1,35 +1,35 @@
 import type { DateOrder, DecimalMark } from "@quorate/tables";
 
-/** A row: every value as its text, digits untouched; absent when it is empty. */
+/** A row with each value as unmodified text. Empty values are omitted. */
 export type Row = {
-  /** Line of a CSV file; number of the object or row otherwise, from 1. */
+  /** The CSV line, or else the 1-based index of the object or row. */
   readonly line: number;
   readonly values: ReadonlyMap<string, string>;
-  /** Names of all columns, also of those that are empty in this row; twice what a query names twice. */
+  /** All column names, including empty columns and a query's duplicates. */
   readonly columns: readonly string[];
-  /** Columns that the source holds as numbers: their decimal mark is a point, whatever people write. */
+  /** Columns that the source stores as numbers, so that their decimal separator is always a period. */
   readonly numbers?: ReadonlySet<string>;
-  /** Columns with an object or a list in place of a value. */
+  /** Columns that hold an object or an array. */
   readonly nested?: ReadonlySet<string>;
-  /** Columns whose cell a workbook doesn't show. */
+  /** Columns whose cell is hidden in the workbook. */
   readonly hidden?: readonly string[];
   /** The workbook hides the whole row. */
   readonly isHidden?: true;
   /** By column, why a workbook's cell has no reliable value. */
   readonly flaws?: ReadonlyMap<string, string>;
-  /** The column in which the file ends, without a line end. */
+  /** The column in which the file ends without a newline. */
   readonly unended?: string;
-  /** How the table writes numbers and dates, where all of its cells tell. */
+  /** The table's number and date formats, if its cells determine them. */
   readonly notation?: Notation;
 };
 
-/** By column: what marks the decimals, and whether the day or the month comes first. */
+/** The decimal separator and date order, by column. */
 export type Notation = {
   readonly decimal: ReadonlyMap<string, DecimalMark>;
   readonly dates: ReadonlyMap<string, DateOrder>;
 };
 
-/** A number as the source wrote it: a double would lose digits without a word. */
+/** A number exactly as the source wrote it. A double would silently lose digits. */
 export class SourceNumber {
   readonly #digits: string;
 
@@ -47,11 +47,9 @@ export class SourceNumber {
 }
 
 /**
- * Makes a row of what a source with types of its own holds.
+ * Converts typed source values to a row.
  *
- * @param line Number of the row, from 1.
- * @param cells Values by column.
- * @param columns Names of all columns.
+ * @param line 1-based.
  */
 export function toRow(
   line: number,
@@ -66,7 +64,7 @@ export function toRow(
     if (value instanceof SourceNumber || typeof value === "number" || typeof value === "bigint") numbers.add(name);
     else if (typeof value === "object") {
       nested.add(name);
-      // What stands within is a column by its path, such as `name.first`.
+      // Nested values become columns named by path, such as `name.first`.
       if (depth < MAX_DEPTH) for (const [key, inner] of Object.entries(value)) put(`${name}.${key}`, inner, depth + 1);
       return;
     }
@@ -77,5 +75,5 @@ export function toRow(
   return { line, values, columns: paths.length === 0 ? columns : [...columns, ...paths], numbers, nested };
 }
 
-/** How deep a column may lie in an object. */
+/** Maximum nesting depth of a column. */
 const MAX_DEPTH = 8;

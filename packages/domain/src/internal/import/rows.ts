@@ -10,17 +10,15 @@ import { readTableRows } from "./table.ts";
 
 export type { ImportSource, TableWatcher } from "./source.ts";
 
-/** Rows of Postgres that are fetched at once. */
+/** Rows fetched from PostgreSQL at a time. */
 const FETCH_ROWS = 500;
-/** Types of Postgres that are numbers: int8, int2, int4, float4, float8, numeric. */
+/** PostgreSQL's numeric type OIDs: int8, int2, int4, float4, float8, numeric. */
 const NUMBERS: ReadonlySet<number> = new Set([20, 21, 23, 700, 701, 1_700]);
 
 /**
- * Reads rows one after the other; a source may be larger than memory.
+ * Streams a source's rows, so it may be larger than memory.
  *
- * @param source Where from.
- * @param watcher Told of tables.
- * @throws FatalError `SOURCE_UNREADABLE`; the message never holds a value.
+ * @throws FatalError `SOURCE_UNREADABLE`, without values in the message.
  */
 export async function* readRows(source: ImportSource, watcher: TableWatcher = {}): AsyncGenerator<Row, void> {
   const rows = readers[source.format](source as never, watcher);
@@ -47,7 +45,7 @@ async function* readSqlite({ path, query }: Extract<ImportSource, { format: "sql
   const db = new DatabaseSync(path, { readOnly: true });
   try {
     const statement = db.prepare(query);
-    // Integers of 64 bits do not fit a double.
+    // 64-bit integers don't fit in a double.
     statement.setReadBigInts(true);
     const columns = statement.columns().map(({ name }) => name);
     let line = 0;
@@ -65,13 +63,13 @@ async function* readSqlite({ path, query }: Extract<ImportSource, { format: "sql
 async function* readPostgres({ url, query }: Extract<ImportSource, { format: "postgres" }>): AsyncGenerator<Row, void> {
   const client = await connectPostgres(url, {
     application_name: "quorate-import",
-    // Every value as the text that the server wrote.
+    // Keep every value as the server's text.
     types: {
       getTypeParser: (type: number) => (text: string) => (NUMBERS.has(type) ? new SourceNumber(text) : text),
     },
   });
   try {
-    // One state of the data from the first row to the last, and no way to change any of it.
+    // A consistent, read-only snapshot.
     await client.query("BEGIN TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY");
     await client.query("SET LOCAL datestyle = 'ISO'; SET LOCAL timezone = 'UTC'");
     const cursor = client.query(new Cursor<Record<string, unknown>>(query));
@@ -97,7 +95,7 @@ async function* readPostgres({ url, query }: Extract<ImportSource, { format: "po
 }
 
 /**
- * Does something with a source, and says in words that hold nothing of a row why it can't be read.
+ * Runs a function that reads a source, and converts its errors into ones without row data.
  *
  * @throws FatalError `SOURCE_UNREADABLE`
  */
@@ -109,7 +107,7 @@ export async function withSourceErrors<T>(source: ImportSource, work: () => Prom
   }
 }
 
-/** What is wrong, in words that hold no value of a row. */
+/** Describes an error without any row data. */
 function describeError(message: string): FatalError {
   return new FatalError("SOURCE_UNREADABLE", message);
 }
@@ -117,11 +115,11 @@ function describeError(message: string): FatalError {
 function unreadable(source: ImportSource, error: unknown): FatalError {
   const where = source.format === "postgres" ? `the database at ${new URL(source.url).host}` : source.path;
   const { code, message } = error as { code?: string; message?: string };
-  // A parser's message repeats the text that it could not read; only its kind and place go on.
+  // A parser's message echoes its input, so only the kind and position are kept.
   let why: string;
   if (error instanceof FatalError || error instanceof TableProblem) why = error.message;
   else if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") why = "its letters aren't in the encoding that was named";
-  // Of the class 22 are values that a query cannot convert: the server repeats them.
+  // Class 22 errors echo the value that couldn't be converted.
   else if (source.format === "postgres" && code?.startsWith("22") === true)
     why = `the query cannot convert a value (${code})`;
   else if (source.format === "postgres" || code?.startsWith("E") === true) why = message ?? String(code);

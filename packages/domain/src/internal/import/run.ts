@@ -23,37 +23,34 @@ import { createUnmappedCheck } from "./unmapped.ts";
 /** What an import did. */
 export type ImportReport = {
   readonly rows: number;
-  /** Subjects that were not known before. */
+  /** Newly added subjects. */
   readonly subjects: number;
   readonly added: number;
-  /** Records that an added one ended. */
+  /** Records that were ended by a new one. */
   readonly corrected: number;
-  /** Records that were there already, as they are. */
+  /** Records that already existed unchanged. */
   readonly unchanged: number;
-  /** People whose papers were replaced, and the parts that are others now; if there are any. */
+  /** People whose identity document was replaced, with the changed parts. Omitted if there are none. */
   readonly newPapers?: readonly { readonly reference: string; readonly parts: readonly PapersPart[] }[];
   /**
-   * References of people who had enrolled, or had a code, and whose papers are those of somebody else now, if there are
-   * any: each needs a new code.
+   * People who were enrolled or had a code, but whose identity document is now a different person's. Each needs a new
+   * code. Omitted if there are none.
    */
   readonly toEnrol?: readonly string[];
   /**
-   * New people who look like somebody known before, by a reference such as `E1` beside `E-1` or by their papers, and
-   * were said to be new; if there are any.
+   * People confirmed as new although they resemble a known person, by identity or by a reference such as `E1` and
+   * `E-1`. Omitted if there are none.
    */
   readonly similar?: readonly { readonly reference: string; readonly known: string }[];
-  /** Lines of the file that are no rows, such as titles and totals, and why. */
+  /** Skipped lines, such as titles and totals, with the reason. */
   readonly leftOut?: readonly LeftOut[];
-  /**
-   * What the office should look at, such as a total that isn't the sum of the rows; if there is anything. They hold no
-   * value.
-   */
+  /** Warnings without values, such as a total that doesn't match the rows. Omitted if there are none. */
   readonly notes?: readonly string[];
 };
 
-/** An import that changed nothing, with the rows for which it was refused. */
+/** A rejected import, with the offending rows. Nothing was changed. */
 export class ImportError extends FatalError {
-  /** The first ones, in the order of the source. */
+  /** The first problems, in source order. */
   readonly problems: readonly RowProblem[];
 
   constructor(problems: readonly RowProblem[], total: number) {
@@ -69,35 +66,32 @@ export class ImportError extends FatalError {
 }
 
 /**
- * What is done when a record overlaps one that is there, or papers are other ones than before: `add` refuses, `correct`
- * ends the earlier record and takes the new papers.
+ * What happens when a record overlaps a stored one, or an identity document has changed. `add` rejects the import.
+ * `correct` ends the earlier record and accepts the new document.
  */
 export type ImportMode = "add" | "correct";
 
-/** Told how many rows were read, and then how many of them were taken over. */
+/** Receives the number of rows read, and then the number stored. */
 export type ImportProgress = (step: "read" | "taken", rows: number) => void;
 
-/** How an import takes what it finds. */
+/** Options for an import. */
 export type ImportSettings = {
   /** `add` by default. */
   readonly mode?: ImportMode | undefined;
-  /** Tells what the import would do, and changes nothing. */
+  /** Runs a dry run, which reports the outcome but changes nothing. */
   readonly isTrial?: boolean | undefined;
-  /**
-   * Adds up the rows of one person about the same attribute where their times overlap, as for two contracts. They are
-   * refused by default.
-   */
+  /** Sums a person's overlapping rows for the same attribute, as for two contracts. By default they're rejected. */
   readonly addUp?: boolean | undefined;
-  /** References of people who are the same ones, though most of their papers are others now. */
+  /** References confirmed as the same people, although most of their identity document has changed. */
   readonly newPapers?: readonly string[] | undefined;
-  /** New references that are new people, though they look like somebody who is known; `true` for all of them. */
+  /** References confirmed as new people, although they resemble known ones. `true` confirms all. */
   readonly isNew?: boolean | readonly string[] | undefined;
-  /** References whose rows are left out, so that a question about somebody doesn't keep the others waiting. */
+  /** References to skip, so that a problem with one person doesn't block the rest. */
   readonly leaveOut?: readonly string[] | undefined;
   readonly onProgress?: ImportProgress | undefined;
 };
 
-/** What {@link runImport} works with. */
+/** The input of {@link runImport}. */
 type Import = ImportSettings & {
   readonly state: State;
   readonly dataset: Dataset;
@@ -105,45 +99,42 @@ type Import = ImportSettings & {
   readonly records: Records;
   readonly source: ImportSource;
   readonly mapping: ImportMapping;
-  /** Of the agent that holds the state, if one does. */
+  /** The maintenance window of the running agent, if there is one. */
   readonly maintenance?: MaintenanceWindow | undefined;
 };
 
-/** References as they are stored. */
+/** Normalizes references to their stored form. */
 const normalizeReferences = (typed: readonly string[] = []): ReadonlySet<string> =>
   new Set(typed.map((reference) => reference.trim().normalize("NFC")));
 
 type Staged = MappedRow & {
-  /** Leaves of the records, where the subject had enrolled and the record is a new one. */
+  /** Leaves of new records, if the subject is enrolled. */
   readonly leaves: readonly (bigint | undefined)[];
-  /** Key and papers for which they were computed. */
+  /** The key and identity for which they were computed. */
   readonly subjectId: bigint | undefined;
   readonly nk: bigint | undefined;
 };
 
-/** Problems that are kept; the rest is counted. */
+/** Further problems are only counted. */
 const MAX_PROBLEMS = 1_000;
-/** Rows that are encrypted as one: few enough to be forgotten soon. */
+/** Rows encrypted together. Small chunks are garbage collected quickly. */
 const STAGE_ROWS = 50;
-/** Such chunks that go to the disk together. */
+/** Chunks written to disk together. */
 const STAGE_CHUNKS = 40;
-/** Chunks between two collections of garbage. */
 const CHUNKS_PER_GC = 1_000;
-/** Memory for pages of the database, KiB: people are found by random marks, so each one lies elsewhere. */
+/** A large page cache, because people are looked up by random tags. */
 const CACHE_KIB = 24_576;
-/** Records that are stored and published in a few seconds: an open question can wait that long. */
+/** This many records are stored and published in a few seconds, which an open question can wait for. */
 const SMALL_IMPORT_RECORDS = 2_000;
-/** People who are looked through in such a time, as they are when somebody is new. */
+/** This many people can be scanned for lookalikes in the same time. */
 const SMALL_IMPORT_PEOPLE = 100_000;
-/** Stands in for leaves in a trial, which is undone before anybody could read one. */
+/** Replaces real leaves in a dry run, which is rolled back before anyone reads them. */
 const PLACEHOLDER_LEAF = 1n;
 
 /**
- * Imports records, all or nothing: rows are read and checked one after the other into a staging table, encrypted, and
- * taken over by one transaction when every one of them is good.
+ * Imports records atomically. Rows are validated one by one into an encrypted staging table, and committed in one
+ * transaction if all are valid. Aborting imports nothing.
  *
- * @param input State, dataset, source, mapping, settings.
- * @param signal Ends it; nothing is imported then.
  * @throws ImportError `IMPORT_REFUSED`; FatalError `MAPPING_INVALID`, `SOURCE_UNREADABLE`.
  */
 export async function runImport(input: Import, signal: AbortSignal): Promise<ImportReport> {
@@ -195,7 +186,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
       chunk = [];
       if (chunks % CHUNKS_PER_GC === 0) collectGarbage();
       input.onProgress?.("read", rows);
-      // Lets a running agent breathe.
+      // Yield to the running agent.
       await setImmediate();
       signal.throwIfAborted();
     };
@@ -241,7 +232,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   }
 }
 
-/** A leaf costs several times as much as all else of a row, so there's none for a record that's stored already. */
+/** A leaf costs several times as much as the rest of a row, so it's skipped for stored records. */
 function computeLeaves(
   { dataset, records, isTrial }: Import,
   subject: StoredSubject | undefined,
@@ -271,7 +262,7 @@ function dryRun(input: Import, rows: number): ImportReport {
   return report as ImportReport;
 }
 
-/** Moves what was staged to the records; throws, and so changes nothing, when a row breaks a rule. */
+/** Moves staged rows into the records. If a row violates a rule, it throws and changes nothing. */
 function commitStaged(
   {
     state: { db, vault },
@@ -295,12 +286,14 @@ function commitStaged(
   const said = normalizeReferences(newPapers);
   const newOnes = typeof isNew === "boolean" ? undefined : normalizeReferences(isNew);
   const report = { rows, subjects: 0, added: 0, corrected: 0, unchanged: 0 };
-  /** Records that this source named: a second row about them corrects nothing. New ones have higher numbers. */
+  /**
+   * Stored records that this source already listed, which a second row must not correct. New records have higher IDs.
+   */
   const named = { records: new Set<number>(), ...readLastIds(db) };
   const known = createKnownPeople(subjects, named.lastPerson);
-  /** By the number of a person who was known before. */
+  /** Indexed by existing subject ID. */
   const isPresent = new Uint8Array(named.lastPerson + 1);
-  /** People whose rows were added up, though their dates differ. */
+  /** People whose rows were summed although their dates differ. */
   const staggered = new Set<string>();
   let lastEnd = 0;
   let taken = 0;
@@ -331,7 +324,7 @@ function commitStaged(
     ...(similar.length === 0 ? {} : { similar }),
   };
 
-  /** A file with most people in it is meant to have them all. */
+  /** A file that lists most people is presumably meant to list all. */
   function findAbsent(): readonly string[] {
     if (lastEnd === 0 || isPresent.reduce((sum, one) => sum + one, 0) * 2 <= named.lastPerson) return [];
     const found: string[] = [];
@@ -383,7 +376,7 @@ function commitStaged(
         "This person has a record for the same time already. Repeat with --correct to replace it (in code: the mode `correct`), or change the dates.",
         { docsPath: "operate/data-provider.md#import" },
       );
-    // The old ones end in the tree in which the new one begins: no root holds both, none holds neither.
+    // The old records end in the same tree in which the new one begins, so every root has exactly one version.
     for (const record of stored) {
       records.end(dataset, subject, record, Math.min(record.body.validUntil, body.validFrom - 1));
       report.corrected += 1;
@@ -403,7 +396,7 @@ function commitStaged(
     if (sums.length > 1) staggered.add(subject.reference);
   }
 
-  /** What takes the place of a row and of the earlier ones that it overlaps. */
+  /** The records that replace a row and the earlier ones that it overlaps. */
   function addedUp(earlier: readonly StoredRecord[], body: RecordBody): readonly RecordBody[] {
     const bodies = earlier.map((record) => record.body);
     const sums = addUp === true ? sumOverlaps(dataset.definition, [...bodies, body]) : undefined;
@@ -427,8 +420,7 @@ function readLastIds(db: State["db"]): { readonly lastPerson: number; readonly l
 }
 
 /**
- * Values of an attribute as one for each stretch of time in which the same ones count; undefined where they can't be
- * added.
+ * Sums an attribute's values for each interval with the same set of rows. Returns undefined if they can't be summed.
  */
 function sumOverlaps(
   { attributes }: DatasetDefinition,

@@ -1,5 +1,5 @@
 /**
- * Clean files, written again as people, Windows and spreadsheets save them: the same people, or a message that names
+ * Re-saves clean files as people, Windows and spreadsheets do. Each must yield the same people, or an error that names
  * the cause.
  */
 import assert from "node:assert/strict";
@@ -34,7 +34,7 @@ const people: readonly (readonly string[])[] = [
   ["E3", "Sören Weiß", "1969-07-09", "P4711", "104500.75", "2026-02-01"],
 ];
 
-/** What an import would store, or the message with which it's refused. */
+/** Returns what an import would store, or its error message. */
 async function take(bytes: string | Uint8Array, format: "csv" | "json" = "csv", by = mapping): Promise<unknown> {
   const path = join(dir, "records");
   writeFileSync(path, bytes);
@@ -60,7 +60,7 @@ type Spelling = {
   readonly end?: string;
 };
 
-/** The same cells in another spelling. */
+/** Writes the same cells in another notation. */
 const spell = ({ number = String, date = (...parts) => parts.join("-") }: Spelling): readonly (readonly string[])[] =>
   people.map((cells) =>
     cells.map((cell, n) => {
@@ -140,16 +140,16 @@ const lines = objects.map((object) => JSON.stringify(object)).join("\n");
 
 const clean = await take(csv());
 
-describe("a file of records", () => {
-  it("that is clean is read", () => {
+describe("a record file", () => {
+  it("is read when it's clean", () => {
     assert.equal((clean as readonly unknown[]).length, people.length);
   });
 
-  it("is the same in every encoding and spelling, or refused by its cause and without a value", async () => {
+  it("reads the same in every encoding and notation, or is rejected with the cause and no values", async () => {
     const outcomes: string[] = [];
     for (const [encoding, encode] of Object.entries(encodings)) {
       for (const [spelling, text] of Object.entries(spellings)) {
-        // These have no space that doesn't break.
+        // These encodings have no non-breaking space.
         if (text.includes("€") || (text.includes("\u00a0") && !encoding.startsWith("UTF"))) {
           if (!encoding.startsWith("UTF")) continue;
         }
@@ -165,7 +165,7 @@ describe("a file of records", () => {
     assert.ok(outcomes.length <= all / 10, outcomes.join("\n"));
   });
 
-  it("is the same as a workbook, as JSON and line by line", async () => {
+  it("reads the same as a workbook, JSON or JSON Lines", async () => {
     assert.deepEqual(await take(workbook([header, ...people])), clean);
     assert.deepEqual(await take(workbook([["Payroll"], [], header, ...spell({ date: german.date as never })])), clean);
     for (const encode of Object.values(encodings)) {
@@ -174,7 +174,7 @@ describe("a file of records", () => {
     }
   });
 
-  it("is the same in JSON with other capitals, numbers and dates", async () => {
+  it("reads the same in JSON with other casing, numbers and dates", async () => {
     for (const spelling of [german, american]) {
       const spelled = spell(spelling).map((cells) =>
         Object.fromEntries(header.map((name, n) => [name.toUpperCase(), cells[n]])),
@@ -184,7 +184,7 @@ describe("a file of records", () => {
     }
   });
 
-  it("is the same in workbooks that other programs wrote: with formulas, a title, days counted from 1904", async () => {
+  it("reads the same from other programs' workbooks, with formulas, a title or 1904 dates", async () => {
     const saved = (name: string): Uint8Array =>
       readFileSync(new URL(`../../testing/workbooks/${name}`, import.meta.url));
     assert.deepEqual(await take(saved("openpyxl.xlsx")), clean);
@@ -210,7 +210,7 @@ describe("a file of records", () => {
     );
   });
 
-  it("is the same from a German and an American mainframe, with either line end", async () => {
+  it("reads the same from German and American mainframes, with either line ending", async () => {
     const letters = ' ",-.0123456789BCEJLMPSTWXabcdefgiklmnoprstßäöü\n';
     const common = "407f6b604bf0f1f2f3f4f5f6f7f8f9c2c3c5d1d3d4d7e2e3e6e7818283848586878992939495969799a2a3";
     // Code pages 273 and 37 differ in the last four letters.
@@ -224,13 +224,13 @@ describe("a file of records", () => {
     }
   });
 
-  it("has names of 256 characters at most", async () => {
+  it("is limited to 256 characters per name", async () => {
     const named = (length: number): Promise<unknown> => take(csv().replace("Jörg Bäcker", "Jörg ".padEnd(length, "b")));
     assert.equal(((await named(256)) as MappedRow[])[0]?.papers?.name.length, 256);
     assert.match(String(await named(257)), /256/);
   });
 
-  it("that can mean two things is refused, and names the option", async () => {
+  it("is rejected if it's ambiguous, with the option that resolves it", async () => {
     const one = (income: string, from: string): string =>
       `${header.join(";")}\nE1;Ada;1990-05-17;X;${income};${from}\n`;
     assert.match(String(await take(one("58.200", "2026-01-01"))), /--decimal \./);

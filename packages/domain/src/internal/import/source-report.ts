@@ -3,17 +3,14 @@ import type { NamedColumns } from "./columns.ts";
 import type { Row } from "./row.ts";
 import type { ImportSource } from "./source.ts";
 
-/**
- * What was read of a source: every line is the heading, one of `rows`, blank, or in `leftOut`. It holds no value of a
- * row.
- */
+/** Accounts for every line of a source: it's the header, in `rows`, blank, or in `leftOut`. Contains no row data. */
 export type SourceReport = Omit<TableReport, "format" | "headerLine"> & {
   readonly format: TableReport["format"] | ImportSource["format"];
   /** Absent for JSON and databases. */
   readonly headerLine?: number;
 };
 
-/** Objects of JSON may each bring new ones. */
+/** Each JSON object may add new columns. */
 const MAX_COLUMNS = 1_000;
 
 /** Accounts for the rows and columns of a source. */
@@ -22,7 +19,7 @@ export function createSourceReport(
   format: ImportSource["format"],
 ): {
   see(row: Row): void;
-  /** @param table If the source is one, after its rows were read. */
+  /** Pass the table, if the source is one, after its rows were read. */
   end(table?: OpenTable): SourceReport;
 } {
   const columns = new Set<string>();

@@ -3,14 +3,14 @@ import type { Row } from "./row.ts";
 
 /** Where records come from. */
 export type ImportSource =
-  /** A table: CSV as anybody saves it, or a workbook (.xlsx, .ods). What the options leave out is found out. */
+  /** A CSV file or a workbook (.xlsx, .ods). Omitted options are detected. */
   | ({ readonly format: "csv"; readonly path: string } & Omit<ReadOptions, "name" | "expected">)
-  /** A list of objects, also within others, or one object a line. */
+  /** A JSON array of objects, possibly nested, or JSON Lines. */
   | {
       readonly format: "json";
       readonly path: string;
       readonly encoding?: string | undefined;
-      /** Path of the list with the people, such as `d.results`, if there are several. */
+      /** The path of the array of people, such as `d.results`, if there are several arrays. */
       readonly list?: string | undefined;
     }
   | { readonly format: "sqlite"; readonly path: string /** A `SELECT`. */; readonly query: string }
@@ -22,12 +22,12 @@ export type ImportSource =
       readonly query: string;
     };
 
-/** Told of a table before its rows come, and behind the last one. */
+/** Callbacks that run before and after a table's rows. */
 export type TableWatcher = {
-  /** Names of its columns, and what stands above them: a wrong table is refused at once. */
+  /** Receives the column names and the text above them, so that a wrong table can be rejected early. */
   readonly onColumns?: (columns: readonly string[], titles: readonly string[]) => void;
-  /** What the file says beside its rows, and its totals. */
+  /** Receives the totals and other text outside the rows. */
   readonly onAsides?: (remarks: readonly string[], totals: readonly Row[]) => void;
-  /** Lines that are no part of the table. */
+  /** Receives the lines that aren't part of the table. */
   readonly onLeftOut?: (lines: readonly LeftOut[]) => void;
 };

@@ -21,11 +21,9 @@ import type { ImportSource, TableWatcher } from "./source.ts";
 type TableSource = Extract<ImportSource, { format: "csv" }> & { readonly habits?: FormatHints };
 
 /**
- * Reads the rows of a table in a file. It's read twice: once for how numbers and dates are written, once for the rows.
+ * Reads a table file's rows. It makes two passes: one to detect number and date formats, and one for the rows.
  *
- * @param source File, and what is known of it.
- * @param watcher Told of the table.
- * @throws TableProblem in words that hold nothing of a row.
+ * @throws TableProblem, whose message contains no row data.
  */
 export async function* readTableRows(source: TableSource, watcher: TableWatcher): AsyncGenerator<Row, void> {
   const table = await openFile(source);
@@ -41,16 +39,13 @@ export async function* readTableRows(source: TableSource, watcher: TableWatcher)
   watcher.onLeftOut?.(table.leftOut);
 }
 
-/**
- * What a mapping says of the files that it's for. It decides what a file leaves open, and nothing else: next month's
- * may differ.
- */
+/** A mapping's format hints. They only resolve ambiguities, since next month's file may differ. */
 export type FormatHints = Pick<ImportMapping, "encoding" | "delimiter" | "sheet" | "dates"> & {
-  /** Columns that it names, the subject's first. */
+  /** The mapped columns, starting with the subject's. */
   readonly columns?: readonly string[];
 };
 
-/** Adds what a mapping says of its files to a source. */
+/** Adds a mapping's format hints to a source. */
 export function withFormatHints(source: ImportSource, mapping: ImportMapping): ImportSource {
   const { encoding, delimiter, sheet, dates, header, list } = mapping;
   const { needed, values } = listMappedColumns(mapping);
@@ -60,11 +55,7 @@ export function withFormatHints(source: ImportSource, mapping: ImportMapping): I
   return { ...source, header: source.header ?? header, dates: source.dates ?? dates, habits } as ImportSource;
 }
 
-/**
- * Opens a table in a file.
- *
- * @param source File, and what is known of it.
- */
+/** Opens a table file. */
 export async function openFile(source: TableSource): Promise<OpenTable> {
   const { habits = {}, ...said } = source;
   const options = { ...said, expected: { columns: habits.columns ?? [] } };
@@ -90,7 +81,7 @@ export async function openFile(source: TableSource): Promise<OpenTable> {
   return { ...open, names };
 }
 
-/** The one sheet that has all columns of a mapping; undefined if it's none or several. */
+/** Finds the one sheet that has all mapped columns. Returns undefined if none or several do. */
 async function findSheet(
   columns: readonly string[] = [],
   sheets: readonly string[],
@@ -105,7 +96,7 @@ async function findSheet(
   return columns.length > 0 && fitting.length === 1 ? fitting[0] : undefined;
 }
 
-/** Names of columns as a mapping spells them: `Income` is its `income`, if there is one only. */
+/** Matches column names to the mapping's spelling: `Income` becomes `income` if that's unambiguous. */
 export function normalizeNames(wanted: readonly string[], names: readonly string[]): readonly string[] {
   const spelled = new Map(
     wanted.flatMap((name) => {
@@ -119,10 +110,9 @@ export function normalizeNames(wanted: readonly string[], names: readonly string
 }
 
 /**
- * Refuses to guess.
+ * Throws instead of guessing.
  *
- * @param doubts Of a table.
- * @throws TableProblem that names the option which decides.
+ * @throws TableProblem, naming the option that resolves the ambiguity.
  */
 export function assertUnambiguous([doubt]: readonly TableDoubt[]): void {
   if (doubt === undefined) return;
@@ -158,9 +148,9 @@ function getColumnNames({ names }: OpenTable): readonly string[] {
 }
 
 /**
- * Learns from all cells how numbers and dates are written.
+ * Detects number and date formats from all cells.
  *
- * @param said What is known.
+ * @param said The formats that were specified.
  */
 export async function scanTable(
   table: Pick<OpenTable, "names"> & { rows(): AsyncIterable<readonly RawRow[]> | Iterable<readonly RawRow[]> },
@@ -177,13 +167,7 @@ export async function scanTable(
   };
 }
 
-/**
- * Names the cells of a row.
- *
- * @param row As it stands in the file.
- * @param table Whose row it is.
- * @param notation Of the table.
- */
+/** Pairs a row's cells with the column names. */
 export function toNamedRow(
   { line, cells, typed, hidden, isHidden, flaws, isUnended }: RawRow,
   table: OpenTable,

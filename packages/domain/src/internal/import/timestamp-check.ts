@@ -13,15 +13,12 @@ import {
   type TimestampReading,
 } from "./timestamps.ts";
 
-/**
- * Something that can mean two things, and the option or member of the mapping that decides. `timeZone` has no list of
- * readings.
- */
+/** An ambiguity, and the option or mapping member that resolves it. `timeZone` has no list of readings. */
 export type ImportDoubt = Omit<TableDoubt, "option"> & {
   readonly option: TableDoubt["option"] | "timestamps" | "timeZone";
 };
 
-/** A cell whose day is in doubt. */
+/** A cell with an ambiguous date. */
 type Found = {
   readonly line: number;
   readonly column: string;
@@ -30,29 +27,29 @@ type Found = {
   readonly timestamp: Timestamp;
 };
 
-/** A column of first or last days. */
+/** Findings for a column of start or end dates. */
 type Tally = {
   readonly column: string;
   readonly isEnd: boolean;
-  /** The first boundary of a day that gives another record when it's read as an exact moment. */
+  /** The first day boundary that gives a different record when read as an exact time. */
   boundary?: Found;
   /** The first one that may be a local midnight in UTC. */
   converted?: Found;
-  /** Timestamps that look like days, less those that don't. */
+  /** Timestamps that look like dates, minus those that don't. */
   balance: number;
 };
 
-/** Finds first and last days that are written as timestamps, and that the mapping doesn't decide. */
+/** Finds start and end dates that are written as timestamps and that the mapping leaves ambiguous. */
 export function createTimestampCheck(mapping: ImportMapping): {
   see(row: Row): void;
-  /** It holds a value of the source. */
+  /** The ambiguity, including a value from the source. */
   doubt(): ImportDoubt | undefined;
-  /** The same as a refusal, without the value. */
+  /** The same as an error, without the value. */
   problem(): RowProblem | undefined;
 } {
   const { timestamps, timeZone, records, dates } = mapping;
   const isDecided = timestamps === "exact" || (timestamps !== undefined && timeZone !== undefined);
-  // Ends come first, since their question has the most readings.
+  // End dates come first, since they have the most readings.
   const tallies = (isDecided ? [] : (["validUntil", "validFrom"] as const)).flatMap((which) => {
     const columns = records.flatMap(({ [which]: from }) => (typeof from === "string" ? [] : from.column));
     return [...new Set(columns)].map((column): Tally => ({ column, isEnd: which === "validUntil", balance: 0 }));

@@ -20,7 +20,7 @@ const MARCH_TO_JUNE = "2026-03-01T00:00:00 2026-06-30T23:59:59";
 
 type Period = readonly [from: string | number, until: string | number];
 
-/** The first and last second of each period in UTC, or the refusal. */
+/** Returns each period's first and last second in UTC, or the error. */
 function read(periods: readonly Period[], settings: Partial<ImportMapping> = {}): string {
   const map = createRowMapper({ ...mapping, ...settings }, payroll);
   const check = createTimestampCheck({ ...mapping, ...settings });
@@ -35,7 +35,7 @@ function read(periods: readonly Period[], settings: Partial<ImportMapping> = {})
   return check.problem()?.message ?? results.join("\n");
 }
 
-describe("a day that's written as a timestamp", () => {
+describe("a date written as a timestamp", () => {
   const written: Readonly<Record<string, Period>> = {
     "an end at midnight UTC": ["2026-03-01", "2026-06-30T00:00:00.000Z"],
     "an end as Postgres writes it": ["2026-03-01", "2026-06-30 00:00:00+00"],
@@ -48,7 +48,7 @@ describe("a day that's written as a timestamp", () => {
     "a start at midnight in the west": ["2026-03-01T00:00:00-05:00", "2026-06-30"],
   };
   for (const [name, period] of Object.entries(written))
-    it(`is refused, and is that day with the option that the refusal names: ${name}`, () => {
+    it(`is rejected, and read as that date with the suggested option: ${name}`, () => {
       const refusal = read([period]);
       assert.match(refusal, /--timestamps days if .*--timestamps exact if .*"timestamps"/);
       assert.doesNotMatch(refusal, /2026/);
@@ -83,7 +83,7 @@ describe("a day that's written as a timestamp", () => {
     assert.match(read([["2026-03-01", "9999-12-31T00:00:00Z"]]), /^2026-03-01T00:00:00 9999-12-31/);
   });
 
-  it("is told from a full hour among real times of day, but an end at midnight never passes", () => {
+  it("is distinguished from a full hour among real times, but an end at midnight never passes", () => {
     const ends = (...times: readonly string[]): readonly Period[] =>
       times.map((time) => ["2026-03-01", `2026-06-30T${time}Z`]);
     assert.match(read(ends("17:00:00", "14:37:12", "09:05:41")), /^2026-03-01T00:00:00 2026-06-30T17:00:00\n/);

@@ -20,7 +20,7 @@ export type TimestampSettings = {
 
 /** A date with a time and a zone. */
 export type Timestamp = {
-  /** Unix s. */
+  /** In Unix seconds. */
   readonly moment: number;
   /** `YYYY-MM-DD` and `HH:MM:SS`, on the clock of its zone. */
   readonly day: string;
@@ -37,7 +37,7 @@ const LAST_MINUTE = /^23:59:/;
  */
 const CONVERTED = /^(?!12:00)\d\d:(?:[03]0:00|[25]9:(?:00|59))$/;
 
-/** Reads what `datesIn` writes; undefined if it has no time or no zone. */
+/** Parses the output of `readDates`. Returns undefined if it lacks a time or a zone. */
 export function parseTimestamp(date: string): Timestamp | undefined {
   const [, day, time, zone = ""] = /^([\d-]{10})T([\d:]{8})(Z|[+-]\d\d:\d\d)$/.exec(date) ?? [];
   const moment = Date.parse(date) / 1_000;
@@ -102,7 +102,7 @@ export function listReadings(timestamp: Timestamp, isEnd: boolean): readonly Tim
 
 let clock: { readonly timeZone: string; readonly format: Intl.DateTimeFormat } | undefined;
 
-/** Making one takes far longer than reading a row. */
+/** Cached, since creating a formatter is much slower than reading a row. */
 function getClock(timeZone: string): Intl.DateTimeFormat {
   const two = "2-digit";
   const fields = { year: "numeric", month: two, day: two, hour: two, minute: two, second: two } as const;

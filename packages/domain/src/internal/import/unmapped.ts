@@ -5,30 +5,23 @@ import type { ImportMapping } from "./mapping.ts";
 import { detectPeriod, listPeriods } from "./measures.ts";
 import type { Row } from "./row.ts";
 
-/** What a cell says of the amounts beside it: `true` for what the dataset means, `false` for something else. */
+/** Whether a cell says that the row's amounts are in the dataset's unit (`true`) or in another (`false`). */
 type Judge = (cell: string) => boolean | undefined;
 
-/**
- * Notices a column that a mapping leaves out although it says what the amounts are: one in yen is none in euros, and an
- * hour's pay none of a year.
- *
- * @param definition Of the dataset.
- * @param mapping Which columns become which records.
- * @param mapped Columns that it names.
- */
+/** Detects an unmapped column that changes the meaning of the amounts, such as a currency or pay period column. */
 export function createUnmappedCheck(
   definition: DatasetDefinition,
   mapping: ImportMapping,
   mapped: ReadonlySet<string>,
 ): {
   see(row: Row): void;
-  /** The first row whose amount is something else. */
+  /** The first row whose amount is in another unit. */
   problem(): RowProblem | undefined;
 } {
   const checks = [currencies(definition), periods(definition, mapping)].flatMap((check) =>
     check === undefined
       ? []
-      : // Line of the first cell that says something else, by column; undefined for a column that holds other things as well.
+      : // Per column, the first line with another unit. Undefined for a column that also holds unrelated data.
         [{ ...check, found: new Map<string, number | undefined>() }],
   );
   return {
@@ -69,7 +62,7 @@ function periods({ attributes }: DatasetDefinition, { records }: ImportMapping):
   const open = records.flatMap((record) => {
     if (!("attribute" in record) || record.value.times !== undefined) return [];
     const meant = attributes.filter(({ name }) => name === record.attribute).flatMap(listPeriods);
-    // What says its own period needs no column beside it: somebody may be paid each week, and have a yearly salary.
+    // A column that names its own period needs no other: someone may be paid weekly and have a yearly salary.
     return meant.length === 0 || detectPeriod(record.value.column) !== undefined ? [] : [{ record, meant }];
   });
   const [first] = open;

@@ -13,33 +13,33 @@ import { isUtf8, readSource } from "./source.ts";
 import { WrittenFiles } from "./written-files.ts";
 
 /**
- * Fuel of the host's work. The interpreter runs ten units in the time of two of a WebAssembly program's, so that calls
- * cost more here than there; the bench `fuel` holds each to the time that a plain loop takes for the same fuel.
+ * Fuel cost of host calls. The interpreter burns fuel five times as fast as a WebAssembly program, so calls cost more
+ * here. The `fuel` benchmark compares each call's time with a plain loop that uses the same fuel.
  */
 const FuelCost = {
   call: 20_000,
-  /** Loading a module, and most of all the error when there is none. */
+  /** Loading a module. The error for a missing one is the expensive part. */
   module: 100_000,
-  /** A byte that is copied. */
+  /** Per copied byte. */
   copiedByte: 2,
-  /** A byte that is read as text. */
+  /** Per byte decoded as text. */
   textByte: 64,
   randomByte: 128,
   rejection: 20_000,
 } as const;
 
-/** Bytes of a value in the interpreter's memory. */
+/** The size of a QuickJS value. */
 const VALUE_BYTES = 8;
-/** Most bytes that cross into the interpreter as text at once. */
+/** Maximum bytes of text passed to the interpreter at once. */
 const TEXT_CHUNK_BYTES = 2 ** 20;
-/** Streams below it are standard output and standard error. */
+/** Lower stream numbers are stdout and stderr. */
 const FIRST_FILE_STREAM = 3;
-/** Bits of what is asked of a decoded text. */
+/** Text decoding flags. */
 const Decoding = { KeepsMark: 1, MustBeUtf8: 2 } as const;
-/** Random numbers that cross at once: a call costs as much as making them. */
+/** Random numbers passed per call. The call costs as much as generating them. */
 const RANDOM_NUMBERS = 256;
 
-/** What the program's calls change. */
+/** The state that the program's calls modify. */
 type Streams = {
   readonly output: OutputBuffer;
   readonly diagnostics: TailBuffer;
@@ -47,8 +47,8 @@ type Streams = {
 };
 
 /**
- * The one function by which a program reaches the host. Only the prelude holds it, and gives it numbers, text and
- * buffers of its own making, so that no code of the program runs within a call.
+ * The program's only way to call the host. Only the prelude has it, and passes it numbers, strings and its own buffers,
+ * so no program code can run during a call.
  */
 export class HostFunction implements HostCalls, ReasonKeeper {
   readonly #interpreter: Interpreter;
@@ -60,23 +60,18 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   readonly #isBare: boolean;
   readonly #written: WrittenFiles;
   #pieces: Iterator<string> | undefined;
-  /** What the program still does has no effect. */
+  /** Once set, the program's calls have no effect. */
   hasEnded = false;
-  /** What the prelude is told at its start. */
+  /** The data that the prelude gets at startup. */
   readonly facts: {
     readonly args: readonly string[];
     readonly env: Readonly<Record<string, string>>;
-    /** Names of the files that the program can read; the file after the last is standard input. */
+    /** The readable files' names. The index after the last one is stdin. */
     readonly files: readonly string[];
-    /** Name of the program's own file, for versions that tell it. */
+    /** The program's own file name, in versions that expose it. */
     readonly program?: string;
   };
 
-  /**
-   * @param interpreter Whose calls are served.
-   * @param input Manifest and files.
-   * @param streams What the calls change.
-   */
   constructor(interpreter: Interpreter, { manifest, files }: EngineInput, streams: Streams) {
     this.#interpreter = interpreter;
     this.#ffi = interpreter.quickjs.getFFI();
@@ -94,7 +89,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     this.facts = { args: manifest.args, env, files: names, ...(this.#isBare ? {} : { program: manifest.program }) };
   }
 
-  /** Files that come back beside the output. */
+  /** The files to return with the output. */
   written(): readonly WrittenFile[] {
     return this.#written.written();
   }
@@ -158,7 +153,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     const why = `There is no module "${name}" in the package.`;
     const ffi = this.#ffi;
     const error = ffi.QTS_NewError(context as never);
-    // Defined, not set: a setter on the way would be the program's.
+    // Define instead of assigning, which could trigger one of the program's setters.
     const [nothing, key, message] = [
       ffi.QTS_GetUndefined(),
       this.#newString(context, "message"),
@@ -203,13 +198,13 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   #nextText(context: number): number {
     const piece = this.#pieces?.next();
     if (piece === undefined || piece.done === true) return 0;
-    // A text crosses up to its first NUL: one that holds any is sent as JSON.
+    // Strings are passed NUL-terminated, so one that contains NUL is sent as JSON.
     const isPlain = !piece.value.includes("\0");
     this.#interpreter.charge(piece.value.length * FuelCost.textByte);
     return this.#newString(context, isPlain ? `=${piece.value}` : JSON.stringify(piece.value));
   }
 
-  /** Address of a copy that ends in NUL, for the interpreter to free. */
+  /** Returns the address of a NUL-terminated copy, which the interpreter frees. */
   #newText(bytes: Uint8Array): number {
     this.#interpreter.charge(bytes.length * FuelCost.copiedByte);
     const address = this.#interpreter.allocate(bytes.length + 1);
@@ -237,7 +232,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     return assertAllocated(this.#ffi.QTS_NewFloat64(context as never, value));
   }
 
-  /** Hands a text of the interpreter on, which is gone afterwards. */
+  /** Passes an interpreter string to a callback, and frees it afterward. */
   #takeText<T>(context: number, value: number, use: (text: Uint8Array) => T): T {
     const text = assertAllocated(this.#ffi.QTS_GetString(context as never, value as never));
     const result = use(readCString(this.#interpreter.heap(), text));
@@ -249,7 +244,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     return this.#takeText(context, value, (text) => new TextDecoder().decode(text));
   }
 
-  /** Hands bytes of the interpreter on, which are gone afterwards. */
+  /** Passes an interpreter buffer to a callback. It's invalid afterward. */
   #takeBytes<T>(context: number, value: number, use: (bytes: Uint8Array) => T): T {
     const length = this.#ffi.QTS_GetArrayBufferLength(context as never, value as never);
     const copy = assertAllocated(this.#ffi.QTS_GetArrayBuffer(context as never, value as never));
@@ -258,7 +253,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     return result;
   }
 
-  /** UTF-8 of a text that came as JSON. */
+  /** Returns the UTF-8 bytes of a JSON-encoded string. */
   #parseText(json: Uint8Array): Uint8Array {
     this.#interpreter.charge(json.length * FuelCost.textByte);
     return new TextEncoder().encode(JSON.parse(new TextDecoder().decode(json)) as string);
@@ -270,7 +265,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   }
 
   #encode(context: number, value: number, read: (text: Uint8Array) => Uint8Array): number {
-    // The text lies in memory that moves when the buffer is made.
+    // The text is in memory that may move when the buffer is allocated.
     return this.#newBuffer(
       context,
       this.#takeText(context, value, (text) => read(text).slice()),
@@ -292,20 +287,18 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   }
 }
 
-/**
- * Status of a program that ends by itself. What is no number of 32 bits counts as a failure, not as what is left of it.
- */
+/** Converts a program's exit status. Anything but a 32-bit integer counts as a failure instead of being truncated. */
 function toExitCode(code: number): number {
   return code === code >>> 0 || code === (code | 0) ? code >>> 0 : 1;
 }
 
-/** An address that the interpreter gave; 0 says that it has no memory left. */
+/** Checks an address from the interpreter, where 0 means out of memory. */
 function assertAllocated(address: number): number {
   if (address === 0) throw new MemoryExceeded();
   return address;
 }
 
-/** A file as text, with U+FFFD for what is no UTF-8, piece by piece: the host need not hold it all. */
+/** Decodes a file in chunks to save host memory. Invalid UTF-8 becomes U+FFFD. */
 function* decodeInChunks(bytes: Uint8Array, keepsMark: boolean): Generator<string, void> {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: keepsMark });
   for (let at = 0; at < bytes.length; at += TEXT_CHUNK_BYTES) {

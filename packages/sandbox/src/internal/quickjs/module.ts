@@ -9,54 +9,56 @@ import { FuelExhausted, HostFailed, MemoryExceeded } from "../stops.ts";
 import { FUEL_EXPORT, TABLE_EXPORT } from "../wasm/instrument.ts";
 import { RejectionTracker } from "./rejections.ts";
 
-/** Pages that the interpreter needs before any program: its data, its stack, an empty heap. */
+/** Pages that the interpreter itself needs for its data, its stack and an empty heap. */
 export const QUICKJS_INITIAL_PAGES = 256;
 /** Pages that the interpreter can use at most. */
 const QUICKJS_MAX_PAGES = 32_768;
 
-/** First moment of the program's clock: 2000-01-01T00:00:00Z, in milliseconds. */
+/** The virtual clock starts at 2000-01-01T00:00:00Z. */
 const CLOCK_START_MS = 946_684_800_000;
 const CLOCK_STEP_MS = 0.001;
-/** Fuel of a look at the clock, and of taking a date apart. */
+/** Fuel cost of reading the clock, and of splitting a date into fields. */
 const FUEL_PER_CLOCK = 5_000;
 const FUEL_PER_DATE = 20_000;
 
 /**
- * What serves the interpreter's calls of the host. Values are given and returned by their addresses; 0 is `undefined`.
- * Whatever these functions throw goes through the interpreter, which cannot catch it, and ends the run.
+ * Handles the interpreter's host calls. Values are passed by address, and 0 is `undefined`. The interpreter can't catch
+ * exceptions from these functions, so they end the run.
  */
 export type HostCalls = {
-  /** The host's one function. */
+  /** The single host function. */
   call(context: number, count: number, values: number): number;
-  /** Address of a module's source, which the interpreter frees; 0 after an error was thrown inside. */
+  /**
+   * Returns the address of a module's source, which the interpreter frees, or 0 after throwing inside the interpreter.
+   */
   loadModule(context: number, name: string): number;
 };
 
-/** A fresh interpreter and what the host holds of it. */
+/** A fresh interpreter and the host's handles to it. */
 export type Interpreter = {
   readonly quickjs: QuickJSWASMModule;
   readonly memory: WebAssembly.Memory;
-  /** Fuel that is left; a negative value stops the interpreter at its next function or loop. */
+  /** Remaining fuel. A negative value stops the interpreter at the next function or loop. */
   readonly fuel: WebAssembly.Global<"i64">;
   readonly rejections: RejectionTracker;
-  /** The program asked for memory beyond its limit and got none. */
+  /** Whether the program was denied memory beyond its limit. */
   growthRefused(): boolean;
-  /** Serves calls of the host from now on. */
+  /** Installs the host call handlers. */
   serve(calls: HostCalls): void;
-  /** Charges work of the host. */
+  /** Charges fuel for host work. */
   charge(amount: number): void;
-  /** Moves the program's clock to a time, in milliseconds, if it's later. */
+  /** Advances the virtual clock to a time in milliseconds, if that's later. */
   wait(until: number): void;
-  /** Takes memory of the interpreter; never gives address 0, where its own data begin. */
+  /** Allocates interpreter memory. Never returns address 0, where the interpreter's own data starts. */
   allocate(bytes: number): number;
   free(address: number): void;
-  /** The interpreter's memory as it is now. */
+  /** A view of the interpreter's current memory. */
   heap(): Uint8Array;
 };
 
 const compiled = new Map<boolean, Promise<WebAssembly.Module>>();
 
-/** Makes bytes of a text in base64 and zlib's format. */
+/** Decodes base64 and inflates it. */
 type Unpack = (text: string) => Uint8Array | Promise<ArrayBuffer>;
 
 function unpackPortably(text: string): Promise<ArrayBuffer> {
@@ -67,10 +69,10 @@ function unpackPortably(text: string): Promise<ArrayBuffer> {
 }
 
 /**
- * Compiles the interpreter, once in a process.
+ * Compiles the interpreter, once per process.
  *
- * @param isEarlier Whether it counts fuel as earlier versions do.
- * @param unpack A faster way than the one that browsers have too: for that one, Node loads its whole HTTP client.
+ * @param isEarlier Whether to use legacy fuel counting.
+ * @param unpack A faster alternative to the portable one, for which Node loads its whole HTTP client.
  */
 export function compileInterpreter(isEarlier: boolean, unpack: Unpack = unpackPortably): Promise<WebAssembly.Module> {
   const compile = async (): Promise<WebAssembly.Module> => {
@@ -87,10 +89,10 @@ export function compileInterpreter(isEarlier: boolean, unpack: Unpack = unpackPo
 // The package's types describe its CommonJS form, in which the default export is one level deeper.
 const baseVariant = quickjsPackage.default as unknown as QuickJSSyncVariant;
 
-/** Emscripten's module, as far as the host calls it by itself; the binding takes memory by the same function. */
+/** The parts of Emscripten's module that the host calls directly. The binding allocates with the same function. */
 type Support = { _malloc(bytes: number): number; _free(address: number): void };
 
-/** Emscripten's loader, with the options that its documentation names and the package's types leave out. */
+/** Emscripten's loader, with documented options that the package's types omit. */
 type Loader = (options: {
   readonly wasmMemory: WebAssembly.Memory;
   instantiateWasm(imports: WebAssembly.Imports, done: (instance: WebAssembly.Instance) => void): object;
@@ -99,13 +101,10 @@ type Loader = (options: {
 }) => Promise<Support>;
 
 /**
- * Starts an interpreter whose every contact with the host is deterministic: the functions that Emscripten's support
- * code would answer with the host's clock, time zone, language or timers are replaced before it sees them, and so are
- * those by which a program calls the host: the binding would turn each error of the host into one that the program can
- * catch.
+ * Starts a deterministic interpreter. Emscripten's imports for the clock, time zone, locale and timers are replaced. So
+ * are those for host calls, because the binding would let the program catch host errors.
  *
- * @param maxMemoryBytes Ceiling of its memory.
- * @param isEarlier Whether it counts fuel as earlier versions do.
+ * @param isEarlier Whether to use legacy fuel counting.
  */
 export async function startInterpreter(maxMemoryBytes: number, isEarlier: boolean): Promise<Interpreter> {
   const maximum = Math.min(Math.floor(maxMemoryBytes / PAGE_BYTES), QUICKJS_MAX_PAGES);
@@ -165,15 +164,15 @@ export async function startInterpreter(maxMemoryBytes: number, isEarlier: boolea
         view().setInt32(daylight, 0, true);
         for (const name of [standardName, daylightName]) new Uint8Array(memory.buffer).set([0x55, 0x54, 0x43, 0], name);
       },
-      // emscripten_date_now: each look moves the clock.
+      // emscripten_date_now: each read advances the clock.
       p: () => {
         charge(FUEL_PER_CLOCK);
         clockMs += CLOCK_STEP_MS;
         return clockMs;
       },
-      // A call of the host's function.
+      // A call to the host function.
       s: (context: number, _self: number, count: number, values: number) => served().call(context, count, values),
-      // A function of the host is no longer used: there is but one.
+      // Releases a host function, which is a no-op since there is only one.
       t: () => {},
     };
     void WebAssembly.instantiate(module, { a: { ...original, ...replaced } }).then((created) => {
@@ -190,7 +189,7 @@ export async function startInterpreter(maxMemoryBytes: number, isEarlier: boolea
     importModuleLoader: async () => async (options) => {
       support = await load({ ...options, wasmMemory: memory, instantiateWasm, print: () => {}, printErr: () => {} });
       const take = support._malloc;
-      // The binding takes the 0 of a failure for an address.
+      // The binding would mistake the 0 of a failed allocation for an address.
       support._malloc = (bytes) => {
         const address = take(bytes);
         if (address === 0) throw new MemoryExceeded();
@@ -223,15 +222,14 @@ export async function startInterpreter(maxMemoryBytes: number, isEarlier: boolea
   return interpreter;
 }
 
-/** Bytes of a text that ends in NUL. */
+/** Reads a NUL-terminated string's bytes. */
 export function readCString(heap: Uint8Array, address: number): Uint8Array {
   return heap.subarray(address, heap.indexOf(0, address));
 }
 
 /**
- * Size that the support code grows the memory to: it tries 20 %, 10 % and 5 % more than needed and takes the first that
- * fits the maximum. Growth to any other size means that the host refused one of these, which must not be seen by the
- * program.
+ * The size that Emscripten grows memory to: it tries 20%, 10% and 5% extra, and takes the first that fits the maximum.
+ * Any other size means that the host refused an allocation, which the program must not observe.
  */
 function grownSize(requested: number, current: number, maximumPages: number): number | undefined {
   const most = QUICKJS_MAX_PAGES * PAGE_BYTES;
@@ -244,7 +242,7 @@ function grownSize(requested: number, current: number, maximumPages: number): nu
   return undefined;
 }
 
-/** Writes C's `struct tm` for a moment in UTC. */
+/** Writes a C `struct tm` in UTC. */
 function writeBrokenDownTime(view: DataView, pointer: number, timeMs: number): void {
   const date = new Date(timeMs);
   const firstDay = Date.UTC(date.getUTCFullYear(), 0, 1);

@@ -16,7 +16,7 @@ async function run(source: string, options: PackageOptions = {}): Promise<[strin
 const value = async (expression: string, options?: PackageOptions): Promise<unknown> =>
   JSON.parse((await run(`export default ${expression}`, options))[0]);
 
-test("timers run in the order of their times, and take none", async () => {
+test("timers fire in order without taking real time", async () => {
   const source = `
     const stop = setInterval(() => { print("again", Date.now() % 1000); if (++count === 2) clearInterval(stop) }, 30);
     let count = 0;
@@ -76,7 +76,7 @@ test("text is read and written in the usual encodings", async () => {
   ]);
 });
 
-test("numbers and dates are written in American English, and nothing else is guessed", async () => {
+test("numbers and dates are formatted in American English, and other locales aren't guessed", async () => {
   const expression = `[
     (1234567.891).toLocaleString(), (1.005).toLocaleString("en-US", { maximumFractionDigits: 2 }), (2n ** 64n).toLocaleString(),
     new Intl.NumberFormat("en-US", { style: "currency", currency: "USD" }).format(-1234.5),
@@ -106,7 +106,7 @@ test("numbers and dates are written in American English, and nothing else is gue
   ]);
 });
 
-test("texts are sorted, phrases made and code pages read as in Node", async () => {
+test("collation, phrase formatting and code pages match Node", async () => {
   const expression = `(() => {
     const names = "Zoë,zoe,Zoe,Ärger,arg,Émile,emile,èmile,Müller,Mueller,Muller,Straße,Strasse,strast,Øre,ore,Łódź,Lody,O'Neil,O Neil,Oneil,a-b,a_b,ab,file10,file2,file02,File1,1,$,,Çelik,ılık,İpek,ipek,Æsir,Яна,йод,иск,Ёж,еж,Ωμέγα,άλφα".split(",");
     const ways = [undefined, { numeric: true }, { caseFirst: "upper" }, { ignorePunctuation: true }, ...["base", "accent", "case"].map((sensitivity) => ({ sensitivity }))];
@@ -124,7 +124,7 @@ test("texts are sorted, phrases made and code pages read as in Node", async () =
   assert.deepEqual(await value('["a".localeCompare("B") > 0]', { version: "0.32.0+4" }), [true]);
 });
 
-test("a program ends with the code that it leaves in process.exitCode", async () => {
+test("a program exits with process.exitCode", async () => {
   for (const end of ["", "process.exit()"]) {
     const result = await runPackage(
       quickjsPackage(`print("half"); setTimeout(() => { process.exitCode = 2; ${end} })`),
@@ -133,7 +133,7 @@ test("a program ends with the code that it leaves in process.exitCode", async ()
   }
 });
 
-test("files are written with the names of Quorate and of Node", async () => {
+test("files can be written with Quorate's and Node's APIs", async () => {
   const source = `
     import { readFileSync, writeFileSync } from "node:fs";
     const fs = require("fs");
@@ -159,7 +159,7 @@ test("files are written with the names of Quorate and of Node", async () => {
   assert.equal(result.kind === "failed" && result.cause, FailureCause.OutputExceeded);
 });
 
-test("bundles for Node run as they are: CommonJS, and what libraries look for", async () => {
+test("Node bundles run unchanged, including CommonJS and libraries' feature checks", async () => {
   const source = `
     const { join } = require("node:path"); const own = require("./lib"); const { deep } = require("./lib/data.json");
     const url = new URL("../x?a=1&b=ü", "https://exämple.com/c/d/"); url.searchParams.append("c", "2 3");

@@ -1,44 +1,41 @@
 /**
- * Where QuickJS keeps the function that it tells of rejected promises, counted from its runtime, and what it hands to
- * it. The C function that sets it is not part of the build; a test of each kind of rejection holds these numbers.
+ * The offset in the QuickJS runtime of the promise rejection tracker and its argument. This build doesn't export the
+ * setter, so a test for each kind of rejection pins these offsets.
  */
 const TRACKER_OFFSET = 160;
 
-/** (func (param i32 i64 i64 i32 i32)): imported as `h.f`, exported as `f`, which makes it fit for a table. */
+/** (func (param i32 i64 i64 i32 i32)), imported as `h.f` and exported as `f`, so that it can go in a table. */
 const ADAPTER = Uint8Array.of(
   ...[0x00, 0x61, 0x73, 0x6d, 0x01, 0x00, 0x00, 0x00, 0x01, 0x09, 0x01, 0x60, 0x05, 0x7f, 0x7e, 0x7e, 0x7f, 0x7f, 0x00],
   ...[0x02, 0x07, 0x01, 0x01, 0x68, 0x01, 0x66, 0x00, 0x00, 0x07, 0x05, 0x01, 0x01, 0x66, 0x00, 0x00],
 );
 
-/** How the reason of a rejection is kept while nobody has handled it. */
+/** Retains the reason of an unhandled rejection. */
 export type ReasonKeeper = {
-  /** Keeps a value of the interpreter; gives its address. */
+  /** Retains an interpreter value, and returns its address. */
   keep(context: number, reason: bigint): number;
   release(context: number, address: number): void;
 };
 
 /**
- * Keeps the errors with which promises were rejected and that nothing has caught yet.
+ * Tracks unhandled promise rejections.
  *
- * Errors are told apart, not promises: a module that throws rejects a promise of the interpreter's own, which nobody
- * can handle, beside the one that the program imports it by.
+ * It tracks errors rather than promises: a module that throws also rejects an internal promise that nobody can handle,
+ * besides the one from the `import`.
  */
 export class RejectionTracker {
   readonly #table: WebAssembly.Table;
-  /** Addresses where they are kept, by value: while one is kept, no other has its value. */
+  /** Addresses of the retained errors, by value. A retained value is unique. */
   readonly #uncaught = new Map<bigint, number>();
 
-  /** @param table Functions of the interpreter. */
   constructor(table: WebAssembly.Table) {
     this.#table = table;
   }
 
   /**
-   * Starts to listen.
+   * Installs the tracker.
    *
-   * @param memory The interpreter's memory.
-   * @param runtime Address of its runtime.
-   * @param keeper Keeps reasons.
+   * @param runtime The address of the interpreter's runtime.
    */
   listen(memory: WebAssembly.Memory, runtime: number, keeper: ReasonKeeper): void {
     const told = (context: number, _promise: bigint, reason: bigint, isHandled: number): void => {
@@ -55,7 +52,7 @@ export class RejectionTracker {
     new DataView(memory.buffer).setUint32(runtime + TRACKER_OFFSET, index, true);
   }
 
-  /** Address of the first error that nothing caught; undefined if there is none. */
+  /** The address of the first unhandled error, if any. */
   first(): number | undefined {
     return this.#uncaught.values().next().value;
   }

@@ -4,26 +4,21 @@ import { isBare, isLikeNode } from "../engines.ts";
 import { QUICKJS_INITIAL_PAGES } from "./module.ts";
 
 /**
- * Stack of a program inside the interpreter's memory, bytes. It ends in an error that the program can catch, before the
- * stack of a provider's process would end, so that recursion ends alike everywhere. In a browser the host's own stack
- * may end first: the run is a report then.
+ * The program's stack inside the interpreter's memory. It overflows with a catchable error before a provider's native
+ * stack does, so recursion ends at the same depth everywhere. In a browser, the native stack may overflow first, which
+ * gives a report.
  */
 const STACK_BYTES = 1_440 * 1_024;
 const BARE_STACK_BYTES = 256 * 1_024;
 
-/**
- * Memory that a byte of more stack costs. The parser takes 25 bytes of the process's stack for it, and the rest is a
- * margin.
- */
+/** Memory charged per extra stack byte. The parser uses 25 bytes of native stack for each, and the rest is a margin. */
 const MEMORY_PER_STACK_BYTE = 39;
-/** Of a program's memory limit, an eighth of what the interpreter leaves pays for more stack, up to this. */
+/** An eighth of the memory beyond the interpreter's own needs pays for extra stack, up to this cap. */
 const MAX_MEMORY_FOR_STACK = 30 * 2 ** 20;
 
 /**
- * Shares a JavaScript program's memory limit out. More stack is taken from it, so that a process needs no more than
- * before.
- *
- * @param manifest Engine and limits; the memory is at least what the interpreter needs.
+ * Splits a JavaScript program's memory limit between heap and extra stack, so that the process needs no more in total.
+ * The limit must cover the interpreter's own needs.
  */
 export function splitMemoryLimit({ engine, limits: { memoryBytes } }: Manifest): {
   readonly memoryBytes: number;

@@ -27,7 +27,7 @@ function assertFailed(result: RunResult, cause: FailureCause, exitCode = 0): voi
 }
 
 describe("what a program can do", () => {
-  it("returns a value: text and bytes as they are, everything else as a line of JSON", async () => {
+  it("returns strings and bytes unchanged, and anything else as a line of JSON", async () => {
     assert.equal(await text("export default 'plain'"), "plain");
     assert.equal(await text("export default new Uint8Array([104, 105])"), "hi");
     assert.equal(await text("export default new Uint16Array([0x6968]).buffer"), "hi");
@@ -46,7 +46,7 @@ describe("what a program can do", () => {
     assert.equal(await text(source), 'a 1 {"b":2}\né!z\n');
   });
 
-  it("bytes are written whatever the program made of their properties, by this version", async () => {
+  it("writes bytes correctly even if the program tampered with their properties, in this version", async () => {
     const source = `
       const bare = (data) => Object.setPrototypeOf(data, null);
       quorate.write(bare(Uint8Array.of(65, 66).subarray(1)));
@@ -77,8 +77,8 @@ describe("what a program can do", () => {
     assert.equal(await text("export default quorate.input.text()"), "");
   });
 
-  it("files are theirs alone, whatever buffer of the host holds them", async () => {
-    // A small Buffer is a part of a pool that other texts of the process share.
+  it("sees only its own files, whatever host buffer holds them", async () => {
+    // A small Buffer is a slice of a pool that holds the process's other data.
     const files = { small: Buffer.from("abc"), view: new Uint8Array(Uint8Array.of(1, 2, 3, 4).buffer, 1, 2) };
     const source = "['small', 'view'].map((name) => [...new Uint8Array(quorate.files.bytes(name).buffer)])";
     assert.deepEqual(await value(source, { files }), [
@@ -87,20 +87,20 @@ describe("what a program can do", () => {
     ]);
   });
 
-  it("texts longer than what crosses at once arrive whole", async () => {
+  it("receives strings longer than one chunk intact", async () => {
     const long = "aé\u{1f600}\0".repeat(300_000);
     const source = "const t = quorate.files.text('t'); quorate.write(t); print(t.length)";
     const limits = { outputBytes: 2 ** 23, memoryBytes: 2 ** 28, fuel: 20_000_000_000 };
     assert.equal(await text(source, { files: { t: long }, limits }), `${long}${long.length}\n`);
   });
 
-  it("keeps every character of its texts, NUL and emoji included", async () => {
+  it("preserves every character of its strings, including NUL and emoji", async () => {
     const odd = "a\0b\u{1f600}é\0\ufeff";
     assert.equal(await text("export default quorate.files.text('t')", { files: { t: odd } }), odd);
     assert.equal(await text("print('\\ud800')"), "\ufffd\n");
   });
 
-  it("reads a text without its byte order mark, but where the package names a version that kept it", async () => {
+  it("reads text without its byte order mark, except in versions that kept it", async () => {
     const pkg = quickjsPackage("const { files, input } = quorate; export default [files.text('t'), input.text()]", {
       files: { t: "\ufeff\ufeffname;age" },
       stdin: "t",
@@ -118,7 +118,7 @@ describe("what a program can do", () => {
     }
   });
 
-  it("needs some hundred units of fuel for a step of a loop, and as many as ever where the package names an earlier version", async () => {
+  it("uses a few hundred units of fuel per loop iteration, and the old amount in earlier versions", async () => {
     const pkg = quickjsPackage("for (let n = 0; n < 1000; n++) {}");
     const fuelOf = async (version: string): Promise<number> => {
       const engine = { name: "quickjs", version } as const;
@@ -151,7 +151,7 @@ describe("how a program ends", () => {
     }
   });
 
-  it("an error that nothing catches is Failed, also in a function that nobody waits for", async () => {
+  it("an uncaught error is Failed, even in a function that nobody awaits", async () => {
     const files = { "bad.js": "throw new Error('boom')" };
     for (const source of [
       "async function main() { await null; throw new Error('boom') } main(); print('totals:')",
@@ -168,7 +168,7 @@ describe("how a program ends", () => {
     }
   });
 
-  it("an error that is caught in the end is none", async () => {
+  it("a rejection that is handled later isn't an error", async () => {
     const files = { "bad.js": "throw new Error('x')", "late.js": "await null; throw new Error('x')" };
     for (const source of [
       "try { await import('./bad.js') } catch { print('caught') }",
@@ -184,7 +184,7 @@ describe("how a program ends", () => {
     }
   });
 
-  it("logging shows what it is given and ends no program", async () => {
+  it("logging prints its arguments and never ends the program", async () => {
     const source = `
       const job = { name: "north pier", length: 1n }; job.self = job;
       const map = new Map([["a", new Set([1])]]); map.set("map", map);
@@ -207,7 +207,7 @@ describe("how a program ends", () => {
     );
   });
 
-  it("exit ends at once with its code, whatever catches", async () => {
+  it("exit ends the program at once with its code, despite any catch", async () => {
     assertFailed(await run("try { quorate.exit(7) } catch {} finally { for (;;) {} }"), FailureCause.NonZeroExit, 7);
     assertFailed(await run("quorate.exit(-1)"), FailureCause.NonZeroExit, 0xffff_ffff);
     for (const code of ["NaN", "'abc'", "0.5", "2 ** 32", "1e300"])
@@ -215,12 +215,12 @@ describe("how a program ends", () => {
     assert.equal(await text("print('kept'); quorate.exit(0); print('lost')"), "kept\n");
   });
 
-  it("waiting for what never comes is Failed with exit code 13", async () => {
+  it("awaiting a promise that never settles is Failed with exit code 13", async () => {
     assertFailed(await run("await new Promise(() => {})"), FailureCause.NonZeroExit, 13);
     assertFailed(await run("export default () => new Promise(() => {})"), FailureCause.NonZeroExit, 13);
   });
 
-  it("output beyond the limit is Failed, whatever catches; output at the limit is Ok", async () => {
+  it("output over the limit is Failed despite any catch, and output at the limit is Ok", async () => {
     const flood = "for (;;) { try { print('x'.repeat(99)) } catch {} }";
     assertFailed(await run(flood, { limits: { outputBytes: 100_000 } }), FailureCause.OutputExceeded);
     assert.equal(await text("quorate.write('12345')", { limits: { outputBytes: 5 } }), "12345");
@@ -238,7 +238,7 @@ describe("how a program ends", () => {
     ["sorting with a liar", "for (;;) [3, 1, 2].sort(() => 0.5 - Math.random())"],
     ["text that doubles", "let s = 'x'; for (;;) { s += s; if (s.length > 1e6) s = 'x' }"],
   ] as const) {
-    it(`${name} ends by fuel, or at its own fault, alike each time`, async () => {
+    it(`${name} ends deterministically, by running out of fuel or with its own error`, async () => {
       const limits = { fuel: 200_000_000 };
       const [first, second] = [await run(source, { limits }), await run(source, { limits })];
       assert.ok(first.kind === "failed", JSON.stringify(first));
@@ -252,7 +252,7 @@ describe("how a program ends", () => {
     });
   }
 
-  it("memory beyond the limit is an error that it can catch, else MemoryExceeded", async () => {
+  it("exceeding the memory limit throws a catchable error, and is MemoryExceeded if uncaught", async () => {
     const limits = { memoryBytes: 32 * 2 ** 20 };
     assertFailed(
       await run("const a = []; for (;;) a.push(new Array(1000).fill(a))", { limits }),
@@ -272,7 +272,7 @@ describe("how a program ends", () => {
     assert.equal((await run("1", { limits: { memoryBytes: 2 ** 24 } })).kind, "ok");
   });
 
-  it("the end of the host's memory or stack within a call is a report, whatever the program catches", async (t) => {
+  it("running out of host memory or stack in a call is a report, despite any catch", async (t) => {
     const source = "try { quorate.write(new Uint8Array(9)) } catch {} print('went on')";
     for (const [unexpected, words] of [
       [new RangeError("Array buffer allocation failed"), /allocation failed/],
@@ -288,7 +288,7 @@ describe("how a program ends", () => {
     }
   });
 
-  it("a file for which there is no memory left is MemoryExceeded, and changes nothing of the interpreter", async () => {
+  it("a file that doesn't fit in memory is MemoryExceeded, and leaves the interpreter intact", async () => {
     const source = `
       const kept = []; try { for (;;) kept.push(new Uint8Array(256 * 1024)) } catch {}
       kept.length -= 2;
@@ -314,14 +314,14 @@ describe("how a program ends", () => {
     ],
   ] as const) {
     it(`recursion of ${name} ends in an error at the same depth each time`, async () => {
-      // Later versions go deeper than the stack of this process reaches.
+      // Later versions recurse deeper than this process's stack allows.
       const first = await text(source, { version: "0.32.0+3" });
       assert.match(first, /^stack overflow \d+\n$/);
       assert.equal(await text(source, { version: "0.32.0+3" }), first);
     });
   }
 
-  it("an error of a recursion begins with what is wrong, however many calls it names", async () => {
+  it("a stack overflow's message starts with the cause, however long the trace is", async () => {
     const result = await run("const f = () => f() + 1; f()", { version: "0.32.0+3" });
     assertFailed(result, FailureCause.NonZeroExit, 1);
     assert.ok(result.kind === "failed");
@@ -329,14 +329,14 @@ describe("how a program ends", () => {
     assert.match(result.diagnostics, /\n {4}and \d+ more\n$/);
   });
 
-  it("recursion that only the host's stack ends is a report, and this run can't tell what providers get", async () => {
+  it("overflowing the host's stack is a report, which says that providers may get another result", async () => {
     const result = await run("JSON.parse('['.repeat(1e6))");
     assert.ok(result.kind === "report", JSON.stringify(result));
     assert.equal(result.code, ReportCode.HostFailure);
     assert.match(result.detail, /call stack.*can't tell/);
   });
 
-  it("a program that is no text is ProgramInvalid", async () => {
+  it("a program that isn't text is ProgramInvalid", async () => {
     const pkg = quickjsPackage("1");
     for (const bytes of [Uint8Array.of(0xff, 0xfe), Uint8Array.of(0x31, 0), new Uint8Array(0)]) {
       assertFailed(await runPackage({ ...pkg, files: new Map([["main.js", bytes]]) }), FailureCause.ProgramInvalid);
@@ -345,7 +345,7 @@ describe("how a program ends", () => {
 });
 
 describe("determinism", () => {
-  it("time begins in 2000 in UTC and moves only as it is looked at", async () => {
+  it("the clock starts in 2000 UTC and only advances when it's read", async () => {
     assert.equal(
       await text(
         "print(Date.now(), new Date().toISOString(), new Date(2020, 6, 1).getTimezoneOffset(), String(new Date(0)))",
@@ -367,7 +367,7 @@ describe("determinism", () => {
     assert.ok(Math.abs(average - 0.5) < 0.03, String(average));
   });
 
-  it("a random number costs no more than a call of a function that does nothing", async () => {
+  it("a random number costs no more than calling an empty function", async () => {
     const fuelOf = async (call: string): Promise<number> => {
       const result = await run(`const own = { nothing() {} }; for (let i = 0; i < 10000; i += 1) ${call}()`);
       return result.kind === "ok" ? result.usage.fuel : assert.fail(JSON.stringify(result));
@@ -376,13 +376,13 @@ describe("determinism", () => {
     assert.ok(random <= nothing, `${random} against ${nothing}`);
   });
 
-  it("not-a-numbers have one form", async () => {
+  it("NaN has a single representation", async () => {
     const source =
       "[...new Uint8Array(new Float64Array([0 / 0, -(0 / 0), Math.sqrt(-1), Infinity - Infinity]).buffer)]";
     assert.deepEqual(await value(source), Array(4).fill([0, 0, 0, 0, 0, 0, 0xf8, 0x7f]).flat());
   });
 
-  it("no code of the program runs within a call of the host, and none without fuel", async () => {
+  it("no program code runs during a host call or without fuel", async () => {
     const work = "let x = 0; for (let i = 0; i < 20_000_000; i += 1) x = (x * 31 + i) | 0;";
     const limits = { fuel: 10_000_000 };
     for (const source of [
@@ -407,7 +407,7 @@ describe("determinism", () => {
 });
 
 describe("escapes", () => {
-  it("no global of the host is there", async () => {
+  it("no host global is visible", async () => {
     const names = [
       "fetch",
       "WebAssembly",
@@ -444,7 +444,7 @@ describe("escapes", () => {
     });
   }
 
-  it("the API cannot be changed in place, and shadowing it changes nothing for the engine", async () => {
+  it("the API is immutable, and shadowing it doesn't affect the engine", async () => {
     assert.deepEqual(
       await value(
         "(() => { const tries = [() => { quorate.exit = 1 }, () => { quorate.files.text = 1 }, () => { quorate.args.push('x') }]; return tries.map((t) => { try { t(); return 'done' } catch (e) { return e.name } }) })()",
@@ -469,7 +469,7 @@ describe("escapes", () => {
     assert.equal(await text("export default typeof {}.polluted + JSON.stringify({ a: 1 })"), 'undefined{"a":1}');
   });
 
-  it("host functions refuse arguments of other kinds without harm", async () => {
+  it("host functions safely reject arguments of the wrong type", async () => {
     const source = `
       const bad = [undefined, null, 1, {}, [], Symbol("s"), () => {}, new Proxy({}, {}), 10n, "__proto__", "constructor", "main.js"];
       const outcomes = [];
@@ -484,7 +484,7 @@ describe("escapes", () => {
     assert.equal((await text(source)).trim().split("\n").at(-1)?.endsWith("[]"), true);
   });
 
-  it("any program text ends in an answer", async () => {
+  it("any source text produces an answer", async () => {
     const fragment = fc.constantFrom(
       "quorate",
       ".",

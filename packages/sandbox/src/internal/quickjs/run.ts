@@ -19,32 +19,25 @@ import { preludeOf } from "./prelude.ts";
 import { splitMemoryLimit } from "./room.ts";
 import { readSource } from "./source.ts";
 
-/**
- * Where QuickJS keeps the state of `Math.random`, counted from its context. No function sets it; a test holds this
- * number.
- */
+/** The offset of the `Math.random` state in the QuickJS context. There is no setter, so a test pins this offset. */
 const RANDOM_STATE_OFFSET = 224;
 
-/** Exit codes that the engine itself gives. */
+/** Exit codes set by the engine. */
 const EXIT_UNCAUGHT = 1;
 const EXIT_UNSETTLED = 13;
 
-/** Lines of an uncaught error that are shown below the first. */
+/** Stack trace lines shown for an uncaught error. */
 const MAX_STACK_LINES = 20;
 
-/** What describing an uncaught error may cost. */
+/** The fuel available for describing an uncaught error. */
 const DESCRIBE_FUEL = 100_000_000n;
 
 type Cause = Extract<EngineResult, { kind: "failed" }>["cause"];
 
-/** The program has ended in a way that the interpreter itself tells of; the reason is for a person to read. */
+/** An exit that the interpreter reported, with a human-readable reason. */
 type Ending = { readonly exitCode: number; readonly describe?: () => string };
 
-/**
- * Runs a JavaScript module in QuickJS.
- *
- * @param input Manifest and files.
- */
+/** Runs a JavaScript module in QuickJS. */
 export async function runQuickjs(input: EngineInput): Promise<EngineResult> {
   const { manifest, files } = input;
   const refuse = (cause: "ProgramInvalid" | "MemoryExceeded", diagnostics: string): EngineResult => ({
@@ -91,7 +84,7 @@ class Run {
     try {
       ({ exitCode, describe } = this.#run(source));
     } catch (error) {
-      // Each by name: anything else is the host's, above all the end of its stack, deeper here and shallower there.
+      // Match each error explicitly. Any other is host-specific, especially a native stack overflow.
       if (error instanceof ProgramExit) exitCode = error.exitCode;
       else if (error instanceof OutputExceeded) cause = "OutputExceeded";
       else if (error instanceof FuelExhausted) cause = "FuelExhausted";
@@ -156,7 +149,7 @@ class Run {
     const [run, flush, describe] = (["run", "flush", "describe"] as const).map((name) =>
       context.getProp(parts, name),
     ) as [QuickJSHandle, QuickJSHandle, QuickJSHandle];
-    // Looking for what earlier versions lack would change what they count.
+    // Looking up features that earlier versions lack would change their fuel count.
     const tick = hasPlatform ? context.getProp(parts, "tick") : undefined;
     rejections.listen(this.#interpreter.memory, getRuntimeAddress(runtime), host);
     fuel.value = BigInt(this.#input.manifest.limits.fuel);
@@ -191,7 +184,7 @@ class Run {
     };
     const namespace = settle(context.evalCode(source, this.#input.manifest.program, { type: "module" }));
     if ("exitCode" in namespace) return namespace;
-    // What the program has queued runs first, then the rest of its output is taken.
+    // Run the program's queued jobs first, then flush its remaining output.
     const result = settle(context.callFunction(run, context.undefined, namespace));
     if ("exitCode" in result) return result;
     for (let more = runTimer(); more !== undefined; more = runTimer()) {
@@ -205,16 +198,16 @@ class Run {
     return reason === undefined ? { exitCode: 0 } : uncaught(new Lifetime(reason) as unknown as QuickJSHandle);
   }
 
-  /** Lets `Math.random` follow from the package. QuickJS would take the clock, which is the same for all. */
+  /** Seeds `Math.random` from the package. QuickJS would use the clock, which is the same for every program. */
   #seed(context: QuickJSContext): void {
     const at = (context as unknown as { readonly ctx: { readonly value: number } }).ctx.value + RANDOM_STATE_OFFSET;
     const state = this.#interpreter.heap().subarray(at, at + 8);
-    // Its generator never leaves the state 0.
+    // The generator would be stuck in state 0.
     do this.#random.fill(state);
     while (state.every((byte) => byte === 0));
   }
 
-  /** An error in words. Finding them may run code of the program; the run has ended, so that nothing of it counts. */
+  /** Describes an error. This may run program code, which has no effect since the run has ended. */
   #describe(context: QuickJSContext, describe: QuickJSHandle, error: QuickJSHandle, host: HostFunction): string {
     host.hasEnded = true;
     this.#interpreter.fuel.value = DESCRIBE_FUEL;
@@ -228,7 +221,7 @@ class Run {
   }
 }
 
-/** Keeps the beginning, which says what happened: of a recursion that was too deep only calls would be left. */
+/** Keeps the start of the message. After a stack overflow, the end is nothing but stack frames. */
 function shorten(description: string): string {
   const [first = "", ...calls] = description.split("\n");
   const advice = first === "InternalError: stack overflow" ? ": the program calls itself too deeply" : "";
@@ -237,7 +230,7 @@ function shorten(description: string): string {
   return [first + advice, ...calls.slice(0, MAX_STACK_LINES), ...rest].join("\n");
 }
 
-/** Address of a runtime, which the binding keeps to itself. */
+/** Returns a runtime's address, which the binding keeps private. */
 function getRuntimeAddress(runtime: QuickJSRuntime): number {
   return (runtime as unknown as { readonly rt: { readonly value: number } }).rt.value;
 }

@@ -13,8 +13,8 @@ export class WrittenFiles {
   #size = 0;
 
   /**
-   * @param given Files of the package, by name.
-   * @param limit Most bytes of all files.
+   * @param given The package's files by name.
+   * @param limit Maximum total bytes.
    */
   constructor(given: ReadonlyMap<string, Uint8Array>, limit: number) {
     this.#given = given;
@@ -22,13 +22,7 @@ export class WrittenFiles {
     for (const name of given.keys()) this.#addFolders(name);
   }
 
-  /**
-   * Begins to write a file.
-   *
-   * @param name With `/` between folders.
-   * @param appends Whether it keeps what it has.
-   * @returns Its number; undefined if it can't have this name.
-   */
+  /** Opens a file for writing. Returns its number, or undefined if the name isn't allowed. */
   open(name: string, appends: boolean): number | undefined {
     const parts = name.split("/");
     const above = parts.map((_, count) => parts.slice(0, count).join("/"));
@@ -46,19 +40,19 @@ export class WrittenFiles {
     return number;
   }
 
-  /** Adds bytes to a file. */
+  /** Appends bytes to a file. */
   write(number: number, bytes: Uint8Array): void {
     const { length } = this.#content(number);
     this.#resize(number, length + bytes.length);
     this.#content(number).write(length, bytes);
   }
 
-  /** All of a file. */
+  /** Returns a file's content. */
   bytes(number: number): Uint8Array {
     return this.#content(number).bytes();
   }
 
-  /** Those that come back, by name. */
+  /** The files to return, sorted by name. */
   written(): readonly WrittenFile[] {
     return [...this.#numbers]
       .filter(([name]) => isReturned(name))

@@ -1,6 +1,4 @@
-/**
- * Numbers of WASI preview 1 (`wasi_snapshot_preview1`), from its witx definition.
- */
+/** Constants of WASI preview 1 (`wasi_snapshot_preview1`), from its witx definition. */
 
 /** Error numbers. */
 export const Errno = {
@@ -32,7 +30,7 @@ export const Errno = {
 /** File types. */
 export const FileType = { Unknown: 0, Directory: 3, RegularFile: 4 } as const;
 
-/** Rights, a 64-bit set: bit n stands for right n of the definition. */
+/** Rights, as a 64-bit set in which bit n is the definition's right n. */
 export const Right = {
   FdDatasync: 0x1n,
   FdRead: 0x2n,
@@ -68,8 +66,8 @@ export const DescriptorFlag = { Append: 1 } as const;
 export const OpenFlag = { Create: 1, Directory: 2, Exclusive: 4, Truncate: 8 } as const;
 
 /**
- * Signatures of all functions of preview 1: `i` is 32 bits, `l` 64 bits, one letter a parameter. Each returns an error
- * number but `proc_exit`, which returns nothing.
+ * Signatures of all preview 1 functions, with one letter per parameter: `i` for 32 bits and `l` for 64. All return an
+ * error number, except `proc_exit`.
  */
 export const signatures: Readonly<Record<string, string>> = {
   args_get: "ii",

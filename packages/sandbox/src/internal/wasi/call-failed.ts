@@ -1,6 +1,6 @@
 import { Errno } from "./abi.ts";
 
-/** Ends a call with an error number; never leaves the host. */
+/** Ends a WASI call with an error number. It never escapes the host. */
 export class CallFailed extends Error {
   readonly errno: number;
 
@@ -10,10 +10,10 @@ export class CallFailed extends Error {
   }
 }
 
-/** Made once: an error notes the stack where it is made, which costs more than most calls. */
+/** Preallocated, since capturing a stack trace costs more than most calls. */
 const failures = new Map(Object.values(Errno).map((errno) => [errno as number, new CallFailed(errno)]));
 
-/** Ends the call that is served. */
+/** Fails the current call. */
 export function fail(errno: number): never {
   throw failures.get(errno) as CallFailed;
 }

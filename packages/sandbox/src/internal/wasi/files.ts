@@ -1,29 +1,29 @@
 import { FileContent } from "../content.ts";
 import { Errno } from "./abi.ts";
 
-/** A file of the program's tree. */
+/** A file in the virtual file system. */
 export type File = {
   readonly kind: "file";
   readonly inode: bigint;
   readonly content: FileContent;
-  /** Whether the program made or changed it. */
+  /** Whether the program created or changed it. */
   isWritten: boolean;
-  /** Its name and its descriptors: without any it is gone. */
+  /** Reference count: its name plus its open descriptors. */
   uses: number;
-  /** Memory that is counted for it, bytes. */
+  /** The bytes of memory charged for it. */
   counted: number;
 };
 
-/** A folder of the program's tree. */
+/** A directory in the virtual file system. */
 export type Directory = {
   readonly kind: "directory";
   readonly inode: bigint;
-  /** Folder that it lies in; undefined for the root, and once it is removed. */
+  /** Undefined for the root and for a removed directory. */
   parent: Directory | undefined;
   readonly entries: Map<string, Node>;
-  /** What reading the folder gives: `.`, `..`, then the entries by name; undefined after a change. */
+  /** The cached listing: `.`, `..`, then the entries by name. Cleared on a change. */
   listing: Listing | undefined;
-  /** Is there for programs that expect it, and not listed until the program makes it. */
+  /** Exists for programs that expect it, but isn't listed until the program creates it. */
   isHidden: boolean;
   counted: number;
 };
@@ -31,29 +31,26 @@ export type Directory = {
 /** A file or folder. */
 export type Node = File | Directory;
 
-/** Entries of a folder, as they were when it was read. */
+/** A snapshot of a directory's entries. */
 export type Listing = readonly { readonly name: Uint8Array; readonly node: Node }[];
 
-/** Where something is, or could be. */
+/** A name in a directory, which may not exist yet. */
 export type Location = {
   readonly folder: Directory;
   readonly name: string;
-  /** The path ends in `/`: it names a folder. */
+  /** Whether the path ends in `/`. */
   readonly isFolder: boolean;
 };
 
-/** Longest path, bytes. */
+/** Maximum path length. */
 export const MAX_PATH_BYTES = 4_096;
 
 const encoder = new TextEncoder();
 
 /**
- * Builds the tree from file names with `/` between folders. Inode numbers follow the sorted names, so that they are
- * equal on every host.
+ * Builds the tree from `/`-separated file names. Inode numbers follow the sorted names, so they're deterministic.
  *
- * @param files Contents by name.
- * @param hidden Folders that the program finds without seeing them, unless it has files of these names.
- * @returns Its root, and the first inode number that is free.
+ * @param hidden Unlisted directories to add, unless the package has files with these names.
  */
 export function buildTree(
   files: ReadonlyMap<string, Uint8Array>,
@@ -83,12 +80,12 @@ export function buildTree(
   return { root, nextInode: inode };
 }
 
-/** A file with one name. */
+/** Creates a file with one link. */
 export function makeFile(inode: bigint, bytes: Uint8Array = new Uint8Array(0)): File {
   return { kind: "file", inode, content: new FileContent(bytes), isWritten: false, uses: 1, counted: 0 };
 }
 
-/** An empty folder. */
+/** Creates an empty directory. */
 export function makeDirectory(parent: Directory | undefined, inode: bigint): Directory {
   return {
     kind: "directory",
@@ -101,7 +98,7 @@ export function makeDirectory(parent: Directory | undefined, inode: bigint): Dir
   };
 }
 
-/** Entries of a folder by name, equal on every host. */
+/** Lists a directory's entries in a deterministic order. */
 export function list(directory: Directory): Listing {
   const seen = [...directory.entries].filter(([, node]) => node.kind === "file" || !node.isHidden);
   const sorted = seen.sort(([a], [b]) => (a < b ? -1 : 1));
@@ -110,20 +107,14 @@ export function list(directory: Directory): Listing {
 }
 
 /**
- * Outcome of looking a path up: the node with its place, unless it is the folder where the path starts; or an error
- * number, with the place if only the last part is missing.
+ * The result of a path lookup. On success, it has the node and, except for the starting directory, its location. On
+ * failure, it has an error number, and the location if only the last segment is missing.
  */
 export type Lookup =
   | { readonly node: Node; readonly place: Location | undefined }
   | { readonly errno: number; readonly place: Location | undefined };
 
-/**
- * Looks a path up below a folder. A path can never leave the folder that it starts from: neither an absolute path nor
- * `..` reaches anything above, whatever the tree holds.
- *
- * @param start Folder of the descriptor.
- * @param path Path as the program gave it.
- */
+/** Resolves a path under a directory. Neither an absolute path nor `..` can escape that directory. */
 export function lookUp(start: Node, path: Uint8Array): Lookup {
   const refuse = (errno: number, place?: Location): Lookup => ({ errno, place });
   if (path.length > MAX_PATH_BYTES) return refuse(Errno.NameTooLong);
@@ -131,7 +122,7 @@ export function lookUp(start: Node, path: Uint8Array): Lookup {
   try {
     text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(path);
   } catch (error) {
-    // What the decoder says of bytes that are no UTF-8; anything else, such as the end of the stack, is the host's.
+    // The decoder's error for invalid UTF-8. Any other, such as a stack overflow, is host-specific.
     if (!(error instanceof TypeError)) throw error;
     return refuse(Errno.IllegalBytes);
   }
@@ -144,7 +135,7 @@ export function lookUp(start: Node, path: Uint8Array): Lookup {
   const lastNamed = parts.findLastIndex((part) => part !== "");
   for (const [index, part] of parts.entries()) {
     const here = trail.at(-1)?.node as Node;
-    // `file/` and `file/.` name a folder that is not there.
+    // `file/` and `file/.` name a directory that doesn't exist.
     if (here.kind !== "directory") return refuse(Errno.NotDirectory);
     if (part === "" || part === ".") continue;
     if (part === "..") {

@@ -7,7 +7,7 @@ import { Errno, FileType, Right, signatures } from "./abi.ts";
 import { WasiHost } from "./host.ts";
 
 const MEMORY_BYTES = 65_536;
-/** Where tests put paths, structures, buffers. */
+/** Memory addresses for the tests' paths, structures and buffers. */
 const PATH = 1_024;
 const OUT = 4_096;
 const BUFFER = 8_192;
@@ -77,7 +77,7 @@ beforeEach(() =>
   }),
 );
 
-describe("what a program is told", () => {
+describe("arguments, environment, clock and randomness", () => {
   it("arguments are the program's name and the manifest's", () => {
     assert.equal(invoke("args_sizes_get", OUT, OUT + 4), Errno.Success);
     assert.deepEqual([view.getUint32(OUT, true), view.getUint32(OUT + 4, true)], [3, 24]);
@@ -92,7 +92,7 @@ describe("what a program is told", () => {
     assert.equal(text(new Uint8Array(memory, BUFFER, 8)), "A=1\0B=2\0");
   });
 
-  it("the clock begins in 2000 and moves with each look, whatever the host's clock says", () => {
+  it("the clock starts in 2000 and advances with each read, independently of the host's", () => {
     const times = [0, 0, 1, 1].map((clock) => {
       assert.equal(invoke("clock_time_get", clock, 0n, OUT), Errno.Success);
       return view.getBigUint64(OUT, true);
@@ -102,7 +102,7 @@ describe("what a program is told", () => {
     assert.equal(invoke("clock_res_get", 0, OUT), Errno.Success);
   });
 
-  it("random bytes depend on the seed alone, not on how they are asked for", () => {
+  it("random bytes depend only on the seed, not on how they're requested", () => {
     assert.equal(invoke("random_get", BUFFER, 5_000), Errno.Success);
     const whole = memory.slice(BUFFER, BUFFER + 5_000);
     start({});
@@ -130,7 +130,7 @@ describe("files", () => {
     assert.equal(invoke("fd_prestat_get", 5, OUT), Errno.BadFileDescriptor);
   });
 
-  it("a folder passes the right to write on, so that C's library asks for it, and is refused by earlier versions", () => {
+  it("a directory passes on the write right, so that libc requests it and earlier versions reject it", () => {
     start({ version: "1.1.0", files: { "a.txt": "" } });
     assert.equal(invoke("fd_fdstat_get", 3, OUT), Errno.Success);
     const inheriting = view.getBigUint64(OUT + 16, true);
@@ -139,7 +139,7 @@ describe("files", () => {
     assert.equal(append, Errno.ReadOnlyFileSystem);
   });
 
-  it("a file is read in pieces to its end", () => {
+  it("a file is read in chunks to its end", () => {
     const fd = opened("a.txt");
     assert.deepEqual([text(read(fd, 4)), text(read(fd, 4)), text(read(fd, 4))], ["abcd", "ef", ""]);
   });
@@ -153,7 +153,7 @@ describe("files", () => {
     assert.equal(text(new Uint8Array(memory, BUFFER + 100, 3)), "cde");
   });
 
-  it("seeking goes anywhere at or after the beginning; reading beyond the end gives nothing", () => {
+  it("seeking works at any non-negative offset, and reading past the end returns nothing", () => {
     const fd = opened("a.txt");
     const seek = (offset: bigint, whence: number): number => invoke("fd_seek", fd, offset, whence, OUT);
     assert.equal(seek(-2n, 2), Errno.Success);
@@ -167,7 +167,7 @@ describe("files", () => {
     assert.equal(view.getBigUint64(OUT, true), 2n ** 63n - 1n);
   });
 
-  it("fd_pread reads at an offset of 64 bits, taken as unsigned, and leaves the position", () => {
+  it("fd_pread reads at an unsigned 64-bit offset without moving the position", () => {
     const fd = opened("a.txt");
     vector(BUFFER, 2);
     assert.equal(invoke("fd_pread", fd, 512, 1, 3n, OUT), Errno.Success);
@@ -177,7 +177,7 @@ describe("files", () => {
     assert.equal(text(read(fd, 1)), "a");
   });
 
-  it("a file's status tells its type and size", () => {
+  it("a file's status has its type and size", () => {
     assert.equal(invoke("path_filestat_get", 3, 0, PATH, put("dir/b.txt"), OUT), Errno.Success);
     assert.equal(view.getUint8(OUT + 16), FileType.RegularFile);
     assert.equal(view.getBigUint64(OUT + 32, true), 5n);
@@ -187,7 +187,7 @@ describe("files", () => {
     assert.equal(view.getBigUint64(OUT + 32, true), 14n);
   });
 
-  it("a folder lists its entries by name, in pieces by cookie, and without the program", () => {
+  it("a directory lists its entries by name, paged by cookie, without the program itself", () => {
     const names: string[] = [];
     let cookie = 0n;
     for (;;) {
@@ -204,7 +204,7 @@ describe("files", () => {
     assert.equal(view.getUint32(OUT, true), 0);
   });
 
-  it("a folder below can be opened and used, and is no way up", () => {
+  it("a subdirectory can be opened and used, but not escaped", () => {
     const fd = opened("dir/./deep/..", { flags: 2 });
     assert.equal(text(read(opened("b.txt", { fd }), 9)), "inner");
     assert.equal(open("../a.txt", { fd }), Errno.NotCapable);
@@ -235,12 +235,12 @@ describe("files", () => {
     });
   }
 
-  it("a path that is no UTF-8 is refused", () => {
+  it("a path that isn't UTF-8 is rejected", () => {
     const length = put(Uint8Array.of(0x61, 0xff));
     assert.equal(invoke("path_open", 3, 0, PATH, length, 0, 0n, 0n, 0, OUT), Errno.IllegalBytes);
   });
 
-  it("no call of earlier versions makes, changes or removes anything", () => {
+  it("earlier versions can't create, change or remove anything", () => {
     start({ version: "1.1.0", files: { "a.txt": "abc" } });
     const length = put("a.txt");
     assert.equal(open("a.txt", { rights: Right.FdWrite }), Errno.ReadOnlyFileSystem);
@@ -300,7 +300,7 @@ describe("files that a program writes", () => {
   const written = (): Record<string, string> =>
     Object.fromEntries((host.written() ?? []).map(({ name, content }) => [name, text(content.bytes())]));
 
-  it("come back with those that it changed, but for hidden ones and those in /tmp", () => {
+  it("are returned along with changed ones, except hidden files and those in /tmp", () => {
     for (const [path, content] of [
       ["new.csv", "1,2"],
       ["dir/new.csv", "3"],
@@ -319,7 +319,7 @@ describe("files that a program writes", () => {
     assert.deepEqual(names("."), [".cache", "a.txt", "dir", "in.txt", "new.csv", "out"]);
   });
 
-  it("are as long as they are written or made, with zeros between", () => {
+  it("grow when written or resized, with gaps filled by zeros", () => {
     const fd = opened("big", { flags: CREATE, rights: WRITE });
     vector(BUFFER, put("end", BUFFER));
     assert.equal(invoke("fd_pwrite", fd, 512, 1, 70_000n, OUT), Errno.Success);
@@ -333,7 +333,7 @@ describe("files that a program writes", () => {
     assert.equal(write(opened("big"), "x"), Errno.NotCapable);
   });
 
-  it("and folders are made, moved and removed with the errors that programs expect", () => {
+  it("and directories are created, moved and removed with the standard errors", () => {
     assert.equal(at("path_create_directory", "new/"), Errno.Success);
     assert.equal(at("path_create_directory", "new"), Errno.Exists);
     assert.equal(at("path_create_directory", "none/new"), Errno.NoEntry);
@@ -374,7 +374,7 @@ describe("files that a program writes", () => {
     assert.equal(text(read(fd, 9)), "inner");
   });
 
-  it("take memory until they are gone", () => {
+  it("use memory until they're deleted", () => {
     const fill = (): number => {
       const fd = opened("tmp/x", { fd: 4, flags: CREATE, rights: WRITE });
       return invoke("fd_filestat_set_size", fd, 600_000n);
@@ -387,7 +387,7 @@ describe("files that a program writes", () => {
     assert.equal(invoke("fd_filestat_set_size", 5, 2n ** 63n), Errno.NoSpace);
   });
 
-  it("are none for /dev/null and /dev/stdout", () => {
+  it("don't include /dev/null and /dev/stdout", () => {
     assert.equal(write(opened("dev/null", { fd: 4, flags: 8, rights: WRITE }), "gone"), Errno.Success);
     assert.equal(write(opened("dev/stdout", { fd: 4, flags: 9, rights: WRITE }), "seen"), Errno.Success);
     assert.equal(text(host.output.bytes()), "seen");
@@ -397,7 +397,7 @@ describe("files that a program writes", () => {
 });
 
 describe("descriptors", () => {
-  it("closed numbers are free again, lowest first, and name nothing until then", () => {
+  it("closed numbers are invalid until they're reused, lowest first", () => {
     const [first, second] = [opened("a.txt"), opened("dir/b.txt")];
     assert.deepEqual([first, second], [5, 6]);
     assert.equal(invoke("fd_close", first), Errno.Success);
@@ -408,7 +408,7 @@ describe("descriptors", () => {
     assert.equal(text(read(second, 8)), "inner");
   });
 
-  it("a descriptor takes another's place by renumbering", () => {
+  it("renumbering replaces another descriptor", () => {
     const [first, second] = [opened("a.txt"), opened("dir/b.txt")];
     assert.equal(invoke("fd_renumber", first, second), Errno.Success);
     assert.equal(text(read(second, 8)), "abcdef");
@@ -416,7 +416,7 @@ describe("descriptors", () => {
     assert.equal(invoke("fd_renumber", second, 99), Errno.BadFileDescriptor);
   });
 
-  it("standard output in another's place still counts as output", () => {
+  it("a renumbered stdout still counts as output", () => {
     assert.equal(invoke("fd_renumber", 1, 0), Errno.Success);
     put("x", BUFFER);
     vector(BUFFER, 1);
@@ -432,7 +432,7 @@ describe("descriptors", () => {
   });
 
   for (const fd of [5, 99, -1, 0x7fff_ffff, -0x8000_0000]) {
-    it(`${fd} names nothing`, () => {
+    it(`${fd} is a bad descriptor`, () => {
       vector(BUFFER, 1);
       assert.equal(invoke("fd_read", fd, 512, 1, OUT), Errno.BadFileDescriptor);
       assert.equal(invoke("fd_write", fd, 512, 1, OUT), Errno.BadFileDescriptor);
@@ -442,7 +442,7 @@ describe("descriptors", () => {
     });
   }
 
-  it("standard input reads the file that the manifest names, standard error is no result", () => {
+  it("stdin reads the manifest's file, and stderr isn't part of the result", () => {
     assert.equal(text(read(0, 64)), "standard input");
     put("oops", BUFFER);
     vector(BUFFER, 4);
@@ -484,7 +484,7 @@ describe("hostile calls", () => {
     assert.throws(() => invoke("fd_write", 1, 512, 1, OUT), OutputExceeded);
   });
 
-  it("an error that the host did not mean leaves it as it is, and is noted", (t) => {
+  it("an unexpected host error is recorded and rethrown", (t) => {
     const unexpected = new RangeError("Maximum call stack size exceeded");
     t.mock.method(TextDecoder.prototype, "decode", () => {
       throw unexpected;
@@ -500,14 +500,14 @@ describe("hostile calls", () => {
     );
   });
 
-  it("every call costs fuel, so that calls alone cannot run for ever", () => {
+  it("every call costs fuel, so a loop of calls can't run forever", () => {
     fuel = 1_000;
     assert.throws(() => {
       for (;;) invoke("sched_yield");
     }, FuelExhausted);
   });
 
-  it("no descriptor is a socket, and signals are not there", () => {
+  it("no descriptor is a socket, and signals are unsupported", () => {
     for (const name of ["sock_accept", "sock_recv", "sock_send", "sock_shutdown"]) {
       assert.equal(invoke(name, 1, 0, 0, 0, OUT), Errno.NotSocket, name);
       assert.equal(invoke(name, 77, 0, 0, 0, OUT), Errno.BadFileDescriptor, name);
@@ -559,7 +559,7 @@ describe("poll_oneoff", () => {
     }
   }
 
-  it("a sleep takes no time of the host and all of it on the program's clock", () => {
+  it("a sleep advances the program's clock without taking real time", () => {
     subscribe(0, 0, { timeout: 3_600_000_000_000n });
     assert.equal(invoke("poll_oneoff", BUFFER, OUT, 1, PATH), Errno.Success);
     assert.equal(view.getUint32(PATH, true), 1);
@@ -575,7 +575,7 @@ describe("poll_oneoff", () => {
     assert.deepEqual([view.getUint32(PATH, true), view.getBigUint64(OUT, true)], [1, 101n]);
   });
 
-  it("streams are ready at once; a wrong descriptor is told in its event", () => {
+  it("streams are ready at once, and a bad descriptor is reported in its event", () => {
     subscribe(0, 0, { timeout: 5_000n });
     subscribe(1, 1, { fd: 0 });
     subscribe(2, 2, { fd: 1 });
@@ -593,13 +593,13 @@ describe("poll_oneoff", () => {
     assert.equal(view.getBigUint64(OUT + 16, true), 14n);
   });
 
-  it("of equal timers the first fires", () => {
+  it("the first of equal timers fires", () => {
     for (const index of [0, 1, 2]) subscribe(index, 0, { timeout: 5_000n });
     assert.equal(invoke("poll_oneoff", BUFFER, OUT, 3, PATH), Errno.Success);
     assert.equal(view.getBigUint64(OUT, true), 100n);
   });
 
-  it("nothing to wait for is refused", () => {
+  it("an empty subscription list is rejected", () => {
     assert.equal(invoke("poll_oneoff", BUFFER, OUT, 0, PATH), Errno.Invalid);
   });
 });

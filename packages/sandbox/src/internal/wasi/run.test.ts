@@ -45,7 +45,7 @@ describe("how a command ends", () => {
     });
   }
 
-  it("a crash and the end of the fuel name the functions where they came, if the module names them", async () => {
+  it("a crash or fuel exhaustion lists the functions on the stack, if the module has names", async () => {
     const section = (id: number, ...content: number[]): number[] => [id, content.length, ...content];
     const text = (words: string): number[] => [words.length, ...new TextEncoder().encode(words)];
     const names = section(0, ...text("name"), ...section(1, 2, 2, ...text("crash"), 4, ...text("_start")));
@@ -74,20 +74,20 @@ describe("how a command ends", () => {
     assertFailed(await run(text, { limits: { outputBytes: 4 } }), FailureCause.OutputExceeded);
   });
 
-  it("a program cannot go on after its output is exceeded, whatever it ignores", async () => {
+  it("a program can't continue after exceeding its output limit, even if it ignores errors", async () => {
     const text = command("(loop $again (call $write (i32.const 16) (i32.const 5)) (br $again))");
     assertFailed(await run(text, { limits: { outputBytes: 1_000 } }), FailureCause.OutputExceeded);
   });
 
-  it("the end of the host's stack is a report, never a failure", async () => {
+  it("a host stack overflow is a report, never a failure", async () => {
     const text = command("(call $deep)", "(func $deep (call $deep) (drop (i32.load (i32.const 0))))");
     const result = await run(text, { limits: { fuel: Number.MAX_SAFE_INTEGER } });
     assert.ok(result.kind === "report", JSON.stringify(result));
     assert.equal(result.code, ReportCode.HostFailure);
   });
 
-  it("the end of the host's stack within a call is a report, whatever the program does next", async () => {
-    // Asks for a file at each depth, goes back up when the answer is another, and writes the depth.
+  it("a host stack overflow inside a call is a report, whatever the program does next", async () => {
+    // Opens a file at each depth, returns when the result changes, and writes the depth.
     const text = command(
       `(i32.store8 (i32.const 100) (i32.const 97)) (call $deep (i32.const 1))
        (i32.store (i32.const 16) (global.get $found)) (call $write (i32.const 16) (i32.const 4))`,
@@ -165,13 +165,13 @@ describe("fuel", () => {
     assert.equal(more - base, 4);
   });
 
-  it("is not needed to refuse a function that no compiler has the memory for", async () => {
+  it("isn't needed to reject a function that is too large to compile", async () => {
     const body = "(loop $again (br_if $again (i32.const 0)))".repeat(1_000);
     const result = await run(command(`(call $many)`, `(func $many (local ${"i64 ".repeat(20_000)}) ${body})`));
     assertFailed(result, FailureCause.ProgramInvalid);
   });
 
-  it("charges nothing for blocks, which take no time, but where the package names a version that did", async () => {
+  it("charges nothing for blocks, except in versions that did", async () => {
     const fuelOf = async (version: string, body: string): Promise<number> => {
       const { manifest, files } = wasiPackage(command(body));
       return (await runPackage({ manifest: { ...manifest, engine: { name: "wasi-p1", version } }, files })).usage.fuel;
@@ -201,7 +201,7 @@ describe("files that a program writes", () => {
   const make = (name: string, at: number): string =>
     `(drop (call $path_open (i32.const 4) (i32.const 0) (i32.const ${at}) (i32.const ${name.length})
       (i32.const 9) (i64.const 0x400042) (i64.const 0) (i32.const 0) (i32.const 32)))`;
-  /** Makes a file of so many bytes, then does something else. */
+  /** Creates a file of the given size, then runs more code. */
   const program = (name: string, size: number, body = ""): string =>
     command(
       `${make(name, 512)} (i32.store (i32.const 36) (call $resize (i32.load (i32.const 32)) (i64.const ${size}))) ${body}`,
@@ -210,7 +210,7 @@ describe("files that a program writes", () => {
     );
   const say = "(call $write (i32.const 512) (i32.const 2))";
 
-  it("come back in an archive, beside what it put out", async () => {
+  it("are returned in an archive along with stdout", async () => {
     const long = `${"long/".repeat(25)}table.csv`;
     for (const [name, body, expected] of [
       ["a.csv", "", ""],
@@ -224,7 +224,7 @@ describe("files that a program writes", () => {
     assert.deepEqual([...files], [[long, new Uint8Array(3)]]);
   });
 
-  it("leave the result as it was if they are temporary, or if the package names an earlier version", async () => {
+  it("don't affect the result if they're temporary or the engine version is earlier", async () => {
     assert.deepEqual(output(await run(program("tmp/a", 3, say))), new TextEncoder().encode("tm"));
     const errno = "(call $write (i32.const 36) (i32.const 1))";
     assert.deepEqual([...output(await run(program("a", 3, errno), { version: "1.1.0" }))], [76]);
@@ -258,7 +258,7 @@ describe("files that a program writes", () => {
 describe("memory", () => {
   const limits = { memoryBytes: 4 * 65_536 };
 
-  it("a module that begins above its limit is MemoryExceeded", async () => {
+  it("a module whose initial memory exceeds the limit is MemoryExceeded", async () => {
     const text = command("", "", '(memory (export "memory") 5)');
     assertFailed(await run(text, { limits }), FailureCause.MemoryExceeded);
     assert.equal((await run(command("", "", '(memory (export "memory") 4)'), { limits })).kind, "ok");
@@ -293,7 +293,7 @@ describe("memory", () => {
     assert.deepEqual([...output(await run(text, { limits }))], [0xff]);
   });
 
-  it("tables share the entries that they may grow by", async () => {
+  it("tables share one growth budget", async () => {
     const grow = (at: number, table: string, by: number): string =>
       `(i32.store (i32.const ${at}) (table.grow ${table} (table.get ${table} (i32.const 0)) (i32.const ${by})))`;
     const result = await run(
@@ -358,7 +358,7 @@ describe("floating point", () => {
     );
   });
 
-  it("a calculation gives the same bits whether or not each step of it is kept", async () => {
+  it("a calculation gives the same bits whether or not its intermediate results are stored", async () => {
     /** Text of a calculation; `keep` gets that of each step. */
     type Calculation = (keep: (step: string) => string) => string;
     const numbers = ["0", "-1.5", "inf", "nan:0x123"].map(
@@ -400,7 +400,7 @@ describe("floating point", () => {
     assert.deepEqual(await bytesOf((step) => step), await bytesOf((step) => `(local.tee $kept ${step})`));
   });
 
-  it("what no arithmetic touched keeps its bits", async () => {
+  it("values that no arithmetic touched keep their bits", async () => {
     const text = command(
       "(f64.store (i32.const 16) (f64.neg (f64.const nan:0x123))) (call $write (i32.const 16) (i32.const 8))",
     );
@@ -408,7 +408,7 @@ describe("floating point", () => {
   });
 });
 
-describe("modules that are refused", () => {
+describe("rejected modules", () => {
   const refused: readonly (readonly [string, RegExp, string | Uint8Array])[] = [
     ["an empty file", /unexpected end/, new Uint8Array(0)],
     ["a component", /version 1/, Uint8Array.of(0, 0x61, 0x73, 0x6d, 0x0d, 0, 1, 0)],
@@ -482,18 +482,18 @@ describe("modules that are refused", () => {
     it(`${name} is ProgramInvalid`, async () => {
       const result = await run(text);
       assertFailed(result, FailureCause.ProgramInvalid);
-      // For the reason meant, not because the test is wrong.
+      // Check that it's rejected for the intended reason.
       assert.match(result.kind === "failed" ? result.diagnostics : "", why);
     });
   }
 
-  it("as many exports are accepted as the oldest Node takes with the engine's own", async () => {
+  it("accepts as many exports as the oldest Node allows, including the engine's own", async () => {
     assert.equal((await run(exportsModule(99_998))).kind, "ok");
     assertFailed(await run(exportsModule(99_999)), FailureCause.ProgramInvalid);
   });
 
   it("a module cannot name the engine's own globals", async () => {
-    // The module has one global; index 1 would be the fuel once it is built in.
+    // The module has one global. After instrumentation, index 1 would be the fuel.
     const valid = wasm(command("(global.set $own (i64.const 9))", "(global $own (mut i64) (i64.const 0))"));
     const at = valid.findIndex((byte, index) => byte === 0x42 && valid[index + 1] === 9 && valid[index + 2] === 0x24);
     assert.ok(at > 0);

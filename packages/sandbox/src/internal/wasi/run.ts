@@ -26,21 +26,17 @@ import { signatures } from "./abi.ts";
 import { WasiHost } from "./host.ts";
 
 const WASI_MODULE = "wasi_snapshot_preview1";
-/** Bits of the state below the pages that files take. */
+/** The state's flag bits, below the count of pages used by files. */
 const STATE_BITS = 2 ** HELD_PAGES_SHIFT - 1;
-/** A module up to this size is compiled in less time than it would wait for another thread. */
+/** Up to this size, compiling synchronously is faster than waiting for another thread. */
 const SYNC_COMPILE_BYTES = 2 ** 18;
-/** A handler that was meant for bad data also catches the lack of memory. */
+/** An error handler meant for bad input may also catch out-of-memory errors. */
 const MEMORY_REFUSED =
   "The program was refused memory and went on, so its result may be incomplete. Check it with a higher memory limit.\n";
 const I32 = 0x7f;
 const I64 = 0x7e;
 
-/**
- * Runs a WASI preview 1 command module.
- *
- * @param input Manifest and files.
- */
+/** Runs a WASI preview 1 command module. */
 export async function runWasi(input: EngineInput): Promise<EngineResult> {
   const { manifest, files, metered } = input;
   const program = metered?.code ?? (files.get(manifest.program) as Uint8Array);
@@ -53,13 +49,10 @@ export async function runWasi(input: EngineInput): Promise<EngineResult> {
   return execute(input, module, await randomSeed(input));
 }
 
-/**
- * The tasks of a package share their program. An engine's version doesn't differ within a package, nor for the same
- * bytes.
- */
+/** A package's tasks share one compiled program. The engine version is the same for the same bytes. */
 const compiled = new WeakMap<Uint8Array, { readonly memoryBytes: number; readonly module: WebAssembly.Module }>();
 
-/** Meters and compiles a program; the result of the run where that can't be done. */
+/** Instruments and compiles a program, or returns the run's result if that fails. */
 async function compile(program: Uint8Array, input: EngineInput): Promise<WebAssembly.Module | EngineResult> {
   const metered = input.metered === undefined ? meter(program, input) : program;
   if (!(metered instanceof Uint8Array)) return metered;
@@ -76,7 +69,7 @@ async function compile(program: Uint8Array, input: EngineInput): Promise<WebAsse
   }
 }
 
-/** How a program is metered, by its engine and limits. */
+/** The instrumentation policy for an engine and its limits. */
 export function getMeteringPolicy({ engine, limits }: Manifest): InstrumentPolicy {
   return {
     maxMemoryPages: Math.floor(limits.memoryBytes / PAGE_BYTES),
@@ -85,7 +78,7 @@ export function getMeteringPolicy({ engine, limits }: Manifest): InstrumentPolic
   };
 }
 
-/** Builds the metering into a program; the result of the run where that can't be done. */
+/** Instruments a program, or returns the run's result if that fails. */
 function meter(program: Uint8Array, { manifest, onMetered }: EngineInput): Uint8Array | EngineResult {
   const metering = getMeteringPolicy(manifest);
   let module: InstrumentedModule;
@@ -104,13 +97,13 @@ function meter(program: Uint8Array, { manifest, onMetered }: EngineInput): Uint8
   return module.bytes;
 }
 
-/** A module with one vector: compilers refuse it where the processor has none. */
+/** A minimal SIMD module, which doesn't compile on processors without SIMD. */
 const VECTOR_MODULE = Uint8Array.of(
   ...[0x00, 0x61, 0x73, 0x6d, 0x01, 0x00, 0x00, 0x00, 0x01, 0x04, 0x01, 0x60, 0x00, 0x00, 0x03, 0x02, 0x01, 0x00],
   ...[0x0a, 0x17, 0x01, 0x15, 0x00, 0xfd, 0x0c, ...Array<number>(16).fill(0), 0x1a, 0x0b],
 );
 
-/** Tells whether this host can run every module of the accepted subset. */
+/** Whether this host can run every module in the accepted subset. */
 function hasVectors(): boolean {
   return WebAssembly.validate(VECTOR_MODULE);
 }
@@ -139,7 +132,7 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
   try {
     instance = await WebAssembly.instantiate(compiled, { [WASI_MODULE]: host.imports() });
   } catch (error) {
-    // A segment out of bounds: the same everywhere.
+    // An out-of-bounds segment, which is deterministic.
     if (error instanceof WebAssembly.RuntimeError) return failed("Trap", error.message);
     return hostFailure(error, NO_USAGE);
   }
@@ -150,7 +143,7 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
   const start = instance.exports._start as unknown;
   if (typeof start !== "function" || start.length !== 0) return failed("ProgramInvalid", "`_start` takes parameters");
   fuel.value = BigInt(limits.fuel);
-  /** Pages that files take. */
+  /** Pages used by files. */
   let held = 0;
   host.connect({
     memory: () => memory.buffer,
@@ -193,11 +186,11 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
     else if (error instanceof WebAssembly.RuntimeError) {
       trapped = true;
       const program = input.files.get(input.manifest.program) as Uint8Array;
-      // The end of the fuel is a trap of the engine's own making, whose words say nothing.
+      // Fuel exhaustion is the engine's own trap, so its message is meaningless.
       const why = fuel.value < 0n ? "" : `${error.message}\n`;
       host.diagnostics.write(new TextEncoder().encode(`${why}${formatStackTrace(error, program)}`));
     } else {
-      // Above all the end of the host's own stack, which is deeper here and shallower there.
+      // Usually a native stack overflow, whose depth varies by host.
       return hostFailure(error, usage());
     }
   }
@@ -226,7 +219,7 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
   };
 }
 
-/** The functions that a trap ended, innermost first, where the compiler left their names: `clang -g` does. */
+/** The stack at a trap, innermost first, if the compiler kept function names, as `clang -g` does. */
 function formatStackTrace({ stack = "" }: WebAssembly.RuntimeError, program: Uint8Array): string {
   const names = readFunctionNames(program);
   const indices = [...stack.matchAll(/wasm-function\[(\d+)\]/g)].map(([, index]) => Number(index));

@@ -17,34 +17,34 @@ import {
   type Node,
 } from "./files.ts";
 
-/** What changing the tree takes of the run. */
+/** The resources that changing the tree uses. */
 export type TreePort = {
-  /** Charges work of the host. */
+  /** Charges fuel for host work. */
   charge(fuel: number): void;
-  /** Counts so many bytes in all beside the program's memory; false if both together would be more than the limit. */
+  /** Sets the total bytes held outside the program's memory. Returns false if both together would exceed the limit. */
   hold(bytes: number): boolean;
 };
 
 const DEVICES = "dev";
 const OUT = "out";
-/** Folders that are there from the start: programs on other systems know them. */
+/** Conventional directories that exist from the start. */
 const FOLDERS = [SCRATCH, OUT, DEVICES];
 
-/** Memory that is counted for a file or folder beside its content, bytes. */
+/** Memory charged per file or directory, besides its content. */
 const NODE_BYTES = 4_096;
 
-/** Fuel of the host's work; the bench `fuel` holds it to the time of a plain loop. */
+/** Fuel cost of host work. The `fuel` benchmark compares it with a plain loop. */
 const FuelCost = {
   node: 20_000,
-  /** An entry of a folder that is sorted again. */
+  /** Per entry when a directory is sorted. */
   entry: 1_000,
-  /** A folder on the way up. */
+  /** Per ancestor visited. */
   step: 100,
-  /** Making room, beside a unit for each byte of it. */
+  /** Per allocation, plus one unit per byte. */
   room: 10_000,
 } as const;
 
-/** Files and folders of a program: those of its package, and what it makes of them in memory. */
+/** A program's in-memory file system, initialized from its package. */
 export class FileTree {
   readonly root: Directory;
   readonly #port: TreePort;
@@ -53,10 +53,6 @@ export class FileTree {
   #nextInode: bigint;
   #held = 0;
 
-  /**
-   * @param files Of the package, by name.
-   * @param port Of the run.
-   */
   constructor(files: ReadonlyMap<string, Uint8Array>, port: TreePort, engine: Engine) {
     const { root, nextInode } = buildTree(files, isBare(engine) ? [] : FOLDERS);
     this.#hasOrdinaryFolders = hasOrdinaryFolders(engine);
@@ -65,10 +61,7 @@ export class FileTree {
     this.#port = port;
   }
 
-  /**
-   * Makes a file by which programs reach a stream, such as `/dev/null`; it isn't listed in a package's own folder
-   * `dev`.
-   */
+  /** Creates a device file, such as `/dev/null`. It isn't listed if the package has its own `dev` folder. */
   makeDevice(name: string): File {
     const made = makeFile(this.#nextInode);
     this.#nextInode += 1n;
@@ -78,12 +71,12 @@ export class FileTree {
     return made;
   }
 
-  /** The device that a free place in the package's own folder `dev` stands for. */
+  /** Finds the device for an unused name in the package's own `dev` folder. */
   findDevice({ folder, name, isFolder }: Location): File | undefined {
     return !isFolder && folder === this.root.entries.get(DEVICES) ? this.#devices.get(name) : undefined;
   }
 
-  /** Entries of a folder. */
+  /** Lists a directory. */
   list(directory: Directory): Listing {
     if (directory.listing === undefined) {
       this.#port.charge(directory.entries.size * FuelCost.entry);
@@ -103,7 +96,7 @@ export class FileTree {
     this.#add(place, makeDirectory(place.folder, this.#nextInode));
   }
 
-  /** A folder that was hidden is as if it were made now. */
+  /** Unhides a directory, as if it had just been created. */
   show(directory: Directory): void {
     directory.isHidden = false;
     if (directory.parent !== undefined) directory.parent.listing = undefined;
@@ -119,7 +112,7 @@ export class FileTree {
     if (node.kind === "file") this.release(node);
   }
 
-  /** Gives a file or folder another place, where `there` gives way. */
+  /** Moves a file or directory, replacing `there`. */
   move(from: Location, node: Node, to: Location, there: Node | undefined): void {
     if (node === there) return;
     checkName(to.name);
@@ -144,7 +137,7 @@ export class FileTree {
     this.#put(to, node);
   }
 
-  /** Makes a file so long; its bytes are its own afterwards. */
+  /** Resizes a file. Afterward it owns its bytes. */
   resize(file: File, length: number): void {
     const { content } = file;
     const room = FileContent.getAllocatedBytes(length);
@@ -155,7 +148,7 @@ export class FileTree {
     file.isWritten = true;
   }
 
-  /** Writes at a position, up to which a file that is shorter gets zeros. */
+  /** Writes at a position, filling any gap with zeros. */
   write(file: File, position: number, parts: readonly Uint8Array[], length: number): void {
     const { content } = file;
     if (length === 0) return;
@@ -170,17 +163,13 @@ export class FileTree {
     file.isWritten = true;
   }
 
-  /** A name or descriptor of the file is gone. */
+  /** Drops one reference to the file. */
   release(file: File): void {
     file.uses -= 1;
     if (file.uses === 0) this.#count(file, 0);
   }
 
-  /**
-   * What the program wrote: all but hidden files, and those in the folder for temporary ones.
-   *
-   * @returns Undefined if a path is too long for anybody.
-   */
+  /** Lists the written files, except hidden and temporary ones. Returns undefined if a path is too long. */
   written(): readonly WrittenFile[] | undefined {
     const found: WrittenFile[] = [];
     const waiting: (readonly [path: string, node: Node])[] = [["", this.root]];
@@ -192,7 +181,7 @@ export class FileTree {
         continue;
       }
       const entries = [...node.entries].filter(([name]) => !name.startsWith("."));
-      // The first by name is taken next.
+      // Keep name order when popping.
       for (const [name, entry] of entries.sort(([a], [b]) => (a < b ? 1 : -1))) {
         if (node !== this.root) waiting.push([`${path}/${name}`, entry]);
         else if (name !== SCRATCH || entry.kind === "file") waiting.push([name, entry]);
@@ -213,7 +202,7 @@ export class FileTree {
   #put({ folder, name }: Location, node: Node): void {
     folder.entries.set(name, node);
     folder.listing = undefined;
-    // A program that finds it there doesn't create it, and would miss its own files when it walks the tree.
+    // A program that finds the directory won't create it, and would miss its own files when walking the tree.
     if (this.#hasOrdinaryFolders && folder.isHidden && folder === this.root.entries.get(OUT)) this.show(folder);
   }
 
@@ -236,7 +225,7 @@ export class FileTree {
   }
 }
 
-/** What comes back has to have a name that every system can store. */
+/** Returned files need names that every system can store. */
 function checkName(name: string): void {
   if (new TextEncoder().encode(name).length > MAX_NAME_BYTES) fail(Errno.NameTooLong);
   if (INVALID_NAME.test(name)) fail(Errno.IllegalBytes);

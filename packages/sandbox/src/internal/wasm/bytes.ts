@@ -1,4 +1,4 @@
-/** The bytes are not a module of the accepted subset of WebAssembly. */
+/** The bytes aren't a module in the accepted subset of WebAssembly. */
 export class ModuleRejected extends Error {}
 
 const TRUNCATED = "unexpected end: the file is empty, cut off or damaged";
@@ -31,7 +31,7 @@ export class ByteReader {
 
   /** Unsigned LEB128 of at most 32 bits. */
   u32(): number {
-    // Nearly all of them.
+    // The common case.
     const first = this.pos < this.end ? (this.bytes[this.pos] as number) : 0x80;
     if (first < 0x80) {
       this.pos += 1;
@@ -80,7 +80,7 @@ export class ByteWriter {
     this.#buffer = new Uint8Array(capacity);
   }
 
-  /** Makes room, so that what is known to come needs no copying. */
+  /** Reserves capacity to avoid copying later. */
   reserve(count: number): void {
     const needed = this.length + count;
     if (needed <= this.#buffer.length) return;

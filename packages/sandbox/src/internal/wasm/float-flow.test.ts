@@ -6,7 +6,7 @@ import { type InstrumentPolicy, instrumentModule } from "./instrument.ts";
 
 const local = fc.constantFrom("$a", "$b", "$c", "$given");
 
-/** A float, which often is a NaN that isn't the canonical one. */
+/** A float that is often a non-canonical NaN. */
 function float(depth: number): fc.Arbitrary<string> {
   const leaves = [
     local.map((name) => `(local.get ${name})`),

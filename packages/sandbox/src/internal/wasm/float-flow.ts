@@ -5,38 +5,37 @@ const LOCAL_SET = 0x21;
 const LOCAL_TEE = 0x22;
 const SELECT: readonly number[] = [0x1b, 0x1c];
 
-/** The group of all values whose bits can be seen. */
+/** The group of all values whose bits are observable. */
 const SEEN = 0;
 
 /**
- * Follows the results of arithmetic through the locals of a function. Values that are copied into each other form a
- * group. A group that only ever goes into arithmetic and comparisons, as the sum of a loop does, needs no canonical
- * NaN: any NaN gives the same there.
+ * Tracks arithmetic results through a function's locals, grouping values that are copied into each other. A group that
+ * only feeds arithmetic and comparisons, such as a loop's sum, needs no NaN canonicalization, since any NaN behaves the
+ * same there.
  */
 export class FloatFlow {
-  /** For each group the one that it has joined, or itself. */
+  /** Each group's parent in the union-find structure. */
   readonly #joined: number[] = [SEEN];
   readonly #ofLocal = new Map<number, number>();
-  /** By the end of its instruction. */
+  /** Keyed by the instruction's end offset. */
   readonly #ofResult = new Map<number, number>();
-  /** The top of the stack. What lies below it has joined those that are seen. */
+  /** The top of the operand stack. Everything below it counts as observable. */
   readonly #stack: number[] = [];
 
-  /** @param locals Indexes of those that hold floats. */
+  /** @param locals The indexes of the float locals. */
   constructor(locals: Iterable<number>) {
     for (const local of locals) this.#ofLocal.set(local, this.#newGroup());
   }
 
   /**
-   * Goes on by an instruction.
+   * Processes one instruction.
    *
-   * @param op Its first byte.
-   * @param end Where it ends.
-   * @param local The one that it names, if it does.
+   * @param end Its end offset.
+   * @param local Its local index, if any.
    */
   follow(op: number, end: number, local: number): void {
     const stack = this.#stack;
-    // A number that isn't followed has a group of its own, or it would make each local that it's put into a seen one.
+    // An untracked number gets its own group, or it would make every local that it's stored in observable.
     const pop = (): number => stack.pop() ?? this.#newGroup();
     if (op >= LOCAL_GET && op <= LOCAL_TEE) {
       const group = this.#ofLocal.get(local) ?? SEEN;
@@ -60,11 +59,7 @@ export class FloatFlow {
     }
   }
 
-  /**
-   * Whether the bits of a result can be seen, once the function has ended.
-   *
-   * @param end Where its instruction ends.
-   */
+  /** Whether the bits of the result that ends at this offset are observable. Only valid after the whole function. */
   isSeen(end: number): boolean {
     return this.#find(this.#ofResult.get(end) ?? SEEN) === SEEN;
   }

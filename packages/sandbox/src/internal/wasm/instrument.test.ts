@@ -35,7 +35,7 @@ function instrument(bytes: Uint8Array): InstrumentedModule | undefined {
 
 const isValid = (bytes: Uint8Array): boolean => WebAssembly.validate(bytes as Uint8Array<ArrayBuffer>);
 
-test("a damaged module is refused, or is as valid with metering as without", () => {
+test("a damaged module is rejected, or is as valid with instrumentation as without", () => {
   const damage = fc.record({ at: fc.nat(), cut: fc.nat(2), bytes: fc.uint8Array({ maxLength: 2 }) });
   const damaged = fc.record({ sample: fc.constantFrom(...samples), damages: fc.array(damage, { maxLength: 2 }) });
   fc.assert(
@@ -51,7 +51,7 @@ test("a damaged module is refused, or is as valid with metering as without", () 
   );
 });
 
-/** Code of a function without parameters and results, by the way that leads out of it. */
+/** Bodies of a function without parameters or results, by how it exits. */
 const exitPaths: Readonly<Record<string, readonly number[]>> = {
   "its end": [0x01, 0x01, 0x0b],
   "a return": [0x01, 0x0f, 0x0b],
@@ -65,7 +65,7 @@ const exitPaths: Readonly<Record<string, readonly number[]>> = {
 };
 
 for (const [way, code] of Object.entries(exitPaths)) {
-  test(`a function that is left by ${way} brings back the count that it made in a local`, () => {
+  test(`a function that exits by ${way} writes its local fuel count back`, () => {
     const body = [0, ...code];
     const caller = [0, 0x10, 0, 0x10, 0, 0x0b];
     const source = binaryModule(

@@ -23,26 +23,25 @@ export function instrumentModule(source: Uint8Array, policy: InstrumentPolicy): 
   return new Instrumenter(source, policy).run();
 }
 
-/** What the engine accepts of a module beside the instruction set. */
+/** Limits and options for instrumenting a module. */
 export type InstrumentPolicy = {
-  /** Ceiling of the linear memory, in pages of 64 KiB; the module's own maximum is lowered to it. */
+  /** Maximum linear memory in 64 KiB pages. The module's own maximum is lowered to this. */
   readonly maxMemoryPages: number;
-  /** Accepts an imported memory and a start function, exports the first table: for the engine's own modules only. */
+  /** Allows an imported memory and a start function, and exports the first table. Only for the engine's own modules. */
   readonly trusted?: boolean;
   /**
-   * Does as earlier engines: charges the marks of blocks, of which an interpreter passes hundreds at a step, and does
-   * not limit branches.
+   * Legacy behavior: charges for block instructions, of which an interpreter passes hundreds per step, and doesn't
+   * limit branches.
    */
   readonly isEarlier?: boolean;
   /**
-   * Lets each function count in a local of its own, which takes half of the time that counting takes. The counts are
-   * the same, but for what a trap finds: not yet what the function spent since its last call or jump out. Floats are
-   * followed through locals too.
+   * Counts fuel in a local per function, which halves the overhead. Counts are the same, except that a trap misses what
+   * the function spent since its last call or exit. Also tracks floats through locals.
    */
   readonly inLocals?: boolean;
 };
 
-/** A module with metering built in, and what the engine has to know about it. */
+/** An instrumented module and its metadata. */
 export type InstrumentedModule = {
   readonly bytes: Uint8Array;
   readonly imports: readonly ImportedFunction[];
@@ -63,10 +62,10 @@ export type ImportedFunction = {
 /** Exported `i64` global: fuel that is left; negative once exhausted. */
 export const FUEL_EXPORT = "quorate.fuel";
 
-/** Exported `i32` global: bits of {@link StateBit}. */
+/** Exported `i32` global with the {@link StateBit} flags. */
 export const STATE_EXPORT = "quorate.state";
 
-/** The first table, exported of the engine's own modules only. */
+/** The first table, which is only exported for the engine's own modules. */
 export const TABLE_EXPORT = "quorate.table";
 
 type FunctionType = Pick<ImportedFunction, "params" | "results">;
@@ -114,11 +113,11 @@ class Instrumenter {
       reader.skip(size);
       const section = new ByteReader(source, start, reader.pos);
       if (id === 0) {
-        // Custom sections carry names and debug information: they mean nothing to the engine.
+        // Custom sections hold names and debug information, which the engine ignores.
         section.name();
         continue;
       }
-      // Data count (12) stands between element (9) and code (10).
+      // Data count (12) comes between element (9) and code (10).
       const order = id === 12 ? 9.5 : id;
       if (order <= lastOrder) throw new ModuleRejected(`section ${id} out of order or twice`);
       lastOrder = order;
@@ -149,7 +148,7 @@ class Instrumenter {
     };
   }
 
-  /** Reads a section; true if its new content stands in the section buffer. */
+  /** Reads a section. Returns true if its rewritten content is in the section buffer. */
   #readSection(id: number, section: ByteReader): boolean {
     switch (id) {
       case 1:
@@ -250,7 +249,7 @@ class Instrumenter {
     }));
     const entries = tables.reduce((sum, { min }) => sum + min, 0);
     limit(entries, moduleLimits.tableEntries, "table entries");
-    // What is left is shared out, so that all tables together stay below the limit.
+    // Divide the remainder, so that all tables together stay within the limit.
     const growth = Math.floor((moduleLimits.tableEntries - entries) / Math.max(count, 1));
     out.u32(count);
     for (const { type, min, max } of tables) {
@@ -274,7 +273,7 @@ class Instrumenter {
     const { min, max } = readLimits(section, "memory");
     limit(max ?? min, 65_536, "memory pages");
     this.#initialPages = min;
-    // A minimum above the ceiling is for the caller to judge; the maximum may not be below it.
+    // The caller handles a minimum above the limit, but the maximum must not be below the minimum.
     const ceiling = Math.max(min, Math.min(max ?? 65_536, this.#policy.maxMemoryPages));
     this.#memoryMax = ceiling;
     out.byte(1);

@@ -3,7 +3,7 @@ import { it } from "node:test";
 import { wasm } from "../../testing/build.ts";
 import { extractMemoryImage } from "./memory-image.ts";
 
-/** The first bytes of the memory that a module starts with. */
+/** Returns the first bytes of a module's initial memory. */
 function readInitialMemory(module: Uint8Array, parts: ReturnType<typeof extractMemoryImage>["memory"] = []): string {
   const { exports } = new WebAssembly.Instance(new WebAssembly.Module(module as Uint8Array<ArrayBuffer>));
   const memory = new Uint8Array((exports.memory as WebAssembly.Memory).buffer);
@@ -11,7 +11,7 @@ function readInitialMemory(module: Uint8Array, parts: ReturnType<typeof extractM
   return [0, 60, 65_532].map((at) => Buffer.from(memory.subarray(at, at + 4)).toString()).join();
 }
 
-it("the contents of a module's memory stand beside it, and in their order give the same memory", () => {
+it("extracts the data segments, which rebuild the same memory in order", () => {
   const module = wasm(`(module (memory (export "memory") 1)
     (data (i32.const 60) "abcd") (data (i32.const 61) "X") (data (i32.const 65535) "z") (data (i32.const 1) "12"))`);
   const { code, memory } = extractMemoryImage(module);
@@ -28,7 +28,7 @@ it("the contents of a module's memory stand beside it, and in their order give t
   assert.equal(readInitialMemory(code, memory), readInitialMemory(module));
 });
 
-it("a module whose contents may not fit its memory, or that puts them there itself, stays as it is", () => {
+it("leaves a module unchanged if its data may not fit, or if it initializes memory itself", () => {
   for (const data of ['(data (i32.const 65533) "abcd")', '(data (i32.const -1) "a")', '(data "abcd")']) {
     const module = wasm(`(module (memory (export "memory") 1) ${data})`);
     assert.deepEqual(extractMemoryImage(module), { code: module, memory: [] });

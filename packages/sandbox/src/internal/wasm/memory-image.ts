@@ -1,10 +1,10 @@
 import { PAGE_BYTES } from "../engine.ts";
 import { ByteReader, ByteWriter } from "./bytes.ts";
 
-/** A part of the memory that a module begins with. */
+/** A segment of a module's initial memory. */
 export type MemoryPart = { readonly at: number; readonly bytes: Uint8Array };
 
-/** A module, and what it puts into its memory before it starts. */
+/** A module and its initial memory. */
 export type ModuleWithImage = { readonly code: Uint8Array; readonly memory: readonly MemoryPart[] };
 
 const MEMORY_SECTION = 5;
@@ -13,12 +13,10 @@ const I32_CONST = 0x41;
 const END = 0x0b;
 
 /**
- * Takes the contents of its memory out of a module. For an interpreter that starts from a snapshot they are most of it,
- * and compilers copy and hash every byte that they are given.
+ * Extracts a module's data segments. They're most of a snapshotted interpreter, and compilers copy and hash every byte.
+ * If a segment may not fit in memory, the module is returned unchanged for the compiler to handle.
  *
- * @param module With metering, so that it is well-formed as far as sections go.
- * @returns The module as it was, and nothing beside it, where a part may not fit its memory: how that ends is up to the
- *   compiler.
+ * @param module Already instrumented, so its sections are well-formed.
  */
 export function extractMemoryImage(module: Uint8Array): ModuleWithImage {
   const unchanged = { code: module, memory: [] };
@@ -45,7 +43,7 @@ export function extractMemoryImage(module: Uint8Array): ModuleWithImage {
     const count = section.u32();
     emptied.u32(count);
     for (let index = 0; index < count; index += 1) {
-      // Only those of the first kind name no memory: compilers write no other that is active.
+      // Only kind 0 has no memory index, and compilers emit no other active kind.
       if (section.u32() !== 0 || section.byte() !== I32_CONST) return unchanged;
       const at = unsigned(section);
       if (section.byte() !== END) return unchanged;
@@ -53,7 +51,7 @@ export function extractMemoryImage(module: Uint8Array): ModuleWithImage {
       if (at + length > memoryBytes) return unchanged;
       memory.push({ at, bytes: module.subarray(section.pos, section.pos + length) });
       section.skip(length);
-      // Once it has started, a segment that was put into memory has no length either.
+      // An active segment is also empty after instantiation.
       emptied.raw([0, I32_CONST, 0, END, 0]);
     }
     out.byte(DATA_SECTION);
@@ -63,7 +61,7 @@ export function extractMemoryImage(module: Uint8Array): ModuleWithImage {
   return { code: out.view(), memory };
 }
 
-/** An address, which the format writes as a signed number. */
+/** Reads an address, which the format encodes as a signed number. */
 function unsigned(reader: ByteReader): number {
   let result = 0;
   for (let shift = 0; ; shift += 7) {

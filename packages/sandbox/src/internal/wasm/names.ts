@@ -1,14 +1,9 @@
 import { ByteReader } from "./bytes.ts";
 
-/** Names of functions, in the part of the section `name` that holds them. */
+/** The ID of the function names subsection. */
 const FUNCTIONS = 1;
 
-/**
- * Names that the compiler left in a module for its functions, by their index. A module without them, or with damaged
- * ones, has none.
- *
- * @param module Module as it was built.
- */
+/** Reads a module's function names by index. Missing or damaged names give an empty result. */
 export function readFunctionNames(module: Uint8Array): ReadonlyMap<number, string> {
   const names = new Map<number, string>();
   try {
@@ -20,7 +15,7 @@ export function readFunctionNames(module: Uint8Array): ReadonlyMap<number, strin
       }
     }
   } catch {
-    // They mean nothing to the run.
+    // Names don't affect the run.
   }
   return names;
 }

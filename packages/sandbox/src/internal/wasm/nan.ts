@@ -1,14 +1,14 @@
 import { F32, F64, V128 } from "./types.ts";
 
-/** How the canonical NaN of a type takes the place of others: the only bits that the engine lets a program see. */
+/** Instructions that replace any NaN of a type with the canonical one, so that programs can't observe other bits. */
 export type CanonicalNan = {
-  /** Value type of the number, or of the vector that has some. */
+  /** The scalar or vector value type. */
   readonly type: number;
   /** Instructions that push it. */
   readonly nan: readonly number[];
-  /** Tells a number from NaN, compared with itself. */
+  /** The self-comparison that is false for NaN. */
   readonly isNumber: readonly number[];
-  /** Takes the first of two by what that said, each lane for itself. */
+  /** Selects by that result, per lane. */
   readonly select: readonly number[];
 };
 
@@ -24,7 +24,7 @@ function ofVector(lanes: readonly (readonly number[])[], equal: number): Canonic
   return { type: V128, nan: [0xfd, 12, ...lanes.flat()], isNumber: [0xfd, equal], select: [0xfd, 0x52] };
 }
 
-/** The canonical NaN for an instruction whose result may be one of unspecified bits. */
+/** The canonical NaN for an instruction whose result may be a NaN with unspecified bits. */
 export function getCanonicalNan(op: number): CanonicalNan | undefined {
   if ((op >= 0x8d && op <= 0x97) || op === 0xb6) return OF_F32;
   return (op >= 0x9b && op <= 0xa5) || op === 0xbb ? OF_F64 : undefined;
@@ -38,29 +38,25 @@ export function getCanonicalVectorNan(op: number): CanonicalNan | undefined {
   return isDouble ? OF_F64X2 : undefined;
 }
 
-/** On the stack in place of a value that isn't a result of arithmetic. */
+/** Stack placeholder for a value that isn't an arithmetic result. */
 const OTHER = -1;
-/** In place of a result that nobody can see. */
+/** Placeholder for an unobservable result. */
 const UNSEEN = 0;
 
 /**
- * Follows the results of arithmetic through a straight run of code. Those that only go into further arithmetic or
- * comparisons may keep their bits: any NaN gives the same there.
+ * Tracks arithmetic results through a basic block. Those that only feed arithmetic or comparisons need no
+ * canonicalization, since any NaN behaves the same there.
  */
 export class ArithmeticResults {
   /**
-   * Where each one's instruction ends, negative for 32 bits. One function can have millions of them: objects would take
-   * twenty times the size of its code.
+   * Each result's end offset, negated for 32 bits. A function can have millions, and objects would take twenty times
+   * the size of its code.
    */
   #results: number[] = [];
-  /** What was pushed since the first of them, as indexes of results. */
+  /** The operand stack since the first result, as result indexes. */
   #stack: number[] = [];
 
-  /**
-   * Ends the run.
-   *
-   * @param see Gets each result whose bits can be seen, with the end of its instruction.
-   */
+  /** Ends the basic block, and calls `see` for each observable result with its end offset. */
   takeSeen(see: (end: number, canonical: CanonicalNan) => void): void {
     if (this.#results.length === 0) return;
     for (const result of this.#results) if (result !== UNSEEN) see(Math.abs(result), result < 0 ? OF_F32 : OF_F64);
@@ -68,17 +64,12 @@ export class ArithmeticResults {
     this.#stack = [];
   }
 
-  /**
-   * Goes on by an instruction.
-   *
-   * @param op Its first byte.
-   * @param end Where it ends.
-   */
+  /** Processes the instruction that ends at offset `end`. */
   follow(op: number, end: number): void {
     const canonical = getCanonicalNan(op);
     if (canonical === undefined && this.#results.length === 0) return;
     const stack = this.#stack;
-    // The result stays what it was, but for its sign. copysign sees that of the second operand.
+    // Only the sign changes. copysign observes the second operand's sign.
     if (ABS_AND_NEG.includes(op)) return;
     if (COPYSIGN.includes(op)) {
       stack.pop();
@@ -102,7 +93,7 @@ export const ABS_AND_NEG: readonly number[] = [0x8b, 0x8c, 0x99, 0x9a];
 export const COPYSIGN: readonly number[] = [0x98, 0xa6];
 export const REINTERPRET: readonly number[] = [0xbc, 0xbd];
 
-/** How many values an instruction takes that pushes one; undefined for all others. */
+/** The operand count of an instruction that pushes one value. Undefined for all others. */
 export function countOperands(op: number): 0 | 1 | 2 | undefined {
   // Locals, globals and constants; local.tee and loads.
   if (op === 0x20 || op === 0x23 || (op >= 0x41 && op <= 0x44)) return 0;

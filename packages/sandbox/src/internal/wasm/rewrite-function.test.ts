@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { wasm } from "../../testing/build.ts";
 import { FUEL_EXPORT, instrumentModule } from "./instrument.ts";
 
-/** Code at a depth of blocks, whose branches the host decides. */
+/** Generates nested blocks whose branches the host controls. */
 function code(depth: number): fc.Arbitrary<string> {
   const label = fc.nat(depth);
   const plain = [
@@ -12,7 +12,7 @@ function code(depth: number): fc.Arbitrary<string> {
     fc.constant("(memory.fill (i32.const 0) (i32.const 0) (i32.shl (call $next) (i32.const 4)))"),
     label.map((target) => `(br ${target})`),
     label.map((target) => `(br_if ${target} (call $next))`),
-    // Without a call, which hands the count over.
+    // No call here, since that would write the count back.
     label.map((target) => `(br_if ${target} (i32.and (global.get $last) (i32.const 1)))`),
     fc
       .array(label, { minLength: 1, maxLength: 4 })
@@ -28,7 +28,7 @@ function code(depth: number): fc.Arbitrary<string> {
   return fc.array(fc.oneof(...plain, { arbitrary: nested, weight: 6 }), { maxLength: 4 }).map((all) => all.join(" "));
 }
 
-/** What a run did with so much fuel. */
+/** Runs with the given fuel, and returns what happened. */
 function run(module: WebAssembly.Module, choices: readonly number[], given: bigint): object {
   const seen: bigint[] = [];
   const next = (): number => choices[seen.push(fuel.value) % choices.length] as number;
@@ -44,7 +44,7 @@ function run(module: WebAssembly.Module, choices: readonly number[], given: bigi
   }
 }
 
-test("a count in a local is that of the global at every call, and ends a run at the same place", () => {
+test("counting in a local matches the global at every call, and ends a run at the same point", () => {
   const choices = fc.array(fc.nat(3), { minLength: 1, maxLength: 7 });
   fc.assert(
     fc.property(code(0), choices, (body, choices) => {

@@ -6,89 +6,80 @@ import { F32, F64, I32, I64, referenceType, valueType } from "./types.ts";
 
 /** Bits of the exported state. */
 export const StateBit = {
-  /** The program asked for memory beyond its limit and got none: equal on every host. */
+  /** The program was denied memory beyond its limit, which is deterministic. */
   GrowthRefused: 1,
-  /** The host could not give memory within the limit: only this host knows. */
+  /** The host couldn't allocate memory within the limit, which is host-specific. */
   HostOutOfMemory: 2,
 } as const;
 
-/** The state's higher bits say how many pages the host holds beside the memory: together they keep the limit. */
+/** The state's upper bits hold the pages that the host uses for files, which count toward the memory limit. */
 export const HELD_PAGES_SHIFT = 8;
 
-/** What growing costs. */
+/** The fuel cost of growing a memory or table. */
 type GrowthCost = {
-  /** Fuel of asking, whatever comes of it. */
+  /** Per attempt, successful or not. */
   readonly call: number;
-  /** Fuel of each page or entry, as a power of two. */
+  /** Per page or entry, as a power of two. */
   readonly shift: number;
 };
 
-/** Each growth makes a new buffer, which the host's collector looks at; each page is cleared where it is first used. */
+/** Each growth creates a buffer for the host to garbage collect, and each page is zeroed on first use. */
 const MEMORY_GROWTH: GrowthCost = { call: 240_000, shift: 14 };
 
 const EARLIER_MEMORY_GROWTH: GrowthCost = { call: 20_000, shift: 12 };
 
-/** Fuel of making a reference to a function, and of putting one into a table. */
+/** Fuel for creating a function reference, or storing one in a table. */
 const FUEL_PER_REFERENCE = 200;
 
-/** Fuel of each entry of a table that is made or written, as a power of two. */
+/** Fuel per table entry created or written, as a power of two. */
 const FUEL_PER_ENTRY_SHIFT = 5;
 
 const TABLE_GROWTH: GrowthCost = { call: 20_000, shift: FUEL_PER_ENTRY_SHIFT };
 
-/** Bulk operations cost a unit for so many bytes, as a power of two. */
+/** Bytes per unit of fuel in bulk operations, as a power of two. */
 const FUEL_BULK_BYTES_SHIFT = 3;
 
-/** The floats of a longer function aren't followed through its locals, which takes memory for each instruction. */
+/** Floats aren't tracked through locals in longer functions, since that takes memory per instruction. */
 const MAX_ANALYZED_BYTES = 2 ** 17;
 const BLOCK = 0x02;
 const END = 0x0b;
 
 /** What the instructions of a module refer to. */
 type ModuleInfo = {
-  /** Globals of the module itself; fuel and state stand behind them. */
+  /** The number of the module's own globals. The fuel and state globals come after them. */
   readonly globals: number;
   readonly tableMaxima: readonly number[];
   readonly memoryMax: number | undefined;
-  /** Pages of the memory and of what the host holds beside it, at most. */
+  /** Maximum pages of linear memory and host-held memory together. */
   readonly maxPages: number;
   readonly isEarlier: boolean;
-  /** Whether each function counts in a local of its own, and brings the count back where others see it. */
+  /** Whether each function counts fuel in a local, and writes it back wherever it's observable. */
   readonly inLocals: boolean;
 };
 
-/** Builds metering into functions, one after the other. */
+/** Instruments functions one at a time. */
 export class FunctionRewriter {
   readonly #module: ModuleInfo;
   readonly #body: ByteWriter;
-  /** End of the instructions that were written: those that stay as they are follow in one piece. */
+  /** The source offset written so far. Unchanged instructions are copied in bulk. */
   #written = 0;
   /** Instructions since the last charge. */
   #pending = 0;
   readonly #results = new ArithmeticResults();
   #flow: FloatFlow | undefined;
-  /** Where the body makes a NaN canonical, by the end of the instruction that gives it. */
+  /** The NaN canonicalizations in the body, by the producing instruction's end offset. */
   #guards: { readonly result: number; readonly start: number; readonly end: number }[] = [];
   #temporaries: number[] = [];
   #localCount = 0;
 
-  /**
-   * @param module What its instructions refer to.
-   * @param codeBytes Size of all its functions.
-   */
+  /** @param codeBytes The total size of the module's functions. */
   constructor(module: ModuleInfo, codeBytes: number) {
     this.#module = module;
-    // Room that isn't written to takes no memory, but each smaller buffer that a growing one leaves behind does.
+    // Untouched capacity uses no memory, but every buffer that growth leaves behind does.
     this.#body = new ByteWriter(Math.min(moduleLimits.bodyBytes, 64 * codeBytes));
   }
 
-  /**
-   * Rewrites a function.
-   *
-   * @param reader Its locals and instructions.
-   * @param parameters How many it takes.
-   * @param out Gets the size and the new body.
-   */
+  /** Rewrites a function's locals and instructions, and writes its size and new body to `out`. */
   rewrite(reader: ByteReader, parameters: number, out: ByteWriter): void {
     const groupCount = reader.u32();
     const groupsStart = reader.pos;
@@ -112,7 +103,7 @@ export class FunctionRewriter {
     const body = this.#body;
     body.reset();
     this.#reload();
-    // Clearing the locals is work that the call does.
+    // Charge for zeroing the locals.
     this.#charge(1 + (locals >> 3));
     this.#check();
     this.#rewriteInstructions(reader);
@@ -125,7 +116,7 @@ export class FunctionRewriter {
       header.byte(temporary);
     }
     limit(locals + this.#temporaries.length, moduleLimits.locals, "locals with those that metering adds");
-    // With all guards, so that every build of an engine refuses the same functions.
+    // Count all guards, so that every build of an engine rejects the same functions.
     const size = limit(header.length + body.length, moduleLimits.bodyBytes, "bytes of a function");
     const needless = this.#guards.filter(({ result }) => !this.#flow?.isSeen(result));
     out.u32(needless.reduce((rest, { start, end }) => rest - (end - start), size));
@@ -138,7 +129,7 @@ export class FunctionRewriter {
     out.copy(body.view(), from, body.length);
   }
 
-  /** Index of a local of this type that only the instrumentation uses; `which` tells several apart. */
+  /** The index of a scratch local of this type. `which` selects among several. */
   #temporary(type: number, which = 0): number {
     let seen = 0;
     for (let index = 0; index < this.#temporaries.length; index += 1) {
@@ -155,33 +146,33 @@ export class FunctionRewriter {
     this.#body.u32(index);
   }
 
-  /** Puts the fuel that is left onto the stack. */
+  /** Pushes the remaining fuel. */
   #getFuel(): void {
     if (this.#module.inLocals) this.#op(0x20, this.#localCount);
     else this.#op(0x23, this.#module.globals);
   }
 
-  /** Takes the fuel that is left from the stack. */
+  /** Pops the remaining fuel. */
   #setFuel(): void {
     if (this.#module.inLocals) this.#op(0x21, this.#localCount);
     else this.#op(0x24, this.#module.globals);
   }
 
-  /** Leaves the function's own count where callers, callees and the host find it. */
+  /** Writes the local fuel count to the global, where callers, callees and the host see it. */
   #spill(): void {
     if (!this.#module.inLocals) return;
     this.#op(0x20, this.#localCount);
     this.#op(0x24, this.#module.globals);
   }
 
-  /** The same in front of an instruction that begins here. */
+  /** The same, before the instruction at this offset. */
   #spillBefore(source: Uint8Array, start: number): void {
     if (!this.#module.inLocals) return;
     this.#writeTo(source, start);
     this.#spill();
   }
 
-  /** Takes the count over from a caller or callee. */
+  /** Loads the fuel count from the global. */
   #reload(): void {
     if (!this.#module.inLocals) return;
     this.#op(0x23, this.#module.globals);
@@ -206,7 +197,7 @@ export class FunctionRewriter {
     this.#body.raw([0x00, 0x0b]);
   }
 
-  /** Writes the instructions up to a place that are not written yet. */
+  /** Copies the pending instructions up to an offset. */
   #writeTo(source: Uint8Array, end: number): void {
     this.#results.takeSeen((resultEnd, canonical) => {
       this.#body.copy(source, this.#written, resultEnd);
@@ -219,7 +210,7 @@ export class FunctionRewriter {
     this.#written = end;
   }
 
-  /** Charges for the instructions since the last charge, in front of the one that begins here. */
+  /** Charges for the pending instructions, before the one at this offset. */
   #flush(source: Uint8Array, start: number): void {
     if (this.#pending === 0) return;
     this.#writeTo(source, start);
@@ -252,10 +243,10 @@ export class FunctionRewriter {
   }
 
   /**
-   * Makes a grow instruction equal on every host: a refusal within the declared maximum comes from the host alone
-   * and ends the run, one beyond it is noted and passed on to the program.
+   * Makes a grow instruction deterministic. A failure within the declared maximum is host-specific and ends the run.
+   * One beyond it is flagged and returned to the program.
    *
-   * @param together Ceiling with what the host holds beside it.
+   * @param together The limit including host-held memory.
    */
   #grow(emit: (opcode: "size" | "grow") => void, max: number, price: GrowthCost, together?: number): void {
     const body = this.#body;
@@ -415,7 +406,7 @@ export class FunctionRewriter {
           break;
         case 0x23: // global.get
         case 0x24: // global.set
-          // The engine's own globals stand behind the module's and must stay out of its reach.
+          // The engine's globals come after the module's, and must stay out of its reach.
           if (reader.u32() >= this.#module.globals) throw new ModuleRejected("unknown global");
           break;
         case 0x26: // table.set
@@ -470,7 +461,7 @@ export class FunctionRewriter {
       }
       this.#results.follow(op, reader.pos);
       this.#flow?.follow(op, reader.pos, local);
-      // Earlier engines refuse a function that gets too long with a canonical NaN for each result.
+      // Earlier engines reject a function that is too long once every result is canonicalized.
       if (this.#module.isEarlier) this.#writeTo(source, reader.pos);
     }
     this.#writeTo(source, reader.pos);
@@ -584,7 +575,7 @@ const VECTOR_HOLES: ReadonlySet<number> = new Set([
   0xee,
 ]);
 
-/** What compilers call the newer instructions, so that whoever built a module knows which switch to turn off. */
+/** Compilers' names for newer features, so that the error can say which to disable. */
 const FEATURES: readonly (readonly [name: string, opcodes: readonly number[]])[] = [
   ["exceptions", [0x06, 0x07, 0x08, 0x09, 0x0a, 0x18, 0x19, 0x1f]],
   ["tail calls", [0x12, 0x13]],

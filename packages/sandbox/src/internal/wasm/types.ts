@@ -18,7 +18,7 @@ export function valueType(reader: ByteReader): number {
   throw new ModuleRejected(`value type 0x${type.toString(16)} ${NO_TYPE}`);
 }
 
-/** Value types as they stand in the module, which may hold nothing but a hundred megabytes of them. */
+/** Returns a view of the value types, since a module could hold a hundred megabytes of them. */
 export function valueTypes(reader: ByteReader, most: number, what: string): Uint8Array {
   const count = limit(reader.u32(), most, what);
   const start = reader.pos;
