@@ -1,4 +1,4 @@
-import { estimateDailyGasCost } from "./internal/gas-outlook.ts";
+import { estimateDailyGasCost } from "./internal/gas-watch.ts";
 import { getJournalStep } from "./internal/journal-entry.ts";
 import { readPendingCalls } from "./internal/offline.ts";
 import { getProfilePrices } from "./internal/presence.ts";

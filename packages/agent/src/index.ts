@@ -13,7 +13,8 @@ export type { Effect, MarketCall } from "./internal/effect.ts";
 export { wantedEffects } from "./internal/effects.ts";
 export { examplePolicy } from "./internal/example-policy.ts";
 export { type Explanation, explainJob } from "./internal/explain.ts";
-export { estimateDailyGasCost } from "./internal/gas-outlook.ts";
+export { estimateDailyGasCost } from "./internal/gas-watch.ts";
+export { MAX_ATTEMPTS } from "./internal/job-view.ts";
 export {
   type ChainFact,
   type CloseReason,
@@ -37,7 +38,6 @@ export {
   type RequestFacts,
   type RequestJudgement,
 } from "./internal/judge-request.ts";
-export type { WouldTake } from "./internal/offer-desk.ts";
 export {
   judgeOnce,
   type KnownJob,
@@ -49,6 +49,7 @@ export {
 export { type Policy, policySchema } from "./internal/policy.ts";
 export { getProfilePrices } from "./internal/presence.ts";
 export { applyMessage, type Message, reduce } from "./internal/reduce.ts";
+export type { WouldTake } from "./internal/request-queue.ts";
 export { type Duty, dutyOrder, getTurnTime } from "./internal/rotation.ts";
 export { getAgentStorage, type RunAgentPorts, runAgent } from "./internal/run-agent.ts";
 export type {
@@ -64,7 +65,6 @@ export type {
   VoteRecord,
 } from "./internal/state.ts";
 export { emptyState, findPlace, getJobFacts } from "./internal/state.ts";
-export { MAX_ATTEMPTS } from "./internal/view.ts";
 export {
   type Answer,
   assertFixed,

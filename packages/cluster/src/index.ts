@@ -1,11 +1,11 @@
 export { connectPostgres } from "./connect.ts";
 export type { Holdings } from "./deprecated.ts";
-export { connectWorkers, listWorkers, type WorkerState, type Workers } from "./queue/asker.ts";
-export type { QueueOptions } from "./queue/board.ts";
+export { connectWorkers, listWorkers, type WorkerState, type Workers } from "./queue/client.ts";
 export { describeWorkers, watchWorkers } from "./queue/health.ts";
+export type { QueueOptions } from "./queue/task-board.ts";
 export { runWorker, type Tasks, type WorkerOptions } from "./queue/worker.ts";
 export { type Blobs, openBlobs, type SharedBlobs } from "./state/blobs.ts";
-export { openFolder, type StateFolder, whileLeading } from "./state/lead.ts";
+export { openFolder, type StateFolder, whileLeading } from "./state/leader.ts";
 export { type Bucket, type Link, readLink } from "./state/link.ts";
 export { type Destination, type Moved, moveToPostgres, moveToSqlite, type StorageLayout } from "./state/move.ts";
 export { type SharedDatabase, shareDatabase } from "./state/share.ts";

@@ -2,7 +2,7 @@ export { type FeeInput, type Fees, planFees } from "@quorate/chain";
 export { afterCommit, inTransaction, onRollback } from "@quorate/chain/sqlite";
 export { type FileLock, lineOfMember, lockFile, readWrittenJson } from "@quorate/core/node";
 export { type BackupManifest, backupState, hasDatabase, restoreState } from "./database/backup.ts";
-export { checkpointWal } from "./database/empty-log.ts";
+export { checkpointWal } from "./database/checkpoint-wal.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
 export {
   type Budget,
@@ -31,7 +31,6 @@ export { endpointName, redact } from "./host/redact.ts";
 export { type RunServiceOptions, runService, serviceExitCodes } from "./host/run-service.ts";
 export { type BodyLimits, readBody } from "./http/body.ts";
 export { type Call, createSourceResolver, limitCalls, type Middleware, measure } from "./http/callers.ts";
-export { type ListeningServer, type ListenOptions, listenHttp } from "./http/listen.ts";
 export {
   type ConcurrencyLimiter,
   createConcurrencyLimiter,
@@ -39,7 +38,8 @@ export {
   hasShare,
   type RateLimiter,
   type SharedQuota,
-} from "./http/places.ts";
+} from "./http/limiters.ts";
+export { type ListeningServer, type ListenOptions, listenHttp } from "./http/listen.ts";
 export { decodeState, encodeState } from "./journal/codec.ts";
 export { createJournal, type Journal, type JournalOptions, type JournalRecord } from "./journal/journal.ts";
 export { type KeyAccount, keyAccountFrom } from "./keystore/account.ts";

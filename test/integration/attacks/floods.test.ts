@@ -21,9 +21,9 @@ import {
   until,
 } from "@quorate/testkit";
 import { judgeRequest, type RequestJudgement } from "../../../packages/agent/src/internal/judge-request.ts";
-import { createRequestQueue } from "../../../packages/agent/src/internal/offer-desk.ts";
 import { applyMessage } from "../../../packages/agent/src/internal/reduce.ts";
 import { collectRequestFacts } from "../../../packages/agent/src/internal/request-facts.ts";
+import { createRequestQueue } from "../../../packages/agent/src/internal/request-queue.ts";
 import { type AgentState, emptyState } from "../../../packages/agent/src/internal/state.ts";
 import { buildPolicy, FakeRelays, fakeReader } from "../../../packages/agent/src/testing/ports.ts";
 

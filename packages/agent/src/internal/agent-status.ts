@@ -1,5 +1,5 @@
 import { type Address, type Hex, JobStatus, statusAt } from "@quorate/core";
-import { ARCHIVE_AFTER_S } from "./resting.ts";
+import { ARCHIVE_AFTER_S } from "./archiving.ts";
 import { type AgentState, findPlace, getJobFacts, type JobState } from "./state.ts";
 
 /** A snapshot of what the agent is doing. */

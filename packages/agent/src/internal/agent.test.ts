@@ -16,9 +16,9 @@ import type { Envelope } from "@quorate/wire";
 import { createTestAgent, settledJob, subscribeTo } from "../testing/agent.ts";
 import { buildPolicy, FakeRelays, fakeReader, fakeSource, memoryDb } from "../testing/ports.ts";
 import { World } from "../testing/world.ts";
+import { awaitsFinality } from "./archiving.ts";
 import type { AgentOutbox } from "./perform-ports.ts";
 import { replay } from "./reduce.ts";
-import { awaitsFinality } from "./resting.ts";
 import { getJobFacts } from "./state.ts";
 import { createAgentStore } from "./store.ts";
 

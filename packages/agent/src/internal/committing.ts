@@ -13,8 +13,8 @@ import {
   ZERO_HASH,
 } from "@quorate/core";
 import type { Effect } from "./effect.ts";
+import { getShadowWait, isTurn, type JobView, listActivePlaces, transact } from "./job-view.ts";
 import { getHoldBackTime, holdsSet, mayHaveSignedSet, votesBySet } from "./set-voting.ts";
-import { getShadowWait, isTurn, type JobView, listActivePlaces, transact } from "./view.ts";
 
 /** Plans how to get this provider's vote, as long as it has none. */
 export function planAnswer(view: JobView): Effect[] {

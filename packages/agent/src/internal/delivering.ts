@@ -1,7 +1,7 @@
 import { classOfOpening, Outcome } from "@quorate/core";
 import type { Effect } from "./effect.ts";
+import type { JobView } from "./job-view.ts";
 import type { JobState } from "./state.ts";
-import type { JobView } from "./view.ts";
 
 /** Plans the last steps of a job: deliver the result, delete the keys, close it. */
 export function planDelivery(view: JobView): Effect[] {

@@ -9,6 +9,7 @@ import {
 } from "./committing.ts";
 import { planDelivery } from "./delivering.ts";
 import type { Effect } from "./effect.ts";
+import { type JobView, transact } from "./job-view.ts";
 import type { TransactionDuty } from "./journal-entry.ts";
 import { hasRevealed, planReveal } from "./revealing.ts";
 import { planSetVoting } from "./set-voting.ts";
@@ -20,7 +21,6 @@ import {
   type JobState,
   type ReducerSettings,
 } from "./state.ts";
-import { type JobView, transact } from "./view.ts";
 
 /** A message changes only one job, so the others' effects stay valid until the next block. */
 const cache = new WeakMap<

@@ -2,10 +2,10 @@ import { type Hex, type Request, type Requirements, RetryableError } from "@quor
 import { findBacklogProblem } from "./accepting.ts";
 import type { AgentPorts } from "./agent-ports.ts";
 import { judgeRequest, type RequestJudgement } from "./judge-request.ts";
-import type { SeenRequest } from "./offer-desk.ts";
 import { getOfferKeyPair } from "./offer-key.ts";
 import type { Unstamped } from "./perform-ports.ts";
 import { collectRequestFacts, isOfferExpiring } from "./request-facts.ts";
+import type { SeenRequest } from "./request-queue.ts";
 import type { AgentState } from "./state.ts";
 import type { AgentStore } from "./store.ts";
 

@@ -13,10 +13,10 @@ import { type EarningsOfWeek, earningSteps, sumEarnings } from "./earnings.ts";
 import { type Explanation, explainJob } from "./explain.ts";
 import { decodeEntry } from "./journal-entry.ts";
 import { judgeRequest } from "./judge-request.ts";
-import { findStaticProblem, type WouldTake } from "./offer-desk.ts";
 import { parseConfig } from "./read-config.ts";
 import { replay } from "./reduce.ts";
 import { collectRequestFacts } from "./request-facts.ts";
+import { findStaticProblem, type WouldTake } from "./request-queue.ts";
 import { type AgentState, emptyState } from "./state.ts";
 
 /** A job in an agent's journal. */

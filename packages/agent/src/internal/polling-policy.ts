@@ -1,7 +1,7 @@
 import type { ChainProfile, createFollower, Follower } from "@quorate/chain";
 import { type Address, pause } from "@quorate/core";
 import type { AgentPorts } from "./agent-ports.ts";
-import { ARCHIVE_AFTER_S } from "./resting.ts";
+import { ARCHIVE_AFTER_S } from "./archiving.ts";
 import { type AgentState, getJobFacts } from "./state.ts";
 
 /** How often to check whether the woken follower has caught up. */

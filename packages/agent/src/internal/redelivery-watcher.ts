@@ -1,10 +1,10 @@
 import { type Hex, pause } from "@quorate/core";
 import type { RelayClient } from "@quorate/wire";
 import type { AgentPorts } from "./agent-ports.ts";
+import { ARCHIVE_AFTER_S } from "./archiving.ts";
 import { checkPeerMessage } from "./peer-messages.ts";
-import { getRedeliveryPollMs } from "./redelivery-pause.ts";
+import { getRedeliveryPollMs } from "./redelivery-poll.ts";
 import { type Message, replay } from "./reduce.ts";
-import { ARCHIVE_AFTER_S } from "./resting.ts";
 import { type AgentState, getJobFacts, type JobState } from "./state.ts";
 import type { AgentStore } from "./store.ts";
 

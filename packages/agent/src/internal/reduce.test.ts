@@ -3,14 +3,14 @@ import { describe, it } from "node:test";
 import { declineDeadline, type Hex, JobStatus, Outcome, ZERO_HASH } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import fc from "fast-check";
-import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../testing/subject.ts";
+import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../testing/test-agent.ts";
 import { World } from "../testing/world.ts";
 import { reportTime } from "./committing.ts";
 import type { Effect } from "./effect.ts";
 import { wantedEffects } from "./effects.ts";
+import { MAX_ATTEMPTS } from "./job-view.ts";
 import { getJournalStep, type JournalEntry, journalSteps } from "./journal-entry.ts";
 import type { Horizons } from "./state.ts";
-import { MAX_ATTEMPTS } from "./view.ts";
 
 /** All commitments are final on chain, and the agent's vote is recorded. */
 function revealing(world: World = new World()): TestAgent {

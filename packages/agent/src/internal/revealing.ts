@@ -8,7 +8,7 @@ import {
   type Terms,
 } from "@quorate/core";
 import type { Effect, MarketCall } from "./effect.ts";
-import { isTurn, type JobView, listActivePlaces, transact } from "./view.ts";
+import { isTurn, type JobView, listActivePlaces, transact } from "./job-view.ts";
 
 /** Plans reveals, but only once it's certain enough that nobody can still commit. */
 export function planReveal(view: JobView): Effect[] {

@@ -7,8 +7,8 @@ import type { Agent } from "./agent.ts";
 import type { ChainReader } from "./chain-reader.ts";
 import { listKnownProviders } from "./judge-panel.ts";
 import { getRequiredGasBalance } from "./judge-request.ts";
+import type { LocalSandbox } from "./local-sandbox.ts";
 import { registerAgentMetrics } from "./metrics.ts";
-import type { LocalSandbox } from "./own-sandbox.ts";
 import type { ReadConfig } from "./read-config.ts";
 
 /** The agent isn't ready after this long without a new block. When idle, it polls every 3 minutes. */

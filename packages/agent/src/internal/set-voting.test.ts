@@ -3,7 +3,7 @@ import { describe, it } from "node:test";
 import { Flag, type Hex, JobStatus, type Opening, Outcome } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import fc from "fast-check";
-import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../testing/subject.ts";
+import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../testing/test-agent.ts";
 import { World, type WorldOptions } from "../testing/world.ts";
 import { dutyOrder } from "./rotation.ts";
 

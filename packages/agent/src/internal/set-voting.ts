@@ -14,9 +14,9 @@ import {
   ZERO_HASH,
 } from "@quorate/core";
 import type { Effect } from "./effect.ts";
+import { getShadowWait, isTurn, type JobView, transact } from "./job-view.ts";
 import { dutyOrder } from "./rotation.ts";
 import { findPlace, type SignedSet } from "./state.ts";
-import { getShadowWait, isTurn, type JobView, transact } from "./view.ts";
 
 /** Compares two sets of commitments, indexed by place. */
 export function isSameSet(a: readonly Hex[], b: readonly Hex[]): boolean {

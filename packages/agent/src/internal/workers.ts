@@ -14,7 +14,7 @@ import { engines } from "@quorate/sandbox";
 import type { Isolation } from "@quorate/sandbox/node";
 import { createRelayClient } from "@quorate/wire";
 import { type ComputedAnswer, type RunOrder, runOrder, type SandboxPort, type WorkersPort } from "./answer.ts";
-import { startLocalSandbox } from "./own-sandbox.ts";
+import { startLocalSandbox } from "./local-sandbox.ts";
 import { createBlockCache } from "./shared-blocks.ts";
 
 /** Where a package is found. */

@@ -1,5 +1,5 @@
 import type { CheckResult, Metrics } from "@quorate/service";
-import type { WorkerState, Workers } from "./asker.ts";
+import type { WorkerState, Workers } from "./client.ts";
 
 const sum = (workers: readonly WorkerState[], what: "slots" | "busy"): number =>
   workers.reduce((total, worker) => total + worker[what], 0);

@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { generateEncryptionKeyPair, type Hex, pause, untilAborted } from "@quorate/core";
 import { databaseError } from "../url.ts";
-import { NOTIFY, type Outcome, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./board.ts";
+import { NOTIFY, type Outcome, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./task-board.ts";
 
 /** Task handlers by kind. Inputs and outputs are serializable. The signal aborts when the client stops waiting. */
 export type Tasks = Readonly<Record<string, (input: never, signal: AbortSignal) => Promise<unknown>>>;

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { type Logger, pause, untilAborted } from "@quorate/core";
 import type { OpenDatabaseOptions, StateDatabase } from "@quorate/service";
-import { RECONNECT_MS } from "./lead.ts";
+import { RECONNECT_MS } from "./leader.ts";
 import { type Link, unfinished } from "./link.ts";
 import { Member } from "./member.ts";
 import { WorkingCopy } from "./working-copy.ts";

@@ -24,18 +24,18 @@ import type {
 } from "@quorate/wire";
 import { isAddressEqual } from "viem";
 import { type Answerer, type AnswerStep, createAnswerer, type ProverPort } from "./answerer.ts";
-import { createPollingPolicy, type PollingPolicy } from "./attention.ts";
 import { type ChainDataset, type ChainReader, isZeroAddress } from "./chain-reader.ts";
 import { type ChainState, createChainState } from "./chain-state.ts";
 import type { DomainConfig } from "./config.ts";
 import { bindIdentity, type Dataset, findDataset, type Identity, readDatasets } from "./context.ts";
-import { createQuoteService, type QuoteService, type QuoteSigner } from "./desk.ts";
-import { createLiabilities } from "./pledges.ts";
+import { createLiabilities } from "./liabilities.ts";
+import { createPollingPolicy, type PollingPolicy } from "./polling-policy.ts";
 import { createPublications, type Publication, type Publications, type SendRoot } from "./publications.ts";
 import { createQuestions, type QuestionPhase, type Questions } from "./questions.ts";
+import { createQuoteService, type QuoteService, type QuoteSigner } from "./quote-service.ts";
 import { createRecords, type Records } from "./records.ts";
 import type { State } from "./state.ts";
-import { createSubjectService, type SubjectService } from "./subject-desk.ts";
+import { createSubjectService, type SubjectService } from "./subject-service.ts";
 import { createSubjects, type Subjects } from "./subjects.ts";
 import { createUses } from "./uses.ts";
 

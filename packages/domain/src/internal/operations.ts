@@ -3,7 +3,7 @@ import type { Hex } from "@quorate/core";
 import { FatalError, systemClock, unixSeconds } from "@quorate/core";
 import type { DatasetDefinition, Papers } from "@quorate/proofs";
 import { findDataset, readDatasets } from "./context.ts";
-import type { MaintenanceWindow } from "./import/lull.ts";
+import type { MaintenanceWindow } from "./import/maintenance-window.ts";
 import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
 import { type ImportReport, type ImportSettings, runImport } from "./import/run.ts";

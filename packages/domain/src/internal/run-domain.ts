@@ -21,7 +21,8 @@ import { type DomainConfig, domainConfigError, parseDomainConfig } from "./confi
 import { openStateIn } from "./context.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
 import { createDomainApp, listen } from "./http.ts";
-import { createMaintenanceWindow } from "./import/lull.ts";
+import { createMaintenanceWindow } from "./import/maintenance-window.ts";
+import { getRequiredGasBalance } from "./liabilities.ts";
 import { registerDomainMetrics } from "./metrics.ts";
 import {
   type AuditCommand,
@@ -34,7 +35,6 @@ import {
   readAuditEntries,
   summarizeState,
 } from "./operations.ts";
-import { getRequiredGasBalance } from "./pledges.ts";
 import { assertProfile } from "./profile.ts";
 import { createWorkerProver } from "./workers.ts";
 

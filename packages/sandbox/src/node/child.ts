@@ -8,7 +8,7 @@ import { engines, isEarlier } from "../internal/engines.ts";
 import { decodeInput, encodeMetered, encodeResult, frameLength, PREFIX_BYTES, READY } from "../internal/frames.ts";
 import { loadEngine, runEngine } from "../internal/run-engine.ts";
 import { extractMemoryImage } from "../internal/wasm/memory-image.ts";
-import { readCached } from "./kept-program.ts";
+import { readCached } from "./cached-program.ts";
 import { rehearse } from "./rehearse.ts";
 
 /** Triggers lazy initialization: the hashing threads, and the code that the interpreter loads on its first run. */

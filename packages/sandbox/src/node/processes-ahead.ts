@@ -2,7 +2,7 @@ import type { Engine, Manifest, RunLimits } from "@quorate/core";
 import { isKnownEngine } from "../internal/engines.ts";
 import { childEntry, findTool, type Isolation } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
-import { type CachedProgram, getCachePath, openCached } from "./metered-programs.ts";
+import { type CachedProgram, getCachePath, openCached } from "./program-cache.ts";
 import { type Child, killProcess, processLimits, startProcess } from "./start-process.ts";
 
 /** What a job's requirements say about a package before it arrives. */

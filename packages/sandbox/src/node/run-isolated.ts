@@ -22,9 +22,9 @@ import type { RunResult } from "../result.ts";
 import { publishResult } from "../run-package.ts";
 import { childEntry, type Isolation, LIMIT_REFUSED, unavailable } from "./isolation.ts";
 import { type Limiter, startLimiter } from "./limiter.ts";
-import { findShared, openCached } from "./metered-programs.ts";
 import { listDescendants, readPeakMemory } from "./peak-memory.ts";
 import { endProcess, hasSameLimits, isAlive, MAX_PRESTART_BYTES, type StartedProcess } from "./processes-ahead.ts";
+import { findShared, openCached } from "./program-cache.ts";
 import { type Child, killProcess, processLimits, START_TIMEOUT_MS, startProcess } from "./start-process.ts";
 
 /** The operator's limits for one run. */

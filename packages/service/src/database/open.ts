@@ -4,7 +4,7 @@ import { DatabaseSync } from "node:sqlite";
 import { inTransaction } from "@quorate/chain/sqlite";
 import { FatalError } from "@quorate/core";
 import { explainSqliteError, lockWithSqlite } from "@quorate/core/node";
-import { checkpointWal } from "./empty-log.ts";
+import { checkpointWal } from "./checkpoint-wal.ts";
 
 /** Settings of {@link openDatabase}. */
 export type OpenDatabaseOptions = {

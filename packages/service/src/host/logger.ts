@@ -1,6 +1,6 @@
 import { type LogFields, type Logger, visibleText } from "@quorate/core";
 import { pino, stdTimeFunctions } from "pino";
-import { createRateLimiter } from "../http/places.ts";
+import { createRateLimiter } from "../http/limiters.ts";
 import { redact } from "./redact.ts";
 
 /** An event's severity. */

@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { isIP } from "node:net";
-import type { RateLimiter } from "./places.ts";
+import type { RateLimiter } from "./limiters.ts";
 
 /** An Express request. */
 export type Call = IncomingMessage & {

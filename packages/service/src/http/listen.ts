@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type RequestListener } from "node:h
 import { type AddressInfo, Socket } from "node:net";
 import { FatalError } from "@quorate/core";
 import { getNetwork } from "./callers.ts";
-import { createConcurrencyLimiter } from "./places.ts";
+import { createConcurrencyLimiter } from "./limiters.ts";
 
 /** A server's address and connection limits. */
 export type ListenOptions = {

@@ -3,11 +3,11 @@ import { sleep } from "@quorate/chain";
 import { afterCommit } from "@quorate/chain/sqlite";
 import { FatalError, Mutex, QuorateError, RetryableError } from "@quorate/core";
 import type { Hex, TransactionReceipt } from "viem";
+import { assignNonces, byUrgency, fillNonceGap } from "./assign-nonces.ts";
 import { getEndEvent, OutboxContext } from "./context.ts";
-import { track } from "./follow.ts";
-import { readChain } from "./look.ts";
-import { assignNonces, byUrgency, fillNonceGap } from "./plan.ts";
+import { readChain } from "./read-chain.ts";
 import { isFinal } from "./store.ts";
+import { track } from "./track.ts";
 import type { Intent, Outbox, OutboxItem, OutboxOptions, OutboxResult } from "./types.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { errorText, judgeBroadcast, leastTipIn } from "@quorate/chain";
 import type { OutboxContext } from "./context.ts";
 import { type Endpoint, hasElapsed } from "./endpoints.ts";
-import { isExpired, type Pass } from "./look.ts";
+import { isExpired, type Pass } from "./read-chain.ts";
 import { sign } from "./sign.ts";
 import { isFinal, type StoredItem, type StoredTransaction } from "./store.ts";
 

@@ -1,7 +1,7 @@
 import { type Fees, isEnough, planFees } from "@quorate/chain";
 import { formatGwei, type Hex, hexToBigInt, keccak256 } from "viem";
 import type { OutboxContext } from "./context.ts";
-import type { Pass } from "./look.ts";
+import type { Pass } from "./read-chain.ts";
 import { estimateTransferGas } from "./simulate.ts";
 import type { StoredItem, StoredTransaction } from "./store.ts";
 

@@ -2,7 +2,7 @@ import { judgeBroadcast, revertData } from "@quorate/chain";
 import { type Hex, hexToBigInt, numberToHex } from "viem";
 import type { OutboxContext } from "./context.ts";
 import type { ReceiptView } from "./endpoints.ts";
-import type { Pass } from "./look.ts";
+import type { Pass } from "./read-chain.ts";
 import { explainRevert } from "./revert.ts";
 import type { StoredItem } from "./store.ts";
 import type { OutboxReason } from "./types.ts";

@@ -10,7 +10,7 @@ import type { StoredSubject, Subjects } from "../subjects.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";
 import { collectGarbage } from "./garbage.ts";
 import { createKnownPeople, describeLookalike } from "./known-people.ts";
-import type { MaintenanceWindow } from "./lull.ts";
+import type { MaintenanceWindow } from "./maintenance-window.ts";
 import { createRowMapper, type MappedRow, type RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { assertSameMeasures } from "./measures.ts";

@@ -14,9 +14,9 @@ import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
 import { HostFunction } from "./host-function.ts";
+import { splitMemoryLimit } from "./memory-limit.ts";
 import { type Interpreter, QUICKJS_INITIAL_PAGES, startInterpreter } from "./module.ts";
 import { preludeOf } from "./prelude.ts";
-import { splitMemoryLimit } from "./room.ts";
 import { readSource } from "./source.ts";
 
 /** The offset of the `Math.random` state in the QuickJS context. There is no setter, so a test pins this offset. */

@@ -5,7 +5,7 @@ import type { Package } from "@quorate/core";
 import { writeFileAtomic } from "@quorate/core/node";
 import { PAGE_BYTES } from "../internal/engine.ts";
 import { readFunctionNames } from "../internal/wasm/names.ts";
-import { FRAME_START, HASH_BYTES } from "./kept-program.ts";
+import { FRAME_START, HASH_BYTES } from "./cached-program.ts";
 
 /** A program that is the same in many jobs, such as an interpreter. */
 export type SharedProgram = {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createConcurrencyLimiter, createRateLimiter } from "./places.ts";
+import { createConcurrencyLimiter, createRateLimiter } from "./limiters.ts";
 
 test("a lone source gets its full share, which shrinks as others join and always leaves some for the next", () => {
   const places = createConcurrencyLimiter({ most: 100, mostOfSource: 25 });

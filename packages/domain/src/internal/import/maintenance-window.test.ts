@@ -8,7 +8,7 @@ import { mapping, World } from "../../testing/world.ts";
 import { type AdminHandlers, serveAdmin } from "../admin.ts";
 import { importRecords } from "../offline.ts";
 import { applyImport, type ImportCommand } from "../operations.ts";
-import { createMaintenanceWindow } from "./lull.ts";
+import { createMaintenanceWindow } from "./maintenance-window.ts";
 
 it("a large import waits for open questions and blocks new ones, while a small one doesn't wait", async (t) => {
   using world = await World.start();

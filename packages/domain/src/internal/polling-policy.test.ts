@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ChainProfile, chainOf } from "@quorate/chain";
-import { createPollingPolicy } from "./attention.ts";
+import { createPollingPolicy } from "./polling-policy.ts";
 
 const base = chainOf("base") as ChainProfile;
 

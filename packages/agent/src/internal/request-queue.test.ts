@@ -22,9 +22,9 @@ import { World } from "../testing/world.ts";
 import { explainJob } from "./explain.ts";
 import { decodeEntry, encodeEntry, type JournalEntry } from "./journal-entry.ts";
 import type { RequestJudgement } from "./judge-request.ts";
-import { createRequestQueue } from "./offer-desk.ts";
 import { getOfferKeyPair } from "./offer-key.ts";
 import { checkPeerMessage } from "./peer-messages.ts";
+import { createRequestQueue } from "./request-queue.ts";
 import { createAgentStore } from "./store.ts";
 
 const requirements = requirementsOf(buildManifest());

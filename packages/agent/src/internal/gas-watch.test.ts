@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { fakeClock, recordingLogger, testAddress } from "@quorate/testkit";
 import { parseEther, parseGwei } from "viem";
 import { buildPolicy, memoryDb } from "../testing/ports.ts";
-import { estimateDailyGasCost, watchGas } from "./gas-outlook.ts";
+import { estimateDailyGasCost, watchGas } from "./gas-watch.ts";
 
 const policy = buildPolicy({ gas: { perJob: 500_000, reserveWei: parseEther("1").toString() } });
 const account = testAddress(1);

@@ -1,6 +1,6 @@
 import { inTransaction } from "@quorate/chain/sqlite";
 import type { OutboxContext } from "./context.ts";
-import { isExpired, type Pass } from "./look.ts";
+import { isExpired, type Pass } from "./read-chain.ts";
 import { send } from "./send.ts";
 import { findGasLimit } from "./simulate.ts";
 import type { OutboxItem } from "./types.ts";

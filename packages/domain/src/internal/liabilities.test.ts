@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
-import { createLiabilities, type LiabilityPorts } from "./pledges.ts";
+import { createLiabilities, type LiabilityPorts } from "./liabilities.ts";
 
 test("excludes the provider's reserve from the bonds of its agent's quotes", async () => {
   const [provider, agent, token] = [testAddress(1), testAddress(2), testAddress(3)];

@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { generateEncryptionKeyPair, type Hex, isQuorateError, pause, RetryableError } from "@quorate/core";
 import { docsPath } from "../url.ts";
-import { NOTIFY, type Outcome, openTables, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./board.ts";
+import { NOTIFY, type Outcome, openTables, QUEUE, type QueueOptions, seal, TaskBoard, unseal } from "./task-board.ts";
 
 /** A live worker. */
 export type WorkerState = {

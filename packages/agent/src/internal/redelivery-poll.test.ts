@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { getRedeliveryPollMs } from "./redelivery-pause.ts";
+import { getRedeliveryPollMs } from "./redelivery-poll.ts";
 
 test("polls older jobs for redelivery requests less often, but at least once a minute", () => {
   assert.deepEqual(

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { FatalError, type Package, silentLogger } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
-import { startLocalSandbox } from "./own-sandbox.ts";
+import { startLocalSandbox } from "./local-sandbox.ts";
 
 const limits = { memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 10_000 };
 const requirements = { version: 1, engine: engines[0] as (typeof engines)[0], limits: { fuel: 1, ...limits } } as const;

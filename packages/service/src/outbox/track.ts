@@ -1,7 +1,7 @@
 import { type Hex, numberToHex } from "viem";
 import type { OutboxContext } from "./context.ts";
 import { askAll, type EndpointView, type ReceiptView } from "./endpoints.ts";
-import { isExpired, type Pass } from "./look.ts";
+import { isExpired, type Pass } from "./read-chain.ts";
 import { send, sendIfDue } from "./send.ts";
 import { sign } from "./sign.ts";
 import { findRevertReason } from "./simulate.ts";

@@ -44,7 +44,7 @@ import { keccak256 } from "viem";
 import { type ChainReader, isZeroAddress } from "./chain-reader.ts";
 import type { DomainConfig, DomainOfferConfig } from "./config.ts";
 import { type Dataset, findDataset, type Identity } from "./context.ts";
-import type { Liabilities } from "./pledges.ts";
+import type { Liabilities } from "./liabilities.ts";
 import type { Publications } from "./publications.ts";
 import type { Questions } from "./questions.ts";
 import { type Records, toRecordData } from "./records.ts";
