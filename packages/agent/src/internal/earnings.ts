@@ -28,7 +28,7 @@ export type EarningsOfWeek = {
 
 const DAY_MS = 86_400_000;
 
-/** Steps of the journal that {@link sumEarnings} reads. */
+/** The journal steps that {@link sumEarnings} reads. */
 export const earningSteps = ["chain-fact/JobOpened", "chain-fact/JobSettled", "chain-rolled-back"] as const;
 
 /**

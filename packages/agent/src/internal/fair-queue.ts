@@ -8,9 +8,7 @@ export type FairQueue<Key, Item> = {
   next(): readonly [Key, Item] | undefined;
 };
 
-/**
- * @param max Items that it holds.
- */
+/** Creates a {@link FairQueue} that holds at most `max` items. */
 export function createFairQueue<Key, Item>(max: number): FairQueue<Key, Item> {
   /** In round-robin order. */
   const owners = new Map<string, Map<Key, Item>>();

@@ -14,7 +14,7 @@ import type { OfferRecord } from "./journal-entry.ts";
 import type { Reason } from "./judge-panel.ts";
 import type { RequestJudgement } from "./judge-request.ts";
 
-/** A judgement of a request by {@link RequestQueue.wouldTake}. */
+/** What the agent would do with a request. */
 export type WouldTake = {
   readonly takes: boolean;
   readonly price?: bigint;

@@ -10,11 +10,8 @@ export type SharedBlocks = (cid: string, fetch: () => Promise<Uint8Array>) => Pr
 const MAX_BYTES = 2 ** 30;
 
 /**
- * Keeps public blocks in a folder, and puts out those that no job has named for longest. A disk that is full or broken
- * costs time, never a job: what can't be kept is asked for again.
- *
- * @param folder Made when missing.
- * @param maxBytes Of all blocks together.
+ * Creates an LRU cache of public blocks in a folder, which is created if needed. A full or broken disk never fails a
+ * job: uncached blocks are fetched again.
  */
 export function createBlockCache(folder: string, maxBytes: number = MAX_BYTES): SharedBlocks {
   const keep = async (cid: string, bytes: Uint8Array): Promise<void> => {

@@ -5,7 +5,7 @@ export type ThreadSettings = {
   readonly url: string;
   /** How long a session may be silent before others consider it dead. */
   readonly leaseMs: number;
-  /** Takes a {@link SqlQuery} and gives a {@link Reply}. */
+  /** Receives a {@link SqlQuery} and sends a {@link Reply}. */
   readonly port: MessagePort;
   /** Becomes 1 when a reply is on the port. */
   readonly replied: Int32Array;

@@ -49,12 +49,10 @@ const FORCEABLE_ERRORS = /^(DATABASE|BUCKET)_/;
 const BLOB_CONCURRENCY = 4;
 
 /**
- * Moves data to PostgreSQL, and reads it back to compare. The database files stay, as working copies.
+ * Migrates a stopped service's data to PostgreSQL, and reads it back to verify it. The database files remain as working
+ * copies.
  *
- * @param layout Of a service that doesn't run.
- * @param destination Database, name, bucket.
- * @param signal Stops it half-way.
- * @returns Undefined when it was there already.
+ * @returns Undefined if the data was already there.
  * @throws `ALREADY_RUNNING`, `DATABASE_UNREACHABLE`, `DATABASE_REFUSED`, `BUCKET_REFUSED`, `MOVE_CONFLICT`,
  *   `MOVE_DIFFERS`.
  */
@@ -104,13 +102,11 @@ export async function moveToPostgres(
 }
 
 /**
- * Moves data back into its folder and deletes it in PostgreSQL. Other copies of the folder refuse to start from then
- * on.
+ * Migrates data back into its folder and deletes it from PostgreSQL. The service must be stopped on all machines. Other
+ * copies of the folder refuse to start afterward.
  *
- * @param layout Of a service that runs on no machine.
- * @param options With `force`, the working copy counts where PostgreSQL is gone or behind, and blobs may be lost.
- *   `signal` stops it half-way.
- * @returns Undefined when it was there already.
+ * @param options With `force`, the working copy is used if PostgreSQL is gone or behind, and blobs may be lost.
+ * @returns Undefined if the data was already local.
  * @throws `ALREADY_RUNNING`, `STATE_MOVED`; without `force` also `DATABASE_UNREACHABLE`, `DATABASE_BEHIND`,
  *   `BLOCKS_MISSING`.
  */

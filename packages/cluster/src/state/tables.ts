@@ -75,7 +75,7 @@ export class Tables {
     return this.#changedTables().length > 0;
   }
 
-  /** The rows that changed since {@link clearChanges}, as they are now. */
+  /** The current values of the rows that changed since {@link clearChanges}. */
   *changes(): Iterable<Row> {
     for (const { name, keys, columns } of this.#changedTables()) {
       const rows = this.#values(

@@ -130,14 +130,10 @@ export async function serveAdmin(input: {
 }
 
 /**
- * Gives an order to the agent that holds a state.
+ * Sends a command to the agent that holds the state lock.
  *
- * @param access Folder and key.
- * @param command What to do.
- * @param parts With what.
- * @param otherwise Thrown when no agent listens: something else uses the state.
- * @param signal Ends the wait.
- * @throws What the agent threw, with its code.
+ * @param otherwise Thrown if no agent is listening, which means that another process holds the lock.
+ * @throws The agent's error, with its code.
  */
 export async function callAdmin(
   { dataDir, account }: { readonly dataDir: string; readonly account: KeyAccount },

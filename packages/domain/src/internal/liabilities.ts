@@ -18,7 +18,7 @@ export type Balances = {
 /** Gas reserved per answer: its cost plus the outbox's 20% margin. */
 const ANSWER_GAS = 360_000n;
 
-/** Ports of {@link createLiabilities}. */
+/** Dependencies of {@link createLiabilities}. */
 export type LiabilityPorts = {
   readonly policy: Pick<DomainConfig, "gas" | "maxLockedBonds">;
   readonly provider: Address;

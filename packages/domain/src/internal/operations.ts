@@ -22,11 +22,9 @@ export type ImportCommand = ImportSettings & {
 };
 
 /**
- * Imports records into an open state.
+ * Imports records into an open state. Aborting imports nothing.
  *
- * @param command What and how.
- * @param signal Ends it; nothing is imported then.
- * @param maintenance Of the agent that holds the state: a large import waits for it.
+ * @param maintenance The running agent's maintenance window, which a large import waits for.
  */
 export function applyImport(
   state: State,
@@ -73,11 +71,7 @@ export type RegisteredSubject = {
   readonly isEnrolled: boolean;
 };
 
-/**
- * Registers a subject in an open state.
- *
- * @param command Who.
- */
+/** Registers a subject in an open state. */
 export function applyRegistration(state: State, command: RegisterCommand): RegisteredSubject {
   const { papers, correct, isNew: isAnother, codeLifeS } = command;
   const reference = getReference(command.reference);
@@ -102,10 +96,9 @@ export function applyRegistration(state: State, command: RegisterCommand): Regis
 export type RenameCommand = { readonly reference: string; readonly to: string };
 
 /**
- * Gives somebody in an open state the right reference. Their records, key and code stay.
+ * Corrects a reference in an open state. The subject's records, key and code are unaffected.
  *
- * @param command Who, and how they're called.
- * @throws FatalError `SUBJECT_UNKNOWN`, `SUBJECT_SIMILAR` if the right one is somebody's.
+ * @throws FatalError `SUBJECT_UNKNOWN`, or `SUBJECT_SIMILAR` if the new reference is taken.
  */
 export function applyRename(state: State, command: RenameCommand): void {
   const [reference, to] = [getReference(command.reference), getReference(command.to)];

@@ -23,11 +23,9 @@ const CATCH_UP_MS = 30_000;
 const BLOCK_RATE_MARGIN = 2;
 
 /**
- * Makes an {@link PollingPolicy}.
+ * Creates a {@link PollingPolicy}.
  *
- * @param chain Its times.
- * @param clock Local time.
- * @param hasWork Whether a late event could cost anything.
+ * @param hasWork Whether a late event could cost money.
  */
 export function createPollingPolicy(
   { blockMs, depth }: ChainProfile,

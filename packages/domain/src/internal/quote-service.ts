@@ -62,7 +62,7 @@ export type QuoteSigner = {
   signTypedData(typedData: any): Promise<Hex>;
 };
 
-/** Ports of {@link createQuoteService}. */
+/** Dependencies of {@link createQuoteService}. */
 export type QuoteServicePorts = {
   readonly identity: Identity;
   readonly policy: QuotePolicy;

@@ -26,7 +26,7 @@ import type { State } from "./state.ts";
 import { describeDifference, differingParts, type StoredSubject, type Subjects } from "./subjects.ts";
 import type { Uses } from "./uses.ts";
 
-/** Ports of {@link createSubjectService}. */
+/** Dependencies of {@link createSubjectService}. */
 export type SubjectServicePorts = {
   readonly identity: Identity;
   readonly state: State;

@@ -3,7 +3,7 @@ import type { State } from "./state.ts";
 
 /** The number of answers that a record allows. */
 export type Budget = {
-  /** Subject, topic and period, whatever the record says otherwise; from {@link Uses.getLane}. */
+  /** Identifies the subject, topic and period, regardless of the record's values. From {@link Uses.getLane}. */
   readonly lane: Uint8Array;
   /** Number of answers. */
   readonly budget: number;

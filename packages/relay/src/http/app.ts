@@ -9,10 +9,9 @@ import { mountMessages } from "./messages.ts";
 import { mountProfiles } from "./profiles.ts";
 
 /**
- * Builds the HTTP interface of a relay.
+ * Creates a relay's HTTP API.
  *
- * @param context Stores and ports.
- * @param getProblem Why nothing is accepted now; undefined when all is well.
+ * @param getProblem Returns a reason if the relay can't accept anything right now.
  */
 export function createApp(context: RelayContext, getProblem: () => "closing" | "away" | "full" | undefined): Express {
   const app = express();

@@ -57,12 +57,9 @@ export function errorHandler(logger: Logger): ErrorRequestHandler {
 }
 
 /**
- * Reads a JSON body: UTF-8 only, as JSON demands (RFC 8259).
+ * Reads a JSON body of up to `max` bytes. Only UTF-8 is accepted, per RFC 8259.
  *
- * @param req Request.
- * @param res Its response.
- * @param max Bytes.
- * @throws FatalError `MALFORMED_JSON`, and what `readBody` throws
+ * @throws FatalError `MALFORMED_JSON`, or an error from `readBody`.
  */
 export async function readJsonBody(req: Request, res: Response, max: number): Promise<unknown> {
   const body = await readBody(req, res, { most: max, types: ["application/json"] });

@@ -37,12 +37,10 @@ export function createLogger(options: LoggerOptions = {}): Logger {
 }
 
 /**
- * Makes a logger for what strangers bring about: each sort of info is written so often a minute at most, and the next
- * one says how many were left out.
+ * Wraps a logger for events that untrusted callers trigger. Each info event is logged at most `max` times per minute,
+ * and the next line says how many were dropped.
  *
- * @param logger Where to.
- * @param max Of one sort in a minute.
- * @param nowMs Time that only goes forward, milliseconds.
+ * @param nowMs A monotonic clock.
  */
 export function throttleInfoLogs(logger: Logger, max: number, nowMs?: () => number): Logger {
   const lines = createRateLimiter(max, nowMs);

@@ -54,11 +54,9 @@ export function measure(onAnswer: (route: string, status: number, seconds: numbe
 }
 
 /**
- * Lets each source make so many calls a minute, and tells it how many are left.
+ * Rate-limits each source per minute, and reports the remaining calls in headers.
  *
- * @param getLimiter Budget of a call.
- * @param getSource Who calls.
- * @param refuse Answers a call for which there is no budget.
+ * @param refuse Responds to a call that exceeds the limit.
  */
 export function limitCalls(
   getLimiter: (request: Call) => RateLimiter,

@@ -71,10 +71,9 @@ export type RateLimiter = {
 const MINUTE_MS = 60_000;
 
 /**
- * Makes a budget.
+ * Creates a limiter that allows `max` per source and minute.
  *
- * @param max Of one source in a minute.
- * @param nowMs Time that only goes forward, milliseconds.
+ * @param nowMs A monotonic clock.
  */
 export function createRateLimiter(max: number, nowMs: () => number = () => performance.now()): RateLimiter {
   let endMs = 0;

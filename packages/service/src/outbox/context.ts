@@ -15,7 +15,7 @@ export class OutboxContext {
   readonly store: OutboxStore;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Tells that an item has ended, under {@link getEndEvent} its key. */
+  /** Emits an item's {@link getEndEvent} when it ends. */
   readonly ended: EventEmitter = new EventEmitter().setMaxListeners(0);
   /**
    * Per item, the consecutive passes with evidence that would end the call or change its nonce. A single pass may be

@@ -16,10 +16,9 @@ export type NamedColumns = {
 const SAMPLE_OBJECTS = 1_000;
 
 /**
- * Holds the columns that a mapping names against those of a source, so that a misspelt one is no empty one.
+ * Checks a mapping's columns against the source's, so that a misspelled column isn't taken for an empty one.
  *
- * @param named From {@link listMappedColumns}.
- * @param format Of the source. Objects of JSON may leave out what is empty, so only the last one tells for sure.
+ * @param format JSON objects may omit empty members, so the check is only conclusive at the end.
  */
 export function createColumnCheck(
   { needed, values }: NamedColumns,
