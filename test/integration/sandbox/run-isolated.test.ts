@@ -289,7 +289,7 @@ for (const isolation of isolations) {
       });
 
       it("cannot flood the parent", async () => {
-        assertReport(await hostile("flood"), ReportCode.HostFailure, /more than it may/);
+        assertReport(await hostile("flood"), ReportCode.HostFailure, /response was too large/);
         assert.deepEqual(childrenAlive(), []);
       });
 

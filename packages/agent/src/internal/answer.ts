@@ -94,7 +94,7 @@ export const timeoutReport: Readonly<Record<AnswerPhase, { readonly code: Report
   locked: { code: ReportCode.PackageMismatch, detail: "the key wrap does not open with this offer's key" },
   fetching: { code: ReportCode.PackageUnavailable, detail: "no relay had all blocks of the package in time" },
   queued: { code: ReportCode.HostFailure, detail: "other jobs kept the sandbox busy until it was too late" },
-  running: { code: ReportCode.WallTime, detail: "the program had not ended when the commitment had to leave" },
+  running: { code: ReportCode.WallTime, detail: "the program was still running when the commitment was due" },
 };
 
 /** Number of blocks fetched concurrently. */
@@ -240,7 +240,7 @@ async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: R
     if (root.totalBytes > maxPackageBytes)
       throw new ReportedError(
         ReportCode.RequirementsExceeded,
-        `the package has ${root.totalBytes} bytes, most is ${maxPackageBytes}`,
+        `the package has ${root.totalBytes} bytes, and the limit is ${maxPackageBytes}`,
       );
     const leaves = await fetchAll(relays, root.leaves, signal);
     const pkg = openPackage({ packageHash, contentHash, root: rootBytes, leaves }, packageKey);
@@ -248,7 +248,7 @@ async function fetchPackage(order: RunOrder, { relays, sharedBlocks, signal }: R
     if (root.totalBytes + shared > maxPackageBytes)
       throw new ReportedError(
         ReportCode.RequirementsExceeded,
-        `the package has ${root.totalBytes + shared} bytes with its shared files, most is ${maxPackageBytes}`,
+        `the package has ${root.totalBytes + shared} bytes with its shared files, and the limit is ${maxPackageBytes}`,
       );
     const getBlock = (cid: string): Promise<Uint8Array> => fetchBlock(relays, cid, signal);
     return await completePackage(pkg, (file) =>

@@ -8,7 +8,7 @@ import type { AgentStatus } from "./agent-status.ts";
  */
 export function registerAgentMetrics(metrics: Metrics, status: () => AgentStatus, now: () => number): void {
   metrics.labelled("agent_jobs", "Jobs by phase", "phase", () => Object.entries(status().jobs));
-  metrics.labelled("agent_effects", "Effects that run or wait to be tried again, by type", "type", () => {
+  metrics.labelled("agent_effects", "Effects that are running or waiting for a retry, by type", "type", () => {
     const counts = new Map<string, number>();
     for (const { type } of status().effects) counts.set(type, (counts.get(type) ?? 0) + 1);
     return counts;

@@ -205,9 +205,9 @@ export const policySchema: z.ZodType<Policy> = z
       if (bond.least > bond.most) refuse(["tokens", name, "bond"], "least is above most");
     }
     if (policy.requesters.mode === "allow" && policy.requesters.allow.length === 0)
-      refuse(["requesters", "allow"], "mode is allow and nobody is allowed");
+      refuse(["requesters", "allow"], "mode is allow, but the allow list is empty");
     const both = policy.panel.require.find((provider) => policy.panel.deny.includes(provider));
     if (both !== undefined) refuse(["panel"], `${both} is both required and denied`);
     if (policy.finality.mode === "depth" && policy.finality.depth < policy.confirmations)
-      refuse(["finality", "depth"], "finality is less deep than confirmations");
+      refuse(["finality", "depth"], "finality.depth must be at least confirmations");
   });

@@ -81,7 +81,7 @@ export function assertFixed(vote: FixedVote): void {
   if (!fixedVotes.has(vote))
     throw new FatalError(
       "VOTE_NOT_FIXED",
-      "a vote may leave only after the vote guard fixed it. Call VoteGuard.fix first",
+      "a vote may only be sent after the vote guard fixed it. Call VoteGuard.fix first",
     );
 }
 

@@ -75,7 +75,7 @@ async function perform(
     const sealed = taken && (await board.until<Uint8Array>(id, "input", signal));
     if (taken === undefined || sealed === undefined) return;
     board.until(id, "NULL", signal).then(
-      () => over.abort(new Error("nobody waits for it any more")),
+      () => over.abort(new Error("the task was canceled")),
       () => {},
     );
     logger.info("task_started", { id, kind });

@@ -6,7 +6,7 @@ import { createLiabilities, type LiabilityPorts } from "./liabilities.ts";
 test("excludes the provider's reserve from the bonds of its agent's quotes", async () => {
   const [provider, agent, token] = [testAddress(1), testAddress(2), testAddress(3)];
   const readBalances = async (signer: typeof agent, reserve: bigint): Promise<bigint> => {
-    const pledges = createLiabilities({
+    const liabilities = createLiabilities({
       policy: { maxLockedBonds: {}, gas: { maxFeePerGasWei: 100n } } as unknown as LiabilityPorts["policy"],
       provider,
       agent: signer,
@@ -18,8 +18,8 @@ test("excludes the provider's reserve from the bonds of its agent's quotes", asy
       },
       questions: { sumBonds: () => ({ promised: 0n, locked: 0n }), openCount: () => 0 },
     });
-    const balances = await pledges.readBalances(token);
-    const demand = (): void => pledges.assertCovered(balances, { token, bond: 5_000n });
+    const balances = await liabilities.readBalances(token);
+    const demand = (): void => liabilities.assertCovered(balances, { token, bond: 5_000n });
     if (balances.free >= 5_000n) demand();
     else assert.throws(demand, { code: "BOND_SHORT" });
     return balances.free;

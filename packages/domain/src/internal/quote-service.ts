@@ -118,7 +118,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
     publications,
     questions,
     uses,
-    liabilities: pledges,
+    liabilities,
     reader,
     logger,
   } = ports;
@@ -324,7 +324,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
     if (!isCipherFirm(offer.circuit, verifierCodeHash)) {
       throw refusal("VERIFIER_OUTDATED", "The verifier is from the first release. Deploy this version's verifier.");
     }
-    const balances = await pledges.readBalances(offer.token);
+    const balances = await liabilities.readBalances(offer.token);
     const question = { chainId, market, provider, asker, ...content, statement };
     const query = queryOfQuestion(question);
     // Check consent first, so that nobody learns whether a record exists without it.
@@ -332,7 +332,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
     return mutex.run(async () => {
       if (questions.hasQuery(query)) throw refusal("QUERY_KNOWN", "The query was quoted before.");
       checkAsker(asker, now);
-      pledges.assertCovered(balances, offer);
+      liabilities.assertCovered(balances, offer);
       const subject = subjects.byKey(content.subjectKey);
       if (subject === undefined) throw refusal("SUBJECT_UNKNOWN", "This person hasn't enrolled.");
       try {
@@ -403,7 +403,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
       } catch (error) {
         if (!isQuorateError(error)) {
           logger.error("question_failed", { error });
-          throw domainError("DOMAIN_BUSY", "The agent cannot reach what it needs. Try again later.", error);
+          throw domainError("DOMAIN_BUSY", "The data provider can't reach a service that it needs. Try again later.", error);
         }
         const { code, message: reason, cause } = error;
         logger.info("question_refused", {

@@ -39,7 +39,7 @@ function fill(buffers: readonly Uint8Array[], start: number): void {
   for (let first = 0; first < buffers.length; first += MAX_BUFFERS) {
     const some = buffers.slice(first, first + MAX_BUFFERS);
     const length = some.reduce((sum, buffer) => sum + buffer.length, 0);
-    if (readvSync(CACHE_DESCRIPTOR, some, at) !== length) throw new Error("the kept program is cut short");
+    if (readvSync(CACHE_DESCRIPTOR, some, at) !== length) throw new Error("the cached program is truncated");
     at += length;
   }
 }

@@ -43,7 +43,7 @@ export async function checkHost({
       const result = await runIsolated(probe(engine, program, limits), { isolation });
       if (result.kind === "report") throw unavailable(isolation, result.detail.replace(/\.$/, ""));
       if (result.kind === "failed" || new TextDecoder().decode(result.output) !== output)
-        throw unavailable(isolation, `this machine gives another answer than all others (${engine.name})`);
+        throw unavailable(isolation, `this machine computes a different answer from the expected one (${engine.name})`);
     }),
   );
 }

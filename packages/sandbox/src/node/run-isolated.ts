@@ -157,7 +157,7 @@ export async function runInChild(
           ...(peakProcessBytes === undefined ? {} : { peakProcessBytes }),
         });
       } catch {
-        return report(ReportCode.HostFailure, "The process answered with something that is no result.");
+        return report(ReportCode.HostFailure, "The process returned an invalid result.");
       }
     }
     case "metered":
@@ -295,7 +295,7 @@ class ChildRun {
     // Cap the output here too, in case the engine is compromised. No program starts before the first frame.
     const most = this.#awaitsMetered ? MAX_METERED_BYTES : this.#pkg.manifest.limits.outputBytes;
     if (this.#received > most + MAX_HEADER_BYTES + PREFIX_BYTES) {
-      this.#end({ kind: "died", detail: "it answered with more than it may" });
+      this.#end({ kind: "died", detail: "its response was too large" });
     } else if (rest.length > 0) {
       this.#chunks.push(rest);
       this.#finishIfWhole();

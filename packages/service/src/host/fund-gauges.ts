@@ -21,8 +21,8 @@ export type FundGauges = {
  * @param account The key that signs and pays for gas.
  */
 export function createFundGauges(metrics: Pick<Metrics, "gauge">, account: Address): FundGauges {
-  const has = metrics.gauge("gas_balance_coins", "Gas money, in the chain's coin", ["account"]);
-  const needs = metrics.gauge("gas_needed_coins", "Gas money below which no more work is taken", ["account"]);
+  const has = metrics.gauge("gas_balance_coins", "Gas balance in the native currency", ["account"]);
+  const needs = metrics.gauge("gas_needed_coins", "Gas balance below which no new work is accepted", ["account"]);
   const bonds = metrics.gauge("bond_available_base_units", "Balance that can be locked in bonds", ["token"]);
   const end = metrics.gauge("authorization_end_timestamp_seconds", "Until when the agent may sign", ["token"]);
   return {

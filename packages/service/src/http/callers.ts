@@ -72,6 +72,6 @@ export function limitCalls(
     response.setHeader("RateLimit", `limit=${max}, remaining=${budget.left(source)}, reset=${resetS}`);
     if (isAllowed) return next();
     response.setHeader("Retry-After", String(resetS));
-    refuse(response, `More than ${max} requests of this sort in a minute. Slow down.`);
+    refuse(response, `More than ${max} requests of this kind per minute. Slow down.`);
   };
 }

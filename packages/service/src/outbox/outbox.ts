@@ -65,7 +65,7 @@ export function createOutbox(options: OutboxOptions): Outbox {
     drop(key) {
       const item = store.byKey(key);
       if (item?.status !== "queued") return false;
-      context.finish(item, "abandoned", { code: "DROPPED", message: "The call was taken back before it was signed." });
+      context.finish(item, "abandoned", { code: "DROPPED", message: "The call was dropped before it was signed." });
       return true;
     },
     async wait(key, signal) {

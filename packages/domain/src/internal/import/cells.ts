@@ -96,7 +96,7 @@ export function readValue(
   if (other !== undefined || isDoubtful) {
     throw rowError(
       "VALUE_INVALID",
-      `The number in the column "${column}" can mean two: its point or comma may mark decimals or thousands. Say --decimal . if one and a half is written 1.5, or --decimal , if it's 1,5 (in the mapping: "decimal").`,
+      `The number in the column "${column}" is ambiguous: its period or comma may separate decimals or thousands. Say --decimal . if one and a half is written 1.5, or --decimal , if it's 1,5 (in the mapping: "decimal").`,
     );
   }
   if (!isSameUnit(unit, attribute.unit)) {
@@ -155,7 +155,7 @@ export function readBirthDateCell(row: Row, column: string, said: Pick<ImportMap
         ? "has a date that can mean two days: say --dates dmy or --dates mdy"
         : hasShortYear(text)
           ? "has years of two digits"
-          : "holds no day of the calendar";
+          : "isn't a valid date";
   throw rowError("PAPERS_INVALID", `The column "${column}" ${why}. Write dates as 1990-05-17.`);
 }
 
@@ -223,7 +223,7 @@ export function parseMoment(
       `The ${where} has a time but no time zone. Export the day alone, or with its zone, as in 2026-03-01T12:00:00+01:00.`,
     );
   if (hasShortYear(text))
-    throw rowError("DATE_INVALID", `The ${where} has a year of two digits. Write dates as 2026-03-01.`);
+    throw rowError("DATE_INVALID", `The ${where} has a two-digit year. Write dates as 2026-03-01.`);
   throw rowError(
     "DATE_INVALID",
     `The ${where} is no date: write 2026-03-01, 2026-03-01T12:00:00Z, or seconds since 1970.`,

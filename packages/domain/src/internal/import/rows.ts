@@ -118,7 +118,7 @@ function unreadable(source: ImportSource, error: unknown): FatalError {
   // A parser's message echoes its input, so only the kind and position are kept.
   let why: string;
   if (error instanceof FatalError || error instanceof TableProblem) why = error.message;
-  else if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") why = "its letters aren't in the encoding that was named";
+  else if (code === "ERR_ENCODING_INVALID_ENCODED_DATA") why = "it doesn't match the specified encoding";
   // Class 22 errors echo the value that couldn't be converted.
   else if (source.format === "postgres" && code?.startsWith("22") === true)
     why = `the query cannot convert a value (${code})`;
