@@ -79,10 +79,12 @@ export function openMessages(
   const byDigest = db.prepare("SELECT seq FROM messages WHERE digest = ?");
   const lastSeq = db.prepare("SELECT seq FROM sqlite_sequence WHERE name = 'messages'");
   const insert = db.prepare(
-    "INSERT INTO messages (digest, topic, kind, sender, source, trusted, expiry, bytes, json) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+    "INSERT INTO messages (digest, topic, kind, sender, source, trusted, expiry, bytes, json) VALUES (?, ?, ?, " +
+      "?, ?, ?, ?, ?, ?)",
   );
   const toPage = db.prepare(
-    `SELECT seq, json, bytes FROM messages WHERE topic = ? AND seq > ? AND expiry > ? ORDER BY seq LIMIT ${MAX_PAGE_MESSAGES + 1}`,
+    "SELECT seq, json, bytes FROM messages WHERE topic = ? AND seq > ? AND expiry > ? ORDER BY seq LIMIT " +
+      `${MAX_PAGE_MESSAGES + 1}`,
   );
   const expired = db.prepare(
     "DELETE FROM messages WHERE seq IN (SELECT seq FROM messages WHERE expiry <= ? ORDER BY expiry LIMIT ?)",

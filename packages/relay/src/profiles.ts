@@ -148,7 +148,8 @@ export function openProfiles(db: DatabaseSync, limits: RelayLimits): ProfileStor
         if (known !== undefined && known.created_at >= profile.createdAt) {
           throw relayError(
             "OUTDATED",
-            `This relay has a profile for ${profile.provider} from ${known.created_at}, and yours is from ${profile.createdAt}. Sign a new one.`,
+            `This relay has a profile for ${profile.provider} from ${known.created_at}, and yours is from ` +
+              `${profile.createdAt}. Sign a new one.`,
           );
         }
         if (known === undefined) admit(source, trusted);

@@ -906,7 +906,8 @@ describe("the server", () => {
     const old = openDatabase(join(dataDir, "relay.sqlite"), { migrations: migrations.slice(0, 1) });
     old
       .prepare(
-        "INSERT INTO profiles (provider, digest, created_at, expiry, source, trusted, profile) VALUES (?, '', ?, ?, '', 0, ?)",
+        "INSERT INTO profiles (provider, digest, created_at, expiry, source, trusted, profile) VALUES (?, '', " +
+          "?, ?, '', 0, ?)",
       )
       .run(provider, nowS, nowS + 900, JSON.stringify(profile));
     old.close();

@@ -57,7 +57,8 @@ export function createStreams(limits: Pick<RelayLimits, "streams" | "streamsPerS
       if (leave !== undefined) return leave;
       throw relayError(
         "TOO_MANY_STREAMS",
-        `Too many readers are waiting (${places.of(source)} from your address, ${places.size} in all). Ask without waiting, or use another relay.`,
+        `Too many readers are waiting (${places.of(source)} from your address, ${places.size} in all). ` +
+          "Ask without waiting, or use another relay.",
       );
     },
     wait: (topic, timeoutMs, signal) =>

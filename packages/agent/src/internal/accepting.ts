@@ -25,7 +25,8 @@ export async function judge(ports: PerformPorts, job: JobState, place: number): 
 }
 
 export const UNKNOWN_OFFER =
-  "The job was opened with a different offer from the one in this folder. Either the folder is an older copy, or another computer runs this provider. If so, stop one.";
+  "The job was opened with a different offer from the one in this folder. " +
+  "Either the folder is an older copy, or another computer runs this provider. If so, stop one.";
 
 function overloaded({ state, workers, policy }: PerformPorts, job: JobState, facts: JobFacts): string | undefined {
   const { requirements } = job;
@@ -53,7 +54,10 @@ export function findBacklogProblem(
   const wait = ahead.reduce((sum, other) => sum + wallSeconds(other), 0) / slots;
   const available = job.commitWindow / 2;
   if (ahead.length < slots || wait + wallSeconds(job) <= available) return undefined;
-  return `${ahead.length} jobs are ahead and may take ${Math.ceil(wait)} s, but half of the commit window is ${available} s`;
+  return (
+    `${ahead.length} jobs are ahead and may take ${Math.ceil(wait)} s, but half of the commit window is ` +
+    `${available} s`
+  );
 }
 
 /** Offers to unknown requesters reserve no gas, so more jobs may open than the balance covers. Declining is cheap. */

@@ -117,13 +117,20 @@ function summarize(job: JobState, provider: Address, at: number, closed: string 
     if (result === undefined) return "The job is finished, but has no verdict for this provider.";
     const ending = settled.status === JobStatus.Accepted ? endingLabels[settled.outcome] : "The job is inconclusive";
     const detail = job.vote?.detail === undefined ? "" : ` (${job.vote.detail})`;
-    return `${ending}. This provider, at place ${own}, ${verdictLabels[result.verdict]}${detail}. It was paid ${format(result.paid)} of its price of ${format(terms.places[own]?.price ?? 0n)}. The bond was ${format(terms.bond)}.`;
+    return (
+      `${ending}. This provider, at place ${own}, ${verdictLabels[result.verdict]}${detail}. It was paid ` +
+      `${format(result.paid)} of its price of ${format(terms.places[own]?.price ?? 0n)}. ` +
+      `The bond was ${format(terms.bond)}.`
+    );
   }
   const view = statusAt(facts, at);
   const name = Object.entries(JobStatus).find(([, value]) => value === view.status)?.[0] ?? "unknown";
   const outlook = settlementOf(facts).results[own];
   const openings = `${facts.openings.length} of ${facts.committed.length} revealed`;
-  return `The job is ${name}: ${facts.committed.length} answers locked in, ${openings}. If it ended now, this provider would get ${format(outlook?.paid ?? 0n)}.`;
+  return (
+    `The job is ${name}: ${facts.committed.length} answers locked in, ${openings}. ` +
+    `If it ended now, this provider would get ${format(outlook?.paid ?? 0n)}.`
+  );
 }
 
 function describe(
@@ -134,7 +141,10 @@ function describe(
 ): string | undefined {
   switch (entry.kind) {
     case "offer-fixed":
-      return `Offered at ${format(entry.offer.price)}, bond ${format(entry.request.bond)}, valid until ${new Date(entry.offer.expiry * 1_000).toISOString()}, to requester ${entry.request.requester}.`;
+      return (
+        `Offered at ${format(entry.offer.price)}, bond ${format(entry.request.bond)}, valid until ` +
+        `${new Date(entry.offer.expiry * 1_000).toISOString()}, to requester ${entry.request.requester}.`
+      );
     case "offer-published":
       return "Sent the encrypted offer to a relay.";
     case "chain-fact":
@@ -206,7 +216,10 @@ function describeFact(
       const { request, places, spares } = event.args;
       const place = places.findIndex((candidate) => candidate.provider.toLowerCase() === provider.toLowerCase());
       const role = place < 0 ? "and this provider wasn't chosen" : `and this provider has place ${place}`;
-      return `Opened in block ${block.number}: ${request.seats} seats, quorum ${request.quorum}, ${spares} ${spares === 1 ? "spare" : "spares"}, ${role}.`;
+      return (
+        `Opened in block ${block.number}: ${request.seats} seats, quorum ${request.quorum}, ${spares} ` +
+        `${spares === 1 ? "spare" : "spares"}, ${role}.`
+      );
     }
     case "CommitmentPlaced":
       return `On chain: ${who(event.args.place)} locked in an answer.`;
@@ -221,7 +234,10 @@ function describeFact(
     case "SparePromoted":
       return `On chain: spare ${who(event.args.spare)} took seat ${event.args.seat}.`;
     case "CommitmentOpened":
-      return `On chain: ${who(event.args.place)} revealed its vote: ${outcomeLabels[event.args.outcome] ?? "a malformed vote"}.`;
+      return (
+        `On chain: ${who(event.args.place)} revealed its vote: ` +
+        `${outcomeLabels[event.args.outcome] ?? "a malformed vote"}.`
+      );
     case "JobSettled": {
       const result = own === undefined ? undefined : event.args.results[own];
       const accepted =

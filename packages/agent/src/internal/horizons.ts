@@ -163,7 +163,11 @@ export function createHorizonTracker(input: {
     getStallReason() {
       if (overdue < MAX_LATE_POLLS) return undefined;
       const others = contradicting();
-      return `The chain is at block ${headNumber()}, and fewer than ${endpoints} endpoints show a final one above ${final?.number ?? 0}${others.length === 0 ? "" : `: ${others.join(", ")}`}. The agent makes no new offers until that changes. Check the RPC URLs.`;
+      return (
+        `The chain is at block ${headNumber()}, and fewer than ${endpoints} endpoints show a final one above ` +
+        `${final?.number ?? 0}${others.length === 0 ? "" : `: ${others.join(", ")}`}. ` +
+        "The agent makes no new offers until that changes. Check the RPC URLs."
+      );
     },
     lastBlockAt: () => arrivedAt,
   };

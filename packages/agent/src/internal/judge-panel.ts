@@ -56,7 +56,9 @@ export function judgePanel(policy: Policy, terms: Terms, own: number): PanelJudg
     if (unknown.length >= veto)
       reasons.push({
         code: "PANEL_VETO",
-        message: `${unknown.length} seats and spares are held by unknown providers (${unknown.map(({ provider }) => provider).join(", ")}), and ${veto} are enough to block any agreement`,
+        message:
+          `${unknown.length} seats and spares are held by unknown providers ` +
+          `(${unknown.map(({ provider }) => provider).join(", ")}), and ${veto} are enough to block any agreement`,
       });
   }
   return { stays: reasons.length === 0, reasons };

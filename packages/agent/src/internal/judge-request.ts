@@ -119,7 +119,8 @@ export function judgeRequest(
   if (policy.panel.unknown === "no-veto" && known < request.quorum - 1)
     against(
       "PANEL_VETO",
-      `the policy knows ${known} other providers and would decline every panel, because this job needs ${request.quorum - 1} of them`,
+      `the policy knows ${known} other providers and would decline every panel, because this job needs ` +
+        `${request.quorum - 1} of them`,
     );
   const { packageBytes } = facts;
   const terms = facts.engineSupported ? policy : { ...policy, engines: [] };
@@ -139,12 +140,14 @@ export function judgeRequest(
   if (toRequester.count > 0 && !isKnownRequester && holdsTooMuch)
     against(
       "UNOPENED_OFFERS",
-      `${toRequester.count} offers to this requester are live with bonds of ${format(toRequester.promised)}, and one requester gets at most half of the offers and of the available balance`,
+      `${toRequester.count} offers to this requester are live with bonds of ${format(toRequester.promised)}, ` +
+        "and one requester gets at most half of the offers and of the available balance",
     );
   if (facts.promised + request.bond > facts.free)
     against(
       "BOND_NOT_COVERED",
-      `the available balance is ${format(facts.free)}, live offers already promise ${format(facts.promised)}, and this bond is ${format(request.bond)}`,
+      `the available balance is ${format(facts.free)}, live offers already promise ${format(facts.promised)}, ` +
+        `and this bond is ${format(request.bond)}`,
     );
   if (facts.liveOffers >= policy.maxLiveOffers)
     against("TOO_MANY_OFFERS", `${facts.liveOffers} offers are live, and the limit is ${policy.maxLiveOffers}`);
@@ -162,7 +165,8 @@ export function judgeRequest(
   if (facts.gasBalance < gasNeeded)
     against(
       "GAS_RESERVE",
-      `the account that pays for gas holds ${formatEther(facts.gasBalance)}, and the jobs need ${formatEther(gasNeeded)}`,
+      `the account that pays for gas holds ${formatEther(facts.gasBalance)}, and the jobs need ` +
+        `${formatEther(gasNeeded)}`,
     );
 
   const expiry = Math.min(request.expiry, facts.now + policy.offer.lifetimeSeconds);

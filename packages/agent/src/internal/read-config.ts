@@ -26,7 +26,8 @@ export async function parseConfig(input: unknown): Promise<ReadConfig> {
   const asked = config.policy.finality.endpoints;
   if (named < asked)
     throw configError(
-      `policy.finality.endpoints asks for ${asked} different endpoints, but rpcUrls has ${named}. Add more. On a local chain, set it to 1 in the policy.`,
+      `policy.finality.endpoints asks for ${asked} different endpoints, but rpcUrls has ${named}. Add more. ` +
+        "On a local chain, set it to 1 in the policy.",
     );
   return config;
 }

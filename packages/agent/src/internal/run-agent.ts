@@ -201,7 +201,8 @@ function checkKey({ policy, provider, profile }: ReadConfig, account: KeyAccount
   if (account.address.toLowerCase() === provider.toLowerCase()) return;
   if (policy.treasury.sweep.length > 0)
     throw configError(
-      "policy.treasury.sweep needs the provider's own key: an agent can never withdraw. Remove it, or start with that key.",
+      "policy.treasury.sweep needs the provider's own key: an agent can never withdraw. " +
+        "Remove it, or start with that key.",
     );
   if (profile !== undefined && !("signature" in profile))
     throw configError(

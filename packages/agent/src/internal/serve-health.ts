@@ -92,7 +92,9 @@ export async function serveHealth(
       },
       folder: () => {
         const { foreignJobs } = agent.status();
-        const detail = `${foreignJobs} of the last hour's jobs had an offer or a vote that was not made here. This folder is an older copy, or another computer runs this provider. If so, stop one.`;
+        const detail =
+          `${foreignJobs} of the last hour's jobs had an offer or a vote that was not made here. ` +
+          "This folder is an older copy, or another computer runs this provider. If so, stop one.";
         return foreignJobs === 0 ? { ok: true } : { ok: false, detail };
       },
       gas: async () => {

@@ -215,7 +215,8 @@ function serializeSet(commitments: readonly Hex[]): string {
 function setConflict(jobId: Hex, first: string, second: string): FatalError {
   return new FatalError(
     "SET_CONFLICT",
-    `job ${jobId} already has a signed set, so a second one is refused. The commitments go to the chain instead. If two computers run this provider, stop one`,
+    `job ${jobId} already has a signed set, so a second one is refused. ` +
+      "The commitments go to the chain instead. If two computers run this provider, stop one",
     { details: { jobId, first, second } },
   );
 }
@@ -230,7 +231,8 @@ function checkAnswer({ outcome, resultHash }: Answer): void {
 function conflict(jobId: Hex, first: Hex, second: Hex): FatalError {
   return new FatalError(
     "VOTE_CONFLICT",
-    `job ${jobId} already has a vote with commitment ${first}, so a second one (${second}) is refused. If two computers run this provider, stop one`,
+    `job ${jobId} already has a vote with commitment ${first}, so a second one (${second}) is refused. ` +
+      "If two computers run this provider, stop one",
     { details: { jobId, first, second } },
   );
 }

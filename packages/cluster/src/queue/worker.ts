@@ -67,7 +67,8 @@ async function perform(
   const startedAt = performance.now();
   try {
     const [taken] = await board.query<{ asker_key: Hex }>(
-      `UPDATE quorate_work.task SET worker = $2, worker_key = $3 WHERE id = $1 AND worker IS NULL RETURNING asker_key, ${NOTIFY}`,
+      "UPDATE quorate_work.task SET worker = $2, worker_key = $3 WHERE id = $1 AND worker IS NULL RETURNING " +
+        `asker_key, ${NOTIFY}`,
       id,
       board.id,
       publicKey,

@@ -101,7 +101,8 @@ export function createBucketBlobs({ url, ...keys }: Bucket, folder: string): Blo
     if (status >= 500 || status === 429) throw unreachable(why);
     throw new FatalError(
       "BUCKET_REFUSED",
-      `The bucket ${url} refused: ${why}. Check that it exists, its region, and that the keys may list, read, write and delete.`,
+      `The bucket ${url} refused: ${why}. Check that it exists, its region, and that the keys may list, read, ` +
+        "write and delete.",
       { docsPath },
     );
   };

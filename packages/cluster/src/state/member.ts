@@ -76,7 +76,8 @@ export class Member {
     if (folder.takenBy !== null)
       throw new FatalError(
         "STATE_MOVED",
-        "This server's data was moved back to SQLite on another machine. Run it there. Your other servers may still have their data here.",
+        "This server's data was moved back to SQLite on another machine. Run it there. " +
+          "Your other servers may still have their data here.",
         { docsPath },
       );
     if (folder.isBehind && !evenIfBehind) throw behindError();
@@ -93,7 +94,8 @@ export class Member {
   #missing(): FatalError {
     return new FatalError(
       "DATABASE_EMPTY",
-      `PostgreSQL at ${databaseName(this.#link.url)} doesn't have this folder's data. Check the URL in database.json. If the data is lost, quorate migrate --to sqlite --force goes on with this machine's copy.`,
+      `PostgreSQL at ${databaseName(this.#link.url)} doesn't have this folder's data. Check the URL in ` +
+        "database.json. If the data is lost, quorate migrate --to sqlite --force goes on with this machine's copy.",
       { docsPath: `${docsPath}#if-postgresql-is-lost` },
     );
   }

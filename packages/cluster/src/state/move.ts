@@ -67,7 +67,8 @@ export async function moveToPostgres(
   const isThere = before !== undefined && before.moving === undefined;
   if (isThere && (databaseName(before.url) !== databaseName(url) || (bucket && bucket.url !== before.bucket?.url)))
     throw conflict(
-      `The data of ${folder} is in PostgreSQL at ${databaseName(before.url)} already. To move it elsewhere, first run quorate migrate --to sqlite.`,
+      `The data of ${folder} is in PostgreSQL at ${databaseName(before.url)} already. ` +
+        "To move it elsewhere, first run quorate migrate --to sqlite.",
     );
   if (isThere) return undefined;
   const link: Link = { url, id: before?.id ?? crypto.randomUUID(), failoverSeconds: 10, bucket };
@@ -81,7 +82,8 @@ export async function moveToPostgres(
       await writeLink(folder, { ...link, moving: "there" });
       const { session } = member;
       session.query(
-        "INSERT INTO quorate.folder (id, name) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET name = $2, taken_by = NULL",
+        "INSERT INTO quorate.folder (id, name) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET name = $2, " +
+          "taken_by = NULL",
         [link.id, name],
       );
       session.query("INSERT INTO quorate.store (folder, file) SELECT $1, unnest($2::text[]) ON CONFLICT DO NOTHING", [
@@ -147,7 +149,8 @@ async function fetchBlobs(layout: StorageLayout, link: Link, { force, signal }: 
   if (lost <= (link.lostBlocks ?? 0) || force === true) return;
   throw new FatalError(
     "BLOCKS_MISSING",
-    `${lost} of ${names.length} blocks aren't in ${link.bucket?.url ?? "PostgreSQL"}. Nothing was deleted. Check ${linkFile(folder)} and run this again, or add --force to go on without them.`,
+    `${lost} of ${names.length} blocks aren't in ${link.bucket?.url ?? "PostgreSQL"}. Nothing was deleted. ` +
+      `Check ${linkFile(folder)} and run this again, or add --force to go on without them.`,
     { docsPath },
   );
 }
@@ -188,7 +191,9 @@ async function checkDestination({ session }: Member, link: Link, name: string): 
   session.query(schema);
   if (session.query("SELECT FROM quorate.folder WHERE name = $1 AND id != $2", [name, link.id]).length > 0)
     throw conflict(
-      `PostgreSQL at ${databaseName(link.url)} has data called "${name}" already. To add a machine to it, copy the folder of the first with quorate backup and quorate restore. For something else, use another database or --name.`,
+      `PostgreSQL at ${databaseName(link.url)} has data called "${name}" already. To add a machine to it, copy ` +
+        "the folder of the first with quorate backup and quorate restore. " +
+        "For something else, use another database or --name.",
     );
   if (link.bucket === undefined) return;
   const bucket = createBucketBlobs(link.bucket, link.id);

@@ -45,7 +45,8 @@ export function markBehind({ session, id }: Store): void {
 export function behindError(): FatalError {
   return new FatalError(
     "DATABASE_BEHIND",
-    "PostgreSQL has lost changes that one of your machines has, so it may have come from a backup. Stop all machines, then run quorate migrate --to sqlite --force on the one that worked last.",
+    "PostgreSQL has lost changes that one of your machines has, so it may have come from a backup. " +
+      "Stop all machines, then run quorate migrate --to sqlite --force on the one that worked last.",
     { docsPath: `${docsPath}#if-postgresql-is-lost` },
   );
 }

@@ -65,7 +65,8 @@ export class Tables {
     for (const { name, keys } of this.#watched) {
       const note = (row: string): string => `INSERT INTO ${getChangesTable(name)} VALUES (${list(keys, `${row}.`)});`;
       const on = (event: string, body: string): string =>
-        `CREATE TEMP TRIGGER ${getChangesTable(`${name}_by_${event}`)} AFTER ${event} ON main.${quoted(name)} BEGIN ${body} END;`;
+        `CREATE TEMP TRIGGER ${getChangesTable(`${name}_by_${event}`)} AFTER ${event} ON main.${quoted(name)} ` +
+        `BEGIN ${body} END;`;
       this.#db.exec(`CREATE TEMP TABLE ${getChangesTable(name)} (${list(keys)});
         ${on("INSERT", note("new"))} ${on("UPDATE", note("old") + note("new"))} ${on("DELETE", note("old"))}`);
     }

@@ -38,7 +38,8 @@ export class WorkingCopy extends StateDatabase {
       if (this.#tables.position() === undefined && !this.#tables.isEmpty())
         throw new FatalError(
           "STATE_NOT_A_COPY",
-          `${path} has data of its own, but database.json says that the data is in PostgreSQL. Move the file away to use what PostgreSQL has.`,
+          `${path} has data of its own, but database.json says that the data is in PostgreSQL. ` +
+            "Move the file away to use what PostgreSQL has.",
           { docsPath },
         );
       this.#tables.watch();

@@ -66,7 +66,8 @@ export function bindIdentity(db: StateDatabase, { chainId, market, provider }: I
   if (stored === text) return;
   throw new FatalError(
     "DOMAIN_MISMATCH",
-    `The state belongs to ${stored} (chain, market, provider), not to ${text}. Use another folder, or correct the configuration.`,
+    `The state belongs to ${stored} (chain, market, provider), not to ${text}. ` +
+      "Use another folder, or correct the configuration.",
     { docsPath: "operate/data-provider.md" },
   );
 }

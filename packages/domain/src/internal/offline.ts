@@ -296,7 +296,9 @@ async function mined(
   if (result.status === "mined") return result;
   throw new FatalError(
     "PUBLICATION_FAILED",
-    `The root of "${definition.name}" was not published: ${result.reason?.errorName ?? result.reason?.message ?? result.status}. The key must be the provider's or the dataset's publisher.`,
+    `The root of "${definition.name}" was not published: ` +
+      `${result.reason?.errorName ?? result.reason?.message ?? result.status}. ` +
+      "The key must be the provider's or the dataset's publisher.",
     { docsPath: "operate/data-provider.md" },
   );
 }
@@ -310,7 +312,8 @@ async function assertRegistered(
   if (!isZeroAddress(registered)) return;
   throw new FatalError(
     "DATASET_NOT_REGISTERED",
-    `The dataset "${definition.name}" (${dataset}) is not registered on chain. ${provider} registers it, with the definition's hash and the agent as publisher.`,
+    `The dataset "${definition.name}" (${dataset}) is not registered on chain. ` +
+      `${provider} registers it, with the definition's hash and the agent as publisher.`,
     { docsPath: "operate/data-provider.md" },
   );
 }

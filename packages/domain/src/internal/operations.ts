@@ -112,7 +112,8 @@ export function applyRename(state: State, command: RenameCommand): void {
     if (to !== reference && subjects.byReference(to) !== undefined)
       throw new FatalError(
         "SUBJECT_SIMILAR",
-        `"${to}" already belongs to someone with their own records. Nothing was changed. If both are one person, keep both references. That person enrolls under each.`,
+        `"${to}" already belongs to someone with their own records. Nothing was changed. ` +
+          "If both are one person, keep both references. That person enrolls under each.",
         { docsPath: "operate/data-provider.md#subjects" },
       );
     subjects.rename(subject, to);

@@ -38,7 +38,8 @@ export async function assertProfile({
   const isOurs = isAddressEqual(profile.provider, provider) && (await verifyProfile(profile, { chainId, market }));
   if (!isOurs) {
     throw domainConfigError(
-      `profile: it is not signed by ${provider} for the market ${market} on chain ${chainId}. Sign it again with the provider's key (quorate data-provider init), or leave it out.`,
+      `profile: it is not signed by ${provider} for the market ${market} on chain ${chainId}. ` +
+        "Sign it again with the provider's key (quorate data-provider init), or leave it out.",
     );
   }
 }

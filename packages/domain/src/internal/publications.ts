@@ -95,7 +95,8 @@ export function createPublications(
   const selectChanges = db.prepare("SELECT slot, before FROM leaf_change WHERE publication_id = ?");
   const setKey = db.prepare("UPDATE publication SET outbox_key = ? WHERE id = ?");
   const supersede = db.prepare(
-    "UPDATE publication SET superseded_at = ? WHERE dataset_id = ? AND published_at IS NOT NULL AND superseded_at IS NULL",
+    "UPDATE publication SET superseded_at = ? WHERE dataset_id = ? AND published_at IS NOT NULL AND " +
+      "superseded_at IS NULL",
   );
   const setPublished = db.prepare("UPDATE publication SET published_at = ?, superseded_at = NULL WHERE id = ?");
   const setRevoked = db.prepare("UPDATE publication SET revoked = 1 WHERE dataset_id = ? AND root = ?");

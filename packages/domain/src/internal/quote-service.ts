@@ -403,7 +403,11 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
       } catch (error) {
         if (!isQuorateError(error)) {
           logger.error("question_failed", { error });
-          throw domainError("DOMAIN_BUSY", "The data provider can't reach a service that it needs. Try again later.", error);
+          throw domainError(
+            "DOMAIN_BUSY",
+            "The data provider can't reach a service that it needs. Try again later.",
+            error,
+          );
         }
         const { code, message: reason, cause } = error;
         logger.info("question_refused", {

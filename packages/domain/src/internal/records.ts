@@ -106,7 +106,8 @@ export function createRecords({ db, vault }: State): Records {
   const setBody = db.prepare("UPDATE record SET body = ?, leaf = ? WHERE id = ?");
   const setLeaf = db.prepare("UPDATE record SET leaf = ? WHERE id = ?");
   const countPending = db.prepare(
-    "SELECT count(*) AS n FROM record WHERE dataset_id = ? AND leaf IS NOT placed AND (slot IS NOT NULL OR leaf <> '0')",
+    "SELECT count(*) AS n FROM record WHERE dataset_id = ? AND leaf IS NOT placed AND (slot IS NOT NULL OR leaf " +
+      "<> '0')",
   );
   const selectPending = db.prepare(
     "SELECT id, leaf, slot, placed FROM record WHERE dataset_id = ? AND leaf IS NOT placed ORDER BY id",

@@ -14,7 +14,8 @@ export function upgradeState({ db, vault }: Pick<State, "db" | "vault">): void {
   );
   const hold = db.prepare("INSERT INTO held_key VALUES (?, ?)");
   const questions = db.prepare(
-    "SELECT id, quote, key, body FROM question WHERE token IS NULL AND status IN ('quoted', 'asked', 'proven', 'expiring')",
+    "SELECT id, quote, key, body FROM question WHERE token IS NULL AND status IN ('quoted', 'asked', 'proven', " +
+      "'expiring')",
   );
   const setQuote = db.prepare("UPDATE question SET expiry = ?, token = ?, bond = ? WHERE id = ?");
   const selectIndex = db.prepare("SELECT i FROM use WHERE question_id = ?");

@@ -60,7 +60,8 @@ export function mountProfiles(router: Router, context: RelayContext): void {
       }
       throw relayError(
         "BAD_SIGNATURE",
-        `The profile is not signed by ${profile.provider} for a market of this relay. Only ECDSA signatures of EOAs count.`,
+        `The profile is not signed by ${profile.provider} for a market of this relay. ` +
+          "Only ECDSA signatures of EOAs count.",
       );
     })
     .all(methodNotAllowed("GET, PUT"));

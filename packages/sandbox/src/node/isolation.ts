@@ -123,7 +123,8 @@ function findPinnedNode(): string {
   }
   throw new FatalError(
     "ISOLATION_UNAVAILABLE",
-    `Programs are run by Node ${version} alone, so that all providers get the same answer. This is ${process.versions.node}. Start it with Node ${version}, or install it: npm install ${name}@${version}`,
+    `Programs are run by Node ${version} alone, so that all providers get the same answer. This is ` +
+      `${process.versions.node}. Start it with Node ${version}, or install it: npm install ${name}@${version}`,
   );
 }
 
@@ -152,7 +153,8 @@ export function buildCommand(
   if (process.platform === "win32")
     throw new FatalError(
       "ISOLATION_UNAVAILABLE",
-      "Other people's programs can't be isolated on Windows. Install WSL 2 (wsl --install), and run this command there.",
+      "Other people's programs can't be isolated on Windows. " +
+        "Install WSL 2 (wsl --install), and run this command there.",
     );
   const shell = findTool("sh");
   if (shell === undefined) throw unavailable(isolation, "`sh` is not installed");

@@ -78,7 +78,8 @@ function assertNotCopy(db: StateDatabase): void {
   if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = ?").get(COPY_TABLE) === undefined) return;
   throw new FatalError(
     "STATE_IS_A_COPY",
-    `${db.path} is a copy of data in PostgreSQL, but the database.json beside it is gone. Copy that from another machine.`,
+    `${db.path} is a copy of data in PostgreSQL, but the database.json beside it is gone. ` +
+      "Copy that from another machine.",
     { docsPath: "operate/cluster.md" },
   );
 }
@@ -88,7 +89,8 @@ function migrate(db: StateDatabase, migrations: readonly string[]): void {
   if (version > migrations.length)
     throw new FatalError(
       "STATE_NEWER",
-      `${db.path} has schema ${version}, but this program only knows ${migrations.length}. Use the newer program, or another state directory.`,
+      `${db.path} has schema ${version}, but this program only knows ${migrations.length}. ` +
+        "Use the newer program, or another state directory.",
       { details: { version, known: migrations.length } },
     );
   for (const [index, script] of migrations.entries()) {

@@ -133,7 +133,8 @@ export function createJournal<S, E>(db: DatabaseSync, options: JournalOptions<S,
 function gap(name: string, expected: number, found: number): FatalError {
   return new FatalError(
     "STATE_CORRUPT",
-    `Journal ${name} lacks entry ${expected}, the next one is ${found}. Restore a backup. Don't start without the entries.`,
+    `Journal ${name} lacks entry ${expected}, the next one is ${found}. Restore a backup. ` +
+      "Don't start without the entries.",
     { details: { name, expected, found } },
   );
 }

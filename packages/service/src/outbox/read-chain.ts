@@ -31,7 +31,8 @@ export async function readChain(context: OutboxContext, signal: AbortSignal): Pr
     const cause = answers.find((answer) => "error" in answer);
     throw new RetryableError(
       "SOURCE_UNAVAILABLE",
-      `Only ${views.length} of ${endpoints.length} endpoints answer, and ${policy.agreement} are needed. Transactions are waiting. Check the RPC URLs.`,
+      `Only ${views.length} of ${endpoints.length} endpoints answer, and ${policy.agreement} are needed. ` +
+        "Transactions are waiting. Check the RPC URLs.",
       { cause: cause !== undefined && "error" in cause ? cause.error : undefined },
     );
   }

@@ -87,7 +87,9 @@ async function computeFees(
   if (fees === undefined)
     context.waitFor(item, {
       code: "FEE_CAP_REACHED",
-      message: `Gas costs ${formatGwei(baseFee)} gwei before the tip, and your limit of ${formatGwei(maxFeeCap)} gwei leaves no room to offer more. Wait until it's cheaper, or raise gas.maxFeePerGasWei and restart.`,
+      message:
+        `Gas costs ${formatGwei(baseFee)} gwei before the tip, and your limit of ${formatGwei(maxFeeCap)} gwei ` +
+        "leaves no room to offer more. Wait until it's cheaper, or raise gas.maxFeePerGasWei and restart.",
     });
   return fees;
 }

@@ -91,17 +91,20 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
   const selectKey = db.prepare("SELECT * FROM outbox_item WHERE chain_id = ? AND signer = ? AND key = ?");
   const selectId = db.prepare("SELECT * FROM outbox_item WHERE id = ?");
   const selectOpen = db.prepare(
-    "SELECT * FROM outbox_item WHERE chain_id = ? AND signer = ? AND status NOT IN ('mined', 'reverted', 'abandoned') ORDER BY id",
+    "SELECT * FROM outbox_item WHERE chain_id = ? AND signer = ? AND status NOT IN ('mined', 'reverted', " +
+      "'abandoned') ORDER BY id",
   );
   const insertItem = db.prepare(
-    "INSERT INTO outbox_item (chain_id, signer, key, to_address, data, value, gas, valid_until, simulate, context, status, created_at, updated_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 'queued', ?, ?)",
+    "INSERT INTO outbox_item (chain_id, signer, key, to_address, data, value, gas, valid_until, simulate, " +
+      "context, status, created_at, updated_at) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 'queued', ?, ?)",
   );
   const insertTransaction = db.prepare("INSERT OR IGNORE INTO outbox_transaction VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)");
   const selectTransactions = db.prepare(
     "SELECT * FROM outbox_transaction WHERE item_id = ? AND nonce = ? ORDER BY rowid",
   );
   const selectByNonce = db.prepare(
-    "SELECT t.* FROM outbox_transaction t JOIN outbox_item i ON i.id = t.item_id WHERE i.chain_id = ? AND i.signer = ? AND t.nonce = ? ORDER BY t.rowid",
+    "SELECT t.* FROM outbox_transaction t JOIN outbox_item i ON i.id = t.item_id WHERE i.chain_id = ? AND " +
+      "i.signer = ? AND t.nonce = ? ORDER BY t.rowid",
   );
   const updateSent = db.prepare("UPDATE outbox_transaction SET sent_at = ? WHERE hash = ?");
   const selectHighest = db.prepare(

@@ -123,7 +123,9 @@ async function checkForeignNonce(
   if (rounds < FOREIGN_NONCE_ROUNDS)
     return context.waitFor(item, {
       code: "NONCE_USED",
-      message: `Nonce ${item.nonce} is used, but no endpoint shows yet which of our transactions used it. It may be another program with this key.`,
+      message:
+        `Nonce ${item.nonce} is used, but no endpoint shows yet which of our transactions used it. ` +
+        "It may be another program with this key.",
     });
   doubts.delete(item.id);
   logger.error("outbox.nonce-taken", { key: item.key, nonce: item.nonce });
@@ -132,7 +134,9 @@ async function checkForeignNonce(
     nonce: null,
     problem: {
       code: "NONCE_TAKEN",
-      message: `Another program used nonce ${item.nonce} of ${address}. The call gets a new nonce. Let only one program send with this key.`,
+      message:
+        `Another program used nonce ${item.nonce} of ${address}. The call gets a new nonce. ` +
+        "Let only one program send with this key.",
     },
   });
 }

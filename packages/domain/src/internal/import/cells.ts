@@ -81,7 +81,8 @@ export function readValue(
   if (reading === undefined && WITH_EXPONENT.test(readText(row, column) ?? ""))
     throw rowError(
       "VALUE_INVALID",
-      `A spreadsheet shortened the number in the column "${column}". Format the column as a number and save the file again.`,
+      `A spreadsheet shortened the number in the column "${column}". ` +
+        "Format the column as a number and save the file again.",
     );
   if (reading === undefined && readText(row, column)?.startsWith("=") === true)
     throw rowError(
@@ -96,7 +97,9 @@ export function readValue(
   if (other !== undefined || isDoubtful) {
     throw rowError(
       "VALUE_INVALID",
-      `The number in the column "${column}" is ambiguous: its period or comma may separate decimals or thousands. Say --decimal . if one and a half is written 1.5, or --decimal , if it's 1,5 (in the mapping: "decimal").`,
+      `The number in the column "${column}" can mean two things: its period or comma may separate decimals or ` +
+        "thousands. Say --decimal . if one and a half is written 1.5, or --decimal , if it's 1,5 (in the mapping: " +
+        '"decimal").',
     );
   }
   if (!isSameUnit(unit, attribute.unit)) {
@@ -146,7 +149,8 @@ export function readBirthDateCell(row: Row, column: string, said: Pick<ImportMap
   if (day === undefined && /^\d{5}$/.test(text))
     throw rowError(
       "PAPERS_INVALID",
-      `The column "${column}" has a number instead of a date. Format it as a date in your spreadsheet, and save it again.`,
+      `The column "${column}" has a number instead of a date. ` +
+        "Format it as a date in your spreadsheet, and save it again.",
     );
   const why =
     day?.includes("T") === true
@@ -207,7 +211,8 @@ export function parseMoment(
   if (date !== undefined && other !== undefined)
     throw rowError(
       "DATE_INVALID",
-      `The ${where} can mean two days. Say --dates dmy if the day comes first, or --dates mdy if the month does (in the mapping: "dates"), or write dates as 2026-03-01.`,
+      `The ${where} can mean two days. Say --dates dmy if the day comes first, or --dates mdy if the month does ` +
+        '(in the mapping: "dates"), or write dates as 2026-03-01.',
     );
   const [day = "", time] = (date ?? "").split("T");
   // Without a zone, midnight means the whole day, and so does the last minute for an end date.
@@ -220,7 +225,8 @@ export function parseMoment(
   } else
     throw rowError(
       "DATE_INVALID",
-      `The ${where} has a time but no time zone. Export the day alone, or with its zone, as in 2026-03-01T12:00:00+01:00.`,
+      `The ${where} has a time but no time zone. Export the day alone, or with its zone, as in ` +
+        "2026-03-01T12:00:00+01:00.",
     );
   if (hasShortYear(text))
     throw rowError("DATE_INVALID", `The ${where} has a two-digit year. Write dates as 2026-03-01.`);

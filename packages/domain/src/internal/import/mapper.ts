@@ -83,7 +83,8 @@ function createAttributeBuilder(
   const units = typeof unit === "object" ? new Set(candidates.map((attribute) => attribute.unit)).size : 1;
   if (candidates.length === 0 || candidates.length !== units)
     throw invalid(
-      `the dataset "${definition.name}" has ${candidates.length} attributes "${mapping.attribute}" with this unit, scale and sign; name the one that you mean`,
+      `the dataset "${definition.name}" has ${candidates.length} attributes "${mapping.attribute}" with this ` +
+        "unit, scale and sign; name the one that you mean",
     );
   const attributeIn = (row: Row): AttributeDefinition | undefined => {
     if (typeof unit !== "object") return candidates[0];
@@ -133,7 +134,8 @@ function checkFields(mapping: Of<"scorecard">, scorecard: ScorecardDefinition): 
   const unknown = Object.keys(mapping.values).filter((name) => !wanted.includes(name));
   if (missing.length + unknown.length > 0)
     throw invalid(
-      `the scorecard "${scorecard.name}" has the fields ${wanted.join(", ")}; missing: ${missing.join(", ") || "none"}, unknown: ${unknown.join(", ") || "none"}`,
+      `the scorecard "${scorecard.name}" has the fields ${wanted.join(", ")}; missing: ` +
+        `${missing.join(", ") || "none"}, unknown: ${unknown.join(", ") || "none"}`,
     );
 }
 
@@ -147,7 +149,8 @@ function getReference(row: Row, { column }: FromColumn): string {
   if (text !== undefined && text.length <= 200) return text;
   throw rowError(
     "SUBJECT_MISSING",
-    `The column "${column}" ${text === undefined ? "is empty. Enter the person's reference, or delete this row if it isn't about a person" : "has more than 200 characters"}.`,
+    `The column "${column}" ` +
+      `${text === undefined ? "is empty. Enter the person's reference, or delete this row if it isn't about a person" : "has more than 200 characters"}.`,
   );
 }
 

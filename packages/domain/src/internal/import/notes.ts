@@ -38,7 +38,9 @@ export function createNotes(
   for (const { validFrom } of history ? mapping.records : [])
     if (typeof validFrom === "object" && isHireDate(validFrom.column))
       notes.push(
-        `These values count from "${validFrom.column}" on, and your dataset answers about the past. If somebody had a raise since, those answers are wrong. Set "validFrom" in the mapping to the day that the values are from.`,
+        `These values count from "${validFrom.column}" on, and your dataset answers about the past. If somebody ` +
+          "had a raise since, those answers are wrong. " +
+          'Set "validFrom" in the mapping to the day that the values are from.',
       );
   const [empty, swallowing, hidden]: [number[], number[], number[]] = [[], [], []];
   const { needed, values } = listMappedColumns(mapping);
@@ -62,7 +64,8 @@ export function createNotes(
         const meant = attributes.filter(({ name }) => name === record.attribute).flatMap(listPeriods);
         if (meant.length > 0 && !meant.includes(period) && detectPeriod(record.value.column) === undefined)
           notes.push(
-            `A title or remark names another period (${period}) than "${record.attribute}" has (${meant[0]}). Check the amounts.`,
+            `A title or remark names another period (${period}) than "${record.attribute}" has (${meant[0]}). ` +
+              "Check the amounts.",
           );
       }
     },
@@ -74,7 +77,8 @@ export function createNotes(
       if (length !== undefined) {
         if (row.unended === last && length < (shortest ?? 0))
           notes.push(
-            `The file may be cut off: line ${row.line} has no line end, and its "${last}" is shorter than all others. Check that value.`,
+            `The file may be cut off: line ${row.line} has no line end, and its "${last}" is shorter than all ` +
+              "others. Check that value.",
           );
         shortest = Math.min(length, shortest ?? length);
       }
@@ -104,17 +108,21 @@ export function createNotes(
       for (const [column, lines = []] of leavers)
         if (lines.length > 0)
           notes.push(
-            `The mapping ignores the column "${column}", which has a last day in these lines: ${listFirst(lines)}. To end their records on that day, write "validUntil": { "column": "${column}" } in the mapping.`,
+            `The mapping ignores the column "${column}", which has a last day in these lines: ` +
+              `${listFirst(lines)}. To end their records on that day, write "validUntil": { "column": ` +
+              `"${column}" } in the mapping.`,
           );
       if (split.lines.length > 0 && !split.isUsual)
         notes.push(
-          `A comma may have split an amount into two columns in these lines: ${listFirst(split.lines)}. Put it in quotes, or leave the comma out.`,
+          `A comma may have split an amount into two columns in these lines: ${listFirst(split.lines)}. ` +
+            "Put it in quotes, or leave the comma out.",
         );
       if (empty.length > 0)
         notes.push(`These lines have no value, so they make no record and earlier ones stay: ${listFirst(empty)}.`);
       if (hidden.length > 0)
         notes.push(
-          `The workbook hides the values in these lines, but they count: ${listFirst(hidden)}. Unhide its rows and columns to check them.`,
+          `The workbook hides the values in these lines, but they count: ${listFirst(hidden)}. ` +
+            "Unhide its rows and columns to check them.",
         );
       if (swallowing.length > 0)
         notes.push(

@@ -194,7 +194,10 @@ export function proposeMapping(
   if (subject === undefined || value === undefined)
     throw new FatalError(
       "MAPPING_INVALID",
-      `No column looks like ${subject === undefined ? "the number of a person" : `"${input.attribute}"`}. ${listColumns(columns, false)}. Rename the right one to "${subject === undefined ? names.subject[0] : input.attribute}", or write a mapping and name it with --mapping.`,
+      `No column looks like ${subject === undefined ? "the number of a person" : `"${input.attribute}"`}. ` +
+        `${listColumns(columns, false)}. Rename the right one to ` +
+        `"${subject === undefined ? names.subject[0] : input.attribute}", or write a mapping and name it with ` +
+        "--mapping.",
       { docsPath: "operate/data-provider.md#mappings" },
     );
   const [first, last, born, document] = [names.first, names.last, anyOf("born"), anyOf("document")].map(findLike);

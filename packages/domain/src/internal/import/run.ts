@@ -313,8 +313,12 @@ function commitStaged(
   }
   if (problems.length > 0) throw new ImportError(problems.slice(0, MAX_PROBLEMS), problems.length);
   const absent = findAbsent();
-  const note = `These people aren't in this file, and their records stay valid: ${listFirst(absent)}. If somebody has left, import their row with its last day and --correct.`;
-  const added = `These people have rows with different dates, which are added up where they overlap: ${listFirst([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
+  const note =
+    `These people aren't in this file, and their records stay valid: ${listFirst(absent)}. ` +
+    "If somebody has left, import their row with its last day and --correct.";
+  const added =
+    "These people have rows with different dates, which are added up where they overlap: " +
+    `${listFirst([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
   const notes = [...(absent.length === 0 ? [] : [note]), ...(staggered.size === 0 ? [] : [added])];
   return {
     ...report,
@@ -373,7 +377,8 @@ function commitStaged(
     if (mode === "add" && stored.length > 0)
       throw new FatalError(
         "VALIDITY_OVERLAPS",
-        "This person has a record for the same time already. Repeat with --correct to replace it (in code: the mode `correct`), or change the dates.",
+        "This person has a record for the same time already. Repeat with --correct to replace it (in code: " +
+          "the mode `correct`), or change the dates.",
         { docsPath: "operate/data-provider.md#import" },
       );
     // The old records end in the same tree in which the new one begins, so every root has exactly one version.
@@ -407,7 +412,9 @@ function commitStaged(
       });
     throw new FatalError(
       "VALIDITY_OVERLAPS",
-      "An earlier row is about the same person, attribute and time. Leave one out, or repeat with --add-up if both count, as for two contracts (in code: `addUp`). Scorecards can't be added, and a sum has to be in range.",
+      "An earlier row is about the same person, attribute and time. Leave one out, or repeat with --add-up if " +
+        "both count, as for two contracts (in code: `addUp`). " +
+        "Scorecards can't be added, and a sum has to be in range.",
       { docsPath: "operate/data-provider.md#import" },
     );
   }

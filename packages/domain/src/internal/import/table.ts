@@ -133,7 +133,8 @@ export function assertUnambiguous([doubt]: readonly TableDoubt[]): void {
 }
 
 const NO_HEADING =
-  "its first line looks like data; put the names of the columns above it, or say with --header in which line they are (0: there are none)";
+  "its first line looks like data; put the names of the columns above it, or say with --header in which line " +
+  "they are (0: there are none)";
 
 const WHAT: Readonly<Record<Exclude<DecidingOption, "header">, string>> = {
   encoding: "its encoding",

@@ -85,7 +85,8 @@ export function createTimestampCheck(mapping: ImportMapping): {
       const advice =
         found.option === "timeZone"
           ? "Say it with --time-zone, such as --time-zone Europe/Berlin, or --time-zone UTC for the days as written"
-          : `Say ${found.readings.map(({ value }) => `--timestamps ${value} if ${ADVICE[value as TimestampReading]}`).join(", or ")}`;
+          : "Say " +
+            `${found.readings.map(({ value }) => `--timestamps ${value} if ${ADVICE[value as TimestampReading]}`).join(", or ")}`;
       const message = `${found.question} ${advice} (in the mapping: "${found.option}").`;
       return { line: found.line ?? 0, rule: "DATE_INVALID", message };
     },
@@ -109,7 +110,9 @@ function askReading({ line, column, text, isEnd, timestamp }: Found): ImportDoub
   };
   return {
     option: "timestamps",
-    question: `The column "${column}" has timestamps that may stand for whole days. When does a record ${isEnd ? "end" : "begin"}?`,
+    question:
+      `The column "${column}" has timestamps that may stand for whole days. ` +
+      `When does a record ${isEnd ? "end" : "begin"}?`,
     line,
     column,
     text,

@@ -54,7 +54,8 @@ function currencies({ attributes, scorecards }: DatasetDefinition): Check | unde
   return {
     judge: (cell) => (isCurrency(cell) ? units.has(cell) : undefined),
     messageOf: (column) =>
-      `The column "${column}" names another currency than ${own.join(", ")}. Name it in the mapping, "unit": { "column": "${column}" }, or leave it out if it is about something else.`,
+      `The column "${column}" names another currency than ${own.join(", ")}. Name it in the mapping, "unit": ` +
+      `{ "column": "${column}" }, or leave it out if it is about something else.`,
   };
 }
 
@@ -78,6 +79,8 @@ function periods({ attributes }: DatasetDefinition, { records }: ImportMapping):
       return isOwn;
     },
     messageOf: (column) =>
-      `The column "${column}" says that amounts are for another time than "${record.attribute}". Export them for the same time for everybody. If they are, say in the mapping how often each counts: "value": { "column": "${record.value.column}", "times": 1 }.`,
+      `The column "${column}" says that amounts are for another time than "${record.attribute}". Export them ` +
+      'for the same time for everybody. If they are, say in the mapping how often each counts: "value": ' +
+      `{ "column": "${record.value.column}", "times": 1 }.`,
   };
 }
