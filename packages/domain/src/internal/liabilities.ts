@@ -25,7 +25,7 @@ export type LiabilityPorts = {
   /** Account that pays for the gas. */
   readonly agent: Address;
   readonly reader: Pick<ChainReader, "free" | "reserve" | "gasBalance" | "gasPrice">;
-  readonly questions: Pick<Questions, "bondsIn" | "openCount">;
+  readonly questions: Pick<Questions, "sumBonds" | "openCount">;
 };
 
 /** The bonds and gas needed for all live quotes and open questions. */

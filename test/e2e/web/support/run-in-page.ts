@@ -18,7 +18,7 @@ self.onmessage = ({ data }) => previewPackage(data).then(
   (error) => self.postMessage({ error: String(error) }),
 );`;
 
-/** Runs packages one after the other in a worker of a fresh browser, and tells for each what `summarizeResult` does. */
+/** Runs packages in sequence in a worker of a fresh browser, and returns `summarizeResult` for each. */
 export async function runInPage(packages: readonly Package[]): Promise<readonly string[]> {
   const { outputFiles } = await build({
     stdin: { contents: WORKER, resolveDir: join(root, "packages/web/app/workers") },
