@@ -24,7 +24,7 @@ export async function judge(ports: PerformPorts, job: JobState, place: number): 
   });
 }
 
-export const UNKNOWN_OFFER =
+export const UNKNOWN_OFFER: string =
   "The job was opened with a different offer from the one in this folder. " +
   "Either the folder is an older copy, or another computer runs this provider. If so, stop one.";
 
