@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { jobMarketAbi } from "@quorate/abi";
 import { moveToPostgres } from "@quorate/cluster";
 import { type Hex, pause, Verdict } from "@quorate/core";
-import { type RelayConfigInput, relayHoldings } from "@quorate/relay";
+import { getRelayStorage, type RelayConfigInput } from "@quorate/relay";
 import { createLogger } from "@quorate/service";
 import { seededRandom, startPostgres, startTcpLink, until } from "@quorate/testkit";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
@@ -42,7 +42,7 @@ async function start(
 async function startRelays(url: string, config: RelayConfigInput) {
   const stack = new AsyncDisposableStack();
   const { bucket } = stack.use(await startBucket(`${config.dataDir}-bucket`));
-  await moveToPostgres(relayHoldings(config.dataDir), { url, name: "relay", bucket });
+  await moveToPostgres(getRelayStorage(config.dataDir), { url, name: "relay", bucket });
   const program = join(await currentPrograms(), "relay", "relay-process.js");
   const limits = {
     ...config.limits,

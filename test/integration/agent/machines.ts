@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { appendFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { agentHoldings } from "@quorate/agent";
+import { getAgentStorage } from "@quorate/agent";
 import { moveToPostgres, readLink } from "@quorate/cluster";
 import type { Hex } from "@quorate/core";
 import { startTcpLink, type TcpLink, until } from "@quorate/testkit";
@@ -37,7 +37,7 @@ export class Machines implements AsyncDisposable {
     const { path, database } = settings;
     mkdirSync(path);
     if (database === undefined) return new Machines(settings, [{ folder: path }]);
-    await moveToPostgres(agentHoldings(path), { url: database.url, name: path });
+    await moveToPostgres(getAgentStorage(path), { url: database.url, name: path });
     const all = [`${path}-1`, `${path}-2`].map(async (folder) => {
       const link = settings.canBeCut ? await startTcpLink([database.url]) : undefined;
       cpSync(path, folder, { recursive: true });

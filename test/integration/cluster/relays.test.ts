@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { moveToPostgres, moveToSqlite } from "@quorate/cluster";
 import { encryptPackage, generatePackageKey } from "@quorate/core";
-import { relayHoldings, startRelay } from "@quorate/relay";
+import { getRelayStorage, startRelay } from "@quorate/relay";
 import { testAddress, testHash, until } from "@quorate/testkit";
 import { createRelayClient, encodeEnvelope, routes, signEnvelope } from "@quorate/wire";
 import { privateKeyToAccount } from "viem/accounts";
@@ -23,7 +23,7 @@ describe("relay processes on one database", { timeout: 180_000 }, () => {
     it(`are one relay with one quota, with blocks in ${place}`, async (t) => {
       await using s3 = await startBucket(newFolder());
       const [url, folder] = [await newDatabase(), newFolder()];
-      await moveToPostgres(relayHoldings(folder), {
+      await moveToPostgres(getRelayStorage(folder), {
         url,
         name: "relay",
         bucket: place === "a bucket" ? s3.bucket : undefined,
@@ -57,7 +57,7 @@ describe("relay processes on one database", { timeout: 180_000 }, () => {
       const { cid, bytes } = encryptPackage(Uint8Array.of(1), generatePackageKey()).blocks[0] ?? assert.fail();
       await Promise.all([a.putBlock(cid, bytes), b.putBlock(cid, bytes)]);
       assert.deepEqual(new Uint8Array(await b.getBlock(cid)), bytes);
-      await assert.rejects(moveToSqlite(relayHoldings(spare)), { code: "ALREADY_RUNNING" });
+      await assert.rejects(moveToSqlite(getRelayStorage(spare)), { code: "ALREADY_RUNNING" });
 
       await dropConnections(url);
       assert.equal((await a.list(topic)).length, 2);

@@ -4,10 +4,10 @@ import { execFileSync } from "node:child_process";
 import { globSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
-import { agentHoldings } from "@quorate/agent";
-import { type Holdings, moveToPostgres, moveToSqlite } from "@quorate/cluster";
-import { domainHoldings, domainStatus } from "@quorate/domain";
-import { relayHoldings } from "@quorate/relay";
+import { getAgentStorage } from "@quorate/agent";
+import { moveToPostgres, moveToSqlite, type StorageLayout } from "@quorate/cluster";
+import { domainStatus, getDomainStorage } from "@quorate/domain";
+import { getRelayStorage } from "@quorate/relay";
 import { loadKeystore } from "@quorate/service";
 import { dumpSqlite } from "@quorate/testkit";
 import { startBucket } from "./bucket.ts";
@@ -17,16 +17,16 @@ const released = newFolder();
 execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released]);
 
 const blocksOf = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
-const contents = ({ folder, files }: Holdings): unknown => [
+const contents = ({ folder, files }: StorageLayout): unknown => [
   files.map((file) => dumpSqlite(join(folder, file))),
   blocksOf(folder).map((block) => [block, readFileSync(join(folder, block))]),
 ];
 
 describe("folders of the first release", () => {
   for (const [name, holdingsOf] of Object.entries({
-    provider: agentHoldings,
-    domain: domainHoldings,
-    relay: relayHoldings,
+    provider: getAgentStorage,
+    domain: getDomainStorage,
+    relay: getRelayStorage,
   }))
     it(`move to PostgreSQL and back, and are equal: ${name}`, async () => {
       await using s3 = await startBucket(newFolder());
@@ -42,7 +42,7 @@ describe("folders of the first release", () => {
     });
 
   it("come back without a block only by force, and with all the others", async () => {
-    const [url, holdings] = [await newDatabase(), relayHoldings(newFolder(join(released, "relay")))];
+    const [url, holdings] = [await newDatabase(), getRelayStorage(newFolder(join(released, "relay")))];
     const count = blocksOf(holdings.folder).length;
     await moveToPostgres(holdings, { url, name: "relay" });
     await sql(url, "DELETE FROM quorate.block WHERE name = (SELECT min(name) FROM quorate.block)");
@@ -54,7 +54,7 @@ describe("folders of the first release", () => {
   it("are upgraded in PostgreSQL as they are in SQLite, with the key that they had", async () => {
     const account = await loadKeystore(join(released, "domain-key.json"), "a long office passphrase 1");
     const [here, there] = [newFolder(join(released, "domain")), newFolder(join(released, "domain"))];
-    await moveToPostgres(domainHoldings(there), { url: await newDatabase(), name: "domain" });
+    await moveToPostgres(getDomainStorage(there), { url: await newDatabase(), name: "domain" });
     const other = newFolder(there);
     const expected = await domainStatus({ dataDir: here, account });
     assert.ok(expected.subjects > 0);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { type Agent, agentHoldings, runAgent, runTasks } from "@quorate/agent";
+import { type Agent, getAgentStorage, runAgent, runTasks } from "@quorate/agent";
 import { moveToPostgres, runWorker } from "@quorate/cluster";
 import { silentLogger as logger, ReportCode, requirementsOf, Verdict } from "@quorate/core";
 import { keyAccountFrom } from "@quorate/service";
@@ -32,7 +32,7 @@ describe("a provider with workers and a standby", { timeout: 600_000 }, () => {
     const policy = { carrying: { mode: "rotate", patienceSeconds: 2 }, retentionSeconds: 900 };
     for (const peer of peers) stack.use(startLocalAgent(market, peer, { policy }));
     const [url, first] = [await newDatabase(), newFolder()];
-    await moveToPostgres(agentHoldings(first), { url: await newDatabase(), name: "provider" });
+    await moveToPostgres(getAgentStorage(first), { url: await newDatabase(), name: "provider" });
     const second = newFolder(first);
     const ready = Promise.withResolvers<Agent>();
     const config = { ...market.agentConfig(account.address, policy), workers: url };

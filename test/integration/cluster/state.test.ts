@@ -3,11 +3,11 @@ import { cpSync, existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "node:test";
 import {
-  type Holdings,
   moveToPostgres,
   moveToSqlite,
   openFolder,
   readLink,
+  type StorageLayout,
   shareDatabase,
   whileLeading,
 } from "@quorate/cluster";
@@ -23,7 +23,7 @@ const migrations = [
    CREATE TABLE note (text TEXT);
    CREATE TRIGGER noted AFTER INSERT ON item BEGIN INSERT INTO note VALUES (new.name); END`,
 ];
-const holdings = (folder: string): Holdings => ({ folder, files: [file] });
+const holdings = (folder: string): StorageLayout => ({ folder, files: [file] });
 const notes = (db: StateDatabase): unknown[] =>
   db
     .prepare("SELECT text FROM note")

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { Bucket, Holdings, Moved } from "@quorate/cluster";
+import type { Bucket, Moved, StorageLayout } from "@quorate/cluster";
 import { FatalError } from "@quorate/core";
 import { lockState } from "@quorate/service";
 import type { Command } from "commander";
@@ -20,7 +20,7 @@ type MigrateOptions = {
   readonly force?: boolean;
 };
 
-type Server = Holdings & { readonly server: "provider" | "data provider" | "relay" };
+type Server = StorageLayout & { readonly server: "provider" | "data provider" | "relay" };
 
 /** `quorate migrate`: moves the servers' data to PostgreSQL and back. */
 export function migrateCommand(command: Command): void {
@@ -89,9 +89,9 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
 async function findServers(home: string, data: string | undefined): Promise<readonly Server[]> {
   const [agent, domain, relay] = await Promise.all([loadAgent(), loadDataProvider(), import("@quorate/relay")]);
   const all: readonly Server[] = [
-    { server: "provider", ...agent.agentHoldings(resolve(data ?? dataFolder(home))) },
-    { server: "data provider", ...domain.domainHoldings(resolve(data ?? dataProviderDataFolder(home))) },
-    { server: "relay", ...relay.relayHoldings(resolve(data ?? join(home, "relay"))) },
+    { server: "provider", ...agent.getAgentStorage(resolve(data ?? dataFolder(home))) },
+    { server: "data provider", ...domain.getDomainStorage(resolve(data ?? dataProviderDataFolder(home))) },
+    { server: "relay", ...relay.getRelayStorage(resolve(data ?? join(home, "relay"))) },
   ];
   const found = all.filter(
     ({ server, folder, files }) =>

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { FatalError, isQuorateError } from "@quorate/core";
 import type { ImportInspection, ImportMapping, ImportReport, StateSummary } from "@quorate/domain";
-import { withMembers } from "@quorate/service";
+import { setJsonMembers } from "@quorate/service";
 import { type Answers, describeReport, withAnswer } from "@quorate/tables";
 import type { Command } from "commander";
 import { askTerminal } from "../account/passphrase.ts";
@@ -366,7 +366,7 @@ function saveMapping({ output }: Context, file: string, text: string, answers: F
   const names = Object.keys(answers).join(", ");
   const what = names === "" ? "the mapping" : `the mapping with your choice of ${names}`;
   try {
-    safeWriteFile(file, names === "" ? text : withMembers(text, answers), SHARED);
+    safeWriteFile(file, names === "" ? text : setJsonMembers(text, answers), SHARED);
     output.step(`saved ${what} for next time: ${file}`);
   } catch {
     output.warn(`Can't save ${what} in ${file}. You'll have to choose again next time.`);

@@ -18,10 +18,10 @@ export async function createSignedProfile(
   policy: Policy,
 ): Promise<unknown> {
   const { chainId, market, relays } = context.network().network;
-  const { pricesOf: getPrices } = await loadAgent();
+  const { getProfilePrices } = await loadAgent();
   const createdAt = Math.floor(Date.now() / 1_000);
   const site = url === undefined ? {} : { url };
-  const body = { name, ...site, agents: [agent], engines, endpoints: relays, prices: getPrices(policy) };
+  const body = { name, ...site, agents: [agent], engines, endpoints: relays, prices: getProfilePrices(policy) };
   const draft = { body, createdAt, expiry: createdAt + PROFILE_LIFETIME_S };
   return encodeProfile(await signProfile(draft, await context.account(), { chainId, market }));
 }
@@ -39,12 +39,12 @@ export async function getProfileUpdate(
 ): Promise<ProfileFields | undefined> {
   const { data } = profileSchema.safeParse(kept);
   if (data === undefined) return undefined;
-  const { pricesOf: getPrices } = await loadAgent();
+  const { getProfilePrices } = await loadAgent();
   const { body, expiry } = data;
   const shown = new Map(body.prices?.map(({ token, from }) => [token.toLowerCase(), from]));
   const isRight =
     (name === undefined || name === body.name) &&
-    getPrices(policy).every(({ token, from }) => shown.get(token.toLowerCase()) === from) &&
+    getProfilePrices(policy).every(({ token, from }) => shown.get(token.toLowerCase()) === from) &&
     engines.every((own) => body.engines?.some((each) => each.name === own.name && each.version === own.version)) &&
     expiry - Date.now() / 1_000 > PROFILE_LIFETIME_S / 2;
   return isRight ? undefined : { name: name ?? body.name, url: body.url };

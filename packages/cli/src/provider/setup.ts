@@ -63,7 +63,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const settings = readProvider(home);
   const { provider, agentKey, isolation } = settings;
   const agent = readKeyAddress(home, agentKey);
-  const { gasMoneyOfDay: dailyGasCost, policySchema } = await loadAgent();
+  const { estimateDailyGasCost, policySchema } = await loadAgent();
   const policy = await addToken(context, await loadPolicyFile(policyFile(home), policySchema), isNew ? {} : options);
   const reader = await context.reader();
   const [problems, gasPrice] = await Promise.all([
@@ -110,7 +110,12 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
         agent,
         token,
         bond,
-        gas: getGasTarget(reader.chainId, options.gas, dailyGasCost(policy, 0n, gasPrice), policy.gas.reserveWei),
+        gas: getGasTarget(
+          reader.chainId,
+          options.gas,
+          estimateDailyGasCost(policy, 0n, gasPrice),
+          policy.gas.reserveWei,
+        ),
         limits: {
           maxBondPerSeat: max,
           minCommitWindow: policy.windows.leastCommitSeconds,

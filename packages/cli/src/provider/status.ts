@@ -35,7 +35,7 @@ export async function status(context: Context, options: { token?: string }): Pro
   const { provider, agentKey } = readProvider(home);
   const agent = readKeyAddress(home, agentKey);
   const running = readRunning(home);
-  const [chain, health, { gasMoneyOfDay: dailyGasCost, listKnownJobs, policySchema, readOutlook }] = await Promise.all([
+  const [chain, health, { estimateDailyGasCost, listKnownJobs, policySchema, readPendingCalls }] = await Promise.all([
     withRpcTimeout(readOnChain(context, provider, agent, options.token)),
     running?.healthUrl === undefined ? undefined : readHealth(running.healthUrl),
     loadAgent(),
@@ -43,7 +43,9 @@ export async function status(context: Context, options: { token?: string }): Pro
   await warnOfOldCopy(context);
   const hasJournal = existsSync(join(dataFolder(home), "agent.db"));
   const jobs = hasJournal ? listKnownJobs(dataFolder(home)) : [];
-  const { waiting, gasOfDay: dailyGas } = hasJournal ? readOutlook(dataFolder(home)) : { waiting: [], gasOfDay: 0n };
+  const { waiting, gasOfDay: dailyGas } = hasJournal
+    ? readPendingCalls(dataFolder(home))
+    : { waiting: [], gasOfDay: 0n };
   const open = jobs.filter(({ isOpen, isSettled }) => isOpen && !isSettled);
   const locked =
     chain !== undefined && chain.account.locked > 0n ? chain.token.format(chain.account.locked) : undefined;
@@ -55,7 +57,7 @@ export async function status(context: Context, options: { token?: string }): Pro
   const { token, ...facts } = chain ?? {};
   const policy = await loadPolicyFile(policyFile(home), policySchema).catch(() => undefined);
   const gasForDay =
-    chain === undefined || policy === undefined ? undefined : dailyGasCost(policy, dailyGas, chain.gasPrice);
+    chain === undefined || policy === undefined ? undefined : estimateDailyGasCost(policy, dailyGas, chain.gasPrice);
   const { lines, ...machines } = await readMachines(home, running !== undefined && running.healthUrl === undefined);
   const others = Object.keys(policy?.tokens ?? {}).filter((address) => address !== token?.address.toLowerCase());
   const asked = chain === undefined || options.token !== undefined ? [] : others;
