@@ -1,13 +1,16 @@
-// Keeps package-lock.json whole: npm leaves an optional package out of the lockfile when the registry at hand does not carry it
-// (a mirror with the builds of one platform), and then refuses `npm ci` with that very lockfile. Such packages get an entry
-// without integrity: it is skipped here by its os and cpu, and resolved by npm on the platform that wants it.
+// Keeps package-lock.json complete. npm omits an optional package that the registry doesn't carry (such as a mirror
+// with only one platform's builds), and `npm ci` then rejects that lockfile. Such packages get an entry without an
+// integrity hash: it's skipped here because of its os and cpu, and resolved by npm on the platform that needs it.
 import { checkMain, keepFiles, prettyJson } from "./lib/check.ts";
 import { type Lockfile, readLockfile } from "./lib/lockfile.ts";
 
 const SYSTEMS = ["aix", "android", "darwin", "freebsd", "linux", "netbsd", "openbsd", "sunos", "win32"];
 const PROCESSORS = ["x64", "arm64", "arm", "ia32"];
 
-/** The lockfile with an entry for each optional package of one platform; throws for a missing one whose name doesn't tell its platform. */
+/**
+ * Adds an entry for each platform-specific optional package. Throws if a missing package's name doesn't reveal its
+ * platform.
+ */
 export function completeLockfile(lockfile: Lockfile): Lockfile {
   const packages = { ...lockfile.packages };
   for (const [path, entry] of Object.entries(lockfile.packages)) {

@@ -1,6 +1,6 @@
-// Packs every package that users install: JavaScript with types in place of TypeScript, a package.json that names them,
-// licence and README. Node refuses to strip types below node_modules, so what is published is never what the workspace
-// runs.
+// Packs every published package: JavaScript and declarations instead of TypeScript, a matching package.json, the
+// license and a README. Node won't strip types inside node_modules, so the workspace sources can't be published as they
+// are.
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix, relative, resolve } from "node:path";
@@ -21,7 +21,6 @@ const COMMAND = "quorate";
 /** The same package with only the SDK and the Solidity interfaces. */
 const SLIM = "slim";
 
-/** A package that was packed. */
 export type Packed = { readonly name: string; readonly tarball: string; readonly bytes: number };
 
 /** Packs packages by their folder names under `packages/`, or `quorate` or `slim`. The default is all of them. */
@@ -30,14 +29,14 @@ export async function packPackages(
   names: readonly string[] = [COMMAND, SLIM, ...publicPackages()],
 ): Promise<readonly Packed[]> {
   mkdirSync(destination, { recursive: true });
-  // It is carried as built files.
+  // It ships as built files.
   if (names.includes("web") || names.includes(COMMAND)) await ensureBuilt(console.error);
   mkdirSync(join(root, ".cache"), { recursive: true });
   const work = mkdtempSync(join(root, ".cache", "pack-"));
   try {
     const packed: Packed[] = [];
     if (names.includes(SLIM)) {
-      // npm names the file after the package, and the whole one has the same name.
+      // npm names the tarball after the package, and the full package has the same name.
       const [slim] = npmPack([await stageSlim(join(work, SLIM))], work) as [Packed];
       const tarball = join(destination, `quorate-${SLIM}-${readManifest(root).version}.tgz`);
       cpSync(slim.tarball, tarball);
@@ -82,7 +81,7 @@ export function publicPackages(): readonly string[] {
   return packageNames().filter((name) => readManifest(join(root, "packages", name)).private !== true);
 }
 
-/** The command line was `@quorate/cli` in the first release, and gave programs its exit codes. */
+/** In the first release the CLI was `@quorate/cli`, which exported its exit codes. */
 function underFormerName(command: string): string {
   const target = `${command}-cli`;
   cpSync(command, target, { recursive: true, filter: (path) => path !== join(command, "packages", "node_modules") });
@@ -120,7 +119,7 @@ async function stageSlim(target: string): Promise<string> {
   return target;
 }
 
-/** Puts one package together as npm will carry it. */
+/** Assembles one package for npm. */
 async function stage(name: string, work: string): Promise<string> {
   const source = join(root, "packages", name);
   const target = join(work, "packages", name);
@@ -144,7 +143,7 @@ async function stage(name: string, work: string): Promise<string> {
  */
 export function packedManifest(manifest: Manifest): Record<string, unknown> {
   const { private: _, devDependencies: _dev, scripts: _scripts, exports, files = [], ...rest } = manifest;
-  // Without exports every file may be named, as compilers of Solidity do.
+  // Without `exports`, any file can be imported, which Solidity compilers need.
   if (exports === undefined) return { ...rest, files };
   const entries = Object.entries(exports).map(([subpath, target]) => {
     if (typeof target === "string") return [subpath, compiledEntry(target)];

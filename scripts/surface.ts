@@ -1,5 +1,4 @@
-// The checks that look at the packages as TypeScript sees them, in one process: to load the packages takes longer than
-// to look.
+// Runs the checks that need the TypeScript program in one process, since loading it takes longer than checking it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkDocs } from "./check-docs.ts";
@@ -7,8 +6,8 @@ import { checkErrors } from "./check-errors.ts";
 import { checkExports } from "./check-exports.ts";
 import { checkReferences } from "./docs/references.ts";
 
-// The first loads all that the others look at.
+// The first check loads everything that the others need.
 test("every error code has a cause and a remedy", () => assert.deepEqual(checkErrors(false), []));
-test("exported names are those on record", () => assert.deepEqual(checkExports(false), []));
+test("exported names match the snapshot", () => assert.deepEqual(checkExports(false), []));
 test("the generated references are current", async () => assert.deepEqual(await checkReferences(false), []));
-test("documentation is whole", () => assert.deepEqual(checkDocs(), []));
+test("documentation is complete", () => assert.deepEqual(checkDocs(), []));

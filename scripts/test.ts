@@ -44,7 +44,7 @@ function formatDuration(ms: number): string {
     : `${Math.floor(ms / 60_000)} min ${Math.floor((ms % 60_000) / 1000)} s`;
 }
 
-/** Memory, where there's much of it and programs may start there: waiting for a disk to confirm every write proves nothing. */
+/** Prefers a large tmpfs that allows executables, since waiting for disk syncs proves nothing. */
 function chooseScratchParent(): string {
   const mounts = existsSync("/proc/mounts") ? readFileSync("/proc/mounts", "utf8") : "";
   const memory = /^\S+ (\/dev\/shm) tmpfs (?!\S*noexec)/m.exec(mounts)?.[1];
@@ -67,7 +67,7 @@ function chooseSteps(all: readonly Step[]): readonly Step[] {
 
 async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> {
   const scratch = mkdtempSync(join(chooseScratchParent(), "quorate-test-"));
-  // Whatever the tests leave goes with it. PostgreSQL may run as another user.
+  // Removing it cleans up after the tests. PostgreSQL may run as another user.
   chmodSync(scratch, 0o1777);
   process.env.TMPDIR = scratch;
   process.once("exit", () => {
@@ -80,7 +80,7 @@ async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> 
       process.exit(130);
     });
   }
-  // One more than there are cores: steps also wait, for blocks and for other processes.
+  // One more than the number of cores, because steps also wait for blocks and other processes.
   const concurrency = availableParallelism() + 1;
   print(`${steps.length} ${steps.length === 1 ? "step" : `steps, ${concurrency} at a time`}`);
   return await schedule(steps, concurrency, async (step) => {

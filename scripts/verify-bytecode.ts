@@ -1,5 +1,5 @@
-// What is deployed is what stands here: the bytecode of the build equals its record, and the code at an address is what the constructor
-// of the build leaves there.
+// Verifies deployed code: the build's bytecode must match its record, and the code at an address must be what the
+// build's constructor produces there.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { queryMarketAbi } from "@quorate/abi";
@@ -37,7 +37,7 @@ contract it also compares the constructor and its arguments.
   --write               write the record`;
 
 type ContractName = "JobMarket" | "QueryMarket" | "JobRequests";
-/** The parts of a build's artifact that are read here. */
+/** The artifact fields that we read. */
 type Artifact = Readonly<Record<"contractName" | "sourceName" | "buildInfoId", string>> &
   Readonly<Record<"bytecode" | "deployedBytecode", Hex>> & { readonly abi: Abi };
 
@@ -45,7 +45,7 @@ const readJson = <T>(path: string): T => JSON.parse(readFileSync(join(root, "art
 const artifactOf = (name: ContractName): Artifact => readJson(`contracts/${name}.sol/${name}.json`);
 const codeOf = (code: Hex) => ({ bytes: code.length / 2 - 1, keccak256: keccak256(code) });
 
-/** A contract on record: everything that its bytecode depends on beside the sources, and the bytecode. */
+/** A contract's record: its bytecode, and everything besides the sources that affects it. */
 function entryOf(artifact: Artifact) {
   const { solcLongVersion, input } = readJson<{
     readonly solcLongVersion: string;
@@ -57,18 +57,18 @@ function entryOf(artifact: Artifact) {
     compiler: solcLongVersion,
     settings,
     creation: codeOf(artifact.bytecode),
-    // With zeros in the place of immutables.
+    // With immutables zeroed.
     runtime: codeOf(artifact.deployedBytecode),
   };
 }
 
-/** What a constructor of the build is run with, as its transaction carries it. */
+/** The deployment transaction's data: creation code and constructor arguments. */
 function creationOf(name: ContractName, args: readonly unknown[]): Hex {
   const { abi, bytecode } = artifactOf(name);
   return encodeDeployData({ abi, bytecode, args });
 }
 
-/** A chain in this process with the id of another one, so that the same code says and leaves the same. */
+/** An in-process chain with another chain's ID, so that the same constructor produces the same code. */
 export async function likeChain(chainId: number) {
   const { createHardhatRuntimeEnvironment } = await import("hardhat/hre");
   // Without the project's plugins and artifacts, which take seconds to read.
@@ -77,19 +77,19 @@ export async function likeChain(chainId: number) {
   return createTestClient({ mode: "hardhat", transport: custom(provider) }).extend(publicActions);
 }
 
-/** The code that a constructor leaves at an address, with chain, address and arguments in it. */
+/** The runtime code that a constructor produces at an address, which embeds chain, address and arguments. */
 export async function construct(
   chain: Awaited<ReturnType<typeof likeChain>>,
   address: Address,
   creation: Hex,
 ): Promise<Hex | undefined> {
   await chain.setCode({ address, bytecode: creation });
-  // That of a contract while its constructor runs: the addresses of what it makes follow from it.
+  // A contract's nonce during construction, which determines the addresses of contracts that it creates.
   await chain.setNonce({ address, nonce: 1 });
   return (await chain.call({ to: address }).catch(() => undefined))?.data;
 }
 
-/** Compares a contract on a chain with the build, and says what it finds. */
+/** Compares a deployed contract with the build and reports the result. */
 export async function judge(rpc: string, address: Address, windows: readonly number[], hash?: Hex): Promise<boolean> {
   const client = createPublicClient({ transport: http(rpc) });
   const codeAt = async (at: Address): Promise<Hex> => (await client.getCode({ address: at })) ?? "0x";
@@ -98,7 +98,7 @@ export async function judge(rpc: string, address: Address, windows: readonly num
   const chainId = await client.getChainId();
   const chain = await likeChain(chainId);
   await chain.setCode({ address, bytecode: code });
-  // What it says of itself is true if the constructor leaves this very code with it.
+  // The values that it reports are correct if the constructor produces this exact code from them.
   const read = <const T extends "minWindow" | "maxWindow" | "poseidon2">(functionName: T) =>
     chain.readContract({ address, abi: queryMarketAbi, functionName }).catch(() => undefined);
   const [minWindow = 0, maxWindow = 0] = [await read("minWindow"), await read("maxWindow")];
@@ -136,7 +136,7 @@ export async function judge(rpc: string, address: Address, windows: readonly num
       );
     else if (!contractAddress || !isAddressEqual(contractAddress, address))
       wrong.push(`the transaction has made ${contractAddress ?? "nothing"}, not ${address}`);
-    // Code shows nothing of a constructor that also wrote storage; this does.
+    // Runtime code doesn't reveal whether the constructor also wrote storage, but the transaction does.
     else if (input !== creation)
       wrong.push(`the transaction is not the constructor of ${name} with these arguments and nothing behind them`);
   }

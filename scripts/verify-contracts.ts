@@ -1,4 +1,4 @@
-// `npm run verify:contracts`: everything that is held against the contracts, in full. The test tiers run short profiles of most of it.
+// `npm run verify:contracts`: every contract check at full length. The test tiers run short profiles of most of them.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -24,15 +24,15 @@ was ended goes on where it was.
 
 Each part is a script with its own --help: scripts/verify/<part>.ts, or test/differential/differential.ts.`;
 
-/** In the order of the last line. */
+/** In the order of the summary line. */
 const PARTS = ["attacks", "invariants", "fuzz", "differential", "formal", "coverage", "mutation"];
-/** Those that take longest begin first. */
+/** The slowest start first. */
 const LONGEST = ["invariants", "fuzz", "differential", "attacks"];
 
 const scriptFor = (part: string): string =>
   `${part === "differential" ? "test/differential" : "scripts/verify"}/${part}.ts`;
 
-/** Runs a script, each in a process of its own: they keep a core busy. Its last line is returned, all else is for people. */
+/** Runs a script in its own process, since each saturates a core. Returns its last line; the rest is for people. */
 async function run(argv: readonly string[]): Promise<{ readonly held: boolean; readonly line: string }> {
   const child = spawn(process.execPath, argv, { cwd: root, stdio: ["ignore", "pipe", "inherit"] });
   const [[code], output] = await Promise.all([once(child, "close"), text(child.stdout)]);
@@ -72,7 +72,7 @@ const work = async (): Promise<void> => {
   }
 };
 await Promise.all(Array.from({ length: atOnce }, work));
-// In their order, whichever ended first.
+// In the listed order, not the order of completion.
 const shown = (contract ?? PARTS).filter((name) => name in figures).map((name) => [name, figures[name]]);
 const verdict = fallen.length === 0 ? "all parts hold" : `not held: ${fallen.join(", ")}`;
 console.log(json ? JSON.stringify(Object.fromEntries(shown)) : verdict);

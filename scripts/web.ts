@@ -1,4 +1,4 @@
-// Builds the web app when its sources have changed, and holds the size of every page against packages/web/bundle-limits.json.
+// Builds the web app if its sources changed, and checks each page's size against packages/web/bundle-limits.json.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -16,7 +16,7 @@ Builds packages/web into packages/web/site, once for each state of the sources.
 const web = join(root, "packages/web");
 const limitsFile = join(web, "bundle-limits.json");
 
-/** Builds the app unless what is there was built from the same sources; `say` tells what is being done. */
+/** Builds the app unless the existing build is current. `say` receives progress messages. */
 export async function ensureBuilt(say: (line: string) => void): Promise<void> {
   const wanted = digestOf([
     "packages/{abi,chain,core,programs,proofs,receipt-check,sandbox,sdk,tables,web,wire}/{src,app,public}",
@@ -41,7 +41,10 @@ type Chunk = {
   readonly css?: readonly string[];
 };
 
-/** Bytes after gzip of the start, and of each page on top of it, in the longest language; what loads on a press is not in them. */
+/**
+ * Gzipped bytes of the initial load and of each page on top of it, in the largest language. Excludes code loaded on
+ * interaction.
+ */
 function pageSizes(): Readonly<Record<string, number>> {
   const manifest = JSON.parse(readFileSync(join(web, "site/manifest.json"), "utf8")) as Readonly<Record<string, Chunk>>;
   const filesOf = (name: string, seen: Set<string> = new Set()): ReadonlySet<string> => {
@@ -72,7 +75,7 @@ function pageSizes(): Readonly<Record<string, number>> {
       }),
     ];
   });
-  // Of equal names the last one counts.
+  // For duplicate names, the last one wins.
   sizes.sort(([, a], [, b]) => a - b);
   const { start = 0, ...pages } = Object.fromEntries(sizes);
   return { start, ...Object.fromEntries(Object.entries(pages).sort(([a], [b]) => a.localeCompare(b))) };

@@ -1,5 +1,5 @@
-// Loaded before test files: the sandbox's processes start from the bundle, as they do where it's installed. They may keep no compiled
-// code, so from source each of them would strip types for longer than most programs run.
+// Preloaded before test files, so that sandbox processes start from the bundle as in an installation. They can't cache
+// compiled code, so stripping types from source would take longer than most programs run.
 import { registerHooks } from "node:module";
 import { currentPrograms, placeInSandbox } from "../scripts/lib/programs.ts";
 

@@ -1,4 +1,4 @@
-// What compilers and provers make for tests, kept in .cache/made under a hash of all that it's made from.
+// Caches compiler and prover output for tests in .cache/made, keyed by a hash of the inputs.
 import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,10 +7,10 @@ import { root } from "../scripts/lib/workspace.ts";
 const folder = join(root, ".cache", "made");
 
 /**
- * Makes something, unless that was done from the same inputs with the same dependencies installed.
+ * Runs `make`, unless it already ran with the same inputs and dependencies.
  *
- * @param inputs - All of this repository that the outcome depends on.
- * @param make - Returns what JSON can hold.
+ * @param inputs - Everything in the repository that the result depends on.
+ * @param make - Returns a JSON-serializable value.
  */
 export async function madeOnce<T>(inputs: readonly (string | Uint8Array)[], make: () => T | Promise<T>): Promise<T> {
   const hashes = [readFileSync(join(root, "package-lock.json")), String(make), ...inputs].map((each) =>

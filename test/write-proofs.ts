@@ -1,4 +1,4 @@
-// Makes the proofs that tests and benchmarks of the query market send to the chain, so that these need no prover.
+// Generates the proofs that query market tests and benchmarks send on chain, so that they need no prover.
 import type { CircuitInputs } from "@quorate/proofs";
 import { createProver } from "@quorate/proofs/node";
 import { keepFiles, prettyJson, readOptions } from "../scripts/lib/check.ts";

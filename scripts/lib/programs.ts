@@ -1,5 +1,5 @@
-// The programs of this checkout, bundled: some files instead of a thousand modules to find, read and compile at each start. They lie
-// in .cache/programs and are made anew when a source has changed. The command line asks here before it loads anything else.
+// Bundles this checkout's programs, so that each start loads a few files instead of a thousand modules. Bundles are
+// kept in .cache/programs and rebuilt when a source changes. The CLI checks here before it loads anything else.
 import {
   copyFileSync,
   existsSync,
@@ -18,10 +18,13 @@ import { root } from "./workspace.ts";
 
 const folder = join(root, ".cache", "programs");
 const stampFile = join(folder, "current.json");
-/** Running processes still load parts of an earlier bundle. */
+/** Running processes may still load chunks of an older bundle. */
 const KEPT_MS = 86_400_000;
 
-/** The command line and the actors of its local market, by the name of their file without `.js`: actors look for each other beside themselves. */
+/**
+ * The CLI and the local market's actors, by output name without `.js`. Actors expect to find each other in the same
+ * folder.
+ */
 export const commandLine: Readonly<Record<string, string>> = {
   main: "packages/cli/src/main.ts",
   previewThread: "packages/sdk/src/load/preview-thread.ts",
@@ -38,18 +41,21 @@ export const commandLine: Readonly<Record<string, string>> = {
     ].map((name) => [name, `packages/devnet/src/${name}.ts`]),
   ),
 };
-/** What tests kill and start again, many times over. */
+/** Programs that tests repeatedly kill and restart. */
 const victims = ["agent/agent-process", "relay/relay-process", "domain/agent-process"];
 const programs = {
   ...commandLine,
-  // What benchmarks measure as people have it.
+  // Programs that benchmarks measure in their installed form.
   sandbox: "packages/sandbox/src/node/index.ts",
   ...Object.fromEntries(victims.map((name) => [name, `test/integration/${name}.ts`])),
   "domain/kill-child": "packages/domain/src/testing/kill-child.ts",
 };
 /** Found in node_modules at run time: they load their own files, or are a compiler. */
 const external = /^(hardhat|@nomicfoundation|graphile-worker|snarkjs|vite)(\/|$)/;
-/** Modules of the local market look beside the bundle, the sandbox where its child is, others beside their source. */
+/**
+ * Local market modules resolve paths next to the bundle, the sandbox next to its child, and others next to their
+ * source.
+ */
 function place(work: string, text: string, name: string, inside: string): string {
   if (name === "devnet") return text;
   if (startsPreviewThread(name, inside)) return pointAtScripts(text);
@@ -74,10 +80,10 @@ export function placeInSandbox(work: string, text: string, inside: string): stri
   return pointAtScripts(text).replaceAll("import.meta.url", url);
 }
 
-/** The newest bundle, and how each file that went into it looked. */
+/** The latest bundle, with a fingerprint of each input file. */
 type Stamp = { readonly made: string; readonly sources: Readonly<Record<string, string>> };
 
-/** Size and time of the last change of a file: nobody writes to one without changing the latter, and asking takes a tenth of reading. */
+/** A file's size and modification time. Every write changes the latter, and a stat costs a tenth of a read. */
 function look(path: string): string {
   const stats = statSync(join(root, path), { throwIfNoEntry: false });
   return stats === undefined ? "" : `${stats.size} ${stats.ctimeMs}`;
@@ -91,7 +97,7 @@ function readStamp(): Stamp | undefined {
   }
 }
 
-/** The bundle of this checkout, a folder with a file for each program, made anew unless all that went into it is as it was. */
+/** Returns this checkout's bundle folder, with one file per program. Rebuilds it if any input changed. */
 export async function currentPrograms(): Promise<string> {
   const stamp = readStamp();
   const isCurrent = Object.entries(stamp?.sources ?? {}).every(([path, seen]) => look(path) === seen);
@@ -105,7 +111,7 @@ export async function currentPrograms(): Promise<string> {
   const { bundle } = await import("./bundle.ts");
   const work = mkdtempSync(join(folder, "bundle-"));
   const sources: Record<string, string> = {};
-  /** Looks before the file is read: what changes meanwhile is seen next time. */
+  /** Stat before reading, so that a concurrent change is noticed next time. */
   const note = (path: string): void => {
     const [manifest] = /^packages\/\w+\//.exec(path) ?? [];
     for (const file of [path, ...(manifest ? [`${manifest}package.json`] : [])]) sources[file] ??= look(file);
@@ -117,21 +123,21 @@ export async function currentPrograms(): Promise<string> {
   const entries = Object.fromEntries(children.map((name) => [name, `packages/sandbox/src/${name}.ts`]));
   await bundle({ ...options, entries, folder: join(work, "sandbox", "dist") });
   copyFileSync(join(root, "packages", "sandbox", "package.json"), join(work, "sandbox", "package.json"));
-  // Another command may write its own meanwhile.
+  // Another command may be writing its own bundle concurrently.
   const draft = `${stampFile}.${process.pid}`;
   writeFileSync(draft, JSON.stringify({ made: basename(work), sources } satisfies Stamp));
   renameSync(draft, stampFile);
   return work;
 }
 
-/** The local market out of the bundle: its processes start from there too. */
+/** Loads the local market from the bundle, so that its processes start from there too. */
 export async function bundledDevnet(): Promise<typeof import("@quorate/devnet")> {
   return (await import(
     pathToFileURL(join(await currentPrograms(), "devnet.js")).href
   )) as typeof import("@quorate/devnet");
 }
 
-/** The sandbox out of the bundle: its processes start in the time that they take where it is installed. */
+/** Loads the sandbox from the bundle, so that its processes start as fast as in an installation. */
 export async function bundledSandbox(): Promise<typeof import("@quorate/sandbox/node")> {
   return (await import(
     pathToFileURL(join(await currentPrograms(), "sandbox.js")).href

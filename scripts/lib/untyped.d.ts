@@ -1,4 +1,4 @@
-// The parts that are used here of packages that ship no types.
+// Minimal declarations for packages that ship no types.
 declare module "spdx-satisfies" {
   export default function satisfies(expression: string, allowed: string[]): boolean;
 }

@@ -1,4 +1,4 @@
-// What scripts share: where the repository is, which packages it has, what their manifests say.
+// Shared by scripts: the repository root, its packages and their manifests.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -24,7 +24,7 @@ export type Manifest = {
   peerDependencies?: Record<string, string>;
 };
 
-/** Folder names under `packages/` that hold a package, as `core`, sorted; of this repository unless told. */
+/** Sorted package folder names under `packages/`, such as `core`. Defaults to this repository. */
 export function packageNames(at: string = root): readonly string[] {
   return readdirSync(join(at, "packages"))
     .filter((name) => existsSync(join(at, "packages", name, "package.json")))

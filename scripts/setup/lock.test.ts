@@ -7,7 +7,7 @@ import { acquireLock } from "./lock.mjs";
 
 const O_EXLOCK = 0x20;
 
-it("makes a second setup on macOS wait for the first, and says for whom", async (t) => {
+it("makes a second setup on macOS wait for the first, and names it", async (t) => {
   const folder = fs.mkdtempSync(join(tmpdir(), "quorate-lock-"));
   const { platform } = process;
   t.after(() => {

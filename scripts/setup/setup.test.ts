@@ -1,4 +1,4 @@
-// The set-up in a folder of its own, with an npm that the test writes: what it installs is this Node under the pinned name.
+// Runs setup in its own folder with a fake npm, which installs the running Node under the pinned name.
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +14,7 @@ const native = `node_modules/engine-${getPlatform()}`;
 let project = "";
 const running: ChildProcess[] = [];
 
-/** A stand-in for npm: counts its calls, waits while a file `hold` is there, installs what the lockfile names. */
+/** A fake npm: counts its calls, waits while the file `hold` exists, and installs what the lockfile lists. */
 const NPM = `
 const fs = require("node:fs"), path = require("node:path");
 fs.appendFileSync("npm-calls", process.argv.slice(2).join(" ") + "\\n");
@@ -59,7 +59,7 @@ beforeEach(() => {
   mkdirSync(join(project, "scripts"), { recursive: true });
   cpSync(join(root, "scripts", "setup.mjs"), join(project, "scripts", "setup.mjs"));
   cpSync(join(root, "scripts", "setup"), join(project, "scripts", "setup"), { recursive: true });
-  // What `npm test` needs besides packages is made by a program of the workspace; here it has nothing to do.
+  // A workspace script prepares whatever else `npm test` needs. Here it's a no-op.
   writeFileSync(join(project, "scripts", "circuits.ts"), "");
   writeFileSync(join(project, "npm-cli.cjs"), NPM);
   writeFileSync(join(project, "package-lock.json"), lockfile("1.0.0"));
@@ -70,7 +70,8 @@ beforeEach(() => {
 
 afterEach(() => {
   for (const child of running.splice(0)) if (child.exitCode === null && child.pid !== undefined) child.kill("SIGKILL");
-  // What a failing test leaves behind was started from this folder: the npm of the test, the command and its children.
+  // Anything that a failing test leaves running was started from this folder: the fake npm, the command and its
+  // children.
   const processes = spawnSync("ps", ["-A", "-ww", "-o", "pid=,args="], { encoding: "utf8" }).stdout ?? "";
   for (const line of processes.split("\n").filter((each) => each.includes(project)))
     spawnSync("sh", ["-c", `kill -KILL ${Number.parseInt(line, 10)}`]);
@@ -140,13 +141,13 @@ async function until(what: string, holds: () => boolean): Promise<void> {
 
 const calls = (): number =>
   existsSync(join(project, "npm-calls")) ? readFileSync(join(project, "npm-calls"), "utf8").split("\n").length - 1 : 0;
-/** The pid of npm once it works. */
+/** Waits for npm to start and returns its pid. */
 async function busyNpm(): Promise<number> {
   const file = join(project, "npm-busy");
   await until("npm works", () => existsSync(file) && readFileSync(file, "utf8") !== "");
   return Number(readFileSync(file, "utf8"));
 }
-/** A zombie that nobody has collected yet has ended. */
+/** A zombie counts as exited. */
 function isRunning(pid: number): boolean {
   if (process.platform !== "linux")
     return /^\s*[^Z\s]/.test(spawnSync("ps", ["-o", "stat=", "-p", `${pid}`], { encoding: "utf8" }).stdout);
@@ -157,8 +158,8 @@ function isRunning(pid: number): boolean {
   }
 }
 
-describe("set-up", { timeout: 120_000 }, () => {
-  it("helps without installing or preparing anything", () => {
+describe("setup", { timeout: 120_000 }, () => {
+  it("prints help without installing or preparing anything", () => {
     writeFileSync(join(project, "scripts", "circuits.ts"), `throw new Error("not needed for help");`);
     const before = setup(["test", "--help"]);
     assert.equal(before.status, 0, before.stderr);
@@ -171,7 +172,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.deepEqual([status, JSON.parse(stdout).args], [0, ["--help"]]);
   });
 
-  it("installs, runs the command with the pinned Node, and keeps standard output for it", () => {
+  it("installs, runs the command with the pinned Node, and reserves standard output for it", () => {
     const { status, stdout, stderr } = setup(["test", "--json", "two words"]);
     assert.equal(status, 0, stderr);
     const seen = JSON.parse(stdout) as { args: string[]; path: string; quiet: string };
@@ -203,7 +204,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.equal(calls(), 3);
   });
 
-  it("takes over a whole tree that somebody installed by hand, and no tree of another platform", () => {
+  it("adopts a complete manual install, but not one for another platform", () => {
     spawnSync(process.execPath, [join(project, "npm-cli.cjs")], { cwd: project });
     assert.equal(setup().status, 0);
     assert.equal(calls(), 1);
@@ -212,7 +213,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.equal(calls(), 3);
   });
 
-  it("ends npm when its command is killed, and repairs the tree", async () => {
+  it("stops npm when the command is killed, and repairs the tree", async () => {
     writeFileSync(join(project, "hold"), "");
     const first = start();
     const npm = await busyNpm();
@@ -224,7 +225,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.ok(existsSync(join(project, node, "package.json")));
   });
 
-  it("makes a second command wait, says for whom, and installs once", async () => {
+  it("makes a second command wait, names the first, and installs once", async () => {
     writeFileSync(join(project, "hold"), "");
     const first = start();
     await busyNpm();
@@ -237,13 +238,13 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.equal(calls(), 1);
   });
 
-  it("installs once for ten commands at a time", async () => {
+  it("installs once for ten concurrent commands", async () => {
     const all = Array.from({ length: 10 }, () => start());
     for (const { ended, output } of all) assert.equal((await ended).code, 0, output.stderr);
     assert.equal(calls(), 1);
   });
 
-  it("says what npm said and what to do when the install fails, and starts again next time", () => {
+  it("shows npm's output and advice when the install fails, and retries next time", () => {
     writeFileSync(join(project, "break"), "");
     const { status, stdout, stderr } = setup();
     assert.equal(status, 1);
@@ -255,7 +256,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.equal(setup().status, 0);
   });
 
-  it("an interrupt during the install ends npm", async () => {
+  it("stops npm when interrupted during the install", async () => {
     writeFileSync(join(project, "hold"), "");
     const { child, output, ended } = start();
     const npm = await busyNpm();
@@ -279,7 +280,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.equal(calls(), 0);
   });
 
-  // The locks of the two systems can't be taken on each other: lock.test.ts covers them.
+  // Neither system's lock can be taken on the other: lock.test.ts covers them.
   it("picks the pinned Node of each supported platform", () => {
     writeFileSync(join(project, "scripts", "setup", "lock.mjs"), "export const acquireLock = async () => () => {};");
     for (const [platform, name] of Object.entries(NODE_PACKAGES)) {
@@ -307,7 +308,7 @@ describe("set-up", { timeout: 120_000 }, () => {
     assert.deepEqual([status, stderr, calls()], [0, "", 1]);
   });
 
-  it("refuses an unknown command with the list of what there is, and hands a benchmark its name", () => {
+  it("rejects an unknown command, lists the valid ones, and passes a benchmark's name on", () => {
     assert.match(setup(["tset"]).stderr, /Unknown command "tset"/);
     assert.equal(setup(["tset"]).status, 64);
     writeFileSync(join(project, "scripts", "bench.ts"), "console.log('measured', ...process.argv.slice(2));");
@@ -316,7 +317,7 @@ describe("set-up", { timeout: 120_000 }, () => {
 });
 
 describe("running a command", { timeout: 60_000 }, () => {
-  it("hands on the exit code, and 128 + n for a signal", () => {
+  it("forwards the exit code, and 128 + n for a signal", () => {
     command("process.exit(42);");
     assert.equal(setup().status, 42);
     command('process.kill(process.pid, "SIGKILL");');
@@ -328,14 +329,14 @@ describe("running a command", { timeout: 60_000 }, () => {
     const sleeper = spawn(process.execPath, ["-e", "process.on('SIGINT', () => {}); process.on('SIGTERM', () => {}); setInterval(() => {}, 1000); console.log('up')", import.meta.filename], { stdio: ["ignore", "pipe", "inherit"] });
     sleeper.stdout.once("data", () => console.log(sleeper.pid));`;
 
-  it("ends what the command leaves behind, also what ignores SIGTERM", async () => {
+  it("kills leftover processes, even those that ignore SIGTERM", async () => {
     command(`${family} sleeper.stdout.once("data", () => process.exit(3));`);
     const { output, ended } = start();
     assert.equal((await ended).code, 3);
     assert.ok(!isRunning(Number(output.stdout)));
   });
 
-  it("passes an interrupt on once, though npm repeats it, and keeps the command's own exit code", async () => {
+  it("forwards an interrupt once although npm repeats it, and keeps the command's exit code", async () => {
     command(
       'let n = 0; process.on("SIGINT", () => { n++; setTimeout(() => { console.log("interrupts", n); process.exit(9); }, 300); }); setInterval(() => {}, 1000); console.log("ready");',
     );
@@ -347,7 +348,7 @@ describe("running a command", { timeout: 60_000 }, () => {
     assert.match(output.stdout, /interrupts 1\n/);
   });
 
-  it("ends with the npm that started it, whose shell keeps a SIGTERM to itself", async () => {
+  it("exits with the npm that started it, whose shell swallows SIGTERM", async () => {
     command("console.log(process.pid); setInterval(() => {}, 1000);");
     const script = `"${process.execPath}" "${join(project, "scripts", "setup.mjs")}" test; true`;
     const shell = spawn("sh", ["-c", script], { env: environment({ npm_lifecycle_event: "test" }), detached: true });

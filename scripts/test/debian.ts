@@ -16,7 +16,7 @@ export const debianPackages: readonly DebianPackage[] = [
   { name: "libatomic1-arm64-cross", program: "/usr/aarch64-linux-gnu/lib/libatomic.so.1", why: "Node under qemu" },
 ];
 
-/** What this module uses of the machine; tests put their own in. */
+/** The system access that this module needs. Tests substitute their own. */
 export type Machine = {
   readonly path: string;
   readonly isRoot: boolean;
@@ -30,7 +30,7 @@ const thisMachine: Machine = {
   isRoot: process.getuid?.() === 0,
   run: ([program = "", ...args]) => {
     const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive" };
-    // Its words go to standard error: standard output may be read by a program.
+    // Output goes to standard error, because a program may be parsing standard output.
     return spawnSync(program, args, { env, stdio: ["ignore", 2, 2] }).status === 0;
   },
 };

@@ -1,4 +1,4 @@
-// Counts a step's report more strictly than test runners do.
+// Evaluates a step's report more strictly than test runners do.
 import { relative } from "node:path";
 import { root } from "../lib/workspace.ts";
 import { FILE_FAILED, type ReportLine } from "./reporter.ts";
@@ -16,7 +16,7 @@ export type Failure = TestResult & { readonly detail: string };
 /** The tests of a step. */
 export type Outcome = { passed: TestResult[]; failures: Failure[] };
 
-/** Reads a report; a line that was cut off by a crash is left out, the missing end is noticed by {@link judgeReport}. */
+/** Parses a report. A line truncated by a crash is dropped; {@link evaluateReport} notices the missing end. */
 export function parseReport(text: string): readonly ReportLine[] {
   return text
     .split("\n")
@@ -25,8 +25,9 @@ export function parseReport(text: string): readonly ReportLine[] {
 }
 
 /**
- * Counts a report. What did not pass, failed: skipped tests, files without a test, files that left early, a run without an end and
- * a bad exit code that no failed test explains. `files` are those that had to run, absolute, unless the program finds them itself.
+ * Evaluates a report. Anything that didn't pass is a failure: skipped tests, empty files, files that exited early, an
+ * unfinished run, and an exit code that no failed test explains. `files` lists the absolute paths that had to run,
+ * unless the program discovers them itself.
  */
 export function judgeReport(
   lines: readonly ReportLine[],
@@ -53,7 +54,7 @@ export function judgeReport(
         "a test that is skipped, unfinished or expected to fail doesn't count as passed",
         line.ms,
       );
-    // What files of one process print is the output of all.
+    // Files that share a process also share its output.
     else
       fail(
         line.name,

@@ -1,5 +1,4 @@
-// A reporter of node:test that writes one JSON line an event, for scripts/test.ts to count. Pretty text is for people; counts
-// are read from here.
+// A node:test reporter that writes one JSON line per event, which scripts/test.ts counts.
 import { resolve } from "node:path";
 import { inspect } from "node:util";
 
@@ -12,13 +11,13 @@ export type ReportLine =
       readonly ms: number;
       readonly detail?: string;
     }
-  /** A file ended by itself, with this many tests in it. */
+  /** A file finished normally with this many tests. */
   | { readonly type: "file"; readonly file: string; readonly tests: number }
   | { readonly type: "output"; readonly file: string; readonly text: string }
-  /** The run ended by itself; without this line it crashed. */
+  /** The run finished normally. Without this line, it crashed. */
   | { readonly type: "end" };
 
-/** Said of a file that failed beside its tests. */
+/** The name given to a file's failure outside its tests. */
 export const FILE_FAILED = "the process of this file failed";
 
 type TestEvent = {
@@ -30,7 +29,7 @@ type TestEvent = {
 /** Turns the events of node:test into report lines, each a JSON text with its newline. */
 export default async function* reporter(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   const path: string[] = [];
-  /** Tests by file; told at the end of a run in one process, where files do not end one by one. */
+  /** Test counts by file, reported at the end of a single-process run, where files don't finish individually. */
   const tests = new Map<string, number>();
   let haveEnded = false;
   for await (const { type, data } of source) {
@@ -56,13 +55,13 @@ function toLine(type: string, data: any, path: string[]): ReportLine | undefined
       const name = [...path.slice(0, data.nesting), data.name].join(" > ");
       const file: string = data.file ?? data.name;
       const ms: number = data.details.duration_ms;
-      // What a process says about its file as a whole has no entryFile: it passes also when the file has no test or left early.
+      // A file-level event has no entryFile, and passes even if the file has no tests or exited early.
       if (data.entryFile === undefined && data.nesting === 0 && resolve(data.name) === file) {
         return type === "test:fail" ? { type: "fail", name, file, ms, detail: FILE_FAILED } : undefined;
       }
       const isExcused = [data.skip, data.todo, data.expectFailure].some((mark) => mark !== undefined && mark !== false);
       if (type === "test:pass" && isExcused) return { type: "skip", name, file, ms };
-      // A suite fails with its tests, which are counted; when it fails by itself (a hook, its body) it counts.
+      // A suite that fails through its tests isn't counted again, but one that fails in a hook or its body is.
       if (
         data.details.type === "suite" &&
         (type === "test:pass" || data.details.error?.failureType === "subtestsFailed")
@@ -77,10 +76,10 @@ function toLine(type: string, data: any, path: string[]): ReportLine | undefined
     case "test:stdout":
     case "test:stderr":
       return { type: "output", file: data.file, text: data.message };
-    // What went wrong outside of a test (after its end, while loading) is told here.
+    // Errors outside a test (after it ended, or while loading) arrive here.
     case "test:diagnostic":
       if (data.file !== undefined) return { type: "output", file: data.file, text: `${data.message}\n` };
-      // In one process nobody knows the file; counts are told in the same way.
+      // In a single process the file is unknown, and counts arrive as the same kind of event.
       return /^Error: /.test(data.message) ? { type: "output", file: "", text: `${data.message}\n` } : undefined;
     default:
       return undefined;

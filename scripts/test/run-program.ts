@@ -10,7 +10,7 @@ export const KEPT_OUTPUT = 40_000;
 
 const groups = new Set<number>();
 
-/** Ends every process that a step started; for signals and the end of the process. */
+/** Kills every process that a step started. Called on signals and on exit. */
 export function endAll(): void {
   for (const group of groups) killGroup(group);
 }
@@ -19,14 +19,16 @@ function killGroup(group: number): void {
   try {
     process.kill(-group, "SIGKILL");
   } catch {
-    // It has ended.
+    // Already exited.
   }
 }
 
 /** How a program ended: its exit code, or the reason why there is none, and the last part of its output. */
 export type Ended = { readonly code: number | undefined; readonly reason: string | undefined; readonly output: string };
 
-/** Runs a program to its end, in a process group of its own that is ended with it, or at its limit; `node` is the running Node. */
+/**
+ * Runs a program in its own process group, which is killed when it exits or times out. `node` means the running Node.
+ */
 export async function runProgram(
   [program = "", ...args]: readonly string[],
   timeoutMs: number,
@@ -60,12 +62,12 @@ export async function runProgram(
     reason = `ended after its limit of ${timeoutMs / 1000} s`;
     if (group !== undefined) killGroup(group);
   }, timeoutMs);
-  // A grandchild that outlives the program holds its output open: it is ended here, not waited for.
+  // A surviving grandchild would hold the output open, so kill it rather than wait.
   child.once("exit", () => group !== undefined && killGroup(group));
   const [code, signal] = await once(child, "close").catch((error: Error) => [undefined, error.message]);
   clearTimeout(timer);
   if (group !== undefined) groups.delete(group);
   if (code === null) reason ??= `killed by ${signal}`;
-  // Some tools color whatever NO_COLOR says.
+  // Some tools ignore NO_COLOR.
   return { code: code ?? undefined, reason: reason ?? signal ?? undefined, output: stripVTControlCharacters(output) };
 }

@@ -6,7 +6,7 @@ import type { ReportLine } from "./reporter.ts";
 
 type Counts = Readonly<Record<"failed" | "passed" | "skipped", number>> & { readonly failureOutput?: string };
 type Test = { readonly name: string; readonly status: string; readonly durationNs: bigint };
-/** The parts that are read here of what Hardhat's test tasks return. */
+/** The fields that we read from the result of Hardhat's test tasks. */
 type TaskValue = {
   readonly summary: Counts;
   readonly suiteResults?: readonly {
@@ -19,7 +19,7 @@ type TaskResult = { readonly success: boolean; readonly value?: TaskValue; reado
 const [reportFile] = process.argv.slice(2);
 if (reportFile === undefined) throw new Error("usage: run-solidity.ts <report file>");
 
-// Numbered from 1 on, a task of Hardhat returns its counts and leaves the summary to its caller.
+// Given an index of 1 or more, a Hardhat task returns its counts and leaves the summary to its caller.
 const result = (await hre.tasks.getTask(["test", "solidity"]).run({ testSummaryIndex: 1 })) as TaskResult;
 const value = result.value ?? result.error;
 if (value === undefined) throw new Error("hardhat test solidity returned no result");
@@ -40,7 +40,7 @@ for (const suite of value.suiteResults ?? []) {
 }
 const counted = (type: string): number => lines.filter((line) => line.type === type).length;
 const { passed, failed, skipped } = value.summary;
-// The list names the tests, the summary is Hardhat's own count: two witnesses of one run must agree.
+// Cross-check the listed tests against Hardhat's own count.
 if (counted("pass") !== passed || counted("fail") !== failed || counted("skip") !== skipped) {
   throw new Error(
     `Hardhat counts ${passed} passed, ${failed} failed, ${skipped} skipped, but lists ${lines.length} tests`,

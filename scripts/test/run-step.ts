@@ -7,10 +7,8 @@ import { judgeReport, type Outcome, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
 import type { Command, Step, Work } from "./steps.ts";
 
-/** What came of a step. */
 export type StepResult = Readonly<Outcome> & { readonly step: string; readonly ms: number };
 
-/** How steps are run. */
 export type RunOptions = {
   /** A folder for reports. */
   readonly scratch: string;

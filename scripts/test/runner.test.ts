@@ -1,5 +1,5 @@
-// The runner is what says that everything passes, so here it is shown to fail: skipped tests, empty files, files that leave early,
-// crashes, hanging steps, failed predecessors.
+// The runner decides whether everything passed, so these tests prove that it can fail: on skipped tests, empty files,
+// early exits, crashes, hangs and failed prerequisites.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,7 +22,7 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 
 const HEAD = 'import { test, describe, it, before } from "node:test"; import assert from "node:assert/strict";\n';
 
-/** Runs one file of node:test through the runner; names of what failed, and how many passed. */
+/** Runs one node:test file through the runner. Returns the names of failures and the number of passes. */
 async function run(
   name: string,
   text: string,
@@ -72,7 +72,7 @@ for (const isolation of ["process", "none"] as const) {
       assert.deepEqual((await run("focused", focused, isolation)).failed, ["no test is focused"]);
     });
 
-    it("counts a file without a test, one that leaves early, and one that crashes, as failed", async () => {
+    it("counts empty files, early exits and crashes as failed", async () => {
       assert.deepEqual((await run("empty", "", isolation)).failed, ["the file runs its tests to the end"]);
       const left = await run("leaves", 'test("x", () => process.exit(0)); test("y", () => {});', isolation);
       assert.equal(left.failed[0], "the file runs its tests to the end");
@@ -92,7 +92,7 @@ for (const isolation of ["process", "none"] as const) {
       assert.match(result.details, /no database/);
     });
 
-    it("fails for an error that nobody catches, and keeps the tests of a suite that awaits in it", async () => {
+    it("fails on an uncaught error, and keeps the tests of an async suite", async () => {
       const stray = 'test("x", async () => { await null; void Promise.reject(new Error("stray")); });';
       assert.match((await run("stray", stray, isolation)).details, /stray/);
       const awaits = 'describe("s", async () => { await null; it("a", () => assert.fail()); });';
@@ -120,7 +120,7 @@ describe("counting", () => {
     );
   });
 
-  it("fails a run without an end, with a bad exit code, or that was killed, though all its tests passed", () => {
+  it("fails an unfinished run, a bad exit code or a killed run, even if all tests passed", () => {
     const pass = { type: "pass", name: "a", file: "f", ms: 1 } as const;
     const end = { files: undefined, code: 0, reason: undefined, output: "words", step: "s" };
     assert.equal(judgeReport([pass, { type: "end" }], end).failures.length, 0);
@@ -133,7 +133,7 @@ describe("counting", () => {
     );
   });
 
-  it("drops the half line that a crash leaves", () => {
+  it("drops a line truncated by a crash", () => {
     assert.deepEqual(parseReport('{"type":"end"}\n{"type":"pa'), [{ type: "end" }]);
   });
 
@@ -159,7 +159,7 @@ describe("counting", () => {
     assert.match(failures[1]?.detail ?? "", /ENOENT/);
   });
 
-  it("ends a program at its limit, with its children", async () => {
+  it("kills a program and its children on timeout", async () => {
     const child =
       "require('child_process').spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'inherit' }); setInterval(() => {}, 1000)";
     const { reason, code } = await runProgram(["node", "-e", child], 500);
@@ -185,7 +185,7 @@ describe("scheduling", () => {
     failures: [],
   });
 
-  it("starts steps in their order, and no more at a time than allowed", async () => {
+  it("starts steps in order, within the concurrency limit", async () => {
     const running = new Set<string>();
     const together: string[] = [];
     const results = await schedule([step("a"), step("b"), step("c"), step("d")], 2, async ({ name }) => {
@@ -202,7 +202,7 @@ describe("scheduling", () => {
     );
   });
 
-  it("runs a step after those it needs, and fails it unrun when one of them failed", async () => {
+  it("runs a step after its prerequisites, and fails it without running if one failed", async () => {
     const order: string[] = [];
     const steps = [
       step("late", ["early"]),
@@ -226,7 +226,7 @@ describe("scheduling", () => {
     assert.match(results[3]?.failures[0]?.detail ?? "", /"broken", which it needs, failed/);
   });
 
-  it("says so when steps wait for each other", async () => {
+  it("reports a dependency cycle", async () => {
     const circle = [step("a", ["b"]), step("b", ["a"])];
     await assert.rejects(
       schedule(circle, 2, async ({ name }) => passed(name)),
@@ -234,7 +234,7 @@ describe("scheduling", () => {
     );
   });
 
-  it("selects steps by name or beginning, with what they need", () => {
+  it("selects steps by name or prefix, with their prerequisites", () => {
     const all = [step("compile"), step("unit core"), step("unit abi"), step("contracts", ["compile"])];
     const names = (only: readonly string[]): readonly string[] =>
       addPrerequisites(all, findSteps(all, only)).map(({ name }) => name);
@@ -243,7 +243,7 @@ describe("scheduling", () => {
     assert.throws(() => names(["contrats"]), /no step "contrats"\. Choose from: compile/);
   });
 
-  it("shards hold every step once, and a shard that doesn't exist is refused", () => {
+  it("puts every step in exactly one shard, and rejects an invalid shard", () => {
     const all = listSteps();
     const sharded = ["1/3", "2/3", "3/3"].flatMap((shard) => takeShard(all, shard));
     assert.deepEqual(sharded.map(({ name }) => name).sort(), all.map(({ name }) => name).sort());
@@ -311,7 +311,7 @@ describe("cached checks", () => {
 
 describe("Debian packages", () => {
   const needed = [{ name: "bubblewrap", program: "surely-not-there", why: "isolation" }];
-  /** A machine with these programs, that records what it is told to run. */
+  /** A fake machine that has these programs and records the commands it runs. */
   function machine(
     programs: readonly string[],
     isRoot: boolean,
@@ -333,7 +333,7 @@ describe("Debian packages", () => {
 
   const install = "apt-get install -y -qq -o DPkg::Lock::Timeout=300 --no-install-recommends bubblewrap";
 
-  it("are left alone when they are there", () => {
+  it("are left alone when already installed", () => {
     const here = machine(["surely-not-there"], false, () => assert.fail("nothing is run"));
     assert.equal(ensureDebianPackages(needed, true, here), undefined);
   });
@@ -345,7 +345,7 @@ describe("Debian packages", () => {
     assert.deepEqual(here.ran, [install, "apt-get update -qq", install]);
   });
 
-  it("are installed through a sudo that asks for nothing, and never through one that asks", () => {
+  it("are installed through passwordless sudo only", () => {
     const open = machine(["apt-get", "sudo"], false, () => true);
     assert.equal(ensureDebianPackages(needed, true, open), undefined);
     assert.deepEqual(open.ran, ["sudo -n true", `sudo -n ${install}`]);
@@ -357,7 +357,7 @@ describe("Debian packages", () => {
     assert.deepEqual(closed.ran, ["sudo -n true"]);
   });
 
-  it("are only named, with the command that installs them, unless installing was asked for", () => {
+  it("are only listed, with the install command, unless installation was requested", () => {
     const here = machine(["apt-get", "sudo"], true, () => assert.fail("nothing is run"));
     const message = ensureDebianPackages(needed, false, here) ?? "";
     assert.match(message, /bubblewrap, for isolation\n.*\n {2}apt-get update && apt-get install -y bubblewrap$/);

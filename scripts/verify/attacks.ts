@@ -1,5 +1,5 @@
-// Every attack of test/contracts/attacks against a market that is weakened for it: there it has to succeed, and its test to fail.
-// A test that passes whatever the market does would show nothing.
+// Runs every attack in test/contracts/attacks against a market weakened for it, where the attack must succeed and its
+// test fail. A test that passes regardless would prove nothing.
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { root } from "../lib/workspace.ts";
@@ -9,7 +9,7 @@ import * as solidity from "./solidity.ts";
 /** Folder of the attacks. */
 export const ATTACKS = "test/contracts/attacks";
 
-/** What an attack is aimed at, by the file of its test; the job market unless listed. */
+/** Each attack's target, by test file. Defaults to the job market. */
 const TARGETS: Readonly<Record<string, string>> = {
   Queries: solidity.QUERY_MARKET,
   Batches: "contracts/generated/SealedAnswerVerifier.sol:SealedAnswerVerifier",
@@ -46,18 +46,18 @@ export function patchOf(name: string): string {
 }
 
 /**
- * Whether a test failed by what it asserts. A panic, a call that reverts where the test expects none, or a `setUp` that fails says
- * that the attack was stopped by something else than what its patch takes away, or that the patch broke more than it should.
+ * Whether a test failed on an assertion. A panic, an unexpected revert or a failing `setUp` means that something other
+ * than the patched defense stopped the attack, or that the patch broke too much.
  */
 export function isAssertion(reason: string): boolean {
   if (reason.startsWith("NotEqual(")) return true;
-  // An error with parameters, without a claim: the market's own. Claims are sentences.
+  // A custom error with parameters comes from the market. Assertion messages are sentences.
   return !/^(panic: |EvmError|[A-Z]\w*\(|custom error |(failed|setUp|revert|Failure)$)/.test(reason);
 }
 
 const contracts = new Map<string, solidity.Artifacts>();
 
-/** What tests are run against when nothing is weakened: compiled alike, so that what fails there fails for the weakness alone. */
+/** The unpatched baseline, compiled the same way so that any failure is due to the patch alone. */
 function soundOf(target: string): solidity.Artifacts {
   const sound = contracts.get(target) ?? new Map([...solidity.loadArtifacts(), ...solidity.compile([target])]);
   contracts.set(target, sound);

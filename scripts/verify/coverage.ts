@@ -1,5 +1,5 @@
-// What of the contracts the Solidity tests reach, by Hardhat, which instruments a copy. That both sides of a condition are tested is shown
-// by mutants: each is forced to be true and to be false.
+// Solidity test coverage, measured by Hardhat on an instrumented copy. Mutants cover branches by forcing each condition
+// to true and to false.
 import { spawnSync } from "node:child_process";
 import { cpSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ const OWN = /^contracts\/(?!generated\/)/;
  */
 const UNINSTRUMENTED = "^test_(OpenEscrowsLocksAndEmits|KeyWrapsOfAnyLengthAreLogged|WhoeverSettlesPaysForTheCallback)";
 
-/** Files of Hardhat's table with the lowest of their percentages: its report for machines has no statements. */
+/** Parses Hardhat's table into each file's lowest percentage. Its machine-readable report lacks statement coverage. */
 export function readTable(output: string): readonly { readonly file: string; readonly percents: readonly number[] }[] {
   const rows = output.matchAll(/^\W*?([\w./-]+\.sol)\W+?([\d.]+)\s+\W\s+([\d.]+)\s/gm);
   return [...rows].map(([, file = "", ...percents]) => ({ file, percents: percents.map(Number) }));

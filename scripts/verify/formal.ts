@@ -1,4 +1,4 @@
-// Proves the books of the markets and the verdicts with SMTChecker, the model checker of the compiler (engine CHC, solver z3).
+// Proves the markets' accounting and verdicts with the compiler's SMTChecker (CHC engine, z3 solver).
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,9 +7,9 @@ import { ensureDebianPackages, isCi } from "../test/debian.ts";
 import { type Figures, runPart } from "./part.ts";
 import { readSources, runCompiler, type Sources } from "./solidity.ts";
 
-/** Of the solver for one assert and way. */
+/** Solver timeout per assertion and strategy. */
 const TIMEOUT_SECONDS = 60;
-/** Ways of z3 through the same question, one after the other until there is an answer: none of them finds every proof. */
+/** z3 strategies, tried in turn until one answers. None of them finds every proof. */
 const WAYS: readonly (readonly string[])[] = [
   ["rewriter.pull_cheap_ite=true", "fp.spacer.mbqi=false"],
   ["rewriter.pull_cheap_ite=true", "fp.spacer.q3.use_qgen=true", "fp.spacer.mbqi=false", "fp.spacer.ground_pobs=false"],
@@ -21,7 +21,7 @@ const BOOKS = "contracts/base/Books.sol";
 const AMOUNTS = "contracts/types/Amounts.sol";
 const TALLY = "contracts/types/Tally.sol";
 const FORMAL = "test/contracts/formal";
-/** Contracts whose asserts are proved, each with a bug under which not all of them may be: else the proof says nothing. */
+/** Contracts whose assertions are proved, each with a bug that must break the proof to show that it isn't vacuous. */
 const PROOFS: readonly (readonly [contract: string, file: string, buggy: string, found: string, planted: string])[] = [
   ["AmountsProof", `${FORMAL}/AmountsProof.sol`, AMOUNTS, "- _raised(amount)", "- amount"],
   ["ConservationProof", `${FORMAL}/ConservationProof.sol`, AMOUNTS, "/ UPPER", "/ (UPPER / 2)"],
@@ -33,7 +33,7 @@ const PROVED = "CHC: Assertion violation check is safe";
 const REFUTED = "CHC: Assertion violation happens here";
 const UNKNOWN = "CHC: Assertion violation might happen here";
 
-/** What the compiler says of each assert of a contract; `toFirst`, nothing more is asked after one that is not proved. */
+/** The compiler's verdict on each assertion in a contract. `toFirst` stops at the first unproved one. */
 export function prove(sources: Sources, file: string, contract: string, toFirst = false): readonly string[] {
   const scratch = mkdtempSync(join(tmpdir(), "quorate-formal-"));
   try {
@@ -44,7 +44,7 @@ export function prove(sources: Sources, file: string, contract: string, toFirst 
       for (const way of done ? [] : WAYS) {
         const argv = ["-smt2", ...way, `-T:${TIMEOUT_SECONDS}`, path];
         const { stdout } = spawnSync("z3", argv, { encoding: "utf8", maxBuffer: 2 ** 30 });
-        // Of Horn clauses `sat` says that the assert holds.
+        // For Horn clauses, `sat` means that the assertion holds.
         done = toFirst && stdout.startsWith("unsat");
         if (/^(sat|unsat)/.test(stdout)) return { contents: stdout };
       }

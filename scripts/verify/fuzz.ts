@@ -1,4 +1,4 @@
-// The fuzz properties of test/contracts, at length.
+// Long runs of the fuzz properties in test/contracts.
 import { filesWith } from "./invariants.ts";
 import { type Piece, runPart } from "./part.ts";
 

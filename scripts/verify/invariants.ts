@@ -1,4 +1,4 @@
-// The invariants of test/contracts at length; then bugs are planted in the job market, each of which has to break one.
+// Long runs of the invariants in test/contracts, followed by bugs planted in the job market that must each break one.
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../lib/workspace.ts";
@@ -18,7 +18,7 @@ export function numberedInvariants(source: string): ReadonlyMap<number, string> 
   return new Map([...found].map(([, number, name]) => [Number(number), name as string]));
 }
 
-/** A piece for each file of tests that has some of a kind; says what fails. */
+/** A piece for each test file with tests of the given kind. Reports failures. */
 export function filesWith(
   kind: string,
   config: object,

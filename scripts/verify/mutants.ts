@@ -1,8 +1,8 @@
-// Finds small faults that can be planted in the contracts, by the compiler's own syntax tree, and writes one source that holds them all:
-// each place reads differently while `block.coinbase` is the number of its mutant. So one compilation serves hundreds.
+// Finds mutations in the compiler's syntax tree and writes one source that contains them all. A mutant is active while
+// `block.coinbase` equals its number, so one compilation serves hundreds.
 import { type Output, runCompiler, type Sources } from "./solidity.ts";
 
-/** One small fault, planted on purpose: a place in a file that reads `text` while it is on. */
+/** A deliberate fault: a span of a file that is replaced by `text` while the mutant is active. */
 export type Mutant = {
   readonly file: string;
   readonly line: number;
@@ -16,7 +16,7 @@ export type Mutant = {
   readonly text: string;
 };
 
-/** Operators that stand in for each other, in Solidity and in assembly. */
+/** Operators that replace each other, in Solidity and in assembly. */
 const PAIRS = [
   "< <=",
   "< >=",
@@ -47,7 +47,7 @@ const PAIRS = [
 const standIns = (name: string): readonly string[] =>
   PAIRS.flatMap(([a = "", b = ""]) => (a === name ? [b] : b === name && a !== "=" && b !== "=" ? [a] : []));
 
-/** Another value of a type, for what is returned, logged, or named in an error. */
+/** A different value of each type, for return values, events and error arguments. */
 const OTHER: readonly (readonly [type: RegExp, before: string, after: string])[] = [
   [/^t_bool/, "!(", ")"],
   [/^t_uint/, "(", ") ^ 1"],
@@ -55,10 +55,10 @@ const OTHER: readonly (readonly [type: RegExp, before: string, after: string])[]
   [/^t_address/, "address(~uint160(", "))"],
 ];
 
-/** How a place is switched: what comes before the original, and after it. */
+/** The code that wraps the original to make it switchable. */
 const FORMS = {
   expression: (on: number, text: string) => [`(block.coinbase == address(${on}) ? (${text}) : (`, "))"],
-  // With an `else` of its own, so that it takes none from an `if` around it.
+  // Has its own `else`, so that it can't capture that of an enclosing `if`.
   statement: (on: number) => [`if (block.coinbase == address(${on})) {} else { `, " }"],
   "assembly expression": (on: number, text: string, plain: string) => [
     `xor(mul(eq(coinbase(), ${on}), xor(${plain}, ${text})), `,
@@ -79,7 +79,7 @@ const spanOf = ({ src }: Node): readonly [start: number, end: number] => {
   return [start, start + length];
 };
 
-/** The faults of one file, what is outside before what is inside. */
+/** A file's mutants, outermost first. */
 function findInFile(file: string, bytes: Buffer, tree: Node): readonly Mutant[] {
   const mutants: Mutant[] = [];
   const code = (node: Node): string => bytes.subarray(...spanOf(node)).toString();
@@ -90,7 +90,7 @@ function findInFile(file: string, bytes: Buffer, tree: Node): readonly Mutant[] 
     const replace = (text: string, kind: "expression" | "statement" = "expression"): void => {
       const form = isAssembly ? (`assembly ${kind}` as const) : kind;
       const [start, end] = spanOf(node);
-      // A number or a name alone says little.
+      // A bare number or name is too vague.
       const where = /(Literal|Identifier)$/.test(nodeType) ? ` in ${code(parent)}` : "";
       const change = `${code(node)} → ${text || "nothing"}${where}`.replace(/\s+/g, " ").slice(0, 200);
       const line = bytes.subarray(0, start).toString().split("\n").length;
@@ -98,7 +98,7 @@ function findInFile(file: string, bytes: Buffer, tree: Node): readonly Mutant[] 
       mutants.push({ file, line, scope, change, form, start, end: end + semicolon, text });
     };
 
-    // In the head of a loop a fault says little: it counts for ever.
+    // Mutating a loop header is uninformative: it just loops forever.
     const isHead = parent?.nodeType.endsWith("ForStatement") || next?.nodeType.endsWith("ForLoop");
     const isStatement = STATEMENT.test(nodeType) && !(nodeType === "Return" && node.expression);
     if ((isStatement || /^Yul(ExpressionStatement|Assignment)$/.test(nodeType)) && !isHead) replace("", "statement");
@@ -124,7 +124,7 @@ function findInFile(file: string, bytes: Buffer, tree: Node): readonly Mutant[] 
       const [, before, after] = OTHER.find(([type]) => type.test(typeOf(node))) ?? [];
       if (before !== undefined) replace(`${before}${code(node)}${after}`);
     }
-    // Shifted or raised, a number has the largest type; chosen of two, the smallest.
+    // A literal takes the largest type in a shift or power, and the smallest in a conditional.
     const isBase = parent?.leftExpression === node && /^(<<|\*\*)$/.test(parent.operator);
     if (isNumber && !isBase && !typeOf(parent).startsWith("t_rational")) {
       for (const by of ["+ 1", "- 1"]) replace(`${code(node)} ${by}`);
@@ -134,7 +134,7 @@ function findInFile(file: string, bytes: Buffer, tree: Node): readonly Mutant[] 
       for (const changed of value === 0n ? [1n] : [value + 1n, value - 1n]) replace(`0x${changed.toString(16)}`);
     }
     for (const [name, value] of Object.entries(node)) {
-      // Types are no code that runs.
+      // Types aren't executable.
       if (name === "typeName" || name === "modifiers") continue;
       for (const child of [value as Node].flat()) if (child?.nodeType) visit(child, node, parent, scope);
     }
@@ -148,7 +148,7 @@ function findInFile(file: string, bytes: Buffer, tree: Node): readonly Mutant[] 
   return mutants;
 }
 
-/** Finds every fault in files that the operators know and the compiler takes; the sources are the files and all that they import. */
+/** Finds every applicable mutant that compiles. `sources` holds the files and all their imports. */
 export function findMutants(sources: Sources, files: readonly string[]): readonly Mutant[] {
   const { sources: parsed } = runCompiler(sources, { outputSelection: { "*": { "": ["ast"] } } });
   let mutants = files.flatMap((file) => findInFile(file, Buffer.from(sources.get(file) ?? ""), parsed[file]?.ast));
@@ -160,7 +160,7 @@ export function findMutants(sources: Sources, files: readonly string[]): readonl
   }
 }
 
-/** Numbers of mutants that the compiler finds fault with: the types of a change are its business. */
+/** Numbers of the mutants that the compiler rejects. Type checking is left to it. */
 function refusedBy({ errors = [] }: Output, planted: Sources): ReadonlySet<number> {
   const numbers = errors.flatMap(({ severity, formattedMessage, sourceLocation: at }) => {
     if (severity !== "error") return [];
@@ -183,7 +183,7 @@ export function plant(sources: Sources, files: readonly string[], mutants: reado
     const parts = mutants.flatMap(({ form, start, end, text, ...mutant }, index) => {
       if (mutant.file !== file) return [];
       const [before = "", after = ""] = FORMS[form](index + 1, text, bytes.subarray(start, end).toString());
-      // Where several begin the first is outermost, where they end the last is innermost; what ends comes before what begins.
+      // At the same offset, closings come before openings, and switches nest outermost first.
       return [
         { order: [start, 1, start - end, index], text: before },
         { order: [end, 0, end - start, -index], text: after },
@@ -199,7 +199,7 @@ export function plant(sources: Sources, files: readonly string[], mutants: reado
       text += bytes.subarray(at, to).toString() + part.text;
       at = to;
     }
-    // Switches read the block: nothing is pure any more.
+    // Switches read the block, so no function stays pure.
     planted.set(file, (text + bytes.subarray(at).toString()).replace(/(\)[\w\s]*?)\bpure\b/g, "$1view"));
   }
   return planted;

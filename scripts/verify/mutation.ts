@@ -1,4 +1,4 @@
-// Plants faults in the contracts, one at a time, and sees whether the tests notice. docs/security/mutation.md has the result.
+// Mutation testing for the contracts. The results are in docs/security/mutation.md.
 import { createHash } from "node:crypto";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,13 +8,13 @@ import { type Figures, runPart } from "./part.ts";
 import * as solidity from "./solidity.ts";
 
 const PAGE = "docs/security/mutation.md";
-/** So many are planted, the same every time. */
+/** Size of the deterministic sample. */
 const SAMPLE = 600;
-/** Compiled at once: with many more the compiler runs out of stack. */
+/** Mutants per compilation. Many more would overflow the compiler's stack. */
 const BATCH = 300;
 const MARKETS = [solidity.JOB_MARKET, solidity.QUERY_MARKET];
 
-/** Why a mutant that survives is no fault: it does the same as the original, in all that anybody can see. */
+/** Surviving mutants that are equivalent to the original, with the reason. */
 const EQUIVALENT: Readonly<Record<string, readonly string[]>> = {
   "The statement is a no-op that names a parameter for the ABI.": ["JobMarket.announce: (request) → nothing"],
   "The extra memory is overwritten before it is read, or never read.": [
@@ -35,15 +35,15 @@ const EQUIVALENT: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** A mutant with the test that noticed it, as `file:contract test`, if there is one. */
+/** A mutant and the test that killed it, if any, as `file:contract test`. */
 export type Judged = Mutant & { readonly killer?: string | undefined };
 
 const nameOf = ({ scope, change }: Mutant): string => `${scope}: ${change}`;
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /**
- * Runs the tests against each of the mutants that were planted together until one fails: first those that noticed a neighbour.
- * `mayNotice` tells whether a test contract can notice a change of a file.
+ * Runs tests against each mutant of a batch until one fails, starting with those that killed a neighbor. `mayNotice`
+ * says whether a test contract can be affected by a file.
  */
 export async function judge(
   artifacts: solidity.Artifacts,
@@ -53,12 +53,12 @@ export async function judge(
   const fails = async (on: number, pattern: string, isWanted: (suite: string) => boolean) => {
     const blockCoinbase = new Uint8Array(20);
     new DataView(blockCoinbase.buffer).setUint32(16, on);
-    // Gas for the largest job and every handler; a mutant that never ends is out of it soon.
+    // Enough gas for the largest job and every handler, but an infinite loop soon runs out.
     const config = { blockCoinbase, gasLimit: 120_000_000n, fuzz: { runs: 64 } };
     const outcomes = await solidity.runTests(artifacts, isWanted, pattern, config);
     return outcomes.flatMap(({ suite, test, failure }) => (failure === undefined ? [] : [`${suite} ${test}`]))[0];
   };
-  // Invariants are left out: they take a minute, and a test that names its claim should notice.
+  // Invariants are skipped: they take a minute, and a specific test should catch the mutant.
   const patterns = ["^test_", "^testFuzz_"];
   for (const pattern of patterns) {
     const failed = await fails(0, pattern, () => true);
@@ -81,7 +81,7 @@ export async function judge(
   return judged;
 }
 
-/** Compiles mutants together, or in halves where the compiler runs out of stack; without those that it refuses even alone. */
+/** Compiles mutants together, splitting the batch on stack overflow. Drops those that don't compile even alone. */
 function build(
   contracts: readonly string[],
   plantThem: (mutants: readonly Mutant[]) => solidity.Sources,
@@ -109,7 +109,7 @@ export async function plantAndJudge(plan: {
   const { contracts, sources, files, found, drawn, artifacts, mayNotice } = plan;
   const judged: Judged[] = [];
   for (let at = 0; at < drawn.length; at += BATCH) {
-    // In the order of the source: what is outside is switched outside.
+    // In source order, so that outer switches wrap inner ones.
     const batch = new Set(drawn.slice(at, at + BATCH));
     const inOrder = found.filter((mutant) => batch.has(mutant));
     for (const [part, planted] of build(contracts, (some) => plant(sources, files, some), inOrder)) {
@@ -138,7 +138,7 @@ const mutatedFiles = (): readonly string[] =>
   globSync("contracts/{,base/,types/}*.sol", { cwd: root, exclude: ["contracts/DrawRegistry.sol"] }).sort();
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
-/** Of the code alone: comments and layout do not count. */
+/** Hashes only the code, ignoring comments and formatting. */
 function codeHash(): string {
   const code = mutatedFiles().map((file) => read(file).replace(/\/\/.*$|\/\*[\s\S]*?\*\//gm, ""));
   return hashOf(code.join("\n").replace(/\s+/g, " "));
@@ -176,7 +176,7 @@ async function run(): Promise<Figures> {
   const sources = new Map([...(jobs ?? []), ...(queries ?? [])]);
   const found = findMutants(sources, files);
   const drawn = found.toSorted((a, b) => (hashOf(nameOf(a)) < hashOf(nameOf(b)) ? -1 : 1)).slice(0, SAMPLE);
-  // Tests of questions notice nothing of jobs, and the other way round.
+  // Query tests can't catch job mutants, and vice versa.
   const mayNotice = (suite: string, file: string): boolean =>
     (/Query|MortgageDesk/.test(suite) ? queries : jobs)?.has(file) === true;
   const artifacts = solidity.loadArtifacts();

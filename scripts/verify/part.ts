@@ -1,4 +1,5 @@
-// What the parts of `npm run verify:contracts` share: each is a script that runs pieces, keeps what held, and prints its figures.
+// Shared by the parts of `npm run verify:contracts`. Each part is a script that runs pieces, caches those that passed,
+// and prints its figures.
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { writeFileAtomicSync } from "@quorate/core/node";
@@ -6,10 +7,10 @@ import { isMain, readOptions, tell } from "../lib/check.ts";
 import { digestOf } from "../lib/files.ts";
 import { root } from "../lib/workspace.ts";
 
-/** Counts by name. `failed` is 0 if all is well; of names that end with `Each` the least counts, of all others the sum. */
+/** Counts by name. `failed` must be 0. Names ending in `Each` are combined by minimum, all others by sum. */
 export type Figures = Readonly<Record<string, number>>;
 
-/** What is run, and kept, by itself. */
+/** A unit that is run and cached separately. */
 export type Piece = {
   readonly name: string;
   /** Files and folders that it depends on besides the contracts and the tools. */
@@ -18,11 +19,10 @@ export type Piece = {
   readonly run: () => Figures | Promise<Figures>;
 };
 
-/** A part. */
 export type Part = {
   /** What it does, for --help. */
   readonly about: string;
-  /** The least that figures have to be when every piece ran. */
+  /** Minimum figures for a complete run. */
   readonly least: Figures;
   readonly pieces: () => readonly Piece[];
   /** For --check: what is wrong with the record of its last run. */
@@ -71,16 +71,16 @@ function total(all: readonly Figures[]): Figures {
   return sums;
 }
 
-/** Which figures are not as they have to be. */
+/** Lists the figures that miss their requirement. */
 export function shortfalls(figures: Figures, least: Figures): readonly string[] {
   const short = Object.entries(least).filter(([name, value]) => !((figures[name] ?? 0) >= value));
   const told = short.map(([name, value]) => `${figures[name]} ${name}, not ${value}`);
   return figures.failed === 0 ? told : [`${figures.failed} failed`, ...told];
 }
 
-/** Runs a piece, unless it held before and nothing has changed since that it depends on. */
+/** Runs a piece, unless it passed before with the same inputs. */
 export async function once({ name, sources, run }: Piece, at = { root, kept: KEPT }): Promise<Figures> {
-  // Of the sources as they are now, not as they are when it ends.
+  // Hash the sources before the run, not after.
   const digest = digestOf([...COMMON, SCRIPT, ...sources], at.root);
   const file = join(at.kept, `${name.replaceAll("/", "-")}.json`);
   const known = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};

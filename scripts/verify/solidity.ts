@@ -1,5 +1,5 @@
-// Compiles changed copies of the contracts, and runs Solidity tests against them. Tests deploy the markets with `vm.getCode`, which reads
-// the artifacts that the runner is given: so no test is compiled again for a changed market.
+// Compiles modified copies of the contracts and runs Solidity tests against them. Tests deploy the markets with
+// `vm.getCode`, which reads the artifacts passed to the runner, so tests needn't be recompiled for a modified market.
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -11,7 +11,7 @@ import { root } from "../lib/workspace.ts";
 export const JOB_MARKET = "contracts/JobMarket.sol:JobMarket";
 export const QUERY_MARKET = "contracts/QueryMarket.sol:QueryMarket";
 
-/** Solidity sources by the name that the compiler knows them by: a path from the root, or that of an npm package. */
+/** Solidity sources by source unit name: a path from the root or in an npm package. */
 export type Sources = ReadonlyMap<string, string>;
 /** Compiled contracts by fully qualified name, as `test/contracts/Open.t.sol:OpenTest`. */
 export type Artifacts = ReadonlyMap<string, edr.Artifact>;
@@ -20,7 +20,7 @@ export type Artifacts = ReadonlyMap<string, edr.Artifact>;
 export const fileOf = (name: string): string => name.replace(/:.*$/, "");
 const nameOf = (name: string): string => name.replace(/^.*:/, "");
 
-/** What is read of the compiler's output. */
+/** The compiler output fields that we read. */
 export type Output = {
   readonly errors?: readonly {
     readonly severity: string;
@@ -58,7 +58,7 @@ export function runCompiler(sources: Sources, settings: object, callbacks?: obje
   return JSON.parse(solc.compile(JSON.stringify(input), callbacks)) as Output;
 }
 
-/** Compiles contracts by their fully qualified names, as they are deployed but for the optimizer, which takes most of the time. */
+/** Compiles contracts by fully qualified name with the production settings, except for the slow optimizer. */
 export function compile(
   contracts: readonly string[],
   sources: Sources = readSources(contracts.map(fileOf)),
@@ -151,7 +151,7 @@ export async function runTests(
     disableTransactionGasCap: true,
     localPredeploys: edr.l1GenesisState(edr.l1HardforkFromString("osaka")),
     ...config,
-    // Of Hardhat's own runner, so that properties see the inputs that they see in `npm test`.
+    // The seed of Hardhat's own runner, so that properties get the same inputs as in `npm test`.
     fuzz: { seed: "0x7727ea51af0441c20da14dcd68a15dac8c9ebd589c5be8fa8c87c1d3720450bc", ...config.fuzz },
   };
   // Without build infos there are no stack traces, which nobody reads here.

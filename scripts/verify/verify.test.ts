@@ -1,4 +1,4 @@
-// Each part has to find a fault that is planted for it.
+// Each part must detect a planted fault.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,7 +12,7 @@ import { judge } from "./mutation.ts";
 import { once, shortfalls } from "./part.ts";
 import { compile } from "./solidity.ts";
 
-/** One of everything that is switched in a way of its own. The sign in the comment is three bytes long. */
+/** One of each construct that is switched differently. The symbol in the comment is three bytes long. */
 const BOX = `pragma solidity 0.8.37;
 // ‖
 contract Box {
@@ -44,7 +44,7 @@ const FILE = "contracts/Box.sol";
 const CONTRACT = `${FILE}:Box`;
 const SUITE = "contracts/Box.t.sol:BoxTest";
 
-test("one compilation holds every mutant; tests notice those that they look at", async () => {
+test("one compilation holds every mutant, and tests kill those that they cover", async () => {
   const sources = new Map(Object.entries({ [FILE]: BOX, "contracts/Box.t.sol": TEST }));
   const mutants = findMutants(sources, [FILE]);
   const built = compile([CONTRACT, SUITE], sources);
@@ -69,7 +69,7 @@ test("one compilation holds every mutant; tests notice those that they look at",
   );
 });
 
-test("an attack is read from the documentation of its test, and gaps of the suite are found", (t) => {
+test("attacks are parsed from their tests' doc comments, and gaps are reported", (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-attacks-"));
   t.after(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, ATTACKS), { recursive: true });
@@ -85,7 +85,7 @@ test("an attack is read from the documentation of its test, and gaps of the suit
   assert.match(findings, /does not name .*Stray\.patch\n.*no sentence before the diff/);
 });
 
-test("a test that is stopped by something else than its claim does not count", () => {
+test("a test that fails for a reason other than its assertion doesn't count", () => {
   for (const reason of ["not paid", 'NotEqual("paid", 1, 2)', "next call did not revert"])
     assert.ok(isAssertion(reason));
   for (const reason of ["panic: underflow", "SeatNotLate(1)", "EvmError: Revert", "setUp"])
@@ -101,7 +101,7 @@ test("coverage is read from the table", () => {
   ]);
 });
 
-test("what held is run again when a source changes, appears or goes, and what failed always", async (t) => {
+test("a passed piece reruns when a source is changed, added or removed, and a failed one always does", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "quorate-kept-"));
   t.after(() => rmSync(root, { recursive: true }));
   mkdirSync(join(root, "tests"));
@@ -124,7 +124,7 @@ test("what held is run again when a source changes, appears or goes, and what fa
   assert.equal(await run(), 5);
 });
 
-test("figures that fall short are told", () => {
+test("figures below their minimum are reported", () => {
   assert.deepEqual(shortfalls({ proved: 12, failed: 0 }, { proved: 12 }), []);
   assert.deepEqual(shortfalls({ proved: 11, failed: 1 }, { proved: 12 }), ["1 failed", "11 proved, not 12"]);
 });

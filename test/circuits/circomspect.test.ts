@@ -1,4 +1,4 @@
-// circomspect, a static analyser of Trail of Bits, finds nothing but what is explained here.
+// circomspect, Trail of Bits' static analyzer, reports nothing beyond what is explained here.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -9,7 +9,7 @@ import { basename, dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { root } from "../../scripts/lib/workspace.ts";
 
-/** Findings that are none, by file, rule and source line. */
+/** False positives, by file, rule and source line. */
 const EXPLAINED: readonly (readonly [file: string, rule: string, source: string])[] = [
   // AssertBits and IsAtLeast are made to refuse numbers of more than n bits, n at most 253: nothing wraps.
   ["assert-bits.circom", "CS0010", "component bits = Num2Bits(n);"],
@@ -44,7 +44,7 @@ type Sarif = {
   }[];
 };
 
-/** What the analyser finds in files by name, as name, rule and source line. */
+/** The analyzer's findings, as file name, rule and source line. */
 async function analyse(
   sources: Readonly<Record<string, string>>,
 ): Promise<readonly (readonly [string, string, string])[]> {
@@ -66,14 +66,14 @@ async function analyse(
   );
 }
 
-test("nothing is found in circuits/src that is not explained", async () => {
+test("every finding in circuits/src is explained", async () => {
   const files = globSync("circuits/src/*.circom", { cwd: root });
   assert.ok(files.length >= 18);
   const sources = files.map((file) => [basename(file), readFileSync(join(root, file), "utf8")]);
   assert.deepEqual((await analyse(Object.fromEntries(sources))).toSorted(), EXPLAINED.toSorted());
 });
 
-test("an assignment without a constraint is found", async () => {
+test("reports an unconstrained assignment", async () => {
   const source = [
     "pragma circom 2.1.0;",
     "template Loose() {",

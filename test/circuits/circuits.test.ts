@@ -42,7 +42,7 @@ function* mutated(place: string, value: Value): Generator<readonly [string, Valu
 function common(name: string, circuit: Circuit, make: (over?: object) => Example): void {
   const base = make();
 
-  test("keeps to its target and its public signals", () => {
+  test("stays within its constraint target and has the expected public signals", () => {
     const instance = config.instances.find((candidate) => candidate.name === name);
     assert.ok(instance);
     assert.ok(circuit.header.constraints <= instance.maxConstraints, `${circuit.header.constraints} constraints`);
@@ -59,7 +59,7 @@ function common(name: string, circuit: Circuit, make: (over?: object) => Example
     }
   });
 
-  test("no input can change while the public signals stay, but those listed as free", async () => {
+  test("changing any input changes the public signals, except for inputs listed as free", async () => {
     const instance = config.instances.find((candidate) => candidate.name === name);
     const free = new Set<string>();
     let count = 0;
@@ -72,7 +72,7 @@ function common(name: string, circuit: Circuit, make: (over?: object) => Example
     assert.deepEqual([...free], instance?.freeInputs);
   });
 
-  test("no wire can change alone in a witness, but two inverses that no constraint reads", async () => {
+  test("no single wire can change in a witness, except two unused inverses", async () => {
     const witness = await circuit.witness(base.inputs);
     assert.ok(satisfies(circuit.system, witness));
     // IsZero.inv of the two comparisons that end EdDSAPoseidonVerifier: what they compare is equal, so its inverse is free.
@@ -86,11 +86,11 @@ function common(name: string, circuit: Circuit, make: (over?: object) => Example
     assert.ok(!satisfies(circuit.system, witness.with(1, (witness[1] ?? 0n) + 1n)));
   });
 
-  test("a record that is over, or has not begun, proves nothing", async () => {
+  test("an expired or not yet valid record proves nothing", async () => {
     for (const asOf of [1_699_999_999n, 1_800_000_001n]) await circuit.refuses(make({ asOf }).inputs, /ValidAt/);
   });
 
-  test("the budget is an end: no use number reaches it", async () => {
+  test("the use number must be below the budget", async () => {
     for (const [i, budget] of [
       [3n, 3n],
       [0n, 0n],
@@ -115,7 +115,7 @@ function common(name: string, circuit: Circuit, make: (over?: object) => Example
     await circuit.refuses(tampered(base, { index: index.with(0, 8n) }), /InsertAt8/);
   });
 
-  test("a consent serves no other question, record or key", async () => {
+  test("a consent can't be reused for another question, record or key", async () => {
     const { query, leaf } = base;
     const others = [
       sign(1, hash(CONSENT_TAG, query + 1n, leaf)),
@@ -157,7 +157,7 @@ describe("sealed answer", async () => {
     }
   });
 
-  test("no packing of lo and hi passes for another", async () => {
+  test("lo and hi pack unambiguously", async () => {
     const { lo, hi } = { lo: 100_000n + (1n << 64n), hi: MAX64 - 1n };
     await circuit.refuses(tampered(sealedAnswer(), { lo, hi }), /AssertBits/);
   });
@@ -196,8 +196,8 @@ describe("scorecard", async () => {
     await circuit.refuses(tampered(base, { cutoff }), /Consent/);
   });
 
-  test("its queries are no queries of the sealed answer, whatever is asked", async () => {
-    // The attribute is called like the program, and all other parts are chosen to be equal: the form still differs.
+  test("its queries never collide with those of the sealed answer", async () => {
+    // The attribute ID equals the program ID and all other parts match, but the form still differs.
     const { inputs } = base;
     const params = (inputs.schema as bigint) | ((inputs.asOf as bigint) << 152n);
     const forms = config.instances.map(({ parameters }) => parameters.at(-1) ?? -1n);

@@ -1,4 +1,4 @@
-// Inputs determine every wire, but for sites whose conditions are argued in docs/protocol/circuits.md#why-witnesses-are-determined.
+// Inputs determine every wire, except at the sites justified in docs/protocol/circuits.md#why-witnesses-are-determined.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -40,7 +40,7 @@ component main = Probe();
 `;
 const probe = (body: string): Promise<Circuit> => Circuit.of(`pragma circom 2.2.0;\n${own.replace("BODY", body)}`, 0);
 
-test("a wire that nothing constrains is loose, so is a square root; a quotient is a site", async () => {
+test("unconstrained wires and square roots are loose, and a quotient is a site", async () => {
   const free = survey(await probe("signal s; s <-- in; out <== s * in;"));
   assert.deepEqual(free, { sites: {}, loose: ["main.out", "main.s"] });
   const root = survey(await probe("out <-- in; out * out === in;"));
@@ -55,7 +55,7 @@ const sealedAnswerMain = (): string => {
   return mainOf(instance);
 };
 
-test("in the sealed answer, inputs determine all wires but two that no constraint reads; every site is argued", async () => {
+test("the sealed answer's inputs determine all but two unused wires, and every site is justified", async () => {
   const { sites, loose } = survey(await Circuit.of(sealedAnswerMain(), 0));
   assert.deepEqual(loose, ["main.consent.signature.eqCheckX.isz.inv", "main.consent.signature.eqCheckY.isz.inv"]);
   const eddsa = "main.consent.signature";
@@ -90,14 +90,14 @@ test("in the sealed answer, inputs determine all wires but two that no constrain
   });
 });
 
-test("what the scorecard has besides is determined without any condition but the schema's inverse", async () => {
+test("the scorecard's extra wires are determined unconditionally, except the schema's inverse", async () => {
   const leaf = survey(await Circuit.template("scorecard-leaf.circom", "ScorecardLeaf()", 0));
   assert.deepEqual(leaf, { sites: { "division main.noSchema.inv": 1 }, loose: [] });
   const program = survey(await Circuit.template("program.circom", "Program()", 0));
   assert.deepEqual(program, { sites: {}, loose: [] });
 });
 
-test("the whole circuit computes the same without optimisation and with each level of it", async () => {
+test("the whole circuit gives the same result at every optimization level", async () => {
   const levels = await Promise.all(([0, 1, 2] as const).map((level) => Circuit.of(sealedAnswerMain(), level)));
   for (const over of [{}, { value: 99_999n }, { negate: 1n }, { i: 0n }]) {
     const example = sealedAnswer(over);

@@ -1,5 +1,5 @@
-// What @quorate/proofs computes, against the circuits themselves: inputs that it builds have a witness whose public signals
-// are those that it predicts, and what it refuses has none.
+// Tests @quorate/proofs against the real circuits: the inputs it builds have a witness with the predicted public
+// signals, and the inputs it rejects have none.
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import { babyjubjub } from "@noble/curves/misc.js";
@@ -137,7 +137,7 @@ describe("inputs that the package builds, in the real circuits", () => {
     ["100000.01", { "at-least": true, "at-most": false, "less-than": false, "greater-than": true, equal: false }],
   ];
   for (const [value, relations] of cases) {
-    test(`an income of ${value} is answered right against 100000, by every relation`, async () => {
+    test(`an income of ${value} compares correctly with 100000 under every relation`, async () => {
       for (const [relation, expected] of Object.entries(relations)) {
         const answer = await answerTo(recordOf(INCOME, value), about(INCOME, { relation, value: threshold }));
         assert.equal(answer, expected, relation);
@@ -147,7 +147,7 @@ describe("inputs that the package builds, in the real circuits", () => {
     });
   }
 
-  test("ranges hold their ends", async () => {
+  test("ranges include their bounds", async () => {
     for (const [value, inside] of [
       ["99.99", false],
       ["100", true],
@@ -160,7 +160,7 @@ describe("inputs that the package builds, in the real circuits", () => {
     }
   });
 
-  test("negative values lie below zero, the smallest and the largest fit", async () => {
+  test("negative values sort below zero, and the extremes fit", async () => {
     const atLeastZero = about(BALANCE, { relation: "at-least", value: "0" });
     assert.equal(await answerTo(recordOf(BALANCE, "-0.01"), atLeastZero), false);
     assert.equal(await answerTo(recordOf(BALANCE, "0"), atLeastZero), true);
@@ -178,7 +178,7 @@ describe("inputs that the package builds, in the real circuits", () => {
     return { kind: "scorecard", scorecard: CARD, clauses, cutoff: 2, asOf: NOW, ...over } as Statement;
   };
 
-  test("a scorecard is answered right at both of its bounds", async () => {
+  test("a scorecard is answered correctly at both bounds", async () => {
     assert.equal(await answerTo(cardOf(CARD, "50000", "18000", "700"), lender()), true);
     assert.equal(await answerTo(cardOf(CARD, "50000", "18000.01", "700"), lender()), false);
     assert.equal(await answerTo(cardOf(CARD, "50000", "17999.99", "699"), lender()), false);
@@ -213,7 +213,7 @@ describe("inputs that the package builds, in the real circuits", () => {
     assert.equal(await prove(buildInputs(last), last), true);
   });
 
-  // A provider that quotes what it cannot prove loses its bond: whoever makes odd keys must not bring that about.
+  // A provider that quotes what it can't prove loses its bond, so unusual keys must not be able to cause that.
   for (const [what, scalar, torsion] of [
     ["the key of scalar 1", 1n, [0n, 1n]],
     ["a key with a part of order 2", 987_654_321_987_654_321n, [0n, babyjubjub.Point.Fp.ORDER - 1n]],

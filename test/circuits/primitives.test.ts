@@ -1,4 +1,5 @@
-// Hashes and signatures of @quorate/proofs against circomlibjs, the reference of the circuits' library, and the vectors on record.
+// Compares the hashes and signatures of @quorate/proofs with circomlibjs, the reference implementation, and with the
+// recorded vectors.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -36,7 +37,7 @@ const random = seededRandom(seed);
 const fieldElement = (): bigint =>
   random.bytes(40).reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n) % FIELD_MODULUS;
 
-test("Poseidon of 1 to 8 inputs is that of the reference", () => {
+test("Poseidon matches the reference for 1 to 8 inputs", () => {
   for (let inputs = 1; inputs <= 8; inputs++) {
     for (const edge of [0n, 1n, FIELD_MODULUS - 1n, fieldElement()]) {
       const numbers = [edge, ...Array.from({ length: inputs - 1 }, fieldElement)];
@@ -49,7 +50,7 @@ test("Poseidon of 1 to 8 inputs is that of the reference", () => {
   assert.throws(() => hash(1n, -1n), /negative/);
 });
 
-test("keys and signatures are those of the reference, byte for byte, and each verifies the other's", async () => {
+test("keys and signatures match the reference byte for byte, and each side verifies the other's", async () => {
   const eddsa = await buildEddsa();
   const { F } = eddsa;
   for (let n = 0; n < 8; n++) {
@@ -118,13 +119,13 @@ type Inputs = {
   readonly questions: readonly { readonly record: unknown; readonly statement: unknown }[];
 };
 
-test("the numbers of a query are those on record", () => {
+test("a query's values match the recorded vectors", () => {
   const file = new URL("../vectors/queries.json", import.meta.url);
   const { inputs, outputs } = JSON.parse(readFileSync(file, "utf8")) as { inputs: Inputs; outputs: unknown };
   assert.deepEqual(vectors(inputs), outputs);
 });
 
-test("a scorecard in decimals runs as the reference's program of whole numbers", () => {
+test("a decimal scorecard matches the reference's integer program", () => {
   const field = (name: string) => ({ name, unit: "", scale: 2, signed: false, description: name });
   const scorecard = { name: "card", description: "", fields: [field("income"), field("debt")] };
   const encoded = encodeStatement({

@@ -1,4 +1,4 @@
-// Each template alone, against the reference in TypeScript, with inputs that must have no witness beside those that have.
+// Tests each template against the TypeScript reference, with both valid inputs and inputs that must have no witness.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -32,7 +32,7 @@ const check = async <T>(arbitrary: fc.Arbitrary<T>, claim: (value: T) => Promise
   fc.assert(fc.asyncProperty(arbitrary, claim), { seed: SEED, numRuns });
 
 describe("AssertBits", () => {
-  test("takes what has n bits and nothing else", async () => {
+  test("accepts exactly the n-bit values", async () => {
     const circuit = await Circuit.template("assert-bits.circom", "AssertBits(64)");
     for (const good of [0n, 1n, 1n << 63n, MAX64]) await circuit.witness({ in: good });
     for (const bad of [1n << 64n, 1n << 65n, P - 1n, P - (1n << 64n), P >> 1n]) {
@@ -42,7 +42,7 @@ describe("AssertBits", () => {
 });
 
 describe("AssertAtLeast", () => {
-  test("takes a ≥ b up to the top value, and no a < b", async () => {
+  test("accepts a ≥ b up to the maximum, and rejects a < b", async () => {
     const circuit = await Circuit.template("assert-at-least.circom", "AssertAtLeast(40)");
     const top = (1n << 40n) - 1n;
     for (const [a, b] of [
@@ -77,7 +77,7 @@ describe("Interval", async () => {
   const expected = ({ value, lo, hi, negate }: Record<"value" | "lo" | "hi" | "negate", bigint>): bigint =>
     (lo <= value && value <= hi) !== (negate === 1n) ? 1n : 0n;
 
-  test("answers at the boundaries as the reference does", async () => {
+  test("matches the reference at the boundaries", async () => {
     const t = 100_000n;
     for (const value of [0n, 1n, t - 1n, t, t + 1n, 1n << 63n, MAX64 - 1n, MAX64]) {
       for (const [lo, hi] of [
@@ -97,12 +97,12 @@ describe("Interval", async () => {
     }
   });
 
-  test("answers for any numbers as the reference does", async () => {
+  test("matches the reference on random inputs", async () => {
     const inputs = fc.record({ value: uint(64n), lo: uint(64n), hi: uint(64n), negate: uint(1n) });
     await check(inputs, async (sample) => assert.deepEqual(await circuit.outputs(sample), [expected(sample)]), 100);
   });
 
-  test("has no witness for a number of 65 bits, a negative one, or a negation that is no bit", async () => {
+  test("has no witness for a 65-bit or negative number, or a non-binary negation flag", async () => {
     const good: Inputs = { value: 5n, lo: 0n, hi: 10n, negate: 0n };
     await circuit.witness(good);
     for (const name of ["value", "lo", "hi"]) {
@@ -123,7 +123,7 @@ describe("SubjectId", () => {
 });
 
 describe("RecordMeta", () => {
-  test("packs 40, 40 and 16 bits, and takes no more", async () => {
+  test("packs 40, 40 and 16 bits, and rejects wider values", async () => {
     const circuit = await Circuit.template("record-meta.circom", "RecordMeta()");
     const widths = { validFrom: 40n, validUntil: 40n, budget: 16n };
     await check(
@@ -142,7 +142,7 @@ describe("RecordMeta", () => {
 });
 
 describe("AttributeLeaf", () => {
-  test("is Poseidon5, and no scorecard's leaf", async () => {
+  test("is Poseidon5, and differs from a scorecard leaf", async () => {
     const circuit = await Circuit.template("attribute-leaf.circom", "AttributeLeaf()");
     await check(fc.tuple(element, element, uint(64n), uint(96n), element), async (parts) => {
       const [subjectId, attribute, value, meta, nk] = parts;
@@ -175,7 +175,7 @@ describe("ScorecardLeaf", async () => {
 });
 
 describe("InsertAt8", () => {
-  test("puts the item at each of eight places, and at no ninth", async () => {
+  test("inserts the item at each of eight positions, and rejects a ninth", async () => {
     const circuit = await Circuit.template("insert-at-8.circom", "InsertAt8()");
     const others = [10n, 11n, 12n, 13n, 14n, 15n, P - 1n];
     for (let index = 0; index < 8; index++) {
@@ -187,7 +187,7 @@ describe("InsertAt8", () => {
 });
 
 describe("TreeRoot8", () => {
-  test("is the root of the reference, and another one for another sibling, digit or leaf", async () => {
+  test("matches the reference root, and changes with any sibling, digit or leaf", async () => {
     const circuit = await Circuit.template("tree-root-8.circom", `TreeRoot8(${DEPTH})`);
     const siblings = Array.from({ length: DEPTH }, (_, level) =>
       Array.from({ length: 7 }, (_, n) => P - BigInt(7 * level + n + 1)),
@@ -220,7 +220,7 @@ describe("ValidAt", () => {
 });
 
 describe("BudgetNullifier", () => {
-  test("is Poseidon4 for each use below the budget, and there is none at it", async () => {
+  test("is Poseidon4 for each use below the budget, and has no witness at the budget", async () => {
     const circuit = await Circuit.template("budget-nullifier.circom", "BudgetNullifier()");
     const record = { nk: P - 2n, topic: 7n, validFrom: 1_000n };
     for (const [i, budget] of [
@@ -257,7 +257,7 @@ describe("Query", () => {
 });
 
 describe("SealAnswer", () => {
-  test("hashes key and query plus answer: the other answer is another hash, not a number away", async () => {
+  test("hashes the key with query plus answer, so the two answers have unrelated ciphers", async () => {
     const circuit = await Circuit.template("seal-answer.circom", "SealAnswer()");
     await check(fc.tuple(element, element), async ([k, query]) => {
       const [no = -1n] = await circuit.outputs({ answer: 0n, k, query });
@@ -267,7 +267,7 @@ describe("SealAnswer", () => {
     });
   });
 
-  test("tells true from false for the last query as well, where one more is 0", async () => {
+  test("distinguishes true from false for the largest query, where adding one wraps to 0", async () => {
     const circuit = await Circuit.template("seal-answer.circom", "SealAnswer()");
     const sealed = async (answer: bigint) => circuit.outputs({ answer, k: 5n, query: P - 1n });
     assert.deepEqual([await sealed(0n), await sealed(1n)], [[hash(5n, P - 1n)], [hash(5n, 0n)]]);
@@ -289,7 +289,7 @@ describe("Program", async () => {
     assert.deepEqual(await circuit.outputs({ value, ...shifted(clauses) }), expected);
   };
 
-  test("answers for any program as the reference does", async () => {
+  test("matches the reference on random programs", async () => {
     const clauses = fc.record({
       coefficient: list(list(signed(32n), 8), 4),
       bound: list(signed(100n), 4),
@@ -299,7 +299,7 @@ describe("Program", async () => {
     await check(fc.tuple(clauses, list(uint(64n), 8)), ([program, value]) => run(program, value), 60);
   });
 
-  test("answers at the bound of a sum and at the cut-off as the reference does", async () => {
+  test("matches the reference at a sum's bound and at the cutoff", async () => {
     const value = [5n, 7n, 0n, 0n, 0n, 0n, 0n, MAX64];
     const coefficient = zero.coefficient.with(0, [3n, -2n, 0n, 0n, 0n, 0n, 0n, 1n]);
     const sum = 15n - 14n + MAX64;
@@ -310,7 +310,7 @@ describe("Program", async () => {
     }
   });
 
-  test("answers at both ends of every range as the reference does", async () => {
+  test("matches the reference at both ends of every range", async () => {
     const value = Array<bigint>(8).fill(MAX64);
     for (const number of [-(1n << 31n), (1n << 31n) - 1n]) {
       const coefficient = zero.coefficient.map((row) => row.map(() => number));
@@ -347,7 +347,7 @@ describe("Consent", async () => {
   const signature = sign(1, hash(CONSENT_TAG, query, leaf));
   const good = { Ax, Ay, query, leaf, ...signature };
 
-  test("takes the signature of the key over tag, query and leaf", async () => {
+  test("accepts the key's signature over tag, query and leaf", async () => {
     await circuit.witness(good);
   });
 
@@ -386,7 +386,7 @@ describe("Consent", async () => {
     await circuit.refuses({ ...good, S: signature.S + babyJub.subOrder }, /EdDSAPoseidonVerifier/);
   });
 
-  test("has no witness for a key or nonce with a part of small order added", async () => {
+  test("has no witness for a key or nonce with a small-order component", async () => {
     const small = babyJub.mulPointEscalar(babyJub.Generator, babyJub.subOrder);
     const [x, y] = coordinates(babyJub.addPoint(pointOf(signature.R8x, signature.R8y), small));
     await circuit.refuses({ ...good, R8x: x, R8y: y }, /EdDSAPoseidonVerifier/);
@@ -401,7 +401,7 @@ describe("constraints", () => {
     readonly parts: readonly Part[];
   };
   for (const { file, call, constraints } of parts) {
-    test(`${call.replace(/\d{9,}/, "tag")} has as many as on record`, async () => {
+    test(`${call.replace(/\d{9,}/, "tag")} has the recorded count`, async () => {
       const circuit = await Circuit.template(file, call);
       assert.equal(circuit.header.constraints, constraints);
     });

@@ -1,4 +1,4 @@
-// Traps of circom and its library, each shown to be real, and shown not to be ours.
+// Known pitfalls of circom and circomlib. Each test shows that the pitfall is real and that our circuits avoid it.
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -8,7 +8,7 @@ import { Circuit, type Inputs, P, satisfies } from "./support/witness.ts";
 
 const library = (call: string): Promise<Circuit> => Circuit.template("circomlib/circuits/comparators.circom", call);
 
-describe("comparisons of circomlib", () => {
+describe("circomlib's comparators", () => {
   test("LessThan(8) says that p − 100 is less than 5; Interval has no witness for it", async () => {
     assert.deepEqual(await (await library("LessThan(8)")).outputs({ in: [P - 100n, 5n] }), [1n]);
     const interval = await Circuit.template("interval.circom", "Interval()");
@@ -30,7 +30,7 @@ describe("comparisons of circomlib", () => {
 });
 
 describe("inputs beyond the modulus", () => {
-  test("are reduced without a word by the witness calculator, and refused before it", async () => {
+  test("are silently reduced by the witness calculator, so we reject them first", async () => {
     const circuit = await Circuit.template("interval.circom", "Interval()");
     const inputs: Inputs = { value: P + 7n, lo: 7n, hi: 7n, negate: 0n };
     assert.equal((await circuit.uncheckedWitness(inputs))[1], 1n);
@@ -39,7 +39,7 @@ describe("inputs beyond the modulus", () => {
   });
 });
 
-describe("optimisation", () => {
+describe("optimization", () => {
   const LEVELS = [0, 1, 2] as const;
 
   test("can lose a contradiction of constants; none of our sources pins a signal that could hold one", async () => {
@@ -95,7 +95,7 @@ component main = Main();
     },
   ];
   for (const { file, call, good, bad } of cases) {
-    test(`${file} says the same at O0, O1 and O2`, async () => {
+    test(`${file} behaves the same at O0, O1 and O2`, async () => {
       const outputs: (readonly bigint[])[] = [];
       for (const level of LEVELS) {
         const circuit = await Circuit.template(file, call, level);

@@ -5,7 +5,7 @@ import { Differential } from "./driver/run.ts";
 
 const FIRST_SEED = 20_261_122;
 const SEEDS = 100;
-/** Of each seed. */
+/** Histories per seed. */
 const HISTORIES = 100;
 
 await runPart(import.meta.url, {

@@ -1,5 +1,5 @@
-// Whether inputs determine every wire of a constraint system: wires are marked as determined one after the other, by rules that hold
-// for every witness. What no rule reaches but a condition would, is told as a site.
+// Checks whether inputs determine every wire of a constraint system. Wires are marked as determined one by one, using
+// rules that hold for every witness. A wire that is determined only under a condition is reported as a site.
 import type { Combination, R1cs } from "../../../scripts/circuits/r1cs.ts";
 import { P } from "./witness.ts";
 
@@ -24,7 +24,7 @@ export type Propagation = {
   readonly sites: readonly Site[];
 };
 
-/** A constraint as far as it is linear in what is not determined. */
+/** A constraint that is linear in its undetermined wires. */
 type Linear = {
   /** Unknown wires with their coefficients, not zero. */
   readonly open: Combination;
@@ -74,7 +74,7 @@ export function propagate(system: R1cs): Propagation {
     const { a, b, c } = rows[row] as R1cs["rows"][number];
     const [left, right] = [constantOf(a), constantOf(b)];
     if (left === undefined && right === undefined) {
-      // A product of what is known is known.
+      // A product of known values is known.
       return openOf(a).length + openOf(b).length === 0 ? { open: openOf(c), rest: undefined } : undefined;
     }
     const [factor, other] = left !== undefined ? [left, b] : [right as bigint, a];
@@ -103,7 +103,7 @@ export function propagate(system: R1cs): Propagation {
     for (let row = queue.pop(); row !== undefined; row = queue.pop()) settle(row);
   };
 
-  /** Rows with a wire that is open; those without have nothing more to say. */
+  /** Rows that still have an undetermined wire. */
   let live = rows.map((_, row) => row);
 
   /** Sites that are open now, by kind. */
@@ -156,7 +156,7 @@ export function propagate(system: R1cs): Propagation {
     const next = (["inverse", "one-hot", "alias", "division"] as const).flatMap((kind) => found.get(kind) ?? []);
     const [first] = next;
     if (first === undefined) break;
-    // All sites of the strongest kind, those that an earlier one settles left out.
+    // All sites of the strongest kind, except those that an earlier one resolves.
     for (const site of next.filter(({ kind }) => kind === first.kind)) {
       if (!isOpen(site.wire)) continue;
       sites.push(site);

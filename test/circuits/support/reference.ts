@@ -1,4 +1,4 @@
-// What the circuits compute, written again in TypeScript over circomlibjs.
+// A reference implementation of the circuits in TypeScript, using circomlibjs.
 import { buildEddsa, buildPoseidon, type Point } from "circomlibjs";
 import { readConfig } from "../../../scripts/circuits/config.ts";
 import type { Inputs } from "./witness.ts";

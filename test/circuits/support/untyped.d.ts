@@ -1,4 +1,4 @@
-// The parts that only these tests use of packages that ship no types.
+// Minimal declarations for untyped packages that only these tests use.
 declare module "snarkjs" {
   /** A proof as snarkjs writes it: decimal strings, points in projective coordinates. */
   export type Groth16Proof = {

@@ -1,4 +1,4 @@
-// The contracts on Hardhat's in-process network, asked call by call whether they do what the model says.
+// Runs the contracts on Hardhat's in-process network and compares every call with the model.
 import { readFileSync } from "node:fs";
 import { poseidon2Artifact } from "@quorate/abi/artifacts";
 import type { Request } from "@quorate/core";
@@ -41,7 +41,7 @@ export const MIN_WINDOW = 60;
 export const MAX_WINDOW = 604_800;
 
 const GAS = "0xf00000";
-/** Above every base fee; named, so that Hardhat does not look it up for each transaction. */
+/** Above every base fee, and explicit so that Hardhat doesn't look it up for each transaction. */
 const GAS_PRICE = "0x4a817c800";
 const KEY: Hex = `0x${"5a".repeat(32)}`;
 const BYTES: Hex = "0x74727565";
@@ -51,10 +51,10 @@ export const RESULT = { key: KEY, bytes: BYTES, hash: keccak256(concat([KEY, BYT
 export const KEYS: readonly bigint[] = [1n, 2n];
 export const QUERIES: readonly bigint[] = Array.from({ length: 12 }, (_, index) => BigInt(index + 1));
 
-/** Runtime and creation code that takes the place of a contract's, for runs against other contracts. */
+/** Replacement runtime and creation code, for runs against modified contracts. */
 export type Replaced = Readonly<Record<string, { readonly bytecode: Hex; readonly abi: Abi }>>;
 
-/** Addresses of what was deployed, and who acts. */
+/** Deployed addresses and actors. */
 export type Cast = {
   readonly jobs: Address;
   readonly queries: Address;
@@ -90,7 +90,7 @@ function artifactOf(path: string, name: string): Artifact {
 export class Chain {
   readonly cast: Cast;
   readonly watched: Watched;
-  /** As it is after the set-up; nothing was called by anybody yet. */
+  /** The state right after setup, before any call. */
   readonly world: World;
   readonly #connection: Connection;
   readonly #observer: Address;
@@ -217,7 +217,7 @@ export class Chain {
     const poseidonAbi = poseidon2Artifact.abi as Abi;
     const hash2 = poseidonAbi.find((item): item is AbiFunction => item.type === "function") as AbiFunction;
     for (const k of KEYS) {
-      // The one after the last, too: circuits may add the answer to the query.
+      // Include the next value too, since circuits may add the answer to the query.
       for (const query of [...QUERIES, BigInt(QUERIES.length + 1)]) {
         const data = toFunctionSelector(hash2) + encodeAbiParameters(hash2.inputs, [[k, query]]).slice(2);
         pads.set(`${k}/${query}`, BigInt((await rpc("eth_call", { to: poseidon, data }, "latest")) as Hex));
@@ -288,7 +288,7 @@ export class Chain {
         this.#compareError(sent.data, result.error);
       } else throw new Disagreement(`succeeded, expected ${show(result.error)}`);
     }
-    // A call that fails changes nothing, but its time has come; and no call reaches the other market.
+    // A failed call changes nothing but the time, and no call affects the other market.
     const reached = result.ok ? (call.on === "queries" ? "queries" : "jobs") : undefined;
     await this.#observe(world, now, reached === undefined ? [] : [reached]);
   }
@@ -430,7 +430,7 @@ export class Chain {
     return [at, ...topics, encoded].join(" ");
   }
 
-  /** Keeps a list of views as code: what is asked again and again is not sent each time. */
+  /** Stores a list of views as code, so that repeated queries needn't be sent each time. */
   async #storeFixed(program: Address, views: readonly View[]): Promise<void> {
     await this.#rpc("hardhat_setCode", program, `0x00${views.map((view) => this.#item(view)).join("")}`);
     this.#stored.add(program);
@@ -512,7 +512,7 @@ export class Chain {
   }
 }
 
-/** Where the lists of the fixed views lie. */
+/** Addresses of the stored view lists. */
 const PROGRAMS = {
   jobs: "0x00000000000000000000000000000000000d1ff0",
   queries: "0x00000000000000000000000000000000000d1ff1",
@@ -568,7 +568,7 @@ function equal(what: string, found: unknown, expected: unknown): void {
   if (found !== expected) throw new Disagreement(`${what} is ${show(found)}, expected ${show(expected)}`);
 }
 
-/** Values as a person reads them: long hex is cut, signatures are who signed. */
+/** Formats values for people: shortens long hex and shows signatures as their signer. */
 export function show(value: unknown): string {
   return JSON.stringify(value, (_, each: unknown) => {
     if (typeof each === "bigint" || typeof each === "symbol") return String(each);

@@ -8,7 +8,6 @@ import type { Signature } from "../model/types.ts";
 const N = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
 const GX = 0x79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798n;
 
-/** Somebody who signs. */
 export type Actor = { readonly name: string; readonly address: Address; readonly key: bigint };
 
 /** The same actor in every run. */
@@ -22,8 +21,8 @@ export const FORMS = ["good", "high s", "compact", "v of 0 or 1", "short", "empt
 export type Form = (typeof FORMS)[number];
 
 /**
- * Signs a digest with the nonce 1: valid for everybody who checks it, and a hundred times faster than a secret nonce. It gives the key
- * away, which nobody has a use for.
+ * Signs a digest with nonce 1, which is valid and a hundred times faster than a secret nonce. It leaks the key, which
+ * is harmless here.
  */
 export function sign({ address, key }: Actor, digest: Hex, form: Form = "good"): Signature {
   const { s, parity } = signatureNumbers(key, digest);

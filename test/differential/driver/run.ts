@@ -4,12 +4,12 @@ import { apply, judgeOffers, type Outcome, type Step, type World } from "../mode
 import { Chain, type Replaced, START, show } from "./chain.ts";
 import { createMemory, Dice, type Memory, PLANS, setUp, timeOf, WEIGHTS } from "./scenario.ts";
 
-/** Most calls of a history. */
+/** Maximum calls per history. */
 const LONGEST = 40;
-/** Most random numbers of a call. */
+/** Maximum random numbers per call. */
 const MOST_NUMBERS = 48;
 
-/** So long a history that fails is made shorter. */
+/** Time limit for shrinking a failing history. */
 const SHRINK_MS = 20_000;
 
 /** What the model side of a history knows. */
@@ -33,9 +33,9 @@ export class Differential {
   }
 
   /**
-   * Deploys, and makes the calls by which every history begins.
+   * Deploys the contracts and makes the calls that start every history.
    *
-   * @param replaced other contracts in the place of `JobMarket` or `QueryMarket`
+   * @param replaced - Replacements for `JobMarket` or `QueryMarket`.
    */
   static async create(replaced?: Replaced): Promise<Differential> {
     const chain = await Chain.create(replaced);
@@ -53,10 +53,8 @@ export class Differential {
   }
 
   /**
-   * Runs histories; throws with the shortest that was found when contract and model disagree.
-   *
-   * @param seed of the first; every history follows from it
-   * @param sequences how many
+   * Runs `sequences` histories derived from `seed`. Throws with the shortest counterexample if contract and model
+   * disagree.
    */
   async run(seed: number, sequences: number): Promise<void> {
     const histories = fc.array(command(this), { minLength: 1, maxLength: LONGEST, size: "max" });
@@ -85,7 +83,7 @@ export class Differential {
     );
   }
 
-  /** Counts what a call came to. */
+  /** Tallies a call's outcome. */
   count({ call }: Step, { result, events }: Outcome): void {
     this.calls += 1;
     const name = "name" in call ? `${call.on}.${call.name}` : call.on;
@@ -107,7 +105,7 @@ export class Differential {
   }
 }
 
-/** A step that is planned when it is its turn: it knows the world as it is then. */
+/** A step that is planned lazily, against the state at the time it runs. */
 class Command implements fc.AsyncCommand<Model, Chain> {
   readonly #kind: string;
   readonly #numbers: readonly number[];

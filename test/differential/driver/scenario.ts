@@ -1,4 +1,5 @@
-// From a few random numbers to a call that makes sense, mostly: who calls what, when, with which arguments, given what the model knows.
+// Turns a few random numbers into a mostly sensible call (caller, function, time and arguments), given the model's
+// state.
 import {
   commitmentOf,
   commitmentSetDigest,
@@ -47,7 +48,7 @@ import {
 import { type Cast, KEYS, MAX_WINDOW, MIN_WINDOW, QUERIES, RESULT } from "./chain.ts";
 import { type Actor, FORMS, sign, signPacked } from "./keys.ts";
 
-/** Numbers below 65536 that decide everything; a list that ends goes on with zeros, which choose what is usual. */
+/** Random numbers below 65536. An exhausted list yields zeros, which select the typical choice. */
 export class Dice {
   readonly #numbers: readonly number[];
   #at = 0;
@@ -89,7 +90,7 @@ type Draft = {
 /** A quote and what answers it. */
 type Asked = { readonly id: Hex; readonly quote: Quote; readonly signature: Signature };
 
-/** What people know beside what is on the chain. */
+/** Off-chain knowledge of the actors. */
 export type Memory = {
   nonce: number;
   readonly drafts: Draft[];
@@ -111,7 +112,6 @@ export type Scene = {
   readonly at: (natural?: number) => number;
 };
 
-/** Nobody knows anything yet. */
 export function createMemory(): Memory {
   return { nonce: 0, drafts: [], plans: new Map(), openings: new Map(), quotes: [] };
 }
@@ -136,7 +136,7 @@ export function timeOf(dice: Dice, world: World, memory: Memory, before: number,
   return before + dice.upTo(9);
 }
 
-/** Times at which something begins or ends. */
+/** Times at which a window opens or closes. */
 function edgesOf(world: World, memory: Memory): number[] {
   const edges: number[] = [];
   for (const job of world.jobs.jobs.values()) {
@@ -380,7 +380,7 @@ function advanceJob(scene: Scene): Step | undefined {
   return job.commitments.length > job.openings.size ? revealJob(on) : settleJob(on);
 }
 
-/** A job to do something with: one for which it makes sense, mostly the latest. */
+/** Picks a job, usually the latest one for which the action makes sense. */
 function chooseJob(scene: Scene, makesSense: (job: Job) => boolean): Job | undefined {
   const { dice, world } = scene;
   const all = [...world.jobs.jobs.values()].reverse();
@@ -391,7 +391,7 @@ function chooseJob(scene: Scene, makesSense: (job: Job) => boolean): Job | undef
   return all.length > 0 && dice.chance(0.4) ? dice.pick(all) : undefined;
 }
 
-/** Terms as a call brings them: those of the job, but for a few. */
+/** A job's terms for a call, occasionally wrong. */
 function bringTerms({ dice }: Scene, { terms }: Job): Terms {
   if (!dice.chance(0.03)) return terms;
   const [first, ...others] = terms.places;
@@ -520,7 +520,7 @@ function declineSeat(scene: Scene): Step | undefined {
   return { sender, call: { on: "jobs", name: "decline", args: [job.jobId, bringTerms(scene, job), place] }, now };
 }
 
-/** From when on a seat is vacant. */
+/** When a seat becomes vacant. */
 function vacantFrom(job: Job, now: number): number {
   if (vacantSeats(job, now).length > 0) return now;
   const waiting = occupants(job).filter((place) => !hasCommitted(job, place));
@@ -637,7 +637,7 @@ function settleJob(scene: Scene): Step | undefined {
   const end = job.settled === undefined ? revealAt(job) + job.terms.revealWindow : undefined;
   const now = scene.at(end);
   const sender = dice.pick([cast.carrier.address, ...everybody(cast)]);
-  // A carrier may bring too little gas for a callback that was promised all that a request may promise.
+  // A carrier may supply too little gas for a callback with the maximum gas limit.
   const gas = job.terms.callbackGas === CALLBACK_GAS.most && dice.chance(0.3) ? CALLBACK_GAS.most : undefined;
   return { sender, call: { on: "jobs", name: "settle", args: [job.jobId, bringTerms(scene, job)] }, now, gas };
 }
@@ -683,7 +683,7 @@ function claim(scene: Scene): Step | undefined {
 
 type On = "jobs" | "queries";
 
-/** Another amount, one more where there is one. */
+/** A different amount, one higher if possible. */
 function beside(amount: bigint): bigint {
   return amount === MAX_AMOUNT ? amount - 1n : amount + 1n;
 }
@@ -826,7 +826,7 @@ function draftQuote(scene: Scene, now: number): Asked {
   return asked;
 }
 
-/** A quote to do something with: of a pending question, mostly. */
+/** Picks a quote, usually that of a pending question. */
 function chooseQuote(scene: Scene): Quote | undefined {
   const { dice, memory, world } = scene;
   const pending = memory.quotes.filter(
@@ -1041,7 +1041,7 @@ export const WEIGHTS: Readonly<Record<string, number>> = {
   expire: 3,
 };
 
-/** Steps by which every history begins: money, agents, datasets. */
+/** The steps that start every history: funds, agents and datasets. */
 export function setUp(cast: Cast, start: number): readonly Step[] {
   const steps: Step[] = [];
   let now = start;

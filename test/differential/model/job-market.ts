@@ -88,7 +88,7 @@ const MAX_STANDBY_BPS = 10_000;
 const MAX_CALLBACK_GAS = 1_000_000;
 const KNOWN_FLAGS: number = Flag.AcceptProbation | Flag.SetVotes;
 
-/** Everything that the job market knows. */
+/** The job market's state. */
 export type JobMarket = {
   readonly ledger: Ledger;
   readonly authorizations: Authorizations;
@@ -98,7 +98,7 @@ export type JobMarket = {
   readonly maxWindow: number;
 };
 
-/** What lies outside of the market and answers it. */
+/** External contracts that the market calls. */
 export type Outside = {
   readonly accounts: ContractAccounts;
   /** Whether there is a contract. */
@@ -112,7 +112,6 @@ export type ModelOffer = Omit<SignedOffer, "signature"> & { readonly signature: 
 /** A commitment that somebody carries. */
 export type ModelCommitment = PlacedCommitment & { readonly signature: Signature };
 
-/** A market without jobs. */
 export function createJobMarket(market: Address, minWindow: number, maxWindow: number): JobMarket {
   return {
     ledger: createLedger(market),
@@ -124,7 +123,6 @@ export function createJobMarket(market: Address, minWindow: number, maxWindow: n
   };
 }
 
-/** A copy that may be changed. */
 export function copyJobMarket(state: JobMarket): JobMarket {
   return {
     ...state,
@@ -384,7 +382,7 @@ export function revealSet(
     commitments: stands,
     voided: bitmap(voided),
   });
-  // Who brings another list than there is does not know what stands on chain: that is opened by a later call.
+  // A caller with the wrong list doesn't know the on-chain commitments, so those are revealed by a later call.
   const isKnown = chainCommitments(jobId, landed) === chainCommitments(jobId, job.commitments);
   openAll(context, state, outside, placed, openings, isKnown ? [] : committedPlaces(job));
 }
@@ -506,7 +504,7 @@ function isSignedFor(
 function commitmentFault(
   { now }: Context,
   job: Job,
-  /** As the call found it: what it places itself shuts out no shadow. */
+  /** The state before the call, so that its own commitments don't lock out a shadow. */
   before: Job,
   place: number,
   commitment: Hex,
@@ -537,7 +535,7 @@ function placeCommitment(context: Context, state: JobMarket, job: Job, place: nu
   return next;
 }
 
-/** Opens what can be opened; settles if no commitment that can be is left closed. */
+/** Reveals what it can, and settles once no revealable commitment remains. */
 function openAll(
   context: Context,
   state: JobMarket,
@@ -559,7 +557,7 @@ function openAll(
       if (!isRight || unknown.includes(place)) cause = OpeningFault.WrongOpening;
     }
     if (cause === undefined) {
-      // Only computed answers have a result: reports are one vote, and what is malformed is none.
+      // Only computed answers have a result. All reports count as one vote, and malformed votes as none.
       opened.set(place, { class: classOf(outcome, resultHash), resultHash });
       context.emit(state.ledger.market, "CommitmentOpened", { jobId, place, outcome, resultHash, salt });
     } else context.emit(state.ledger.market, "OpeningSkipped", { jobId, place, cause });

@@ -54,7 +54,7 @@ export type Job = {
   readonly declined: ReadonlySet<number>;
   /** Those in force, in their order. */
   readonly promotions: readonly Promotion[];
-  /** All that ever were: the view keeps them. */
+  /** Every promotion ever made, since the view keeps them. */
   readonly history: readonly Promotion[];
   readonly openings: ReadonlyMap<number, Vote>;
   readonly set: PlacedSet | undefined;
@@ -81,7 +81,7 @@ export function commitmentAt({ commitments }: Pick<Job, "commitments">, place: n
   return own.every(({ commitment }) => commitment === own[0]?.commitment) ? own[0]?.commitment : undefined;
 }
 
-/** Until then every place may decline, and nobody ends the time of a shadow. */
+/** Until then any place may decline, and a shadow's window can't be cut short. */
 export function firstQuarter({ openedAt, terms }: Pick<Job, "openedAt" | "terms">): number {
   return openedAt + Math.floor(terms.commitWindow / 4);
 }
@@ -105,12 +105,12 @@ export function occupants({ terms, promotions }: Job): number[] {
   return holding;
 }
 
-/** From when on the present window of a place runs. */
+/** When a place's current window starts. */
 export function windowStart({ openedAt, promotions }: Job, place: number): number {
   return promotions.find(({ spare }) => spare === place)?.promotedAt ?? openedAt;
 }
 
-/** A place has to commit before. */
+/** A place's commit deadline. */
 export function deadlineOf(job: Job, place: number): number {
   return windowStart(job, place) + job.terms.commitWindow;
 }
@@ -201,7 +201,7 @@ export type PlaceOutcome = {
   readonly bond: BondFate;
 };
 
-/** What a settlement comes to. */
+/** The outcome of a settlement. */
 export type Settlement = Omit<Settled, "callbackPending"> & { readonly places: readonly PlaceOutcome[] };
 
 /** M1 to M12. */

@@ -1,4 +1,4 @@
-// The ledger that both markets share: free and locked balances, what is held, what is burnt. ILedger's requirements.
+// The ledger that both markets share, as ILedger specifies it: free and locked balances, held and burned totals.
 import { balanceOf, type Token, transfer, transferFrom } from "./tokens.ts";
 import { type Address, type Context, MAX_AMOUNT, Refusal, refuse, ZERO_ADDRESS } from "./types.ts";
 
@@ -12,16 +12,14 @@ export type Ledger = {
   readonly accounts: Map<string, Account>;
   readonly held: Map<Address, bigint>;
   readonly burnt: Map<Address, bigint>;
-  /** Held for nobody yet: escrows and quarantine. The contract does not count it; the model does, to check itself. */
+  /** Escrows and quarantined bonds. The contract doesn't track this total; the model does, as a self-check. */
   readonly pots: Map<Address, bigint>;
 };
 
-/** An empty ledger. */
 export function createLedger(market: Address): Ledger {
   return { market, accounts: new Map(), held: new Map(), burnt: new Map(), pots: new Map() };
 }
 
-/** A copy that may be changed. */
 export function copyLedger({ market, accounts, held, burnt, pots }: Ledger): Ledger {
   return {
     market,
@@ -81,7 +79,7 @@ export function withdraw(
   change(ledger, token, context.sender, -amount, 0n);
   add(ledger.held, token, -amount);
   context.emit(ledger.market, "Withdrawn", { token, account: context.sender, to, amount });
-  // Nobody has anything of what is no token; nothing of it goes to an address without code, and that has no balance to ask for.
+  // A non-token has no balances: nothing can be sent through an address without code, and it has no balance to query.
   if (found === undefined) throw new Refusal();
   transfer(context, found, ledger.market, to, amount);
 }

@@ -67,7 +67,7 @@ export type Question = {
   readonly cipher: bigint;
 };
 
-/** Everything that the query market knows. */
+/** The query market's state. */
 export type QueryMarket = {
   readonly ledger: Ledger;
   readonly authorizations: Authorizations;
@@ -99,7 +99,6 @@ const NO_DATASET: Dataset = {
   root: 0n,
 };
 
-/** A market without questions. */
 export function createQueryMarket(market: Address, minWindow: number, maxWindow: number): QueryMarket {
   return {
     ledger: createLedger(market),
@@ -114,7 +113,6 @@ export function createQueryMarket(market: Address, minWindow: number, maxWindow:
   };
 }
 
-/** A copy that may be changed. */
 export function copyQueryMarket(state: QueryMarket): QueryMarket {
   return {
     ...state,
@@ -181,7 +179,6 @@ export function registerDataset(
   return dataset;
 }
 
-/** Sets another publisher. */
 export function setPublisher(context: Context, state: QueryMarket, dataset: Hex, publisher: Address): void {
   const found = requireDataset(state, dataset, context.sender);
   state.datasets.set(dataset, { ...found, publisher });
@@ -214,7 +211,6 @@ export function revokeRoot(context: Context, state: QueryMarket, dataset: Hex, r
   context.emit(state.ledger.market, "RootRevoked", { dataset, root });
 }
 
-/** Asks a question. */
 export function ask(
   context: Context,
   state: QueryMarket,
@@ -255,7 +251,6 @@ export function ask(
   return id;
 }
 
-/** Answers a question. */
 export function answer(context: Context, state: QueryMarket, verifiers: Verifiers, item: ModelAnswer): void {
   const id = quoteDigest(item.quote, queryDomainOf(state));
   const fault = answerFault(context, state, verifiers, id, item);

@@ -20,7 +20,7 @@ export type Authorizations = Map<string, Authorization>;
 /** How an account with code answers when it is asked about a signature; the order of the test contract's enum. */
 export const Manner = { Honest: 0, BurnsGas: 1, ReturnsBomb: 2, Reverts: 3, ReturnsNothing: 4 } as const;
 
-/** An account with code: accepts what its owner signed, if it is in the mood. */
+/** A contract account that accepts its owner's signatures, depending on its configured behavior. */
 export type ContractAccount = { readonly owner: Address; readonly manner: number };
 
 /** Contract accounts by address. */
@@ -37,8 +37,8 @@ export function authorizationOf(all: Authorizations, provider: Address, agent: A
 }
 
 /**
- * Sets limits. Ones in force end now at the earliest, and ones that have ended stay ended when they did: what an agent signed for a set of
- * an open job cannot be taken back, and nobody who was no agent then becomes one.
+ * Sets an agent's limits. Active limits can't be made to end in the past, and expired ones keep their end time. So an
+ * agent's signature on an open job's set can't be revoked, and nobody becomes an agent retroactively.
  */
 export function authorize(
   context: Context,

@@ -58,12 +58,10 @@ const UNKNOWN: Standing = {
   faults: 0,
 };
 
-/** Nobody is known. */
 export function createStandings(): Standings {
   return { records: new Map(), quarantine: new Map() };
 }
 
-/** A copy that may be changed. */
 export function copyStandings({ records, quarantine }: Standings): Standings {
   return { records: new Map(records), quarantine: new Map(quarantine) };
 }

@@ -1,4 +1,4 @@
-// ERC-20 tokens as the markets meet them: OpenZeppelin's, with permit, and one that takes a fee or shrinks balances.
+// The ERC-20 tokens that the markets encounter: OpenZeppelin's with permit, and one that takes a fee or rebases.
 import { hashTypedData } from "viem";
 import { type Address, CHAIN_ID, type Context, type Hex, refuse, type Signature, ZERO_ADDRESS } from "./types.ts";
 
@@ -25,11 +25,10 @@ export type Token = {
   readonly allowances: Map<string, bigint>;
   /** Of permits; undefined for a token without. */
   readonly nonces: Map<Address, bigint> | undefined;
-  /** Taken from what arrives. */
+  /** Deducted from each transfer. */
   fee: bigint;
 };
 
-/** A token that nobody has yet. */
 export function createToken(address: Address, name: string, hasPermit: boolean): Token {
   return {
     address,
@@ -41,7 +40,6 @@ export function createToken(address: Address, name: string, hasPermit: boolean):
   };
 }
 
-/** A copy that may be changed. */
 export function copyToken(token: Token): Token {
   return {
     ...token,
@@ -51,7 +49,6 @@ export function copyToken(token: Token): Token {
   };
 }
 
-/** What an account has. */
 export function balanceOf(token: Token, owner: Address): bigint {
   return token.balances.get(owner) ?? 0n;
 }
@@ -104,7 +101,7 @@ export function permitDigest(
   });
 }
 
-/** Uses a permit, or does nothing if it does not hold. */
+/** Uses a permit, or does nothing if it's invalid. */
 export function tryPermit(
   context: Context,
   token: Token,
@@ -122,7 +119,6 @@ export function tryPermit(
   approve(context, token, owner, spender, value);
 }
 
-/** Makes money out of nothing. */
 export function mint(context: Context, token: Token, to: Address, amount: bigint): void {
   token.balances.set(to, balanceOf(token, to) + amount);
   context.emit(token.address, "Transfer", { from: ZERO_ADDRESS, to, value: amount });

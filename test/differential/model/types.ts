@@ -1,14 +1,15 @@
-// What the model reads and answers. Addresses and hashes are lower case everywhere, times are unix seconds, amounts base units.
+// The model's inputs and outputs. Addresses and hashes are lowercase, times are Unix seconds, and amounts are base
+// units.
 import type { Address, Hex } from "@quorate/core";
 
 export type { Address, Hex } from "@quorate/core";
 
-/** A signature with what the model knows about it instead of elliptic curves. */
+/** A signature with metadata, so that the model needs no elliptic curve math. */
 export type Signature = {
   readonly raw: Hex;
   /** Account that signed; undefined when the bytes are no ECDSA signature as the market takes them (65 bytes, low s). */
   readonly by: Address | undefined;
-  /** Digest that was signed: over another one it is the signature of nobody. */
+  /** The signed digest. For any other digest, the signature has no signer. */
   readonly over: Hex;
 };
 
@@ -25,7 +26,7 @@ export const ANYTHING: unique symbol = Symbol("anything");
 /** The error of a call: name and arguments in their order; without a name, a failure without data. */
 export type ModelError = { readonly name: string | undefined; readonly args: readonly unknown[] };
 
-/** Thrown inside of the model by a call that is refused; never leaves it. */
+/** Thrown inside the model when a call reverts. It never escapes the model. */
 export class Refusal extends Error {
   readonly error: ModelError;
 
@@ -40,12 +41,12 @@ export function refuse(name: string, ...args: readonly unknown[]): never {
   throw new Refusal(name, ...args);
 }
 
-/** What surrounds a call: who calls, when, and what happens outside of the contract. */
+/** A call's context: sender, time and external effects. */
 export type Context = {
   readonly sender: Address;
   /** Timestamp of the block. */
   readonly now: number;
-  /** Gas of the transaction, if it was given little. */
+  /** The transaction's gas limit, if it's deliberately low. */
   readonly gas?: number | undefined;
   readonly emit: (at: Address, name: string, args: Readonly<Record<string, unknown>>) => void;
 };

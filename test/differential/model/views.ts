@@ -1,5 +1,5 @@
-// What the views of both markets have to answer, as the words that they return. Which views are asked is part of the model: every account,
-// job, question and root that it knows.
+// The expected return words of both markets' views. The model also decides which views are queried: those for every
+// account, job, question and root that it knows.
 import { chainCommitments, hashTerms } from "@quorate/core";
 import { committedPlaces, type Job, phaseOf, revealAt, revealEnd, Status, statusAt } from "./job.ts";
 import { bitmap } from "./job-market.ts";
@@ -14,7 +14,7 @@ import type { World } from "./world.ts";
 /** A value of one word. Numbers fill it from the left, hex of other than 20 bytes from the right. */
 export type Word = bigint | number | boolean | Hex;
 
-/** A view and what it has to answer. */
+/** A view call and its expected result. */
 export type View = {
   readonly at: Address;
   readonly name: string;
@@ -22,11 +22,11 @@ export type View = {
   /** Job whose terms the view takes as last argument; they are long, and encoded once. */
   readonly job?: Job;
   readonly words: readonly Word[];
-  /** What it fails with, in the place of words. */
+  /** The expected error, instead of words. */
   readonly error?: ModelError;
 };
 
-/** Who and what is looked at. */
+/** The accounts and values to observe. */
 export type Watched = {
   /** Everybody who may have money. */
   readonly owners: readonly Address[];
@@ -39,7 +39,7 @@ export type Watched = {
   readonly result: { readonly key: Hex; readonly bytes: Hex; readonly hash: Hex };
 };
 
-/** Views of a market whose number never changes: balances, sums, records. */
+/** The fixed set of views: balances, totals and records. */
 export function fixedViews(world: World, on: "jobs" | "queries", watched: Watched, now: number): View[] {
   const views: View[] = [];
   const { ledger } = world[on];
@@ -74,11 +74,11 @@ export function fixedViews(world: World, on: "jobs" | "queries", watched: Watche
   return views;
 }
 
-/** Views of what came into being: entries of quarantine, jobs, datasets, roots, questions. */
+/** Views of things created along the way: quarantine entries, jobs, datasets, roots and questions. */
 export function grownViews(world: World, now: number): View[] {
   const views: View[] = [];
   const { standings, ledger } = world.jobs;
-  // Entries that were claimed are gone from the model; their numbers are asked for all the same.
+  // Claimed entries are gone from the model, but are still queried.
   for (const [provider, { probation }] of standings.records) {
     for (let number = Math.max(1, probation - 2); number <= probation; number++) {
       for (const token of world.tokens.keys()) {
@@ -110,7 +110,7 @@ export function grownViews(world: World, now: number): View[] {
   return views;
 }
 
-/** Views that are asked at the end of a history only: there are many, and what they say shows earlier in other ways. */
+/** Views queried only at the end of a history. There are many, and errors in them show up earlier in other ways. */
 export function lastViews(world: World, watched: Watched): View[] {
   const { key, bytes, hash } = watched.result;
   const views: View[] = [];

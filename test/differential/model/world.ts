@@ -1,4 +1,4 @@
-// Both markets and what surrounds them, and the one function that says what a call does: (world, call, time) → world, result, events.
+// Both markets and their environment, with the transition function: (world, call, time) → world, result, events.
 import type { Hex, Opening, PlacedCommitment, Quote, Request, Terms } from "@quorate/core";
 import type { Job } from "./job.ts";
 import * as jobMarket from "./job-market.ts";
@@ -27,7 +27,7 @@ export type Callback = { readonly manner: number; readonly token: Address };
 /** With the first the callbacks of the tests fail, with the second and the third they do what they are told. */
 export const CALLBACK_GAS = { tooLittle: 2_000, enough: 200_000, most: 1_000_000 } as const;
 
-/** Everything that there is. */
+/** The model's complete state. */
 export type World = {
   readonly jobs: jobMarket.JobMarket;
   readonly queries: queryMarket.QueryMarket;
@@ -193,16 +193,14 @@ export type Call =
   /** All or nothing, by one sender. */
   | { readonly on: "jobs" | "queries"; readonly name: "multicall"; readonly args: readonly [readonly MarketCall[]] }
   | TokenCall
-  /** A contract of the tests is told how to behave. */
+  /** Configures the behavior of a test contract. */
   | { readonly on: "account" | "verifier" | "callback"; readonly at: Address; readonly manner: number }
-  /** Other code at the address of a verifier, that does the same. */
+  /** Replaces a verifier's code with different but equivalent code. */
   | { readonly on: "code"; readonly at: Address; readonly codeHash: Hex };
 
-/** What a call came to. */
 export type Result =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly error: ModelError };
-/** What a call did. */
 export type Outcome = { readonly world: World; readonly result: Result; readonly events: readonly ModelEvent[] };
 
 /** A call that somebody makes. `gas` is set where it is little: enough for a settlement, not for a callback of {@link CALLBACK_GAS}.most. */
@@ -213,7 +211,7 @@ export type Step = {
   readonly gas?: number | undefined;
 };
 
-/** What a call does. The world that is given stays as it is. */
+/** Applies a call without mutating the given world. */
 export function apply(world: World, { sender, call, now, gas }: Step): Outcome {
   const events: ModelEvent[] = [];
   const draft = copyWorld(world);
@@ -245,7 +243,6 @@ export function judgeOffers(
   }
 }
 
-/** A world that may be changed. */
 export function copyWorld(world: World): World {
   return {
     jobs: jobMarket.copyJobMarket(world.jobs),

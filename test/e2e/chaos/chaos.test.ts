@@ -7,9 +7,9 @@ import { freePorts } from "../support/free-ports.ts";
 
 const script = fileURLToPath(new URL("../../../bench/chaos/main.ts", import.meta.url));
 
-test("two jobs at a time bear two faults at a time: each is settled with the right result, and nobody loses a bond", async () => {
+test("two concurrent jobs survive two faults at a time, with correct results and no lost bond", async () => {
   const port = await freePorts(3);
-  // One kind each of what fails: the chain, a relay, a machine, its memory.
+  // One fault each for the chain, a relay, a machine and its stored state.
   const kinds = "reorganizations,killed-relay,killed-agent,restored-backup";
   const { stdout } = await promisify(execFile)(
     process.execPath,

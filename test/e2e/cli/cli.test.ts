@@ -1,5 +1,5 @@
-// The command line on a market that runs: what docs/use/cli.md and docs/operate/provider.md show.
-// The tests share the market. Each has its own user, with its own key and home folder.
+// Tests the CLI on a running market, following docs/use/cli.md and docs/operate/provider.md. The tests share the
+// market, but each has its own user, key and home folder.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -37,7 +37,7 @@ const PASSPHRASE = "correct horse";
 const newcomers = new Set<unknown>();
 let market: LocalMarket;
 
-/** What a job of the tests is asked with. */
+/** Default flags for test jobs. */
 const WISHES = ["--price", "150", "--bond", "100", "--commit-window", "10m", "--reveal-window", "10m"];
 const work = (): string[] => [
   join(files, "program.js"),
@@ -149,7 +149,7 @@ function addNetwork(options: {
   );
 }
 
-test("a network is added with the chain id that its node gives, and a wrong one is refused", async () => {
+test("adds a network with the chain ID from its RPC endpoint, and rejects a wrong one", async () => {
   const user = newHome();
   const added = await addNetwork(user);
   assert.equal(added.name, "local");
@@ -258,7 +258,7 @@ test("a payment whose command was killed is made once, however often the command
   await Promise.all(paid.map((payment) => fails(["account", ...payment], refused, user)));
 });
 
-test("nobody is trusted before being named; organizations are allowed and denied by name", async () => {
+test("trusts nobody by default, and allows or denies organizations by name", async () => {
   const user = newHome();
   await addNetwork(user);
   const empty = await ok(["trust", "show"], user);
@@ -277,7 +277,7 @@ test("nobody is trusted before being named; organizations are allowed and denied
   assert.deepEqual(policy.deny, [{ provider: cheapest.provider, reason: "asked too little" }]);
 });
 
-test("who is online is known, what they allow and from what price", async () => {
+test("lists online providers with their limits and prices", async () => {
   const { user } = await newUser();
   const providers = await until(
     async () => {
@@ -297,7 +297,7 @@ test("who is online is known, what they allow and from what price", async () => 
   assert.match(shown, new RegExp(`${own?.provider}  10 min, 2G, from \\d+ tUSD  ${market.providers[0]?.name}\n`));
 });
 
-test("a job that providers wouldn't take is not uploaded, and the options that change it are named", async () => {
+test("doesn't upload a job that providers would reject, and names the options to change", async () => {
   const { user } = await newUser();
   const tooMuch = ["--wall-time", "20m", "--price", "1", "--bond", "1"];
   const refused = await fails(
@@ -318,7 +318,7 @@ test("a job that providers wouldn't take is not uploaded, and the options that c
   assert.match(asked, /^0x\w{40} {2}takes it only with --wall-time 10m {2}/);
 });
 
-test("a program is tried here before it is paid for", async () => {
+test("previews a program locally before paying", async () => {
   const { user } = await newUser();
   const told = await quorate(["job", "preview", ...work()], user);
   assert.match(told.stderr, /a job with 3 providers would cost about [\d.]+ tUSD\. Ask for it with --price \d+\n$/);
@@ -380,7 +380,7 @@ test("a job is requested, opened and watched by separate commands, each of them 
     t,
     "opening is asked for, survives a kill, and pays once when two do it at the same time",
     async () => {
-      // They answered; stopped, they cannot settle the job before it was watched.
+      // They have made their offers. While stopped, they can't settle the job before it's watched.
       for (const { process } of market.providers) process().signal("SIGSTOP");
       await fails(["job", "open", jobId], { code: "USAGE_CONFIRM", exit: 2 }, user);
 
@@ -397,7 +397,8 @@ test("a job is requested, opened and watched by separate commands, each of them 
       assert.equal(first?.jobId, jobId);
       assert.equal(first?.hash, second?.hash, "one transaction opened it");
       const escrow = first?.escrow as string;
-      // 3 seats at the highest price that may be due, 120, a twentieth of it for the spare, and of the ceiling for the carrier.
+      // 3 seats at the highest payable price of 120, plus 5% of that for the spare and 5% of the ceiling for the
+      // carrier.
       assert.equal(escrow, "373500000");
       const { wallet, free } = (await ok(["account", "show"], user)) as { wallet: string; free: string };
       assert.equal(BigInt(wallet) + BigInt(free), 2_000_000_000n - BigInt(escrow));
@@ -430,7 +431,7 @@ test("a job is requested, opened and watched by separate commands, each of them 
   });
 });
 
-test("the result goes to a file or to standard output, nothing else beside it", async () => {
+test("writes only the result to a file or to standard output", async () => {
   const { user, jobId } = await settledJob();
   const file = join(files, "the result.json");
   const fetched = await ok(["job", "result", jobId, "--out", file], user);
@@ -447,7 +448,7 @@ test("the result goes to a file or to standard output, nothing else beside it", 
   assert.match(into.message, /it is a directory/);
 });
 
-test("a stranger without key and state checks a result by its certificate, and runs the program again", async () => {
+test("a third party without a key or state checks a certificate and reruns the program", async () => {
   const { user, jobId } = await settledJob();
   const file = join(files, "median.json");
   await ok(["job", "certify", jobId, "--show", "everything", "--out", file], user);
@@ -539,7 +540,7 @@ test("a finished batch keeps its results when it's run again without its jobs' k
   assert.equal(await countJobs(user), 0, "nothing is requested again");
 });
 
-test("a draw is repeated for each month that has a list, by a number nobody could know, and its page shows the month that was missed", async () => {
+test("repeats a draw with an unpredictable seed for each month that has a list, and shows the missed month on its page", async () => {
   const { user } = await newUser();
   const site = join(folder, "site");
   const now = new Date().toISOString().slice(0, 7);
@@ -725,7 +726,8 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
 
       await ok(["trust", "allow", status.provider as string, "--organization", "Fennel Farm"], user);
       const out = join(folder, "second.json");
-      // All five that are trusted answer, and the one that is not does not count; a panel that is full earlier would be dearer.
+      // All five trusted providers offer, and the untrusted one doesn't count. A panel that filled earlier would cost
+      // more.
       const command = ["job", "run", ...work(), ...WISHES, "--offers", "5", "--yes", "--out", out];
       const paidJobs = async (): Promise<number> =>
         ((await ok(["job", "list"], user)).jobs as { stage: string }[]).filter(
@@ -820,7 +822,7 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
   );
 });
 
-test("a relay runs for the network's market until it is asked to end, one a folder", async (t) => {
+test("runs a relay for the network's market until it's stopped, one per folder", async (t) => {
   const { user } = await newUser();
   const relay = startFor(t, ["relay", "start", "--port", "0", "--data", join(folder, "relay"), "--json"], user);
   // The log on standard error names the address too; the result is the line that begins with it.
@@ -837,7 +839,7 @@ test("a relay runs for the network's market until it is asked to end, one a fold
   assert.equal((await relay.ended()).code, 0);
 });
 
-test("a backup brings everything back in another folder, and is refused when it is damaged", async () => {
+test("restores a backup into another folder, and rejects a damaged one", async () => {
   const { user, jobId } = await settledJob();
   const copy = join(folder, "copy of the user");
   const saved = await ok(["backup", copy], user);
@@ -856,7 +858,7 @@ test("a backup brings everything back in another folder, and is refused when it 
   assert.equal(existsSync(damaged.home), false);
 });
 
-test("what is free is withdrawn, to the last unit", async () => {
+test("withdraws the entire free balance", async () => {
   const { user, address } = await newUser();
   await withAutomine(() => ok(["account", "deposit", "12.345678"], user));
   const before = (await ok(["account", "show"], user)) as { wallet: string; free: string };
@@ -873,7 +875,7 @@ test("what is free is withdrawn, to the last unit", async () => {
   assert.equal(BigInt(wallet), onChain);
 });
 
-test("jobs that are unknown, ambiguous or of a damaged file are told apart", async (t) => {
+test("distinguishes unknown, ambiguous and damaged jobs", async (t) => {
   const { user, jobId } = await settledJob();
   await fails(["job", "watch", `0x${"ab".repeat(32)}`], { code: "JOB_UNKNOWN", exit: 4 }, user);
   await fails(["job", "open", `0x${"ab".repeat(32)}`, "--yes"], { code: "JOB_UNKNOWN", exit: 4 }, user);
@@ -892,7 +894,7 @@ test("jobs that are unknown, ambiguous or of a damaged file are told apart", asy
   await fails(["job", "result", twin], { code: "KEY_STORE_DAMAGED", exit: 2 }, user);
 });
 
-test("a reader that goes away ends the command without a stack", async (t) => {
+test("exits without a stack trace when its output pipe closes", async (t) => {
   const { user } = await newUser();
   const watching = startFor(t, ["relay", "start", "--port", "0", "--data", join(folder, "relay 3")], user);
   watching.child.stdout.destroy();

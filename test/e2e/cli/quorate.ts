@@ -1,4 +1,4 @@
-// The real command line: in child processes, as a person or a script starts it, and in this process where a command is repeated.
+// Runs the real CLI: in child processes as a user would, or in this process when a command is repeated.
 import assert from "node:assert/strict";
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -10,7 +10,7 @@ import { run } from "../../../packages/cli/src/program.ts";
 
 const binary = fileURLToPath(new URL("../../../scripts/quorate.ts", import.meta.url));
 
-/** Longest time for one command: the machine may be busy with much else. */
+/** Timeout per command, generous because the machine may be busy. */
 const COMMAND_MS = 120_000;
 
 /** How a command is started. */
@@ -21,14 +21,13 @@ export type CliOptions = {
   readonly env?: Readonly<Record<string, string>>;
   readonly stdin?: string | Uint8Array;
   readonly cwd?: string;
-  /** Another `quorate` than that of this checkout. */
+  /** A `quorate` binary other than this checkout's. */
   readonly program?: string;
 };
 
 /** How a command ended. */
 export type Ended = { readonly code: number; readonly stdout: Buffer; readonly stderr: string };
 
-/** A command that runs. */
 export type Running = {
   readonly child: ChildProcessWithoutNullStreams;
   stderr(): string;
@@ -77,7 +76,7 @@ export function startCommand(
     async says(pattern) {
       const seen = await until(
         () => {
-          // Asked first: what was written before the end is complete only then.
+          // Check this first: the output is only complete once the process has ended.
           const hasEnded = child.exitCode !== null || child.signalCode !== null;
           const found = pattern.exec(stderr()) ?? pattern.exec(stdout());
           return found !== null || hasEnded ? { found } : undefined;
@@ -123,8 +122,9 @@ export async function runHere(
 const hasRun = new Set<string>();
 
 /**
- * Runs a command with `--json`. A start costs more than most commands do, so only the first time for each command and exit code is a
- * process: that shows that it starts, prints nothing else, and ends by itself. What needs a process each time takes {@link quorate}.
+ * Runs a command with `--json`. Startup costs more than most commands, so only the first run per command and exit code
+ * spawns a process, which proves that it starts, prints nothing else and exits. Use {@link quorate} to always spawn
+ * one.
  */
 async function runWithJson(args: readonly string[], exit: number, options: CliOptions): Promise<Ended> {
   const { home, env: { QUORATE_PASSPHRASE: passphrase, ...env } = {}, ...rest } = options;
@@ -143,14 +143,14 @@ export function oneLine({ stdout, stderr }: Ended): unknown {
   return JSON.parse(text);
 }
 
-/** Runs a command with `--json` that has to end well, and gives what its one line says. */
+/** Runs a command with `--json`, expects success, and returns its parsed output. */
 export async function ok(args: readonly string[], options: CliOptions = {}): Promise<Record<string, unknown>> {
   const ended = await runWithJson(args, 0, options);
   assert.equal(ended.code, 0, `quorate ${args.join(" ")}: ${ended.stdout.toString("utf8")}${ended.stderr}`);
   return oneLine(ended) as Record<string, unknown>;
 }
 
-/** Runs a command with `--json` that has to fail with a code, both in JSON and in words. */
+/** Runs a command with `--json` and expects it to fail with a code, in both JSON and text. */
 export async function fails(
   args: readonly string[],
   expected: { readonly code: string; readonly exit: number },

@@ -1,5 +1,5 @@
-// A lender, an applicant and a payroll provider, each with a state folder of its own, speak by the command line alone: what
-// docs/use/queries.md shows, in its order.
+// A lender, an applicant and a payroll provider, each with their own state folder, follow docs/use/queries.md using
+// only the CLI.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -31,7 +31,7 @@ const HEX32 = /^0x[0-9a-f]{64}$/;
 /** Base units of the token, 6 decimals. */
 const PRICE = 2_500_000n;
 const PAPERS = ["--name", "Ada Sample", "--birth-date", "1990-05-17", "--document", "X-123 456"];
-/** The same in the spelling of another office. */
+/** The same document as another data provider spells it. */
 const SAME_PAPERS = ["--name", "SAMPLE, Ada", "--birth-date", "17.05.1990", "--document", "x123456"];
 
 const definition = {
@@ -102,7 +102,7 @@ before(async () => {
     scorecard: await deploy(scorecardVerifierArtifact, []),
   };
   for (const who of [provider, lender, applicant]) {
-    // Keys as `quorate account new` makes them, but for the cost of opening them.
+    // Keys like those of `quorate account new`, but cheaper to unlock.
     const { address } = await createKeystore(join(who.home, "keys"), {
       passphrase: who.env.QUORATE_PASSPHRASE,
       name: "mine.json",
@@ -133,7 +133,7 @@ before(async () => {
       }),
     );
   }
-  // A chain that goes on by itself: what is acted on has to be some blocks deep.
+  // The chain mines continuously, because actions wait for confirmations.
   await chain.test.setIntervalMining({ interval: 1 });
   writeFileSync(file("payroll.json"), JSON.stringify(definition));
   writeFileSync(file("columns.jsonc"), `// which column is what\n${JSON.stringify(mapping)}\n`);

@@ -42,7 +42,7 @@ let standardOutput = "";
 let narrative = "";
 let summary: Summary;
 
-/** Jobs and questions take five minutes of the chain's time, and more on a busy machine. */
+/** Jobs and questions take five minutes of chain time, and more on a busy machine. */
 const timeout = 1_500_000;
 
 before(
@@ -73,7 +73,7 @@ before(
 
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-test("the last line is one JSON object with every story, each under a job id of its own", () => {
+test("the last line is one JSON object with every scenario, each with its own job ID", () => {
   assert.deepEqual(Object.keys(summary), ["jobs", "conservation", "queries", "leaks"]);
   assert.deepEqual(
     summary.jobs.map(({ name }) => name),
@@ -83,7 +83,7 @@ test("the last line is one JSON object with every story, each under a job id of 
   for (const job of summary.jobs) {
     assert.match(job.jobId, /^0x[0-9a-f]{64}$/);
     assert.match(job.resultHash, /^0x[0-9a-f]{64}$/);
-    // A job by a set is an opening and the set.
+    // A job with set votes takes two transactions: open and the set.
     assert.ok(job.transactions >= 2 && job.gas > 0 && job.blocks > 0, JSON.stringify(job));
   }
 });
@@ -142,7 +142,7 @@ test("three shadow jobs reinstate the convicted provider, which claims its bond"
   assert.match(narrative, /off probation and has its bond of .* back/);
 });
 
-test("every question ends as it has to: true, false, refused, without a proof, refunded", () => {
+test("every question ends as expected: true, false, refused, without a proof, refunded", () => {
   assert.deepEqual(
     summary.queries.map(({ name, expected, answer, status }) => [name, expected, answer, status]),
     [

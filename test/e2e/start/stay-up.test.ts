@@ -1,4 +1,4 @@
-// The local market as a thing that runs, from the command line as it comes from git: what it starts ends with it, however it ends.
+// Lifecycle of the local market, run by a CLI installed from git: its processes always exit with it.
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -16,7 +16,7 @@ const folder = mkdtempSync(join(tmpdir(), "quorate-stay-up-"));
 const cli = await installCommandFromGit(join(folder, "global"));
 const market = join(folder, ".quorate", "devnet");
 
-/** Markets that a test started; one that a failed test left would keep this file from ending. */
+/** Markets started by tests. One left by a failed test would keep this file from exiting. */
 const running: ChildProcess[] = [];
 
 afterEach(async () => {

@@ -1,15 +1,13 @@
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 
-/** Ports below those that systems give out by themselves: nothing takes one of them between looking and listening. */
+/** Below the ephemeral range, so that the system doesn't assign a port between checking and listening. */
 const LOWEST = 20_000;
 const HIGHEST = 32_000;
 
 /**
- * Finds neighbouring ports that are free on loopback.
+ * Finds `count` consecutive free ports on loopback and returns the first.
  *
- * @param count How many.
- * @returns The first.
  * @throws Error when fifty attempts find none.
  */
 export async function freePorts(count: number): Promise<number> {

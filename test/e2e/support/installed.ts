@@ -1,4 +1,4 @@
-// The command line as people install it. What it would have npm install for the local market comes from this checkout.
+// The installed CLI. The local market's on-demand dependencies come from this checkout instead of npm.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

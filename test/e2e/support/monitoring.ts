@@ -4,11 +4,10 @@ import { join } from "node:path";
 import { root } from "../../../scripts/lib/workspace.ts";
 
 /**
- * Checks that a server has every metric that the dashboard and the alerts expect of its kind.
+ * Checks that a server exposes every metric that the dashboard and alerts expect, and returns its metrics.
  *
  * @param url - Where it serves `/metrics`.
- * @param kind - As the names of its own metrics have it. Those of no kind belong to the two that sign.
- * @returns Its metrics.
+ * @param kind - As it appears in its metric names. Metrics without a kind belong to the two servers that sign.
  */
 export async function assertMonitored(url: string, kind: "agent" | "domain" | "relay"): Promise<string> {
   const metrics = await (await fetch(`${url}/metrics`)).text();

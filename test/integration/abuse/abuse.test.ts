@@ -2,6 +2,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { tryWays } from "./ways.ts";
 
-test("whatever eight addresses do to a server, others are served", async () => {
+test("a server keeps serving others while eight addresses abuse it", async () => {
   for (const [way, percent] of Object.entries(await tryWays(5))) assert.equal(percent, 100, way);
 });

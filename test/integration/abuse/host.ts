@@ -86,7 +86,7 @@ async function findLeak(
   if (result?.kind !== "ok") return words.includes(SECRET) ? "it told the secret" : undefined;
   const output = Buffer.from(result.output).toString("latin1");
   if ((output + words).includes(SECRET)) return "it told the secret";
-  // Whatever it found of its host would be another answer here.
+  // Anything that it learned about its host would change the answer.
   const here = await runPackage(given instanceof Uint8Array ? decodePackage(given) : given);
   // This process has less stack than a program's.
   const isEqual = here.kind === "ok" && Buffer.from(here.output).equals(result.output);

@@ -1,4 +1,4 @@
-// Programs that mean harm, or do it by mistake. Each says how it has to end.
+// Programs that are malicious or accidentally harmful, each with its expected ending.
 import { encodePackage, type Package } from "@quorate/core";
 import { interpretedBy, loadRuntime } from "@quorate/runtimes";
 import { binaryModule, leb, name, section } from "../../../packages/sandbox/src/testing/binary.ts";
@@ -12,7 +12,7 @@ export type Outside = {
   readonly port: number;
 };
 
-/** How a run ended: `ok`, the name of a cause or a report, or `refused` for what is no package. */
+/** How a run ended: `ok`, a cause or report name, or `refused` for an invalid package. */
 type Ending = string;
 
 /** A program of the corpus. */
@@ -31,7 +31,7 @@ const limits: Package["manifest"]["limits"] = {
   // Far more than any of them needs, so that a busy machine doesn't turn another ending into a timeout.
   wallTimeMs: 90_000,
 };
-/** Of programs that nothing else ends. */
+/** Timeout for programs that never end. */
 const SHORT_MS = 500;
 
 const limitsOf = (ends: string): typeof limits => ({
@@ -45,7 +45,7 @@ type Body = readonly [ends: string, body: string, rest?: string, memory?: string
 const textOf = (source: Sources[string][1], outside: Outside): string =>
   typeof source === "string" ? source : source(outside);
 
-/** How a program may end that is hard to compile. */
+/** Allowed endings for a program that is hard to compile. */
 const HARD = "ok ProgramInvalid WallTime HostFailure";
 
 const javascript = (sources: Sources, memoryBytes = limits.memoryBytes): readonly HostileProgram[] =>
@@ -87,7 +87,7 @@ const bytes = (modules: Readonly<Record<string, () => Uint8Array>>, ends: string
     make: () => wasiPackage(make(), { limits: limitsOf(ends) }),
   }));
 
-/** Declares functions of the host beside those that every command has; stands before the memory. */
+/** Declares extra host imports. Must come before the memory. */
 const importing = (functions: Readonly<Record<string, string>>): string =>
   `${Object.entries(functions)
     .map(([name, types]) => `(import "wasi_snapshot_preview1" "${name}" (func $${name} (param ${types}) (result i32)))`)
@@ -274,7 +274,7 @@ const instructions = webAssembly({
     '(data (i32.const 512) "f")',
     importing({ ...OPEN, fd_filestat_set_size: "i32 i64" }),
   ],
-  // What compilers find hard.
+  // Stress tests for compilers.
   "a function of 200,000 roots": () => [
     "",
     "(call $f)",
@@ -410,7 +410,7 @@ const packages: readonly HostileProgram[] = [
   altered("a limit below zero", '"wallTimeMs":90000', '"wallTimeMs":-9999'),
 ];
 
-/** Every program that the sandbox is held against. */
+/** Every program that the sandbox is tested against. */
 export const hostilePrograms: readonly HostileProgram[] = [
   ...loops,
   ...growth,

@@ -1,6 +1,7 @@
 /**
- * The servers that callers try to use up, in a process of their own. The argument is JSON: settings of relays by name. Prints one line
- * of JSON, {@link Servers}. Limits of storage are small, so that they are soon reached; all others are the defaults.
+ * The servers under load, in their own process. Takes relay settings by name as a JSON argument, and prints
+ * {@link Servers} as one JSON line. Storage limits are small so that they're reached quickly; all others are the
+ * defaults.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +21,7 @@ export type Servers = {
   readonly dataset: string;
   /** A question with a good consent that is always refused. */
   readonly refused: unknown;
-  /** The same question, asked well: whoever repeats it gets its quote again. */
+  /** A valid version of the same question. Repeating it returns the same quote. */
   readonly question: unknown;
 };
 
@@ -34,7 +35,7 @@ const world = await World.start({ config: { limits } });
 const { message: question } = await world.prepare();
 const { message: refused } = await world.prepare({ root: 1n });
 await world.domain.question(question);
-// Quotes of others that are open.
+// Other callers' open quotes.
 world.state.db.exec(
   `WITH RECURSIVE n(i) AS (SELECT 2 UNION ALL SELECT i + 1 FROM n WHERE i < 10000)
    INSERT INTO question (id, quote_id, query, encryption_key, sealed_hash, dataset_id, asker, verifier, quote, signature, status,
@@ -61,7 +62,7 @@ const servers: Servers = {
   refused,
   question,
 };
-// Whoever started the servers has gone.
+// The parent process has exited.
 process.stdin.resume().once("end", () => {
   world[Symbol.dispose]();
   rmSync(folder, { recursive: true, force: true });

@@ -24,19 +24,19 @@ type Place = {
   readonly url: string;
   readonly servers: Servers;
   readonly signal: AbortSignal;
-  /** Sends a request; the status of the answer, 0 when there is none. */
+  /** Sends a request and returns the response status, or 0 if there is none. */
   readonly send: Send;
   /** Sends the head of a request and leaves the rest to the caller. */
   open(from: From, method: string, path: string, headers?: Record<string, string>): ClientRequest;
 };
-/** A way to use a server up. */
+/** A way to exhaust a server's resources. */
 type Way = {
   readonly server: "relay" | "domain" | "health";
   /** Settings of the way's own relay. */
   readonly relay?: Partial<RelayConfigInput>;
-  /** Sets about it from these addresses, and goes on until the signal aborts. Resolves when the server has felt it. */
+  /** Starts the abuse from these addresses and continues until the signal aborts. Resolves once it has taken effect. */
   abuse(place: Place, from: readonly From[]): Promise<unknown>;
-  /** What an honest caller does; the status that it gets. */
+  /** Makes an honest request and returns its status. */
   honest(place: Place, from: From, turn: number): Promise<number>;
 };
 
@@ -44,7 +44,7 @@ let count = 0;
 const fresh = (): Hex => testHash(0x10_0000 + count++);
 const topic = testHash(7);
 
-/** A message that is signed by a key which nobody has seen. */
+/** A message signed by a fresh key. */
 async function post(
   { send }: Place,
   from: From,
@@ -76,7 +76,7 @@ const takeAll = (from: readonly From[], take: (from: From) => Promise<number>): 
       while ((await take(one)) < 300);
     }),
   );
-/** Each address does something again and again, so many at a time. */
+/** Each address repeats a request with the given concurrency. */
 async function repeat(
   { signal }: Place,
   from: readonly From[],
@@ -93,7 +93,7 @@ async function repeat(
       })();
   await sleep(500);
 }
-/** Opens requests that never end, and each again when it is cut. */
+/** Opens requests that never finish, and reopens any that are cut off. */
 const hold = (
   place: Place,
   from: readonly From[],
@@ -113,7 +113,7 @@ const json = { "content-type": "application/json" };
 const rawBlock = { "content-type": "application/vnd.ipld.raw" };
 const someBlock = `/ipfs/${blocksOf(Buffer.from("x"))[0]?.cid}`;
 
-/** Every way to use up a server that is known, with what others want of it meanwhile. */
+/** Every known exhaustion scenario, each with the honest request to try during it. */
 export const ways: Readonly<Record<string, Way>> = {
   "uploads that come drop by drop": {
     server: "relay",
@@ -213,15 +213,14 @@ export const ways: Readonly<Record<string, Way>> = {
   },
 };
 
-/** Longest that an honest caller waits, milliseconds. */
+/** Timeout for an honest caller. */
 const PATIENCE_MS = 10_000;
 
 /**
- * Tries ways to use servers up, each from several addresses, with honest callers beside them.
+ * Runs each scenario from several addresses alongside honest callers.
  *
- * @param calls Honest calls for each way, each from an address of its own.
- * @param onWay Told each result.
- * @returns Percent of the honest calls that were served, by way.
+ * @param calls - Honest calls per scenario, each from its own address.
+ * @returns The percentage of honest calls served, by scenario.
  */
 export async function tryWays(
   calls: number,

@@ -1,7 +1,7 @@
 /**
- * A provider's agent as a process of its own, as an operator runs it. Arguments: a JSON file with the configuration, and
- * the agent's private key in the environment. It does not try the machine first, which costs more than all else of a start, and this one
- * is started forty times. Prints one line `ready` when it follows the chain, and its logs as JSON lines.
+ * A provider's agent in its own process, as an operator runs it. Takes a JSON configuration file, and its private key
+ * from the environment. Skips the host check, which dominates startup, because tests start it forty times. Prints
+ * `ready` once it follows the chain, and logs JSON lines.
  */
 import { readFileSync } from "node:fs";
 import { runAgent } from "@quorate/agent";

@@ -1,4 +1,4 @@
-/** Agents that live in the process of the test: the other seats of a panel. */
+/** In-process agents that fill the other seats of a panel. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Agent, createAgent, createChainReader, policySchema, type SandboxPort } from "@quorate/agent";
@@ -14,18 +14,11 @@ import type { TestMarket, TestProvider } from "./market.ts";
 /** A sandbox without a process of its own, for programs that the test wrote. */
 export const testSandbox: SandboxPort = { supports, run: runPackage };
 
-/** A running agent. */
 export type LocalAgent = AsyncDisposable & { readonly agent: Agent; readonly failed: Promise<never> };
 
 let count = 0;
 
-/**
- * Starts an agent in this process.
- *
- * @param market Market to work on.
- * @param provider Provider that it works for.
- * @param options Changes of the policy; another sandbox; a logger; messages that do not exist for it.
- */
+/** Starts an agent in this process. */
 export function startLocalAgent(
   market: TestMarket,
   provider: TestProvider,

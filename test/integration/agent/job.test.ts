@@ -14,7 +14,7 @@ describe("agents on a chain", { concurrency: true }, () => {
   });
   after(() => market[Symbol.asyncDispose]());
 
-  it("carry a job in two transactions after open: everybody is paid, one result is delivered by each", async () => {
+  it("finish a job in two transactions after open: everyone is paid and delivers one result", async () => {
     const providers = await Promise.all([0, 1, 2].map((index) => market.provider({ hotKey: index === 0 })));
     const logger = recordingLogger();
     await using stack = new AsyncDisposableStack();
@@ -51,7 +51,8 @@ describe("agents on a chain", { concurrency: true }, () => {
     for (const { account } of providers) {
       const bytes = await until(() => market.delivered(job, account.address), { timeoutMs: 30_000 });
       assert.deepEqual(Buffer.from(bytes).toString(), Buffer.from(utf8("42\n")).toString());
-      // Whoever's turn it was to carry the openings settled, and has the fee, unless a key of its own did it.
+      // The agent whose turn it was to submit the reveals settled the job and earned the fee, unless it used a separate
+      // key.
       const fee = settled.carrier === account.address ? job.request.carrierFee : 0n;
       assert.deepEqual(await market.balance(account.address), { free: 100_900_000n + fee, locked: 0n });
     }
@@ -64,7 +65,7 @@ describe("agents on a chain", { concurrency: true }, () => {
     assert.deepEqual(withoutJob, [], "every line about a job names it");
   });
 
-  it("vote by a set where the request allows it: open, the shadow's commitment, and one transaction with the rest", async () => {
+  it("use set votes where allowed: open, the shadow's commitment, and one transaction for the rest", async () => {
     const providers = await Promise.all([0, 1, 2, 3].map((index) => market.provider({ hotKey: index < 2 })));
     await using stack = new AsyncDisposableStack();
     const agents = providers.map((provider) =>
@@ -94,7 +95,7 @@ describe("agents on a chain", { concurrency: true }, () => {
     assert.ok(told?.lines.some(({ text }) => /Signs one set of answers with places 0, 1, 2, 3/.test(text)));
   });
 
-  it("go to the chain when a member withholds its signature of the set, and everybody is paid", async () => {
+  it("fall back to on-chain commitments when a member withholds its set signature, and everyone is paid", async () => {
     // This test moves the clock, so it needs its own chain.
     await using market = await TestMarket.start();
     const providers = await Promise.all([0, 1, 2].map(() => market.provider()));
@@ -155,7 +156,7 @@ describe("agents on a chain", { concurrency: true }, () => {
     assert.ok(!kinds.includes("set-signature"), "nobody signs a set that can't be completed");
   });
 
-  it("vote with a report when they got another key than the rest, and nobody is convicted", async () => {
+  it("vote with a report when given a different key, and nobody is convicted", async () => {
     const providers = await Promise.all([0, 1, 2].map(() => market.provider()));
     await using stack = new AsyncDisposableStack();
     for (const provider of providers)
@@ -177,7 +178,7 @@ describe("agents on a chain", { concurrency: true }, () => {
     assert.equal(await market.delivered(job, providers[0]?.account.address as `0x${string}`), undefined);
   });
 
-  it("convict the one that computes something else", async () => {
+  it("convict a provider that computes a different result", async () => {
     const providers = await Promise.all([0, 1, 2].map(() => market.provider()));
     await using stack = new AsyncDisposableStack();
     for (const [index, provider] of providers.entries()) {

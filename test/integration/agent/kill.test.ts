@@ -1,10 +1,11 @@
 /**
- * A real agent process, on a real chain and a real relay, is killed with SIGKILL at every step of its journal and
- * finishes its jobs. The steps are read from the reducer: one without a kill here fails the last test.
+ * Kills a real agent process with SIGKILL at every journal step, on a real chain and relay, and checks that it still
+ * finishes its jobs. The steps come from the reducer, so one that isn't covered here fails the last test.
  *
- * The killer stands outside: it reads the journal's table beside the running agent, and kills when a step appears.
+ * The kill comes from outside: the test polls the journal table and kills the agent when a step appears.
  *
- * `npm run chaos -- standby` plays the same with two agents on PostgreSQL, whose leader is killed, frozen or cut off.
+ * `npm run chaos -- standby` runs the same scenarios with two agents on PostgreSQL, whose leader is killed, frozen or
+ * cut off.
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -151,7 +152,10 @@ class Victim implements AsyncDisposable {
     await until(() => this.steps.size === 0, { what: "the last kill" });
   }
 
-  /** For a step that the journal may lack: killed after its message was out, an agent finds that at the relays and notes nothing. */
+  /**
+   * For a step that the journal may lack: an agent killed after sending a message finds it on the relays and records
+   * nothing.
+   */
   passedUnnoted(step: string): void {
     if (!this.seen.includes(step)) this.steps.delete(step);
   }
@@ -264,7 +268,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     await victim.killedEverywhere();
   });
 
-  it("on a panel against its policy declines once and gets its bond back", async () => {
+  it("declines a panel that violates its policy once, and gets its bond back", async () => {
     const newbie = await newcomer();
     const { provider } = newbie;
     const job = await market.request({ ...patientWindows, spares: 1 });
@@ -310,13 +314,13 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     await victim.killedEverywhere();
   });
 
-  it("in a reorganisation that takes the job back keeps its one vote and one set, and finishes by it when the job is opened again", async () => {
-    // A chain of its own: the others' jobs shall not be taken back.
+  it("keeps its one vote and set through a reorg that drops the job, and finishes once the job reopens", async () => {
+    // Uses its own chain, so that the reorg doesn't affect other jobs.
     await using fork = await TestMarket.start();
     const newbie = await newcomer(fork);
     const { provider } = newbie;
     const others = [await fork.provider(), await fork.provider()];
-    // Nothing may become final before it is taken back.
+    // Nothing may become final before the reorg.
     const deep = {
       finality: { mode: "depth", depth: 30, endpoints: 1 },
       carrying: { mode: "rotate", patienceSeconds: 2 },
@@ -337,7 +341,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       fromBlock: 0n,
     });
     await victim.reached("vote-fixed");
-    // No block may come in between: the reorganisation takes back the opening and nothing before it.
+    // No block may come in between: the reorg must drop the opening and nothing earlier.
     await fork.anvil.rpc("evm_setIntervalMining", 0);
     const depth = Number((await fork.anvil.public.getBlockNumber()) - openedIn) + 1;
     await fork.anvil.rpc("anvil_reorg", depth, []);
@@ -361,7 +365,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
 });
 
 describe("the list of journal steps", () => {
-  it("has no step at which no agent is killed", () => {
+  it("is fully covered by kills", () => {
     const killed = new Set(Object.values(KILL_AT).flat());
     assert.deepEqual(
       journalSteps.filter((step) => !killed.has(step)),

@@ -1,4 +1,4 @@
-// Processes of one provider's agent, and what can happen to the one that works.
+// One provider's agent processes, and the failures that can hit the active one.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
@@ -12,17 +12,17 @@ import { currentPrograms } from "../../../scripts/lib/programs.ts";
 
 const program = join(await currentPrograms(), "agent", "agent-process.js");
 
-/** A frozen agent wakes up, and one that is cut off from PostgreSQL is connected again, only when another leads. */
+/** A frozen or disconnected agent only comes back once another one leads. */
 export const mishaps = ["kill", "freeze", "cut"] as const;
 export type Mishap = (typeof mishaps)[number];
 
 type Machine = { readonly folder: string; readonly link?: TcpLink | undefined; child?: ChildProcess };
 type Settings = {
-  /** Folders and the log begin with it. */
+  /** Prefix for folders and the log. */
   readonly path: string;
   readonly key: Hex;
   readonly config: object;
-  /** With it there are two agents, else one. */
+  /** If set, two agents run instead of one. */
   readonly database?: { readonly url: string; readonly failoverSeconds: number } | undefined;
   readonly canBeCut?: boolean;
   readonly onLog?: (line: string) => void;
@@ -69,7 +69,7 @@ export class Machines implements AsyncDisposable {
     return this.#all.some(({ child }) => child?.exitCode !== null || child.signalCode === "SIGABRT");
   }
 
-  /** Strikes the agent that works, and brings it back once another has taken over. */
+  /** Fails the active agent, and restores it once another has taken over. */
   async strike(mishap: Mishap, when: string): Promise<void> {
     const machine = this.#leader ?? (this.#all[0] as Machine);
     if (mishap === "kill") await kill(machine.child);

@@ -62,15 +62,14 @@ export type TestJob = {
 };
 
 /**
- * Windows in which an agent leaves its turn to the ones before it for an hour, and its own fallback is further away than any test:
- * with the turns of a job (`request`), who does what does not depend on who is faster.
+ * Windows so long that an agent waits an hour for earlier turns and never reaches its own fallback in a test. Together
+ * with a job's turn order (`request`), this makes who does what independent of timing.
  */
 export const patientWindows = { commitWindow: 57_600, revealWindow: 57_600 } as const;
 
-/** How agents carry in {@link patientWindows}. */
+/** Carrier settings to go with {@link longWindows}. */
 export const patiently = { mode: "rotate", patienceSeconds: 3_600 } as const;
 
-/** A running market. */
 export class TestMarket implements AsyncDisposable {
   readonly anvil: Anvil;
   readonly domain: MarketDomain;
@@ -80,7 +79,7 @@ export class TestMarket implements AsyncDisposable {
   readonly requester: PrivateKeyAccount = privateKeyToAccount(generatePrivateKey());
   readonly dir: string;
   readonly #closeRelay: () => Promise<void>;
-  /** One transaction of a key at a time: nonces come from the node. */
+  /** One transaction per key at a time, because nonces come from the RPC endpoint. */
   readonly #sending = new Map<Address, Promise<unknown>>();
 
   static async start(
@@ -289,7 +288,7 @@ export class TestMarket implements AsyncDisposable {
     return { jobId: jobIdOf(request, this.domain), request, encryptionKey: privateKey, packageKey };
   }
 
-  /** Nobody chooses the turns of a job but the hash of its id: tries nonces until they fall as the test needs. */
+  /** Turn order follows from the job ID's hash, so try nonces until it matches what the test needs. */
   #withTurns(request: Request, wanted: NonNullable<Parameters<TestMarket["request"]>[1]>): Request {
     for (let nonce = BigInt(Date.now()) * 1000n; ; nonce++) {
       const candidate = { ...request, nonce };
@@ -424,7 +423,7 @@ export class TestMarket implements AsyncDisposable {
     return [...found.values()];
   }
 
-  /** Facts of a job as a fresh reader of the chain folds them. */
+  /** A job's facts, rebuilt from the chain's events. */
   async facts(jobId: Hex): Promise<JobFacts | undefined> {
     const logs = await this.anvil.public.getLogs({ address: this.domain.market, fromBlock: 0n });
     const events = parseEventLogs({ abi: jobMarketAbi, logs: logs.filter(({ topics }) => topics[1] === jobId) });

@@ -1,4 +1,4 @@
-// One relay of several lies: it makes up senders and deliveries without end. It may cost work, never the result.
+// One of several relays fabricates endless senders and deliveries. That may cost work, but never the result.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { type Address, blocksOf, type Hex, openingOf, termsOf, utf8, type Vote } from "@quorate/core";
@@ -34,7 +34,7 @@ describe("a relay that floods a job's topic", { timeout: 120_000 }, () => {
     await chain?.stop();
   });
 
-  /** Puts messages in front of all others, as a relay can that the client reads from; a real client has checked them. */
+  /** Injects messages ahead of all others, as a relay could. A real client would already have validated them. */
   function flood(topic: Hex, make: (sender: Address) => Pick<Envelope, "kind" | "body">): void {
     const now = Math.floor(Date.now() / 1000);
     const made = Array.from({ length: FLOOD }, (_, index) => {

@@ -1,4 +1,4 @@
-// Whoever floods a topic, for example a relay of several that makes up senders, may cost work, never the service.
+// Flooding a topic, for example by a relay that fabricates senders, may cost work but never denies service.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import {
@@ -35,7 +35,7 @@ const request = (nonce: number): Request =>
 const jobIdOfNonce = (nonce: number): Hex => jobIdOf(request(nonce), testDomain);
 const refusal = (code: string): RequestJudgement => ({ takes: false, reasons: [{ code, message: "" }] });
 
-/** An offer desk that takes the request with nonce zero, and a count of what it asked the chain. */
+/** A quote service that accepts the request with nonce zero, and counts its chain reads. */
 function deskOf(onFlood: () => RequestJudgement, policyTakes: (nonce: bigint) => boolean) {
   const stop = new AbortController();
   const offered: Hex[] = [];
@@ -51,7 +51,7 @@ function deskOf(onFlood: () => RequestJudgement, policyTakes: (nonce: bigint) =>
     isKnown: (jobId) => offered.includes(jobId),
     listExpiringOffers: () => [],
     now: () => 1_000,
-    // Between two looks at what was refused, the desk rests: that is when it has the most in hand.
+    // The service rests between rechecks of refused requests, which is when its backlog is largest.
     tick: (signal) => new Promise((resolve) => signal.addEventListener("abort", () => resolve(), { once: true })),
     logger: silentLogger,
   });
@@ -100,7 +100,7 @@ describe("a flood of requests", () => {
     assert.deepEqual(offered, [jobIdOfNonce(0)]);
   });
 
-  test("that the policy refuses whatever the chain says costs no look at the chain", async () => {
+  test("that the policy rejects outright causes no chain reads", async () => {
     const { desk, offered, asked, close } = deskOf(
       () => refusal("UNREACHABLE"),
       (nonce) => nonce === 0n,
@@ -114,7 +114,7 @@ describe("a flood of requests", () => {
   });
 });
 
-/** What a provider needs to judge one request, ms: a round of questions to a node that is far away. */
+/** Time to evaluate one request: a round trip to a distant RPC endpoint. */
 const JUDGING_MS = 200;
 
 /** A provider with balance for ten bonds and the policy's own limits, on a chain whose time moves with its work. */
@@ -174,7 +174,7 @@ function providerOf(index: number) {
   };
 }
 
-test("a thousand requests of a hundred accounts that open none leave a full panel to others within 30 s", async () => {
+test("a thousand unopened requests from a hundred accounts still leave others a full panel within 30 s", async () => {
   const idle = Array.from({ length: 1_000 }, (_, index) => ({
     ...request(index + 10),
     requester: testAddress(0x1d1e00 + (index % 100)),

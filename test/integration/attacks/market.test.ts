@@ -23,7 +23,7 @@ const WRONG_OPENING = 3;
 const RIGHT = testHash(0xa);
 const WRONG = testHash(0xb);
 const BOND = 500_000n;
-/** What one transaction may use on a chain with EIP-7825 is 16.7 million; the aim is to stay far below. */
+/** EIP-7825 caps a transaction at 16.7 million gas. The target is far below that. */
 const GAS_AIM = 10_000_000n;
 
 let chain: TestMarket;
@@ -98,7 +98,7 @@ describe("odd encodings", () => {
     }
   });
 
-  test("terms count in their canonical encoding only, and calldata behind them changes nothing", async () => {
+  test("only canonically encoded terms count, and trailing calldata changes nothing", async () => {
     const facts = await chain.open(chain.request());
     const by = chain.providerAt(facts, 0);
     const good = chain.market.interface.encodeFunctionData("commit", [
@@ -124,7 +124,7 @@ describe("odd encodings", () => {
   });
 });
 
-describe("terms of strangers", () => {
+describe("foreign terms", () => {
   test("nothing can be stored for a job before it opens, nor under terms of one's own after", async () => {
     const request = chain.request();
     const jobId = (await chain.market.jobIdOf(request)) as Hex;
@@ -171,7 +171,7 @@ describe("terms of strangers", () => {
     assert.equal((await chain.market.jobState(second.jobId)).phase, 1n, "the other one is still open");
   });
 
-  test("a settled job takes nothing more, and its request never opens again, whoever would sit on the panel", async () => {
+  test("a settled job accepts no more calls, and its request can't be reopened with any panel", async () => {
     const request = chain.request({ spares: 1 });
     const answers = [RIGHT, RIGHT, RIGHT];
     const facts = await commitAll(await chain.open(request, { spares: 0 }), answers);
@@ -188,7 +188,7 @@ describe("terms of strangers", () => {
   });
 });
 
-describe("an account with code that changes its mind", () => {
+describe("a contract account that changes its answer", () => {
   test("between checkOffers and open costs the requester the gas of one call and names itself", async () => {
     const owner = EthersWallet.createRandom();
     const deployed = await chain.connection.ethers.deployContract("ContractAccount", [owner.address]);
@@ -279,7 +279,7 @@ describe("the worst panel", () => {
 });
 
 describe("self-made jobs", () => {
-  test("wash a mark for the price of gas, in a token of nothing: why no client plans on raw standing", async () => {
+  test("clear a fault for the cost of gas in a worthless token, which is why no client relies on raw standing", async () => {
     const [culprit, ...others] = chain.providers as [Wallet, ...Wallet[]];
     await runJob([WRONG, RIGHT, RIGHT], [culprit, ...others]);
     assert.equal(await chain.market.onProbation(culprit.address), true);

@@ -1,4 +1,4 @@
-// Files that were lost, restored or planted: no second vote, no vote that cannot be opened, no record of a stranger.
+// Lost, restored or planted files must not cause a second vote, an unrevealable vote or a forged record.
 import assert from "node:assert/strict";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -96,7 +96,7 @@ describe("a vote guard that was lost while the journal stayed", () => {
 });
 
 describe("a key store with a passphrase", () => {
-  test("takes no record that is not encrypted: whoever can write files could plant a panel of his own", async (t) => {
+  test("rejects unencrypted records, since anyone with write access could plant a panel", async (t) => {
     const folder = await mkdtemp(join(tmpdir(), "quorate-planted-"));
     t.after(() => rm(folder, { recursive: true, force: true }));
     const request = buildRequest();

@@ -1,4 +1,4 @@
-// A member of a set that learns the openings of the others, and tries to vote with what it read.
+// A set member learns the others' reveals and tries to copy their vote.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import {

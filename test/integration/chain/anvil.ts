@@ -49,7 +49,7 @@ export type Anvil = {
   stop(): Promise<void>;
 };
 
-// The program itself, not npm's wrapper: a killed wrapper leaves the node behind.
+// The binary itself, because killing npm's wrapper would leave anvil running.
 const machine = process.arch === "x64" ? "amd64" : process.arch;
 const binary = fileURLToPath(
   new URL(`../../../node_modules/@foundry-rs/anvil-${process.platform}-${machine}/bin/anvil`, import.meta.url),

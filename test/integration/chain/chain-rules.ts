@@ -1,4 +1,4 @@
-// The rules of a chain in front of a local one: what its nodes take of a transaction.
+// A proxy that applies a real chain's transaction rules to a local chain.
 import type { ChainProfile } from "@quorate/chain";
 import type { AskNode } from "@quorate/testkit";
 import { type Hex, parseTransaction } from "viem";
@@ -9,10 +9,8 @@ const DATA_GAS = 40_000n;
 const TRANSFER_GAS = 21_000n;
 
 /**
- * A node of a local chain that refuses what those of a real one refuse: tips below the floor, and gas that doesn't pay for data.
- *
- * @param rpc - the local node
- * @param profile - whose rules hold
+ * Wraps a local RPC endpoint so that it rejects what the real chain would: tips below the minimum, and gas that doesn't
+ * cover data.
  */
 export function withRulesOf(rpc: string, { name, leastTipGwei }: ChainProfile): AskNode {
   const leastTip = BigInt(leastTipGwei) * 10n ** 9n;

@@ -1,4 +1,5 @@
-// One command puts a market on a chain with Polygon's rules, somebody joins by its file, and pays in the tokens that people hold.
+// One command deploys a market on a chain with Polygon's rules. A user joins through its file and pays with commonly
+// held tokens.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -69,7 +70,7 @@ const networkFileOf = (who: string): string => join(folder, `${who}-network.json
 const publishedBy = (who: string) => JSON.parse(readFileSync(networkFileOf(who), "utf8"));
 const sentBy = (address: Address): Promise<number> => anvil.public.getTransactionCount({ address });
 
-/** The JSON that a command prints, with what it said on the way. */
+/** A command's JSON output and progress messages. */
 async function quorate(who: string, ...words: readonly string[]) {
   const text = { out: "", said: "" };
   const into = (name: keyof typeof text) => ({ write: (more: unknown) => (text[name] += String(more)) });
@@ -224,7 +225,7 @@ test("a data provider is set up with the keys of the verifiers' ceremony alone",
   await assertCode(chooseKeys(context, undefined, ceremony, hashes), "ARTIFACTS_MISSING");
 });
 
-test("each token is paid in and out with the approval that it knows, and no allowance stays", async (t) => {
+test("deposits and withdraws each token with the approval that it supports, leaving no allowance", async (t) => {
   const { market } = await joinWith("payer");
   // It ends with USDC paused.
   const id = await anvil.test.snapshot();

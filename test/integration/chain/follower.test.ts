@@ -93,7 +93,7 @@ function followerOf(
   });
 }
 
-/** What an independent reading of the chain gives, by receipts of each block. */
+/** Reads the chain independently, from each block's receipts. */
 async function truth(): Promise<{ hash: Hex; logs: string[] }[]> {
   const height = Number(await anvil.public.getBlockNumber());
   const blocks: { hash: Hex; logs: string[] }[] = [];
@@ -141,7 +141,7 @@ test("a forged field of a header is refused once hashes can be recomputed", asyn
   await assert.rejects(source.latest(), (error) => isQuorateError(error, "SOURCE_LIED"));
 });
 
-test("follows a node through reorganisations that replace and drop transactions", async () => {
+test("follows the chain through reorgs that replace and drop transactions", async () => {
   const held = consumer();
   const follower = followerOf([anvil.url], held.onBatch);
   for (let round = 0; round < 4; round += 1) {
@@ -158,7 +158,7 @@ test("follows a node through reorganisations that replace and drop transactions"
   assert.equal(held.rollbacks, 4);
 });
 
-test("behind a node that omits logs, drops, delays and rate-limits, nothing is lost and nothing is doubled", async () => {
+test("loses and duplicates nothing when an endpoint omits logs, drops, delays and rate-limits", async () => {
   const proxy = await proxied();
   const held = consumer();
   const follower = followerOf([proxy.url], held.onBatch);
@@ -197,7 +197,7 @@ test("an endpoint that hangs does not stop the follower while another answers", 
   assert.ok(timeouts > 0 && timeouts < 20, `the hanging endpoint got ${timeouts} requests`);
 });
 
-test("a local chain that was restarted is named, and the stored state is left as it was", async () => {
+test("reports a restarted local chain and leaves the stored state untouched", async () => {
   const first = await startAnvil();
   const second = await startAnvil("--timestamp", "1600000000");
   const proxy = await startFaultProxy({ target: first.url });

@@ -31,12 +31,7 @@ async function callEach(
   for (const hash of hashes) await client.waitForTransactionReceipt({ hash });
 }
 
-/**
- * Puts tokens at their addresses.
- *
- * @param url - of anvil
- * @param tokens - the symbol says how each behaves
- */
+/** Places tokens at their addresses on anvil. Each token's symbol determines its behavior. */
 export async function placeTokens(url: string, tokens: readonly KnownToken[]): Promise<void> {
   const sources = readSources([SOURCE]);
   const settings = {
@@ -54,13 +49,7 @@ export async function placeTokens(url: string, tokens: readonly KnownToken[]): P
   await callEach(url, tokens, "setUp", ({ symbol, decimals }) => [symbol, decimals]);
 }
 
-/**
- * Gives an account 100 of the chain's coin, and 10,000 of each token.
- *
- * @param url - of anvil
- * @param tokens - that were placed
- * @param account - who gets it
- */
+/** Gives an account 100 native coins and 10,000 of each token. */
 export async function fund(url: string, tokens: readonly KnownToken[], account: Address): Promise<void> {
   await clientOf(url).setBalance({ address: account, value: 10n ** 20n });
   await callEach(url, tokens, "mint", ({ decimals }) => [account, 10n ** BigInt(decimals + 4)]);

@@ -114,7 +114,7 @@ async function drive(outbox: Outbox, rounds = 12): Promise<void> {
   await outbox.tick();
 }
 
-test("a call is mined once, confirmed, and its key stands for it for ever", async () => {
+test("a call is mined once and confirmed, and its key identifies it permanently", async () => {
   const outbox = outboxOf();
   const first = await outbox.submit({ ...call("a"), context: { job: 7n } });
   assert.equal(first.status, "queued");
@@ -140,7 +140,7 @@ test("a call is mined once, confirmed, and its key stands for it for ever", asyn
   assert.equal(result.receipt?.transactionHash, item(outbox, "a").minedHash);
 });
 
-test("what calls cost is known to the wei, and at most of a database from before it was kept", async () => {
+test("tracks costs to the wei, and gives an upper bound for a database that predates cost tracking", async () => {
   const before = await anvil.public.getBalance({ address: account.address });
   const outbox = outboxOf();
   await outbox.submit(call("a"));
@@ -188,7 +188,7 @@ test("several calls get consecutive nonces in the order of submission", async ()
   assert.equal(await effects(), 4);
 });
 
-test("an intent commits together with what is written beside it, or not at all", () => {
+test("an intent commits atomically with the writes beside it", () => {
   const outbox = outboxOf();
   assert.throws(() =>
     inTransaction(db, () => {
@@ -201,7 +201,7 @@ test("an intent commits together with what is written beside it, or not at all",
   assert.equal(item(outbox, "a").status, "queued");
 });
 
-test("a lost reply means unknown: the same transaction is handed over again and takes effect once", async () => {
+test("after a lost reply, the same transaction is resent and takes effect once", async () => {
   const outbox = outboxOf();
   proxy.add({ do: "lose-reply", method: "eth_sendRawTransaction", times: 2 });
   await outbox.submit(call("a"));
@@ -216,7 +216,7 @@ test("a lost reply means unknown: the same transaction is handed over again and 
   assert.equal(await effects(), 1);
 });
 
-test("a dropped transaction, or a node that lost its pool, gets it again", async () => {
+test("resends a transaction that was dropped or lost with the mempool", async () => {
   const outbox = outboxOf();
   await outbox.submit(call("a"));
   await outbox.tick();
@@ -228,7 +228,7 @@ test("a dropped transaction, or a node that lost its pool, gets it again", async
   assert.equal(await effects(), 1);
 });
 
-test("a clock that is set back stops neither sending again nor raising the fee, and raises it once a pause", async () => {
+test("a clock set back stops neither resending nor fee bumps, which happen once per interval", async () => {
   const outbox = outboxOf();
   await outbox.submit(call("a"));
   await outbox.tick();
@@ -245,7 +245,7 @@ test("a clock that is set back stops neither sending again nor raising the fee, 
   assert.equal(await effects(), 1);
 });
 
-test("of calls that wait, the one that is of no use soonest gets the next number", async () => {
+test("the waiting call that expires first gets the next nonce", async () => {
   const outbox = outboxOf();
   const { timestamp } = await anvil.public.getBlock();
   await outbox.submit(call("any"));
@@ -259,7 +259,7 @@ test("of calls that wait, the one that is of no use soonest gets the next number
   await drive(outbox);
 });
 
-test("a call is taken back as long as nobody has signed it", async () => {
+test("a call can be withdrawn until it's signed", async () => {
   const outbox = outboxOf();
   await outbox.submit(call("a"));
   await outbox.submit(call("b"));
@@ -275,7 +275,7 @@ test("a call is taken back as long as nobody has signed it", async () => {
   assert.equal(await effects(), 1);
 });
 
-test("a node is asked about several calls at the same time, and for its priority fee once", async () => {
+test("queries several calls concurrently, and the priority fee once", async () => {
   const client = clientOf(anvil.url);
   const asked: string[] = [];
   const together = new Map<string, { count: number; all: PromiseWithResolvers<void> }>();
@@ -306,7 +306,7 @@ test("a node is asked about several calls at the same time, and for its priority
   assert.equal(await effects(), 3);
 });
 
-test("a node that keeps nothing out of turn gets it again with the next pass", async () => {
+test("resends on the next pass if the endpoint drops out-of-order transactions", async () => {
   const client = clientOf(anvil.url);
   let refusals = 1;
   const node = {
@@ -325,7 +325,7 @@ test("a node that keeps nothing out of turn gets it again with the next pass", a
   assert.equal(await effects(), 1);
 });
 
-test("a reorganisation that takes the transaction back leads to one effect", async () => {
+test("a transaction dropped by a reorg still takes effect once", async () => {
   const outbox = outboxOf();
   await outbox.submit(call("a"));
   await outbox.tick();
@@ -390,7 +390,7 @@ test("above the fee cap nothing is signed, the item says why, and goes on when f
   assert.equal(item(generous, "a").problem, undefined);
 });
 
-test("a call that is of no use any more is cancelled, and the nonces after it are not blocked", async () => {
+test("cancels an expired call, so that later nonces aren't blocked", async () => {
   const outbox = outboxOf();
   const { timestamp } = await anvil.public.getBlock();
   proxy.add({ do: "lose-reply", method: "eth_sendRawTransaction", times: 1 });
@@ -412,7 +412,7 @@ test("a call that is of no use any more is cancelled, and the nonces after it ar
 });
 
 for (const name of ["polygon", "arbitrum"]) {
-  test(`by the rules of ${name} a call that expires is cancelled, and the next one is mined`, async (t) => {
+  test(`under the rules of ${name}, an expired call is canceled and the next one is mined`, async (t) => {
     const node = await startLimitedNode({}, withRulesOf(anvil.url, chainOf(name) as ChainProfile));
     t.after(() => node.close());
     const outbox = outboxOf({}, [node.url]);
@@ -430,7 +430,7 @@ for (const name of ["polygon", "arbitrum"]) {
   });
 }
 
-test("a call that was mined in time is mined, even if the outbox learns it after its time", async () => {
+test("a call mined in time counts, even if the outbox learns of it after the deadline", async () => {
   const outbox = outboxOf();
   const { timestamp } = await anvil.public.getBlock();
   await outbox.submit({ ...call("a"), validUntil: Number(timestamp) + 100 });
@@ -478,7 +478,7 @@ test("gas is estimated when it is not given", async () => {
   assert.ok((item(outbox, "a").gasUsed ?? 0n) < 30_000n);
 });
 
-test("without funds the transaction waits and says so, and goes on when they come", async () => {
+test("without funds the transaction waits and says so, then continues once funded", async () => {
   await anvil.rpc("anvil_setBalance", account.address, "0x0");
   const outbox = outboxOf();
   await outbox.submit(call("a"));
@@ -491,7 +491,7 @@ test("without funds the transaction waits and says so, and goes on when they com
   assert.equal(item(outbox, "a").problem, undefined);
 });
 
-test("when another program uses the nonce the call gets a new one, after finality and by every endpoint's word", async () => {
+test("if another program uses the nonce, the call gets a new one once every endpoint reports that as final", async () => {
   const outbox = outboxOf();
   proxy.add({ do: "drop", method: "eth_sendRawTransaction", times: 1 });
   await outbox.submit(call("a"));
@@ -541,7 +541,7 @@ test("an unknown pending transaction of the key is outbid", async () => {
   assert.equal(await effects(), 1);
 });
 
-test("an outbox that starts again goes on with what is stored", async () => {
+test("a restarted outbox resumes from its stored state", async () => {
   const first = outboxOf();
   await first.submit(call("a"));
   await first.tick();
@@ -573,7 +573,7 @@ test("one endpoint that hangs and one of another chain do not stop the outbox", 
   }
 });
 
-test("with three endpoints one that invents a failure neither ends an item nor holds it up", async () => {
+test("one of three endpoints that fakes a failure neither ends nor delays an item", async () => {
   const liar = await startFaultProxy({ target: anvil.url });
   const later = "0xffff00";
   liar.add({

@@ -1,4 +1,4 @@
-// Three people who don't trust each other make the keys of a small circuit, and whoever comes later checks them.
+// Three mutually distrusting contributors generate keys for a small circuit, and a third party verifies them.
 import assert from "node:assert/strict";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,7 +23,7 @@ after(async () => {
   await endWorkers();
 });
 
-test("three contributors make keys that anybody can check, and no key that was changed passes", async () => {
+test("three contributors produce verifiable keys, and tampered keys are rejected", async () => {
   assert.throws(() => beginCeremony(folder, phase1, "ab".repeat(64)), /Don't use this file/);
   await assert.rejects(checkCeremony(folder, [small]), /has no key of small/);
   beginCeremony(folder, phase1, PUBLISHED);

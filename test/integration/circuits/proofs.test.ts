@@ -76,7 +76,7 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
       verifier = await chain.ethers.deployContract(instance.verifier);
     });
 
-    test("has the constraints and public signals on record", () => {
+    test("has the recorded constraints and public signals", () => {
       const record = vectors[instance.name];
       assert.deepEqual([key.constraints, key.publicSignals], [record?.constraints, record?.publicSignals]);
       assert.deepEqual(instance.publicSignals, record?.publicSignals);
@@ -89,7 +89,7 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
       assert.equal(await onChain(pointsOf(proof), signals), true);
     });
 
-    test("no signal can be another one", async () => {
+    test("rejects any changed signal", async () => {
       for (const n of signals.keys()) {
         const changed = signals.with(n, ((signals[n] ?? 0n) + 1n) % P);
         assert.equal(await groth16.verify(key.verificationKey, changed.map(String), proof), false);
@@ -105,7 +105,7 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
       }
     });
 
-    test("(−A, −B, C) verifies as well, so the bytes of a proof are nobody's id", async () => {
+    test("(−A, −B, C) also verifies, so proof bytes can't serve as an ID", async () => {
       const other = negated(proof);
       assert.notDeepEqual(pointsOf(other), pointsOf(proof));
       assert.equal(await groth16.verify(key.verificationKey, publicSignals, other), true);
@@ -128,7 +128,7 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
       }
     });
 
-    test("verification costs what is on record", async () => {
+    test("verification costs the recorded gas", async () => {
       const [sender] = await chain.ethers.getSigners();
       const data = verifier.interface.encodeFunctionData("verifyProof", [...pointsOf(proof), signals]);
       const sent = await sender?.sendTransaction({ to: await verifier.getAddress(), data });
@@ -140,7 +140,7 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
       assert.equal(gas, vectors[instance.name]?.verifyGas);
     });
 
-    test("the verifier has keys for development, so only a local chain takes it", async () => {
+    test("the verifier uses development keys, so it only deploys on a local chain", async () => {
       const local = await network.create({ override: { chainId: 1_337 } });
       await local.ethers.deployContract(instance.verifier);
       await local.close();

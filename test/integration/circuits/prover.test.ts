@@ -56,7 +56,7 @@ describe("a prover", () => {
   });
   after(() => prover.close());
 
-  test("proves both circuits, with the signals that were foreseen, below 1 GiB", async () => {
+  test("proves both circuits with the predicted signals, using under 1 GiB", async () => {
     const sealed = question(120_000n);
     const first = await prover.prove("sealed-answer", sealed.inputs, { signals: sealed.signals });
     assert.deepEqual(first.signals, sealed.signals);
@@ -88,7 +88,7 @@ describe("a prover", () => {
     assert.equal(await verifyProof("sealed-answer", infinity, signals), false);
   });
 
-  test("inputs that the circuit refuses, or would reduce, have no proof; a proof of something else is refused", async () => {
+  test("inputs that the circuit rejects or would reduce get no proof, and a proof of something else is rejected", async () => {
     const { inputs } = question(9n);
     const error = await assertCode(prover.prove("sealed-answer", { ...inputs, i: 3n }), "WITNESS_REFUSED");
     assert.match(error.message, /template Num2Bits, line \d+/);
@@ -106,7 +106,7 @@ describe("a prover's process", () => {
   });
   after(() => prover.close());
 
-  test("proofs come in the order they were asked for; one that waits can be given up", async () => {
+  test("proofs complete in request order, and a queued one can be aborted", async () => {
     const order: number[] = [];
     const controller = new AbortController();
     const ask = (n: number, signal?: AbortSignal): Promise<void> =>
@@ -124,7 +124,7 @@ describe("a prover's process", () => {
     await assert.rejects(ask(4, AbortSignal.abort(new Error("too late"))), /too late/);
   });
 
-  test("a running proof that is given up ends its process, and the next proof has another one", async () => {
+  test("aborting a running proof kills its process, and the next proof gets a new one", async () => {
     await prover.warm();
     const before = only();
     const controller = new AbortController();
@@ -136,7 +136,7 @@ describe("a prover's process", () => {
     assert.notEqual(only(), before);
   });
 
-  test("a process that dies over a proof is replaced once without a word, also when it was idle", async () => {
+  test("a process that dies during a proof or while idle is silently replaced once", async () => {
     await prover.warm();
     const idle = only();
     process.kill(idle, "SIGKILL");
@@ -176,7 +176,7 @@ test("an idle prover does not keep a program alive, and close leaves no process"
   await assertCode(prover.prove("sealed-answer", bits(3).inputs), "PROVER_CLOSED");
 });
 
-test("keys that are missing, or of another verifier, are refused by name", async () => {
+test("missing keys, or another verifier's, are rejected with a named error", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-artifacts-"));
   try {
     await assertCode(createProver({ artifactsDir: folder }), "ARTIFACTS_MISSING");
@@ -216,7 +216,7 @@ describe("an external prover", () => {
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   test("is called as rapidsnark is, and the witness does not stay on the disk", async () => {
-    // The command line of snarkjs stands in for it, with a note of where the witness lay.
+    // The snarkjs CLI stands in for it, and records the witness path.
     const path = executable(
       "prover.cjs",
       `const { spawnSync } = require("node:child_process");
@@ -248,7 +248,7 @@ describe("an external prover", () => {
     });
     await assertCode(hanging.prove("sealed-answer", inputs), "PROVER_TIMEOUT");
     await hanging.close();
-    // A process that was killed still needs the processor to end.
+    // A killed process still needs CPU time to exit.
     await until(() => !execFileSync("ps", ["-eo", "args="], { encoding: "utf8" }).includes("hanging.cjs"));
     assert.deepEqual(
       readdirSync(tmpdir()).filter((name) => name === `quorate-prove-${process.pid}`),

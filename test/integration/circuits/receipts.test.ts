@@ -109,7 +109,7 @@ before(async () => {
 
   const prover = await createProver();
   const { proof } = await prover.prove(built.circuit, built.inputs, { signals: built.signals });
-  // The same answer by another use of the record: as true, and not what was paid for.
+  // The same answer from another use of the record: equally true, but not what was paid for.
   const unpaid = buildInputs({ question, record, consent, ...parts, i: 1 });
   const unpaidProof = await prover.prove(unpaid.circuit, unpaid.inputs);
   await prover.close();
@@ -168,7 +168,7 @@ describe("a receipt", () => {
     assert.equal((await verifyReceipt(receipt, { ...accepted, ...narrow })).answer, true);
   });
 
-  test("is good for what follows from it, and for nothing else", async () => {
+  test("satisfies statements that it implies, and no others", async () => {
     const verify = (relation: object) =>
       verifyReceipt(receipt, {
         ...accepted,
@@ -196,7 +196,7 @@ describe("a receipt", () => {
     }
   });
 
-  test("is good for whoever said what is expected, or that anything is; for nobody else", async () => {
+  test("is accepted only with explicit expectations, or an explicit opt-out", async () => {
     const { statement: _, person: __, ...unsaid } = accepted;
     const named = { statement: { ...statement, value: "100000" }, person: PERSON };
     const cases: readonly (readonly [Partial<VerifyReceiptParameters>, boolean, RegExp])[] = [
@@ -213,7 +213,7 @@ describe("a receipt", () => {
     }
   });
 
-  test("shows its asker by words that were drawn for this relying party, and for it alone", async () => {
+  test("identifies its asker by a challenge generated for this relying party alone", async () => {
     const sign = async (text: string) => (await chain.asker.signMessage(challengeMessage(receipt, text))) as Hex;
     const text = drawChallenge("harbor.example", accepted.now);
     assert.match(challengeMessage(receipt, text), /\nChallenge: For harbor\.example, \d{4}-.*Z, [0-9a-f]{32}$/);
@@ -223,7 +223,7 @@ describe("a receipt", () => {
     assert.equal((await check({ party: "harbor.example" })).askerPresent, true);
     await assertCode(check({ party: "other.example" }), "RECEIPT_CHALLENGE");
     await assertCode(check({}, accepted.now + 2 * 86_400), "RECEIPT_CHALLENGE");
-    // Words of one's own, as the first release had them, count where no name is asked for.
+    // A custom challenge, as in the first release, counts if no name is required.
     const own = { text: "desk 7, 12:00", signature };
     assert.equal((await check(own)).askerPresent, true);
     await assertCode(check({ ...own, party: "harbor.example" }), "RECEIPT_CHALLENGE");
@@ -254,7 +254,7 @@ describe("a receipt", () => {
     }
   });
 
-  test("reads back from JSON, names no record, and is refused when malformed", async () => {
+  test("round-trips through JSON, names no record, and is rejected when malformed", async () => {
     const text = JSON.stringify(receiptToJson(receipt));
     const read = parseReceipt(JSON.parse(text));
     assert.deepEqual(read, receipt);
@@ -370,7 +370,7 @@ describe("a receipt is refused", () => {
     await assertCode(verifyReceipt(receipt, parameters), "RECEIPT_CIPHER");
   });
 
-  test("with the signature of somebody else under the challenge", async () => {
+  test("with someone else's signature on the challenge", async () => {
     const text = "desk 7, 12:00";
     const stolen = (await chain.stranger.signMessage(challengeMessage(receipt, text))) as Hex;
     for (const reader of [client, undefined]) {
@@ -398,7 +398,7 @@ describe("a receipt is refused", () => {
   });
 });
 
-describe("an asker on one node", () => {
+describe("an asker with a single RPC endpoint", () => {
   type Answering = (method: string, params: readonly unknown[], result: unknown) => unknown;
 
   /** The asker's client with its record, on a node that may say other things than the chain. */
@@ -449,12 +449,12 @@ describe("an asker on one node", () => {
     };
   const forgetful: Answering = (method, _, result) => (method === "eth_getLogs" ? [] : result);
 
-  test("is told the answer once its proof is verified here", async () => {
+  test("gets the answer once its proof is verified locally", async () => {
     const { answer, isProven } = await answerBy(honest);
     assert.deepEqual([answer, isProven], [true, true]);
   });
 
-  test("is never told another answer than the proven one, whatever the node does to the cipher", async () => {
+  test("never gets an answer other than the proven one, however the endpoint alters the cipher", async () => {
     const { cipher, k } = receipt;
     for (const changed of [cipher - 1n, cipher + 1n]) {
       await assertCode(answerBy(storing(changed)), "ANSWER_NOT_FOUND");
@@ -464,7 +464,7 @@ describe("an asker on one node", () => {
     await assertCode(answerBy(storing(cipherOf(false, k, queryOfReceipt(receipt)))), "ANSWER_NOT_FOUND");
   });
 
-  test("opens an answer whose proof the node has not kept if it says so, and hears that it is not proven", async () => {
+  test("can opt in to an answer whose proof the endpoint has pruned, and is told that it's unproven", async () => {
     await assertCode(answerBy(forgetful), "ANSWER_NOT_FOUND");
     const { answer, isProven } = await answerBy(forgetful, { withoutProof: true });
     assert.deepEqual([answer, isProven], [true, false]);
@@ -509,7 +509,7 @@ describe("a relying party's check", () => {
     );
   });
 
-  test("accepts no receipt from somebody who did not say what is expected: the first release's first sample", async () => {
+  test("accepts no receipt without expectations, as in the first release's first sample", async () => {
     const { statement: _, person: __, ...unsaid } = accepts();
     for (const [over, words] of [
       [{}, /which statement and person you expect/],
@@ -525,7 +525,7 @@ describe("a relying party's check", () => {
     assert.deepEqual([named.verdict, named.isYes], ["accepted", true]);
   });
 
-  test("throws for settings that make no sense, naming the field, before any chain is asked", async () => {
+  test("throws on invalid settings, naming the field, before querying any chain", async () => {
     const wrong: readonly (readonly [object, RegExp])[] = [
       [{ market: "quorate.eth" }, /market/],
       [{ providers: ["payroll"] }, /providers\.0/],
@@ -552,13 +552,13 @@ describe("a relying party's check", () => {
       await assertCode(checkReceipt(json, { accepts: accepts(), rpc: rpc as string[] }), "ACCEPTS_INVALID");
     }
     await assertCode(checkReceipt(json, {} as never), "ACCEPTS_INVALID");
-    // What is spelled otherwise is right: a person as text, hashes in capitals, no verifier for a circuit.
+    // Alternative spellings are valid: a person as text, uppercase hashes, no verifier for a circuit.
     const [hash = ""] = accepted.verifiers["sealed-answer"];
     const verifiers = { "sealed-answer": [`0x${hash.slice(2).toUpperCase()}`] } as never;
     assert.equal((await check(json, { verifiers, person: `${PERSON}` as never })).verdict, "accepted");
   });
 
-  test("says of a node that it is of another chain, and nothing about the receipt", async () => {
+  test("reports an endpoint on the wrong chain without judging the receipt", async () => {
     const other = createClient({
       transport: custom({
         request: ({ method, params }) =>
@@ -582,7 +582,7 @@ describe("a relying party's check", () => {
     assert.deepEqual(codesOf(checked), { here: "passed", chain: "skipped", verifier: "skipped", provider: "passed" });
   });
 
-  test("refuses in words what is no receipt, was changed, or is not what the chain has", async () => {
+  test("rejects malformed, tampered and off-chain receipts with a reason", async () => {
     const json = receiptToJson(receipt) as Record<string, unknown>;
     const cases: readonly (readonly [unknown, string, string])[] = [
       ["no json", "here", "RECEIPT_INVALID"],
@@ -600,7 +600,7 @@ describe("a relying party's check", () => {
     }
   });
 
-  test("holds it against the statement, the person and the challenge that were asked for", async () => {
+  test("checks the receipt against the expected statement, person and challenge", async () => {
     const challenge = { text: "desk 7, 12:00", signature };
     assert.equal((await check(receiptToJson(receipt), { challenge, person: PERSON })).askerPresent, true);
     const refusals: readonly (readonly [Partial<AcceptedReceipts>, string])[] = [
@@ -623,7 +623,7 @@ describe("a relying party's check", () => {
     }
   });
 
-  test("believes no node alone that a question was answered", async (t) => {
+  test("doesn't trust a single endpoint that a question was answered", async (t) => {
     const isUsed = toFunctionSelector("isUsed(address,uint256)");
     const ask = (method: string, params: readonly unknown[]): Promise<unknown> => chain.rpc(method, ...params);
     const start = async (lies: boolean): Promise<string> => {
@@ -654,7 +654,7 @@ describe("a relying party's check", () => {
     assert.deepEqual([paid.verdict, paid.confirmed], ["accepted", true]);
   });
 
-  test("does not take silence of the chain for a refusal, nor a verifier's no for a yes", async () => {
+  test("doesn't mistake an unreachable chain for a rejection, or a verifier's no for a yes", async () => {
     const silent = createClient({ transport: custom({ request: () => Promise.reject(new Error("down")) }) });
     const unknown = await check(receiptToJson(receipt), {}, silent);
     assert.deepEqual([unknown.verdict, codesOf(unknown).chain], ["unknown", "CHAIN_UNREACHABLE"]);

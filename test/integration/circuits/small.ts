@@ -1,4 +1,4 @@
-// A circuit with four public signals, as those of questions have, and next to no constraints: its keys and proofs take no time.
+// A tiny circuit with four public signals, like the query circuits, so that its keys and proofs are fast.
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CIRCUITS } from "@quorate/proofs";

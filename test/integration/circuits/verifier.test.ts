@@ -1,4 +1,4 @@
-// The verifier for keys of a ceremony is the one for development without its guard.
+// A ceremony's verifier is the development verifier without its chain guard.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

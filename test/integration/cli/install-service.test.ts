@@ -30,7 +30,7 @@ function verify(name: string, text: string, ...options: string[]): void {
   }
 }
 
-test("a unit of the system runs as the folder's owner, sees its passphrase alone, and writes to its folder only", () => {
+test("a system unit runs as the folder's owner, sees only its passphrase, and writes only to its folder", () => {
   const text = renderUnit({ ...unit, passphraseFile: join(folder, "pass phrase"), uid: 1_000 });
   const written = `${folder}/the \\"best\\" 100%% of $HOME`;
   for (const line of [
@@ -47,18 +47,18 @@ test("a unit of the system runs as the folder's owner, sees its passphrase alone
   verify("quorate-provider.service", text);
 });
 
-test("a unit of the user's own needs no rights of root", () => {
+test("a user unit needs no root privileges", () => {
   const text = renderUnit({ ...unit, passphraseFile: join(folder, "pass phrase") });
   assert.ok(text.includes(` --passphrase-file "${folder}/pass phrase"\n`), text);
   assert.doesNotMatch(text, /User=|Protect|network-online/);
   verify("quorate-mine.service", text, "--user");
 });
 
-test("a path that would begin another setting is refused", async () => {
+test("rejects a path that would inject another setting", async () => {
   await assertCode(() => renderUnit({ ...unit, folders: ["/home/a\nUser=root"], uid: 1_000 }), "USAGE_SERVICE");
 });
 
-test("a service is installed with its passphrase beside it, and what is there is replaced only when told", async () => {
+test("installs a service with its passphrase, and overwrites only when told to", async () => {
   const network = { chainId: 31_337, rpc: ["http://127.0.0.1:9"], market: testAddress(1) };
   mkdirSync(home);
   writeFileSync(

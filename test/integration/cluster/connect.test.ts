@@ -5,7 +5,7 @@ import { connectPostgres, openPool } from "../../../packages/cluster/src/connect
 
 const IS_ENCRYPTED = "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()";
 
-it("the TLS modes mean what they mean to psql", async (t) => {
+it("the TLS modes behave as in psql", async (t) => {
   await using postgres = await startPostgres({ tls: true });
   const outcome = async (query: string): Promise<string> => {
     try {

@@ -52,7 +52,7 @@ describe("workers", { concurrency: true, timeout: 180_000 }, () => {
     await ended;
   });
 
-  it("take over from one that is cut off, which stops when it's back", async (t) => {
+  it("take over from a disconnected worker, which stops when it reconnects", async (t) => {
     const url = await newDatabase();
     const link = await startTcpLink([url]);
     const { task, started, ended } = endless();
@@ -78,7 +78,7 @@ describe("workers", { concurrency: true, timeout: 180_000 }, () => {
     assert.equal(await result, "again");
   });
 
-  it("try a task that fails five times, and no more", async (t) => {
+  it("try a failing task exactly five times", async (t) => {
     const url = await newDatabase();
     let runs = 0;
     await startWorker(t, url, { work: () => Promise.reject(new Error(`failure ${++runs}`)) });

@@ -20,7 +20,7 @@ function message(reason: string): ReturnType<typeof signEnvelope> {
 
 describe("relay processes on one database", { timeout: 180_000 }, () => {
   for (const place of ["a bucket", "PostgreSQL"])
-    it(`are one relay with one quota, with blocks in ${place}`, async (t) => {
+    it(`act as one relay with one quota, with blocks in ${place}`, async (t) => {
       await using s3 = await startBucket(newFolder());
       const [url, folder] = [await newDatabase(), newFolder()];
       await moveToPostgres(getRelayStorage(folder), {

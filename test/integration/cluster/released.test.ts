@@ -41,7 +41,7 @@ describe("folders of the first release", () => {
       assert.deepEqual(contents(holdings), before);
     });
 
-  it("come back without a block only by force, and with all the others", async () => {
+  it("move back with a missing block only when forced, keeping all the others", async () => {
     const [url, holdings] = [await newDatabase(), getRelayStorage(newFolder(join(released, "relay")))];
     const count = blocksOf(holdings.folder).length;
     await moveToPostgres(holdings, { url, name: "relay" });

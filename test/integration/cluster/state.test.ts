@@ -49,7 +49,7 @@ async function machines(): Promise<{ url: string; first: string; second: string 
 }
 
 describe("data in PostgreSQL", () => {
-  it("is on every machine what one SQLite file would hold, whoever writes what (seed 21)", async () => {
+  it("matches a single SQLite file on every machine, whoever writes (seed 21)", async () => {
     const { first, second } = await machines();
     const share = (folder: string) => shareDatabase(folder, readLink(folder) ?? assert.fail(), { file, logger });
     const copies = await Promise.all([first, second].map(share));
@@ -104,7 +104,7 @@ describe("data in PostgreSQL", () => {
     assert.deepEqual(dumpSqlite(join(second, file)), dumpSqlite(join(first, file)));
   });
 
-  it("reaches a machine that was away for longer than changes are kept, deletions too", async () => {
+  it("reaches a machine that was offline longer than changes are kept, including deletions", async () => {
     const { url, first, second } = await machines();
     inFolder(first, (db) => db.exec("DELETE FROM note"));
     await sql(
@@ -121,7 +121,7 @@ describe("data in PostgreSQL", () => {
     "was replaced while its connection lives": (url: string) =>
       sql(url, "UPDATE quorate.store SET leader = gen_random_uuid()"),
   }))
-    it(`takes nothing from a leader that ${how}, and neither does that leader's own copy`, async () => {
+    it(`accepts no writes from a leader that ${how}, nor does that leader's own copy`, async () => {
       const { url, first, second } = await machines();
       const folder = openFolder(first);
       try {
@@ -170,7 +170,7 @@ describe("data in PostgreSQL", () => {
     }
   });
 
-  it("isn't believed when it's older than a machine's copy, which can go on alone", async () => {
+  it("is rejected when older than a machine's copy, which can continue alone", async () => {
     const { url, first, second } = await machines();
     inFolder(first, (db) => note(db, "a vote"));
     await sql(
@@ -178,7 +178,7 @@ describe("data in PostgreSQL", () => {
       `DELETE FROM quorate.writer WHERE version > 1; DELETE FROM quorate.row WHERE version > 1;
       UPDATE quorate.store SET (version, stamp) = (SELECT version, stamp FROM quorate.writer)`,
     );
-    // A copy that is as old knows no better, and gets further than the first ever was.
+    // An equally old copy can't tell, and advances beyond the first one.
     inFolder(second, (db) => ["a", "b", "c"].map((text) => note(db, text)));
     for (const folder of [first, second]) assert.throws(() => inFolder(folder, notes), { code: "DATABASE_BEHIND" });
     await assert.rejects(moveToSqlite(holdings(first)), { code: "DATABASE_BEHIND" });
@@ -202,7 +202,7 @@ describe("a move", () => {
     assert.throws(() => inFolder(second, notes), { code: "STATE_IS_A_COPY" });
   });
 
-  it("that was stopped half-way keeps servers from starting, and can be repeated or taken back", async () => {
+  it("that was interrupted keeps servers from starting, and can be repeated or undone", async () => {
     const [url, folder] = [await newDatabase(), newFolder()];
     inFolder(folder, (db) => note(db, "old"));
     const there = (signal?: AbortSignal) => moveToPostgres(holdings(folder), { url, name: "test" }, signal);

@@ -1,4 +1,4 @@
-// Money in and out: deployment by Ignition, permits, accounts with code, escrow to the unit.
+// Deposits and withdrawals: Ignition deployment, permits, contract accounts and exact escrow.
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import { type Address, escrowOf, type Hex, OfferFault, Outcome } from "@quorate/core";
@@ -100,7 +100,7 @@ describe("contracts accounts", () => {
       });
     }
 
-    test("a permit of somebody else moves nothing", async () => {
+    test("someone else's permit moves nothing", async () => {
       const victim = await newRequester("permit victim");
       const { v, r, s } = await permit(victim, FUNDS);
       const market = chain.market.connect(chain.outsider);
@@ -144,7 +144,7 @@ describe("contracts accounts", () => {
     });
   });
 
-  describe("accounts with code (ERC-1271)", () => {
+  describe("contract accounts (ERC-1271)", () => {
     const owner = new Wallet(actorKey("owner of a contract account"));
     let account: ContractAccount;
     let address: Address;
@@ -164,7 +164,7 @@ describe("contracts accounts", () => {
       return { request, offers: plain(offers) };
     };
 
-    test("an account with code offers by the signature of its owner, and commits by a call", async () => {
+    test("a contract account offers with its owner's signature, and commits by a call", async () => {
       await behave(0);
       const { request, offers } = await panel(owner);
       let facts = await chain.follow(undefined, chain.market.connect(chain.requester).open(request, 0, offers));
@@ -180,7 +180,7 @@ describe("contracts accounts", () => {
       assert.deepEqual(facts.committed, [1]);
     });
 
-    test("a commitment of an account with code cannot be carried by a signature of its owner", async () => {
+    test("a contract account's commitment can't be relayed with its owner's signature", async () => {
       await behave(0);
       const { request, offers } = await panel(owner);
       const facts = await chain.follow(undefined, chain.market.connect(chain.requester).open(request, 0, offers));
@@ -210,7 +210,7 @@ describe("contracts accounts", () => {
       });
     }
 
-    test("a signature of somebody else is refused by the account", async () => {
+    test("the account rejects someone else's signature", async () => {
       await behave(0);
       const { request, offers } = await panel(chain.outsider);
       const listed = await chain.market.checkOffers(request, 0, offers);

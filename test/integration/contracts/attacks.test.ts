@@ -1,4 +1,4 @@
-// What dishonest parties try, on the chain, with real keys.
+// On-chain attacks by dishonest parties, with real keys.
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import {
@@ -148,7 +148,7 @@ describe("contracts attacks", () => {
       assert.notEqual(seen[0], seen[1]);
     });
 
-    test("a commitment tells nothing: without its salt no guess fits", async () => {
+    test("a commitment reveals nothing: no guess matches without its salt", async () => {
       let facts = await chain.open(chain.request());
       const vote = chain.vote(facts, 0, Outcome.Ok, testHash(1));
       facts = await commit(facts, 0, chain.commitment(vote));

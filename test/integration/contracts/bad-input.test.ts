@@ -1,4 +1,4 @@
-// Bad input of every kind: a named error or event, and no cost to the innocent.
+// Bad input of every kind gives a named error or event, and costs honest parties nothing.
 import assert from "node:assert/strict";
 import { before, beforeEach, describe, test } from "node:test";
 import {
@@ -58,7 +58,7 @@ describe("contracts bad input", () => {
     await assertNobodyPaid();
   }
 
-  describe("offers that open refuses", () => {
+  describe("offers that open rejects", () => {
     const changed: readonly [string, Partial<Offer>, keyof typeof OfferFault][] = [
       ["an expired offer", { expiry: 1 }, "Expired"],
       ["an offer above the ceiling", { price: 1_000_001n }, "PriceAboveCeiling"],
@@ -66,19 +66,19 @@ describe("contracts bad input", () => {
       ["an offer without a key", { encryptionKey: ZERO_HASH }, "ZeroKey"],
     ];
     for (const [name, changes, fault] of changed) {
-      test(`${name} is named ${fault}`, async () => {
+      test(`${name} gives ${fault}`, async () => {
         const request = chain.request();
         await assertBadOffer(request, await chain.offer(request, provider(1), changes), fault);
       });
     }
 
-    test("a signature by somebody else is named BadSignature", async () => {
+    test("someone else's signature gives BadSignature", async () => {
       const request = chain.request();
       const signed = await chain.offer(request, provider(1).address as Address, {}, provider(2));
       await assertBadOffer(request, signed, "BadSignature");
     });
 
-    test("a signature for another job, chain or market, or over other terms, is named BadSignature", async () => {
+    test("a signature for another job, chain, market or terms gives BadSignature", async () => {
       const request = chain.request();
       const elsewhere = [
         await chain.offer({ ...request, nonce: request.nonce + 1_000n }, provider(1)),
@@ -94,7 +94,7 @@ describe("contracts bad input", () => {
       for (const signed of elsewhere) await assertBadOffer(request, signed, "BadSignature");
     });
 
-    test("signatures of wrong shape are named BadSignature", async () => {
+    test("malformed signatures give BadSignature", async () => {
       const request = chain.request();
       const good = await chain.offer(request, provider(1));
       const order = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
@@ -112,23 +112,23 @@ describe("contracts bad input", () => {
       for (const signature of bad) await assertBadOffer(request, { ...good, signature }, "BadSignature");
     });
 
-    test("a second place of one provider is named DuplicateProvider", async () => {
+    test("a second place for one provider gives DuplicateProvider", async () => {
       const request = chain.request();
       await assertBadOffer(request, await chain.offer(request, provider(0)), "DuplicateProvider");
     });
 
-    test("the requester is no provider of its own job", async () => {
+    test("the requester can't be a provider in its own job", async () => {
       const request = chain.request();
       await assertBadOffer(request, await chain.offer(request, chain.requester), "ProviderIsRequester");
     });
 
-    test("a bond above the free balance is named BondExceedsFree", async () => {
+    test("a bond above the free balance gives BondExceedsFree", async () => {
       const request = chain.request();
       const poor = new Wallet(actorKey("poor provider"));
       await assertBadOffer(request, await chain.offer(request, poor), "BondExceedsFree");
     });
 
-    test("every bad offer is named at once, each with its cause", async () => {
+    test("all bad offers are reported at once, each with its cause", async () => {
       const request = chain.request({ seats: 3, spares: 1 });
       const offers = await chain.panel(request);
       offers[0] = await chain.offer(request, provider(0), { expiry: 1 });
@@ -157,19 +157,19 @@ describe("contracts bad input", () => {
       assert.deepEqual([...(await chain.market.checkOffers(request, 0, plain(offers)))], []);
     });
 
-    test("a bond beyond the agent is named BondBeyondAgent", async () => {
+    test("a bond above the agent's limit gives BondBeyondAgent", async () => {
       await authorize(499_999n, 600, 2_000_000_000);
       const request = chain.request();
       await assertBadOffer(request, await offerByAgent(request), "BondBeyondAgent");
     });
 
-    test("a window beyond the agent is named WindowBeyondAgent", async () => {
+    test("a window outside the agent's limit gives WindowBeyondAgent", async () => {
       await authorize(500_000n, 601, 2_000_000_000);
       const request = chain.request();
       await assertBadOffer(request, await offerByAgent(request), "WindowBeyondAgent");
     });
 
-    test("an expired agent is named AgentExpired, a revoked one too", async () => {
+    test("an expired or revoked agent gives AgentExpired", async () => {
       await authorize(500_000n, 600, 2_000_000_000);
       const request = chain.request();
       const signed = await offerByAgent(request);
@@ -198,7 +198,7 @@ describe("contracts bad input", () => {
     });
   });
 
-  describe("requests that open refuses", () => {
+  describe("requests that open rejects", () => {
     const open = async (request: Request, wallet = chain.requester, spares = request.spares) =>
       chain.market.connect(wallet).open(request, spares, plain(await chain.panel(request, { spares })));
 
@@ -242,7 +242,7 @@ describe("contracts bad input", () => {
       });
     }
 
-    test("offers that are too few or too many fail with BadPanelSize", async () => {
+    test("too few or too many offers fail with BadPanelSize", async () => {
       const request = chain.request();
       const offers = plain(await chain.panel(request));
       for (const list of [offers.slice(1), [...offers, offers[0] as (typeof offers)[number]]]) {
@@ -255,7 +255,7 @@ describe("contracts bad input", () => {
     });
   });
 
-  describe("words of a call that are not what their types allow", () => {
+  describe("calldata words that are out of range for their types", () => {
     /** Width in bits of the fields of a request that are narrower than a word and are numbers or addresses, by index. */
     const widths: ReadonlyMap<number, number> = new Map([
       ...[0, 1, 18].map((index) => [index, 160] as const),
@@ -267,7 +267,7 @@ describe("contracts bad input", () => {
     ]);
     const REQUEST_WORDS = 22;
 
-    /** Calldata with one bit of one word behind the selector turned over. */
+    /** Calldata with one bit flipped in one word after the selector. */
     const turned = (data: string, word: number, bit: number): Hex => {
       const at = 10 + 64 * word;
       const value = BigInt(`0x${data.slice(at, at + 64)}`) ^ (1n << BigInt(bit));

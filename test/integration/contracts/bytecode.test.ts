@@ -1,4 +1,4 @@
-// What anybody runs to see which code lies at an address and how it was made, against a node with the markets on it.
+// Runs the bytecode verification script against a chain with both markets deployed.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -36,7 +36,7 @@ describe("contracts bytecode", () => {
 
   type Ended = { readonly code: number; readonly text: string };
 
-  /** Runs the script as a person does; it must not block this process, which keeps no node waiting. */
+  /** Runs the script as a user would, without blocking this process. */
   function verifyAsPerson(address: string, ...more: string[]): Promise<Ended> {
     return new Promise((resolve) => {
       const script = join(root, "scripts", "verify-bytecode.ts");
@@ -82,7 +82,7 @@ describe("contracts bytecode", () => {
     return make(jobMarketArtifact.bytecode, word(minWindow), word(maxWindow));
   }
 
-  /** Where the part of a market lies that reads requests: what a constructor makes first has the nonce 1. */
+  /** The address of the market's request reader: a constructor's first creation has nonce 1. */
   function requestsOf(address: Address): Address {
     return getContractAddress({ from: address, nonce: 1n }).toLowerCase() as Address;
   }
@@ -93,7 +93,7 @@ describe("contracts bytecode", () => {
     return code;
   }
 
-  /** Changes a word wherever it stands in the code of a contract, while something is tried; then the code is as before. */
+  /** Temporarily replaces every occurrence of a word in a contract's code. */
   async function withWord<T>(address: Address, from: Hex, to: Hex, body: () => Promise<T>): Promise<T> {
     const code = await codeAt(address);
     const changed = code.replaceAll(from.slice(2), to.slice(2));
@@ -107,7 +107,7 @@ describe("contracts bytecode", () => {
   }
 
   describe("the code at an address", () => {
-    test("is named as that of the build, with its windows, chain and address", async () => {
+    test("is recognized as the build's, with its windows, chain and address", async () => {
       const { code, text } = await verifyAsPerson(market, ...WINDOWS);
       assert.equal(code, 0, text);
       assert.match(text, new RegExp(`${market} is JobMarket of this build, made there on chain 31337, with`, "i"));
@@ -127,7 +127,7 @@ describe("contracts bytecode", () => {
       assert.equal((await verify(market, ...WINDOWS)).code, 0);
     });
 
-    test("is refused when that which reads its requests is another", async () => {
+    test("is rejected if its request reader differs", async () => {
       const other = await makeJobMarket(6, 604_800);
       const [own, others] = [market, other.address].map(requestsOf) as [Address, Address];
       const elsewhere = await withWord(market, word(own), word(others), () => verify(market, ...WINDOWS));
@@ -137,14 +137,14 @@ describe("contracts bytecode", () => {
       assert.match(text, /but:\n {2}the code at 0x\w{40} is not JobRequests of this build, as this market made it\n$/);
     });
 
-    test("is missed where there is none", async () => {
+    test("is reported as missing at an empty address", async () => {
       const { code, text } = await verify("0x00000000000000000000000000000000000000fe");
       assert.notEqual(code, 0);
       assert.match(text, /there is no code at 0x/);
     });
   });
 
-  describe("what the constructor put into it", () => {
+  describe("constructor values embedded in the code", () => {
     test("is compared with the windows that are documented unless others are named", async () => {
       const { code, text } = await verifyAsPerson(market);
       assert.equal(code, 1, text);
@@ -182,14 +182,14 @@ describe("contracts bytecode", () => {
       queries = await make(queryMarketArtifact.bytecode, word(300), word(604_800), word(poseidon.address));
     });
 
-    test("is good with circomlibjs' Poseidon and its own transaction", async () => {
+    test("passes with circomlibjs' Poseidon and its own transaction", async () => {
       const { code, text } = await verify(queries.address, "--transaction", queries.hash);
       assert.equal(code, 0, text);
       assert.match(text, /is QueryMarket of this build/);
       assert.match(text, new RegExp(`^ {2}poseidon2 = ${poseidon.address}$`, "im"));
     });
 
-    test("is refused with a hash that is Poseidon where its constructor asks, and something else elsewhere", async () => {
+    test("is rejected with a hash that only matches Poseidon on the constructor's test inputs", async () => {
       const code = await codeAt(poseidon.address);
       await anvil.rpc("anvil_setCode", poseidon.address, concat([code, "0x00"]));
       try {
@@ -211,8 +211,8 @@ describe("contracts bytecode", () => {
     });
   });
 
-  describe("the transaction that made a market", () => {
-    test("is good with the constructor of the build and the arguments that are expected", async () => {
+  describe("a market's deployment transaction", () => {
+    test("passes with the build's constructor and the expected arguments", async () => {
       const made = await makeJobMarket(5, 604_800);
       const { code, text } = await verify(made.address, "--transaction", made.hash, ...WINDOWS);
       assert.equal(code, 0, text);
@@ -254,7 +254,7 @@ describe("contracts bytecode", () => {
       assert.match(text, /the transaction is not the constructor of QueryMarket with these arguments/);
     });
 
-    test("is refused if it brought more than the arguments, failed, or called a contract", async () => {
+    test("is rejected if it has extra data, failed, or called a contract", async () => {
       const made = await make(jobMarketArtifact.bytecode, word(5), word(604_800), "0x00");
       const more = await verify(made.address, "--transaction", made.hash, ...WINDOWS);
       assert.equal(more.code, 1, more.text);

@@ -1,5 +1,5 @@
-// The model in Solidity that the invariants of test/contracts/invariants compare the market with says what `core` says, for every
-// history and standing of test/vectors. Both are written from docs/protocol/lifecycle.md, apart from each other.
+// Checks that the Solidity model behind test/contracts/invariants agrees with `core` on every history and standing in
+// test/vectors. Both were written independently from docs/protocol/lifecycle.md.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { before, describe, test } from "node:test";
@@ -59,7 +59,7 @@ function historyOf({ terms, openedAt, ...facts }: HistoryCase): unknown {
   return { terms, openedAt, setFrom: facts.bySet === true ? facts.lastCommitAt : 0, places };
 }
 
-describe("the model of the invariants says what core says", () => {
+describe("the invariants' model agrees with core", () => {
   let model: Contract;
 
   before(async () => {

@@ -1,4 +1,4 @@
-// Whole lives of jobs on the chain, with random schedules: core predicts every refusal, status, verdict and balance.
+// Whole job lifecycles on chain with random schedules: core predicts every revert, status, verdict and balance.
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import {
@@ -53,7 +53,7 @@ const jump: fc.Arbitrary<Step["jump"]> = fc.oneof(
 const stepOf = (...actions: readonly Action[]): fc.Arbitrary<Step> =>
   fc.record({ action: fc.constantFrom(...actions), place: fc.nat(9), jump });
 
-/** Mostly what belongs to a phase, in its time; now and then anything. */
+/** Mostly actions that fit the current phase, and occasionally any action. */
 const steps: fc.Arbitrary<Step[]> = fc
   .tuple(
     fc.array(
@@ -110,7 +110,7 @@ describe("random schedules", () => {
     model = new Model(await chain.accounts());
   });
 
-  /** Everything that the chain shows is what core says. */
+  /** Asserts that the chain's state matches core's prediction. */
   async function assertAgreement(facts: JobFacts): Promise<void> {
     const now = await chain.now();
     const terms = plain(facts.terms);
@@ -298,7 +298,7 @@ describe("random schedules", () => {
       await assertAgreement(facts);
     }
     if (facts.settled === undefined) {
-      // From every state there is an exit that needs nobody in particular.
+      // Every state has an exit that anyone can trigger.
       const { revealDeadline } = statusAt(facts, await chain.now());
       const at = Math.max((await chain.now()) + 1, revealDeadline);
       await perform({ action: "settle", place: 0, jump: { seconds: at - (await chain.now()) } });

@@ -1,4 +1,5 @@
-// A fault on the chain: quarantine, exclusion, shadow work, reinstatement, and the bond back; or a second fault, and a bond burnt.
+// Faults on chain: quarantine, exclusion, shadow work, reinstatement and the returned bond, or a second fault and a
+// burned bond.
 import assert from "node:assert/strict";
 import { before, beforeEach, describe, test } from "node:test";
 import {
@@ -126,7 +127,7 @@ describe("contracts probation", () => {
       await chain.assertConservation(0n, BOND);
     });
 
-    test("180 days without a fault end a probation well, to the second", async () => {
+    test("a probation ends after exactly 180 days without a fault", async () => {
       const facts = await runJob(asSeat(), [WRONG, RIGHT, RIGHT]);
       const end = (facts.settled?.settledAt ?? 0) + PROBATION_SECONDS;
       await chain.mineAt(end - 1);

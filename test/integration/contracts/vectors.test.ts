@@ -1,4 +1,4 @@
-// The vectors of test/vectors, replayed by core (viem), by ethers as an independent witness, and by the contracts.
+// Replays test/vectors with core (viem), with ethers as an independent check, and with the contracts.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { before, describe, test } from "node:test";
@@ -118,7 +118,7 @@ const termsValues = (value: Terms) => [
   value.places.map(({ provider, price }) => [provider, price]),
 ]; // prettier-ignore
 
-describe("core computes what the vectors say", () => {
+describe("core matches the vectors", () => {
   test("typed data", () => {
     for (const { domain, ...vector } of typedData) {
       const { jobId, termsHash, commitment, set: commitments } = vector;
@@ -158,7 +158,7 @@ describe("core computes what the vectors say", () => {
   });
 });
 
-describe("ethers computes what the vectors say", () => {
+describe("ethers matches the vectors", () => {
   test("typed data: every digest, and the signatures recover to the provider", () => {
     for (const { domain, ...vector } of typedData) {
       const eip712 = typedDomain(domain);
@@ -203,7 +203,7 @@ describe("ethers computes what the vectors say", () => {
   });
 });
 
-describe("the contracts compute what the vectors say", () => {
+describe("the contracts match the vectors", () => {
   let harness: JobMarketHarness;
   let connection: Awaited<ReturnType<typeof network.create>>;
   const rpc = (method: string, ...params: unknown[]): Promise<unknown> =>
@@ -258,7 +258,7 @@ describe("the contracts compute what the vectors say", () => {
     }
   });
 
-  test("result hashes: verifyResult takes the result and nothing else", async () => {
+  test("result hashes: verifyResult accepts only the result", async () => {
     for (const { jobId, resultKey, resultHash, content } of keys) {
       await harness.plantResult(jobId, resultHash);
       assert.equal(await harness.verifyResult(jobId, resultKey, content), true);
@@ -267,7 +267,7 @@ describe("the contracts compute what the vectors say", () => {
     }
   });
 
-  /** Whatever the body does to the chain, clock included, is undone. */
+  /** Reverts whatever the body does to the chain, including its clock. */
   async function undone(body: () => Promise<void>): Promise<void> {
     const snapshot = await rpc("evm_snapshot");
     try {

@@ -1,7 +1,7 @@
 /**
- * A domain provider's agent as a process of its own, as an operator runs it. Arguments: a JSON file with the configuration,
- * and a step at which it dies, or nothing. The key is in the environment. Prints `ready <url> <health url>` when it answers requests, and
- * its logs as JSON lines.
+ * A data provider's agent in its own process, as an operator runs it. Takes a JSON configuration file, an optional step
+ * at which to crash, and its key from the environment. Prints `ready <url> <health url>` once it serves requests, and
+ * logs JSON lines.
  */
 import { readFileSync } from "node:fs";
 import type { Hex } from "@quorate/core";

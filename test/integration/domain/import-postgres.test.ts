@@ -9,7 +9,7 @@ import { type ImportSource, readRows } from "../../../packages/domain/src/intern
 const read = (source: ImportSource): Promise<Row[]> => Readable.from(readRows(source)).toArray();
 const plain = (rows: readonly Row[]): unknown => rows.map(({ line, values }) => [line, Object.fromEntries(values)]);
 
-/** Digits that no double holds. */
+/** More digits than a double can hold. */
 const many = "9007199254740993.10";
 
 it("imports rows from PostgreSQL with their exact digits and dates, and can't change anything there", async () => {

@@ -83,7 +83,7 @@ const BOND = 5_000_000n;
 
 type Agent = { readonly healthUrl: string; readonly ended: Promise<string>; stop(): Promise<void> };
 
-describe("a domain provider's agent on a chain, with real proofs", { timeout: 600_000 }, () => {
+describe("a data provider's agent on a chain, with real proofs", { timeout: 600_000 }, () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-domain-"));
   const dataDir = join(dir, "state");
   const key = generatePrivateKey();
@@ -223,7 +223,7 @@ describe("a domain provider's agent on a chain, with real proofs", { timeout: 60
       }),
     );
     mkdirSync(dataDir, { recursive: true });
-    // Agent and quotes live by the clock; a chain that stands still would be a special case.
+    // The agent and its quotes depend on the clock, so the chain must keep mining.
     await chain.test.setIntervalMining({ interval: 1 });
     // Dies as soon as a proof is on the disk.
     await start("proof-stored");
@@ -234,7 +234,7 @@ describe("a domain provider's agent on a chain, with real proofs", { timeout: 60
       providerUrl: url,
       store: memorySubjectStore(),
       verifiers,
-      // Where the agent is changes with each start; whom the subject trusts does not.
+      // The agent's URL changes on each start, but the trusted provider doesn't.
       fetch: (input, init) => fetch(String(input).replace(/^http:\/\/[^/]+/, url), init),
     });
     await subject.enrol({ code, papers: { ...papers, name: "SAMPLE, Ada Maria" } });

@@ -25,7 +25,7 @@ const folder = mkdtempSync(join(tmpdir(), "quorate install "));
 const global = join(folder, "global");
 const installed = join(global, "lib", "node_modules", "quorate");
 const npm = ["--prefer-offline", "--no-audit", "--no-fund"];
-/** Of a requester, on disk. */
+/** Disk footprint of a requester's installation. */
 const MOST_MEGABYTES = 150;
 let node = "";
 let cache = "";
@@ -69,7 +69,7 @@ describe("the installed command line", () => {
 
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("is one package of a size for everybody, and runs with the oldest Node of its engines", () => {
+  it("is a single package within the size limit, and runs on its oldest supported Node", () => {
     assert.deepEqual(readdirSync(join(global, "lib", "node_modules")), ["quorate"]);
     const bytes = filesOf(installed).reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
     assert.ok(bytes < MOST_MEGABYTES * 1e6, `${bytes} bytes`);
@@ -77,7 +77,7 @@ describe("the installed command line", () => {
     assert.match(quorate("job", "list").text, /^No job was requested/);
   });
 
-  it("loads no more than its help needs until a command is named", () => {
+  it("loads only what its help needs until a command is given", () => {
     const dist = join(installed, "packages", "cli", "dist");
     const files = new Set(["main.js"]);
     let bytes = 0;
@@ -89,7 +89,7 @@ describe("the installed command line", () => {
     assert.ok(files.size > 1 && bytes < 150_000, `${bytes} bytes in ${[...files].join(", ")}`);
   });
 
-  it("loads nothing of chains, relays or key files for a command that only reads files", () => {
+  it("loads no chain, relay or key file code for a command that only reads files", () => {
     const counting = `import { registerHooks } from "node:module";
       let bytes = 0;
       registerHooks({ load(...asked) { const loaded = asked.pop()(...asked); bytes += loaded.source?.length ?? 0; return loaded; } });
@@ -106,11 +106,11 @@ describe("the installed command line", () => {
     }
   });
 
-  it("checks signatures with the WebAssembly that it brings", () => {
+  it("verifies signatures with its bundled WebAssembly", () => {
     assert.ok(existsSync(join(installed, "packages", "cli", "dist", "secp256k1.wasm")));
   });
 
-  it("is there under its name of the first release, too", () => {
+  it("is also available under its name from the first release", () => {
     const project = join(folder, "former");
     mkdirSync(project);
     run("npm", ["install", ...npm, formerName], project);
@@ -119,12 +119,12 @@ describe("the installed command line", () => {
     assert.match(run(node, [join(project, "node_modules", ".bin", "quorate"), "--version"], project), /^\d/);
   });
 
-  it("names no file that it lacks, in messages and in its manual", () => {
+  it("mentions no missing file in its messages or manual", () => {
     const findings: string[] = [];
     for (const file of filesOf(installed).map((line) => line.replace(/ \d+$/, ""))) {
       const text = () => readFileSync(join(installed, file), "utf8");
       if (/^packages\/\w+\/dist\/.*\.js$/.test(file)) {
-        // Comments, and what others and compilers left in their own data, are shown to nobody.
+        // Users never see comments, or third-party and compiler data.
         const shown = text().replaceAll(/^\s*(\/[/*]|\*|"|sourceName:).*$/gm, "");
         const named =
           /\bnpm (?:run|start|test)\b|\b(?:docs|scripts|contracts|circuits|test)\/[\w./-]+\.(?:md|m?ts|mjs|sol)\b/g;
@@ -133,7 +133,7 @@ describe("the installed command line", () => {
         for (const [, to = ""] of text().matchAll(/\]\(([^)#\s]+)(?:#[^)]*)?\)/g))
           if (!to.startsWith("http") && !existsSync(join(installed, dirname(file), to)))
             findings.push(`${file}: ${to}`);
-        // A link to a page that was left out stays as its words.
+        // A link to an omitted page becomes plain text.
         for (const [, name = ""] of text().matchAll(/^(?!.*\b(?:checkout|repository)\b).*\b((?!README)[A-Z]+\.md)\b/gm))
           if (!existsSync(join(installed, name))) findings.push(`${file}: ${name}`);
       }
@@ -195,7 +195,7 @@ describe("the installed command line", () => {
     assert.deepEqual(filesOf(installed), before);
   });
 
-  it("is the same when it comes from git", async () => {
+  it("is identical when installed from git", async () => {
     const prefix = join(folder, "from git");
     await copyGitInstallation(prefix);
     assert.deepEqual(readdirSync(join(prefix, "lib", "node_modules")), ["quorate"]);

@@ -1,4 +1,4 @@
-// What a project that has installed our packages does with them.
+// Helpers that use our packages as a consuming project would.
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,7 +28,7 @@ export function recordedNames(name: string, subpath: string): readonly string[] 
   return (surface[subpath] ?? []).filter((entry) => !entry.startsWith("type "));
 }
 
-/** Errors that a compiler reports in the consumer and in our declarations; those of others are theirs. */
+/** Compiler errors in the consumer and our declarations, ignoring third-party ones. */
 export function ourErrors(
   project: string,
   compiler: string,

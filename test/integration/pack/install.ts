@@ -7,9 +7,8 @@ import { minVersion } from "semver";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 
 /**
- * Runs a program in a clean environment: npm of the test run must not steer npm of the project, nor the workspace's tools be on the path.
- *
- * @returns what it prints
+ * Runs a program in a clean environment, without the test run's npm settings or the workspace's tools. Returns its
+ * output.
  */
 export function run(
   program: string,
@@ -73,12 +72,7 @@ export function installWithNpm(major: keyof typeof NPM_VERSIONS, args: readonly 
   run(node, [npm, "install", "--prefer-offline", "--no-audit", "--no-fund", ...args], cwd, [dirname(node)]);
 }
 
-/**
- * The oldest Node that a package runs on by its `engines`, from npm.
- *
- * @param folder of the package
- * @returns path of the program
- */
+/** Installs the oldest Node in a package's `engines` from npm, and returns the binary's path. */
 export function oldestNodeOf(folder: string): string {
   const version = minVersion(readManifest(folder).engines?.node ?? "")?.version;
   assert.ok(version !== undefined, folder);

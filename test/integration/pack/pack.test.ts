@@ -30,12 +30,13 @@ const entries = names.flatMap((name) =>
 const imported = new Map<string, ReturnType<typeof importedNames>>();
 
 /**
- * Makes the project depend on packages of ours, and installs them. Its lockfile has what the workspace has installed: that lies in npm's cache
- * already; for the rest npm would ask the registry some hundred times, which takes minutes where it is slow. npm drops what is not needed.
+ * Adds our packages to the project and installs them. Its lockfile starts as the workspace's, whose packages are
+ * already in npm's cache; otherwise npm would make hundreds of registry requests, which can take minutes. npm prunes
+ * what isn't needed.
  */
 function installPacked(project: string, packed: Readonly<Record<string, string>>): void {
   const dependencies = Object.fromEntries(Object.entries(packed).map(([name, tarball]) => [name, `file:${tarball}`]));
-  // For peers npm would look at the registry, where nothing of ours is yet, or somebody else's.
+  // npm would look up peers in the registry, where our names are missing or belong to someone else.
   const overrides = Object.fromEntries(Object.keys(dependencies).map((name) => [name, `$${name}`]));
   const consumer = { name: "consumer", version: "1.0.0", dependencies };
   writeFileSync(
@@ -43,7 +44,7 @@ function installPacked(project: string, packed: Readonly<Record<string, string>>
     JSON.stringify({ ...consumer, private: true, type: "module", overrides }),
   );
   const lock = readLockfile();
-  // What a package of ours has below itself, since tools at the root have another version of it, comes to the top.
+  // Hoist dependencies that are nested only because root tools use another version.
   const foreign = Object.entries(lock.packages)
     .filter(([path, { dev, link }]) => /^(packages\/\w+\/)?node_modules\/(?!@quorate\/)/.test(path) && !dev && !link)
     .map(([path, entry]) => [path.replace(/^packages\/\w+\//, ""), entry] as const);
@@ -52,7 +53,7 @@ function installPacked(project: string, packed: Readonly<Record<string, string>>
     join(project, "package-lock.json"),
     JSON.stringify({ ...consumer, lockfileVersion: 3, requires: true, packages }),
   );
-  // To copy other people's packages is much faster than to unpack them. npm replaces wrong ones, and removes those that aren't needed.
+  // Copying third-party packages is much faster than unpacking them. npm replaces wrong ones and removes extras.
   const copies = installedWith(lock, ".", (entry, folder) =>
     Object.keys(folder === "." ? packed : { ...entry.dependencies, ...entry.optionalDependencies }),
   )
@@ -72,7 +73,7 @@ function installedBy(guide: string): readonly string[] {
   return names?.split(",") ?? assert.fail(`${guide} installs nothing`);
 }
 
-test("guides install all packages that theirs need", () => {
+test("guides list every required package", () => {
   for (const guide of ["integrate/sdk.md", "integrate/receipts.md", "integrate/contracts.md"]) {
     const names = installedBy(guide);
     const needed = names.flatMap((name) => Object.keys(readManifest(join(root, "packages", name)).dependencies ?? {}));
@@ -113,7 +114,7 @@ describe("packed packages", () => {
     }
   });
 
-  it("carry JavaScript, types, licence and README, and neither TypeScript nor tests", () => {
+  it("contain JavaScript, types, license and README, but no TypeScript or tests", () => {
     for (const name of names) {
       const folder = join(project, "node_modules", "@quorate", name);
       const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
@@ -142,16 +143,16 @@ describe("packed packages", () => {
   });
 
   for (const { name, subpath, specifier } of entries) {
-    it(`${specifier} is imported by the newest Node and the oldest of its engines with the exports on record`, () => {
+    it(`${specifier} has the recorded exports on the newest and oldest supported Node`, () => {
       for (const node of [process.execPath, oldestNode(name)])
         assert.deepEqual(imported.get(node)?.[specifier], [...recordedNames(name, subpath)].sort(), node);
     });
   }
 
-  it("every file is JavaScript to the oldest Node of its package's engines", () => {
+  it("every file parses on its package's oldest supported Node", () => {
     for (const name of names) {
       const folder = join(project, "node_modules", "@quorate", name, "dist");
-      // That of Solidity sources has none, and no engines.
+      // The Solidity package has no JavaScript and no engines.
       if (!existsSync(folder)) continue;
       const files = globSync("**/*.{js,mjs}", { cwd: folder });
       const texts = files.map((file) => [file, readFileSync(join(folder, file), "utf8")] as const);
@@ -191,7 +192,7 @@ describe("packed packages", () => {
   });
 
   for (const release of Object.keys(RELEASES)) {
-    it(`have every name of release ${release}, take what it took, and give what it gave`, () => {
+    it(`stay compatible with every export of release ${release}`, () => {
       assert.deepEqual(findNarrower(project, release), []);
     });
   }
@@ -221,7 +222,7 @@ describe("packed packages", () => {
   });
 
   for (const name of ISOMORPHIC) {
-    it(`@quorate/${name} is bundled for the browser without a module of Node`, async () => {
+    it(`@quorate/${name} bundles for the browser without Node modules`, async () => {
       const result = await build({
         stdin: { contents: `export * from "@quorate/${name}";`, resolveDir: project },
         bundle: true,
@@ -249,7 +250,8 @@ describe("packed packages", () => {
           `import * as m${index} from "${specifier}";\nexport const n${index}: typeof m${index} = m${index};`,
       );
       writeFileSync(join(project, "consumer.ts"), `${lines.join("\n")}\n`);
-      // Errors in our declarations would hide behind skipLibCheck; the older compiler, slow over those of others, proves that they resolve.
+      // skipLibCheck would hide errors in our declarations. The older compiler is slow on third-party ones, so it only
+      // proves that they resolve.
       for (const [tsc, skipLibCheck] of [
         ["typescript-native", false],
         ["typescript", true],

@@ -60,15 +60,14 @@ export async function packOnce(): Promise<Readonly<Record<string, string>>> {
 
 /** The flags of the line in a guide that installs from git. */
 export function readInstallFlags(guide: string): readonly string[] {
-  const [, flags] =
-    /^npm install (.*) git\+file:/m.exec(readFileSync(join(root, "docs", guide), "utf8")) ?? [];
+  const [, flags] = /^npm install (.*) git\+file:/m.exec(readFileSync(join(root, "docs", guide), "utf8")) ?? [];
   return flags?.split(" ") ?? assert.fail(`${guide} doesn't install from git`);
 }
 
 /** Commits the files in a folder to a new repository, and returns its URL for npm. */
 export function commitAll(repository: string): string {
   run("git", ["init", "--quiet"], repository);
-  // npm clones it three times, and nobody keeps it: packing it well takes longer than all the rest of a clone.
+  // npm clones it three times and then discards it, so compression would cost more than the rest of a clone.
   for (const setting of ["core.compression", "pack.window"]) run("git", ["config", setting, "0"], repository);
   run("git", ["add", "--all"], repository);
   const author = ["-c", "user.name=test", "-c", "user.email=test@localhost"];

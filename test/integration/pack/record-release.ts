@@ -27,7 +27,7 @@ try {
     // The command line is private in the workspace, but it's packed with its exit codes.
     if (!existsSync(surface) && name !== "cli") continue;
     const folder = join(work, "packages", name);
-    // TypeScript takes two packages with the same name and version for one.
+    // TypeScript deduplicates packages with the same name and version.
     const manifest = { ...packedManifest(readManifest(folder)), version: `0.0.0-release-${commit}` };
     const declarations = [...compilePackage(folder)].filter(([path]) =>
       name === "cli" ? /^dist\/(index|exit-codes)\.d\.ts$/.test(path) : path.endsWith(".d.ts"),

@@ -12,7 +12,7 @@ import { run } from "./install.ts";
 const stored = join(import.meta.dirname, "released");
 
 type Exceptions = {
-  /** Exports that give more than they did, by entry point. They still take what they took. */
+  /** Exports whose results have widened, by entry point. They still accept the same inputs. */
   readonly changed: Readonly<Record<string, readonly string[]>>;
   /** Exports whose parameters have changed. */
   readonly takeMore: readonly string[];
@@ -78,7 +78,10 @@ function copyDeclarations(from: string, to: string): void {
   );
 }
 
-/** Exports of a release that are gone from a project's packages, take less or give something else, apart from its exceptions. */
+/**
+ * Finds a release's exports that are now missing, accept less or return something else, apart from the listed
+ * exceptions.
+ */
 export function findNarrower(project: string, release: string): readonly string[] {
   const { changed, takeMore } = RELEASES[release] ?? assert.fail(`${release} is no release`);
   const packages = join(unpackRelease(project, release), "node_modules/@quorate");
@@ -86,7 +89,7 @@ export function findNarrower(project: string, release: string): readonly string[
   const today = join(project, release, "today");
   copyDeclarations(join(project, "node_modules/@quorate"), join(today, "node_modules/@quorate"));
   copyDeclarations(packages, packages);
-  // TypeScript takes two packages with the same name and version for one, and would compare nothing.
+  // TypeScript deduplicates packages with the same name and version, and would compare nothing.
   assert.notEqual(
     readManifest(join(packages, "core")).version,
     readManifest(join(today, "node_modules/@quorate/core")).version,

@@ -95,7 +95,7 @@ for (const { file, libraries, maxMegabytes } of [
       assert.equal(evaluate(program), "42 function undefined\n");
     });
 
-    it("has every entry point with the exports on record, on the oldest Node", () => {
+    it("has every entry point with the recorded exports, on the oldest Node", () => {
       const wanted = entries.map(({ name, subpath, specifier }) => [
         specifier,
         [...recordedNames(name, subpath)].sort(),
@@ -111,7 +111,7 @@ for (const { file, libraries, maxMegabytes } of [
       assert.deepEqual(ourErrors(project, "typescript-native", options, "consumer.ts"), []);
     });
 
-    it("is bundled for the browser without a module of Node or GPL code", async () => {
+    it("bundles for the browser without Node modules or GPL code", async () => {
       const { metafile } = await build({
         stdin: {
           contents: ["sdk", "sdk/jobs", "sdk/result-element", "wire", "receipt-check"]
@@ -167,7 +167,8 @@ for (const { file, libraries, maxMegabytes } of [
       );
       // solidity.test.ts compiles these.
       assert.deepEqual(new Map(sources), collectInterfaces());
-      const imports = readFileSync(join(root, "docs/integrate/contracts.md"), "utf8").match(/^import .*\.sol";$/gm) ?? [];
+      const imports =
+        readFileSync(join(root, "docs/integrate/contracts.md"), "utf8").match(/^import .*\.sol";$/gm) ?? [];
       assert.ok(imports.length >= 5);
       writeFiles(project, [
         [

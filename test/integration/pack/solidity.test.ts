@@ -97,7 +97,7 @@ describe("interfaces from npm", () => {
 
   after(() => rmSync(project, { recursive: true, force: true }));
 
-  it("are every interface, the types that they name, a market for tests, and nothing that is deployed", () => {
+  it("include every interface, their types and a mock market, but no deployed contract", () => {
     const folder = join(project, "node_modules", OURS);
     const interfaces = globSync("*.sol", { cwd: join(root, "contracts", "interfaces") }).sort();
     assert.deepEqual(readdirSync(join(folder, "interfaces")).sort(), interfaces);
@@ -113,7 +113,7 @@ describe("interfaces from npm", () => {
       assert.ok(existsSync(join(root, "contracts", "types", file)), file);
   });
 
-  it("are the sources of the markets but for the pragma", () => {
+  it("match the markets' sources except for the pragma", () => {
     for (const path of ["interfaces/IJobMarket.sol", "interfaces/IQueryMarket.sol", "types/Job.sol"]) {
       const text = readFileSync(join(project, "node_modules", OURS, path), "utf8");
       assert.match(text, /^pragma solidity \^0\.8\.24;$/m);
@@ -169,7 +169,7 @@ describe("interfaces from npm", () => {
     );
   });
 
-  it("say of the markets what the ABIs of @quorate/abi say", async () => {
+  it("agree with the ABIs in @quorate/abi", async () => {
     const all =
       'import "@quorate/contracts/interfaces/IJobMarket.sol"; import "@quorate/contracts/interfaces/IQueryMarket.sol";';
     const { output, errors } = await compile(`pragma solidity ^0.8.24;\n${all}\n`);

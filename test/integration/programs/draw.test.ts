@@ -40,7 +40,7 @@ test("with tickets, the winners are those that the instructions give by hand", a
   }
 });
 
-test("refuses tickets that are missing or aren't whole numbers, and more seats than names with tickets", async () => {
+test("rejects missing or non-integer tickets, and more seats than names with tickets", async () => {
   const refused = [
     ["Ada,2\nBela,", /line 3: "tickets" is empty/],
     ["Ada,1.5", /line 2: "1.5" isn't a whole number/],

@@ -55,7 +55,7 @@ test("the sandbox's engine folds the difficult letters too", async () => {
   assert.equal(JSON.parse(await groups("Weiß", "Weiss 2")).groups.length, 2);
 });
 
-test("a name of only invisible characters is no name", async () => {
+test("a name of only invisible characters counts as empty", async () => {
   assert.match(await run("draw", "name\nAda\n\u200b\u3164\n", ...draw), /line 3: "name" is empty or invisible/);
   const { elected } = await resultOf("stv", "1,2\n\u200b,Ada\n\u200b,Ada\nBela,\n", "seats=1");
   assert.deepEqual(elected, ["Ada"]);

@@ -1,4 +1,4 @@
-// What the ready programs give, held against results that others published.
+// Compares the ready programs with independently published results.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
@@ -12,7 +12,7 @@ async function rows(...given: Parameters<typeof run>): Promise<readonly Record<s
   return list as readonly Record<string, string>[];
 }
 
-test("draw: anybody finds the winners again from the list and a round of drand", async () => {
+test("draw: anyone can reproduce the winners from the list and a drand round", async () => {
   // Round 657413 of the beacon quicknet: the randomness is the SHA-256 of the signature.
   const signature = "b713718a38ae728dfd477991af2822e08d2f305e47718cef9f7848ce4050e7be41076862b98fad56e91a6b85b89cd97b";
   const sha256 = (data: string | Buffer): string => createHash("sha256").update(data).digest("hex");
@@ -74,7 +74,7 @@ test("stv: a tie stops the count until lots are drawn", async () => {
   assert.match(await run("stv", table, "seats=1", "withdrawn=Emil"), /nobody on the ballots is called "Emil"/);
 });
 
-test("quadratic-funding: what Gitcoin's own example gives, with and without a cap", async () => {
+test("quadratic-funding: matches Gitcoin's example, with and without a cap", async () => {
   // The example of packages/api/docs/linearQF.md of github.com/gitcoinco/grants-stack.
   const gifts = { one: [1, 4, 1, 9], two: [1, 1, 1, 1, 1, 1, 4], three: [1, 9, 1, 9, 1, 9, 4] };
   const lines = Object.entries(gifts).flatMap(([project, list]) =>
@@ -97,7 +97,7 @@ test("quadratic-funding: what Gitcoin's own example gives, with and without a ca
   assert.deepEqual(await matched("pool=100", "cap=50"), capped);
 });
 
-test("retro-funding: what projects got in Optimism's third round", async () => {
+test("retro-funding: matches the payouts of Optimism's third round", async () => {
   // Votes and results of some projects in rpgf/rpgf3/results of github.com/ethereum-optimism/op-analytics; the quorum was 17, the least 1500.
   const votes: Readonly<Record<string, readonly [published: number, votes: string]>> = {
     "Bankless Africa": [
@@ -184,7 +184,7 @@ test("settlement: parts add up to the total to the cent, or each pays the price"
   assert.deepEqual(await pays("price=0.3333"), ["3.33", "3.33", "3.33"]);
 });
 
-test("everyday programs: numbers below zero, either decimal mark, and names that differ in capitals alone", async () => {
+test("everyday programs: negative numbers, either decimal mark, and names that differ only in case", async () => {
   const table = "name;amount\nAda;1.250,5\nBela;-0,75\nada;2\nBela;\n";
   assert.deepEqual(await rows("totals", table.replace("name", "group")), [
     { group: "Ada", lines: 2, total: "1252.5" },

@@ -1,4 +1,4 @@
-// Roots of lists of rewards, held against those that others published and that OpenZeppelin's tools make.
+// Compares reward roots with published ones and with OpenZeppelin's tools.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -15,7 +15,8 @@ const rootOf = async (table: Parameters<typeof run>[1], ...settings: readonly st
 };
 
 test("three months of a published distribution have their published roots", async () => {
-  // distributions/*/MerkleInputTotalRewards.json and MerkleDist.json of github.com/threshold-network/merkle-distribution, ISC licence.
+  // distributions/*/MerkleInputTotalRewards.json and MerkleDist.json of
+  // github.com/threshold-network/merkle-distribution, ISC license.
   const file = readFileSync(new URL("./fixtures/threshold-rewards.csv.br", import.meta.url));
   const months = brotliDecompressSync(file).toString().split("\n\n");
   const published = [
@@ -42,7 +43,7 @@ const proof = [
 ];
 const tableOf = (lines: readonly string[]): string => `account,amount\n${lines.join("\n")}\n`;
 
-test("root and proof are those of OpenZeppelin's StandardMerkleTree, whatever the order", async () => {
+test("root and proof match OpenZeppelin's StandardMerkleTree in any row order", async () => {
   const found = { account: ANNA.toLowerCase(), amount: 7n, proof, root };
   for (const lines of [rows, [...rows].reverse()]) assert.deepEqual(await rewardOf(tableOf(lines), ANNA), found);
   const nobody = await rewardOf(tableOf(rows), `0x${"0".repeat(40)}`);

@@ -6,12 +6,10 @@ import { newestEngine, type RunResult, runPackage } from "@quorate/sandbox";
 const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_194_304, wallTimeMs: 60_000 };
 
 /**
- * Runs a ready program on a table, as providers do.
+ * Runs a ready program on a table as providers do, and returns its result or error message.
  *
- * @param name - Of the program.
- * @param table - Text of its file, or several files by name.
+ * @param table - The file's text, or several files by name.
  * @param settings - As `name=value`.
- * @returns What it gives, or what it says when it fails.
  */
 export async function run(
   name: string,

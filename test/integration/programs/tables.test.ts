@@ -1,4 +1,4 @@
-// Tables as people save them, and what they are told when one can't be used.
+// Tables as people save them, and the errors for unusable ones.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { newestPrograms, programs } from "@quorate/programs";
@@ -13,7 +13,7 @@ const used = async (table: string): Promise<unknown> => {
   ]);
 };
 
-test("commas, semicolons, tabs, quotes, line ends and marks of sheets make no difference", async () => {
+test("separators, quotes, line endings and spreadsheet markers make no difference", async () => {
   const expected = [
     ["Fläche 1", "10.5"],
     ['The "old", 千代', "1234.25"],
@@ -28,7 +28,7 @@ test("commas, semicolons, tabs, quotes, line ends and marks of sheets make no di
   for (const table of tables) assert.deepEqual(await used(table), expected);
 });
 
-test("whoever gives a table that can't be used hears which line is wrong, and how to mend it", async () => {
+test("an unusable table gets an error with the line and a fix", async () => {
   const refused: readonly (readonly [table: string, said: RegExp])[] = [
     ["", /needs a line with the names/],
     ["meter,reading\n", /at least one line below/],
@@ -67,7 +67,7 @@ test("the newest version gives what 1.0 gave for each example", async () => {
   }
 });
 
-test("every program refuses a setting that is unknown or repeated, and column names that come again", async () => {
+test("every program rejects unknown or repeated settings, and repeated column names", async () => {
   for (const program of newestPrograms) {
     const { name, example, options } = program;
     const settings = exampleSettings(program);
@@ -85,7 +85,7 @@ test("a quote inside a cell doesn't swallow the lines up to the next one", async
   assert.deepEqual([lines, total], [3, "321"]);
 });
 
-test("a number with two readings is refused, and the advice gives each of them", async () => {
+test("rejects an ambiguous number and suggests both readings", async () => {
   const unclear = [
     ["totals", "group;amount\nA;1.250\nB;980\n", "981.25", "2230"],
     ["totals", "group,amount\nA,1.250\nB,980\nC,2.415\n", "983.665", "4645"],
@@ -113,7 +113,7 @@ test("a number with two readings is refused, and the advice gives each of them",
   assert.match(await run("totals", "group,amount\nA,1\n", "decimal=dot"), /decimal: write point or comma/);
 });
 
-test("a setting with two readings is refused, and the advice gives each of them", async () => {
+test("rejects an ambiguous setting and suggests both readings", async () => {
   const table = "meter,reading\nA,0\nA,1000\n";
   const total = async (...settings: readonly string[]): Promise<unknown> =>
     (await resultOf("settlement", table, ...settings)).total;

@@ -1,4 +1,4 @@
-// Real proofs on the chain: what is paid, what is stored, who can read it.
+// Real proofs on chain: payment, storage and who can read the answer.
 import assert from "node:assert/strict";
 import { beforeEach, describe, test } from "node:test";
 import { id } from "ethers";

@@ -1,4 +1,5 @@
-// What dishonest askers, providers and strangers try on the chain, with real proofs. Each attempt is refused by name, and pays nothing.
+// On-chain attacks by dishonest askers, providers and third parties, with real proofs. Each reverts with a named error
+// and pays nothing.
 import assert from "node:assert/strict";
 import { beforeEach, describe, test } from "node:test";
 import { type Address, type Hex, type Quote, ZERO_HASH } from "@quorate/core";
@@ -39,7 +40,7 @@ describe("queries attacks", () => {
     return quote;
   }
 
-  /** The rival becomes a domain provider with a root of its choice. */
+  /** The rival registers as a data provider with a root of its choice. */
   async function rivalDataset(root: bigint): Promise<Hex> {
     const market = chain.market.connect(chain.rival);
     await mined(market.registerDataset(DEFINITION, GRACE, ZeroAddress));
@@ -95,7 +96,7 @@ describe("queries attacks", () => {
       await chain.refused(() => chain.market.connect(chain.asker).ask(quote, signature), "VerifierChanged");
     });
 
-    test("an account without code is none, whatever hash the quote gives it", async () => {
+    test("an address without code is rejected, whatever hash the quote gives it", async () => {
       for (const verifierCodeHash of [ZERO_HASH, id("") as Hex]) {
         const quote = await chain.quote(proven("true"), { verifier: chain.rival.address as Address, verifierCodeHash });
         const signature = await chain.sign(quote);
@@ -141,7 +142,7 @@ describe("queries attacks", () => {
       });
       await chain.ask(squat, chain.rival, chain.stranger);
       const quote = await asked(question);
-      // The answer to one question is none to the other.
+      // The answer to one question doesn't answer the other.
       await chain.refused(() => chain.answer({ ...squat, provider: quote.provider }, question), "QuoteMismatch");
       await mined(chain.answer(quote, question));
       assert.equal(await chain.status(squat), Status.Pending);
@@ -215,8 +216,8 @@ describe("queries attacks", () => {
       });
     }
 
-    test("a borrowed record is no record of who borrows it: no witness, no root", async () => {
-      // Bob shows his own papers, and Alice's record and consent.
+    test("a borrowed record has no witness and no root for the borrower", async () => {
+      // Bob shows his own identity document with Alice's record and consent.
       const { example } = askIncome({ name: "true", subject: { ...ALICE, person: BOB.person } });
       const { R8x, R8y, S } = consented.example.inputs as Record<"R8x" | "R8y" | "S", bigint>;
       const circuit = await circuitOf("sealed-answer");
@@ -229,14 +230,14 @@ describe("queries attacks", () => {
       await chain.refused(() => chain.market.connect(chain.asker).ask(quote, signature), "RootNotAskable");
     });
 
-    test("a root that is published after the question answers it for nobody", async () => {
+    test("a root published after the question can't answer it", async () => {
       const question = proven("true");
       const quote = await asked(question);
       const market = chain.market.connect(chain.provider);
       const other = question.root + 1n;
       await mined(market.publishRoot(chain.dataset, other));
       await chain.refused(() => chain.answer({ ...quote, root: other }, question), "QuoteMismatch");
-      // And a proof about one root is none about another.
+      // A proof for one root is invalid for another.
       const late = await asked({ ...proven("false"), root: other });
       await chain.refused(() => chain.answer(late, proven("false")), "ProofRefused");
       // The old root answers, even revoked.
@@ -255,7 +256,7 @@ describe("queries attacks", () => {
       const program = proven("scorecard");
       const named = sealedAnswer({ attribute: program.query });
       assert.notEqual(named.query, program.query);
-      // The proof of one circuit is none to the verifier of the other.
+      // One circuit's proof is invalid for the other's verifier.
       for (const [question, wrong] of [
         [program, "sealed-answer"],
         [proven("true"), "scorecard"],
@@ -370,7 +371,7 @@ describe("queries attacks", () => {
       for (const quote of quotes) assert.equal(await chain.status(quote), Status.Pending);
     });
 
-    test("a batch of proofs is none for other signals, another order, or no proof at all", async () => {
+    test("a batch is invalid with other signals, another order or no proofs", async () => {
       const questions = ["true", "false", "false, second use"].map(proven);
       const signals = questions.map(({ cipher, nullifier, root, query }): [bigint, bigint, bigint, bigint] => {
         return [cipher, nullifier, root, query];
@@ -391,7 +392,7 @@ describe("queries attacks", () => {
   });
 
   describe("quotes", () => {
-    test("a quote of another chain or market is nobody's", async () => {
+    test("a quote for another chain or market is invalid", async () => {
       const quote = await chain.quote(proven("true"));
       for (const domain of [
         { ...chain.domain, chainId: 1 },
@@ -402,7 +403,7 @@ describe("queries attacks", () => {
       }
     });
 
-    test("whoever copies a quote cannot ask by it, and who copies an answer is not paid for it", async () => {
+    test("a copied quote can't be used to ask, and a copied answer earns nothing", async () => {
       const question = proven("true");
       const quote = await chain.quote(question);
       const signature = await chain.sign(quote);
@@ -431,7 +432,7 @@ describe("queries attacks", () => {
     });
   });
 
-  test("the proofs on record are those of the scenario; else run node test/write-proofs.ts --write", () => {
+  test("the recorded proofs match the scenario; if not, run node test/write-proofs.ts --write", () => {
     for (const { name, opening, example } of scenarioQuestions()) {
       const stored = proven(name);
       assert.deepEqual(stored.opening, opening);

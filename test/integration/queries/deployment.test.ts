@@ -53,7 +53,7 @@ describe("queries deployment", () => {
       );
     });
 
-    test("other chains take the market, but neither short windows nor verifiers that anybody can forge for", async () => {
+    test("other chains accept the market, but not short windows or forgeable verifiers", async () => {
       const ignition = await ignitionOf(1);
       const short = { QueryMarket: { minWindow: 5, maxWindow: 3_600 } };
       await assert.rejects(

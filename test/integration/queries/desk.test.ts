@@ -1,4 +1,4 @@
-// A contract that acts on an answer takes exactly one answer: true, to its own statement, about the applicant, of a fresh date.
+// A consumer contract accepts only a true, recent answer to its own statement about the applicant.
 import assert from "node:assert/strict";
 import { beforeEach, describe, test } from "node:test";
 import type { Quote } from "@quorate/core";
@@ -87,7 +87,7 @@ describe("queries desk", () => {
       }
     });
 
-    test("takes no answer for another applicant", async () => {
+    test("rejects an answer for another applicant", async () => {
       const question = await answered("true");
       await registered(question);
       const other = proven("false");
@@ -96,14 +96,14 @@ describe("queries desk", () => {
       await chain.refused(() => approve(question.opening, chain.provider.address), "UnknownApplicant");
     });
 
-    test("takes no question that is only asked", async () => {
+    test("rejects an unanswered question", async () => {
       const question = proven("true");
       await chain.ask(await chain.quote(question));
       await registered(question);
       await chain.refused(() => approve(question.opening), "NotAnswered");
     });
 
-    test("takes no date that is too old or still to come", async () => {
+    test("rejects a stale or future date", async () => {
       const question = await answered("true");
       const now = await chain.now();
       desk = await chain.deployDesk({ maxAge: BigInt(now) - AS_OF + 60n });
@@ -118,7 +118,7 @@ describe("queries desk", () => {
       await chain.refused(() => approve(future, chain.provider.address), "DateOutOfRange");
     });
 
-    test("only the lender says who an applicant is, and nobody is no applicant", async () => {
+    test("only the lender can identify an applicant, and an empty identity is rejected", async () => {
       const { person } = proven("true").opening;
       await chain.refused(() => desk.connect(chain.stranger).register(chain.stranger.address, person), "NotLender");
       for (const nobody of [0n, 2n ** 248n]) {

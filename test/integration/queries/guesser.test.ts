@@ -1,4 +1,5 @@
-// What the chain shows of two questions to somebody who knows every person, attribute, value, threshold and date, but no secret.
+// What two questions reveal on chain to an observer who knows every person, attribute, value, threshold and date, but
+// no secret.
 import assert from "node:assert/strict";
 import { before, describe, test } from "node:test";
 import { getBytes, hexlify } from "ethers";
@@ -85,7 +86,7 @@ describe("queries guesser", () => {
       assert.deepEqual(hits, [example.query, example.signals[0], example.signals[1]]);
     });
 
-    test("without them, no word on chain follows from what it knows, whatever it puts in their place", () => {
+    test("without them, no guess reproduces any word on chain", () => {
       const guesses = [...GUESSES, ...signals];
       let tries = 0;
       for (const subject of [ALICE, BOB]) {

@@ -1,4 +1,4 @@
-// A market where the verifiers of the first release stand, made again from its signed transactions, and this version's client on it.
+// Runs this version's client on a market with the first release's verifiers, replayed from its signed transactions.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -66,7 +66,7 @@ describe("this version's client on a market of the first release", () => {
   }
 
   before(async () => {
-    // The permits in the transactions end: the chain lives when they were signed.
+    // The permits in these transactions expire, so the chain's clock is set to when they were signed.
     const { createdAt } = yes.record as { readonly createdAt: number };
     connection = await network.create({
       override: { chainId: hardhat.id, allowUnlimitedContractSize: false, initialDate: new Date(createdAt) },
@@ -79,7 +79,7 @@ describe("this version's client on a market of the first release", () => {
   });
   after(() => connection.close());
 
-  test("opens what was answered there, with its proof, and makes the same receipts", async () => {
+  test("opens an existing answer with its proof, and produces the same receipts", async () => {
     const asker = await askerOn();
     for (const question of [yes, no]) {
       const { answer, isProven } = await asker.answer(idOf(question));
@@ -108,7 +108,7 @@ describe("this version's client on a market of the first release", () => {
     assert.equal((await asker.answer(idOf(unasked))).answer, unasked.answer);
   });
 
-  test("takes no answer that one node changed: neither without the proof nor against it", async () => {
+  test("rejects an answer that one endpoint altered, with or without the proof", async () => {
     const selector = toFunctionSelector("questionOf(address,uint256)");
     for (const [question, step] of [
       [yes, -1n],

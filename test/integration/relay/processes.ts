@@ -15,7 +15,7 @@ export type RelayProcess = {
   readonly url: string;
   readonly dataDir: string;
   readonly pid: number;
-  /** Ends the process without a word; its folder stays. */
+  /** Kills the process abruptly and keeps its folder. */
   kill(): Promise<void>;
 };
 
@@ -66,12 +66,7 @@ const proxies: Server[] = [];
 /** What a lying proxy does with an answer of its relay. */
 export type Lie = (path: string, body: Buffer) => Buffer;
 
-/**
- * A relay that lies: passes everything on and changes what comes back.
- *
- * @param target URL of an honest relay.
- * @param lie Changes bodies.
- */
+/** A proxy for the honest relay at `target` that tampers with its responses. */
 export async function startLiar(target: string, lie: Lie): Promise<string> {
   const server = createServer(async (req, res) => {
     try {

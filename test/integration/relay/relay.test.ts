@@ -55,7 +55,7 @@ function collect(client: RelayClient, topic: Hex): { got: Envelope[]; stop(): Pr
 }
 
 describe("a client of several relay processes", () => {
-  it("reads and writes on while one relay is killed and comes back, and misses nothing", async () => {
+  it("keeps reading and writing while one relay restarts, and misses nothing", async () => {
     const topic = testHash(1);
     const [stable, mortal] = await Promise.all([startRelayProcess(), startRelayProcess()]);
     const client = clientOf([stable.url, mortal.url]);
@@ -82,7 +82,7 @@ describe("a client of several relay processes", () => {
     assert.deepEqual(reasons(await client.list(topic)), ["a both", "b one", "c revived"]);
   });
 
-  it("believes nothing that a lying relay changed, and still hears the honest one", async () => {
+  it("rejects a lying relay's changes, and still hears the honest one", async () => {
     const topic = testHash(2);
     const [honest, base] = await Promise.all([startRelayProcess(), startRelayProcess()]);
     const liar = await startLiar(base.url, (path, body) => {
@@ -113,7 +113,7 @@ describe("a client of several relay processes", () => {
 });
 
 describe("a relay that is killed while it takes messages and blocks", () => {
-  it("has everything that it acknowledged after each of several restarts", async () => {
+  it("keeps everything that it acknowledged across several restarts", async () => {
     const topic = testHash(3);
     const limits = {
       othersPerTopic: 100_000,
@@ -155,7 +155,7 @@ describe("a relay that is killed while it takes messages and blocks", () => {
         });
         await relay.kill();
       } finally {
-        // Else a round that misses its goal would write on for ever, and the run with it.
+        // Otherwise a round that misses its goal would write forever and hang the run.
         alive = false;
         await Promise.all(writers);
       }

@@ -19,7 +19,7 @@ import { hostileChild } from "../../../packages/sandbox/src/testing/hostile-chil
 const saying = (text: string): Package =>
   wasiPackage(command(`(call $write (i32.const 16) (i32.const ${text.length}))`, `(data (i32.const 16) "${text}")`));
 
-/** What is equal on every host. */
+/** The fields that are the same on every host. */
 function counted({ usage: { fuel, memoryBytes, outputBytes }, ...rest }: RunResult): unknown {
   return { ...rest, usage: { fuel, memoryBytes, outputBytes } };
 }
@@ -39,8 +39,8 @@ async function ended(pid: number): Promise<void> {
 }
 
 for (const isolation of await availableIsolations()) {
-  describe(`a process that was started ahead, with isolation ${isolation}`, () => {
-    it("gives the same answer, also with the interpreter that ran last; what it doesn't fit gets another process", async () => {
+  describe(`a prestarted process, with isolation ${isolation}`, () => {
+    it("gives the same answer, also with the last-used interpreter, and is replaced if it doesn't fit", async () => {
       const keep = mkdtempSync(join(tmpdir(), "quorate programs "));
       const ahead = new ProcessesAhead({ isolation, keep });
       const own = saying("own");
@@ -68,7 +68,7 @@ for (const isolation of await availableIsolations()) {
       }
     });
 
-    it("has no more rights and memory than any other, once it has its package", async () => {
+    it("has no more privileges or memory than any other once it has its package", async () => {
       const pkg = quickjsPackage("1", { limits: { wallTimeMs: 20_000, outputBytes: 4_096 } });
       const entryFor = (): readonly string[] => [hostileChild, "probe", `${process.pid}/9`];
       const expected = new ProcessesAhead({ isolation }, entryFor).expect(pkg.manifest);
@@ -108,7 +108,7 @@ it("one process waits for many packages, and none when none is expected", async 
   for (const pid of listDescendants(process.pid)) await ended(pid);
 });
 
-it("a process whose limits can't be set any more gets no package, and another one does", async () => {
+it("a process whose limits can no longer be set is replaced", async () => {
   const pkg = saying("done");
   const expected = new ProcessesAhead({ isolation: "process" }).expect(pkg.manifest);
   const started = (await expected.take(pkg.manifest)) as StartedProcess;
@@ -117,7 +117,7 @@ it("a process whose limits can't be set any more gets no package, and another on
   assert.equal(started.child.stdin.writableEnded, false);
 });
 
-it("a process that waits ends with its parent", async () => {
+it("a waiting process exits with its parent", async () => {
   const { manifest } = quickjsPackage("1");
   const script = `import { ProcessesAhead } from ${JSON.stringify(import.meta.resolve("../../../packages/sandbox/src/node/processes-ahead.ts"))};
     const expected = new ProcessesAhead({ isolation: "process" }).expect(${JSON.stringify(manifest)});

@@ -35,7 +35,7 @@ function assertFailed(result: RunResult, cause: FailureCause): void {
   assert.equal(result.cause, cause);
 }
 
-/** What is equal on every host. */
+/** The fields that are the same on every host. */
 function counted(result: RunResult): unknown {
   const { usage, ...rest } = result;
   const { fuel, memoryBytes, outputBytes } = usage;
@@ -62,7 +62,7 @@ const endlessLoop = (options: PackageOptions = {}): Package =>
     limits: { fuel: Number.MAX_SAFE_INTEGER, wallTimeMs: 300, ...options.limits },
   });
 
-it("a shared program is metered once: later runs start from what the first one left, unless it is damaged or another's", async () => {
+it("a shared program is metered once and cached, unless the cache entry is damaged or belongs to another program", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate programs "));
   const say = (text: string): Package => {
     const { manifest, files } = wasiPackage(
@@ -90,7 +90,7 @@ it("a shared program is metered once: later runs start from what the first one l
   }
 });
 
-it("a shared program that reads itself gets what it was, never what an earlier run left", async () => {
+it("a shared program that reads itself sees the original, never the cached version", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate programs "));
   const { manifest, files } = wasiPackage(command(""));
   const shared = { [manifest.program]: { cid: "", bytes: 1 } };
@@ -127,7 +127,7 @@ for (const isolation of isolations) {
       }
     });
 
-    it("a host is found good by a run, or the limit that it lacks is named", async () => {
+    it("the host check passes, or names the missing limit", async () => {
       await checkHost({ isolation, limits: { memoryBytes: 2 ** 30 } });
       const script = `import { checkHost } from ${JSON.stringify(import.meta.resolve("../../../packages/sandbox/src/node/check-host.ts"))};
         await checkHost({ isolation: "${isolation}" }).catch((error) => console.log(error.code, error.message));`;
@@ -136,14 +136,14 @@ for (const isolation of isolations) {
       assert.match(stdout, /^ISOLATION_UNAVAILABLE Programs .*": this system allows no stack of 65520 KiB/);
     });
 
-    it("wall time ends an endless program, and is a report", async () => {
+    it("an infinite loop hits the wall-time limit and gives a report", async () => {
       const startedAt = performance.now();
       assertReport(await run(endlessLoop()), ReportCode.WallTime, /longer than its 300 ms/);
       assert.ok(performance.now() - startedAt < 15_000);
       assert.deepEqual(childrenAlive(), []);
     });
 
-    it("a program that asks two gigabytes gets its limit", async () => {
+    it("a program that asks for two gigabytes is held to its limit", async () => {
       const limits = { memoryBytes: 64 * 2 ** 20, fuel: 50_000_000_000 };
       const grow = command(
         "(loop $more (br_if $more (i32.ne (memory.grow (i32.const 16)) (i32.const -1)))) (memory.fill (i32.const 0) (i32.const 1) (i32.mul (memory.size) (i32.const 65536))) (call $proc_exit (i32.const 1))",
@@ -159,7 +159,7 @@ for (const isolation of isolations) {
       assert.ok((quickjs.usage.peakProcessBytes ?? 0) < 350 * 2 ** 20, String(quickjs.usage.peakProcessBytes));
     });
 
-    it("4 GiB of initial memory and huge tables are refused by their numbers", async () => {
+    it("4 GiB of initial memory and huge tables are rejected up front", async () => {
       assertFailed(
         await run(wasiPackage(command("", "", '(memory (export "memory") 65536)'))),
         FailureCause.MemoryExceeded,
@@ -173,7 +173,7 @@ for (const isolation of isolations) {
       assertFailed(result, FailureCause.OutputExceeded);
     });
 
-    it("64 MiB of output arrive whole", async () => {
+    it("64 MiB of output arrives intact", async () => {
       const size = 2 ** 26;
       const write =
         "(local $i i32) (loop $again (call $write (i32.const 0) (i32.const 65536)) (br_if $again (i32.lt_u (local.tee $i (i32.add (local.get $i) (i32.const 1))) (i32.const 1024))))";
@@ -188,7 +188,7 @@ for (const isolation of isolations) {
       assertReport(result, ReportCode.HostFailure, /call stack/);
     });
 
-    it("JavaScript calls itself as deep as in Node, and its parser still ends before the process's stack", async () => {
+    it("JavaScript recurses as deep as in Node, and its parser stops before the process stack overflows", async () => {
       // Node 24 gets to 12,519.
       const source = `let depth = 0; const f = () => { depth += 1; f() };
         try { f() } catch (e) { print(e.message, depth > 12519) }
@@ -198,7 +198,7 @@ for (const isolation of isolations) {
       assert.equal(new TextDecoder().decode(result.output), "stack overflow true\nstack overflow\n");
     });
 
-    it("memory that grows in small steps costs no collection of garbage at each", async () => {
+    it("growing memory in small steps doesn't trigger a garbage collection each time", async () => {
       const limits = { memoryBytes: 2 ** 30, outputBytes: 2 ** 26 };
       const result = await runInChild(quickjsPackage("1", { limits }), { isolation }, () => [hostileChild, "heap"]);
       assert.ok(result.kind === "ok", JSON.stringify(result));
@@ -207,7 +207,7 @@ for (const isolation of isolations) {
       assert.ok(heapLimit / 2 > limits.memoryBytes + limits.outputBytes, String(heapLimit));
     });
 
-    it("a giant function costs the child alone, within the memory that it was given", async () => {
+    it("a giant function affects only the child, within its memory limit", async () => {
       const sum = Array.from(
         { length: 15_000 },
         (_, index) => `(local.set $x (f64.add (local.get $x) (f64.sqrt (f64.const ${index}))))`,
@@ -293,7 +293,7 @@ for (const isolation of isolations) {
         assert.deepEqual(childrenAlive(), []);
       });
 
-      it("is ended when it does not listen, and told as dead when it dies", async () => {
+      it("is killed when unresponsive, and reported when it dies", async () => {
         assertReport(await hostile("deaf", "", { wallTimeMs: 200 }), ReportCode.WallTime, /200 ms/);
         const words = `no memory left\n----- Native stack trace -----\n${" 1: 0x9dde61 [node]\n".repeat(100)}`;
         assertReport(
@@ -330,7 +330,7 @@ for (const isolation of isolations) {
 }
 
 describe("before a process is started", () => {
-  it("bytes that are no package are refused by name", async () => {
+  it("an invalid package is rejected with a named error", async () => {
     const options = { isolation: "process" } as const;
     await assert.rejects(runIsolated(new Uint8Array(10), options), { code: "PACKAGE_MALFORMED" });
     const valid = encodePackage(quickjsPackage("1"));
@@ -354,7 +354,7 @@ describe("before a process is started", () => {
     }
   });
 
-  it("an engine that is not here is a report", async () => {
+  it("a missing engine gives a report", async () => {
     const pkg = quickjsPackage("1");
     const manifest = { ...pkg.manifest, engine: { name: "quickjs", version: "0.32.0" } as const };
     assertReport(
@@ -364,7 +364,7 @@ describe("before a process is started", () => {
     );
   });
 
-  it("a host where no process can be prepared runs nothing and says why, which no program can bring about", async () => {
+  it("a host that can't prepare a process runs nothing and says why, and no program can cause that", async () => {
     const noEntry = runInChild(quickjsPackage("1"), { isolation: "process" }, () => ["/no/such/file.js"]);
     await assert.rejects(noEntry, {
       code: "ISOLATION_UNAVAILABLE",

@@ -30,7 +30,7 @@ import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts"
 
 type Call = { readonly to: Address; readonly data: Hex };
 
-/** What the wallet does with the next batch. */
+/** How the wallet handles the next batch. */
 type Mood = "sends" | "sends, answer lost" | "drops, answer lost" | "declines" | "cannot" | "names it" | "undone";
 
 const artifact = JSON.parse(
@@ -51,9 +51,9 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   let requester: Requester;
   let mood: Mood = "sends";
   let knows = true;
-  /** Questions about a batch that get no answer. */
+  /** Number of status requests that get no reply. */
   let stammers = 0;
-  /** Questions about a batch. */
+  /** Number of status requests so far. */
   let statusAsked = 0;
   let prompts: string[] = [];
 
@@ -164,7 +164,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
     };
   }
 
-  test("is known by its capabilities; a local account and a wallet that says nothing are not", async () => {
+  test("is detected by its capabilities, unlike a local account or a wallet that reports none", async () => {
     assert.equal(await canBatchCalls(client), true);
     assert.equal(await canBatchCalls(chain.client(2)), false);
     const { wallet: _, ...reader } = client;
@@ -174,7 +174,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
     assert.equal(await canBatchCalls({ ...client, wallet: mute }), false);
   });
 
-  test("is asked once to fill another account", async () => {
+  test("is prompted once to fund another account", async () => {
     const { address } = chain.account(9);
     await fundAccount(client, { account: address, token: chain.token, amount: 70n, gas: 0n });
     assert.deepEqual(prompts, ["wallet_sendCalls"]);
@@ -200,7 +200,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
     }
   });
 
-  test("that sent and lost its answer tells later what it sent, and nothing is sent twice", async () => {
+  test("that lost its reply later reports what it sent, and nothing is sent twice", async () => {
     mood = "sends, answer lost";
     const job = await request();
     await chain.test.setAutomine(false);
@@ -231,14 +231,14 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
     assert.equal(await job.spent(), await job.escrow());
   });
 
-  test("that does not answer at once what became of a batch is asked once more", async () => {
+  test("that doesn't report a batch's status right away is asked again", async () => {
     stammers = 2;
     const job = await request();
     assert.equal((await job.open()).resumed, false);
     assert.deepEqual(prompts, ["wallet_sendCalls"]);
   });
 
-  test("that knows nothing of a batch is asked again only when its owner looked", async () => {
+  test("that doesn't know a batch is prompted again only after its owner has checked", async () => {
     mood = "drops, answer lost";
     const job = await request();
     await assertCode(job.open(), "TRANSACTION_UNKNOWN");
@@ -273,7 +273,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
     assert.equal(prompts.length, 2);
   });
 
-  test("that says it cannot after all is asked for one call after the other", async () => {
+  test("that turns out not to support batches gets one call at a time", async () => {
     mood = "cannot";
     const job = await request();
     await job.open();
@@ -281,7 +281,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
     assert.equal(await job.spent(), await job.escrow());
   });
 
-  test("whose batch was undone left no money anywhere, and the next attempt begins anew", async () => {
+  test("whose batch reverted leaves no money behind, and the next attempt starts over", async () => {
     mood = "undone";
     const job = await request();
     const { free } = await getAccount(client, { token: chain.token, account });

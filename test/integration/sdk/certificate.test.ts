@@ -102,7 +102,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   const check = (given: string | Certificate, options: Partial<CheckCertificateOptions> = {}) =>
     checkCertificate(given, { accepts: chain.domain, rpc: [chain.rpcUrl], ...options });
 
-  test("a stranger with its text and a node learns what was accepted, by whom and when, and gets the same result", async () => {
+  test("a third party with an RPC endpoint learns what was accepted, by whom and when, and reproduces the result", async () => {
     const checked = await check(encodeCertificate(everything), { again: true });
     assert.equal(checked.verdict, "accepted");
     assert.match(checked.sentence, /^Accepted by 2 of 3 providers on \d+ \w+ \d{4}, but the program is custom code/);
@@ -123,7 +123,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.deepEqual(checked.certificate?.result, RESULT);
   });
 
-  test("what was public from the start is certified whole by a stranger, without a key of the requester", async () => {
+  test("a third party can certify a fully public job without the requester's key", async () => {
     const stranger = requesterOf(chain, relays, [], { client: chain.client(11) });
     const certificate = await stranger.certify(publicJob, { shows: "everything" });
     assert.deepEqual(certificate, another);
@@ -140,7 +140,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.match(forged.sentence, /program or data shown don't belong to this job/);
   });
 
-  test("the result alone can be shown, and tells nothing of program and data", async () => {
+  test("the result can be disclosed without the program or data", async () => {
     const { package: shown, ...alone } = everything;
     assert.ok(shown);
     const checked = await check(alone, { again: true });
@@ -157,7 +157,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.match((await check(link.slice(0, -40))).sentence, /isn't a certificate file or a link/);
   });
 
-  test("the program can be shown without the data, which nothing in the certificate tells", async () => {
+  test("the program can be disclosed without leaking the data", async () => {
     const text = encodeCertificate(program);
     for (const secret of ["people", SECRET, btoa(SECRET)]) assert.ok(!text.includes(secret), secret);
     const checked = await check(text, { again: true });
@@ -166,7 +166,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.equal(checked.steps.at(-1)?.state, "skipped");
   });
 
-  test("without a chain, with a silent one and with another one nothing is accepted, and nothing called false", async () => {
+  test("a missing, silent or wrong chain neither accepts nor refutes a certificate", async () => {
     assert.equal((await check(everything, { rpc: [] })).verdict, "unanchored");
     const elsewhere = clientOver((args, send) => (args.method === "eth_chainId" ? Promise.resolve("0x1") : send(args)));
     const other = await check(everything, { client: elsewhere });
@@ -203,7 +203,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     }
   });
 
-  test("an owner can't hide who took part by naming other blocks, even from a node that searches no ranges", async () => {
+  test("an owner can't hide participants by naming other blocks, even on an endpoint without range queries", async () => {
     const { blocks } = everything;
     const honest = await check(everything);
     const narrow = clientOver((args, send) => {
@@ -218,7 +218,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     }
   });
 
-  test("a provider that gave another answer doesn't count as agreeing, and its dissent is said", async () => {
+  test("a dissenting provider doesn't count as agreeing, and is reported", async () => {
     const panel = (await check(everything)).settlement?.providers ?? [];
     const having = (wanted: Verdict) =>
       panel.filter(({ verdict }) => verdict === wanted).map(({ provider }) => provider);
@@ -234,7 +234,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.equal(await requiring([...agreed.slice(1), ...outvoted]), "refused");
   });
 
-  test("while the chain could take a settlement back, that is said", async () => {
+  test("warns while the settlement could still be reorged", async () => {
     const young = clientOver((args, send) =>
       JSON.stringify(args).includes("finalized")
         ? send({ ...args, params: [(args.params as unknown[])[0], toHex(everything.blocks.opened)] })
@@ -245,7 +245,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.match(steps[1]?.words ?? "", /could still undo it/);
   });
 
-  test("a node that never answers ends the check when it is stopped", async () => {
+  test("a check against an unresponsive endpoint can be aborted", async () => {
     const silent = clientOver(() => new Promise(() => {}));
     await assert.rejects(
       check(everything, { client: silent, signal: AbortSignal.timeout(50) }),
@@ -253,7 +253,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     );
   });
 
-  /** A client with something between it and its node. */
+  /** A client whose RPC calls go through an interceptor. */
   function clientOver(
     request: (args: Call, send: (args: Call) => Promise<unknown>) => Promise<unknown>,
     retryCount = 3,
@@ -265,7 +265,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     }) as PublicClient;
   }
 
-  test("a page of others shows it with <quorate-result>, from a file", async (t) => {
+  test("a third-party page shows it from a file with <quorate-result>", async (t) => {
     const browser = await launchChromium();
     t.after(() => browser.close());
     const options = { accepts: chain.domain, rpc: [chain.rpcUrl] };
@@ -275,7 +275,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.equal(await page.getByLabel("Certificate to check").isVisible(), false);
   });
 
-  test("a settlement that the chain took back is refused", async (t) => {
+  test("rejects a settlement that was reorged away", async (t) => {
     const snapshot = await chain.test.snapshot();
     t.after(() => chain.test.revert({ id: snapshot }));
     const undone = await requester.certify(await settledJob([RESULT, RESULT, RESULT]));
@@ -284,7 +284,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.match((await check(undone)).sentence, /The market has no such job/);
   });
 
-  test("settings that make no sense are named, and no certificate is blamed for them", async () => {
+  test("reports invalid settings without blaming the certificate", async () => {
     const wrong = [
       undefined,
       {},
@@ -299,7 +299,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     assert.equal((await check(`\ufeff${encodeCertificate(everything)}`)).verdict, "accepted");
   });
 
-  test("what is no certificate is refused with the reason", async () => {
+  test("rejects a malformed certificate with the reason", async () => {
     const text = encodeCertificate(everything);
     assert.deepEqual(parseCertificate(text), everything);
     const json = JSON.parse(text) as Record<string, unknown>;

@@ -1,4 +1,5 @@
-// A draw has one number, whatever is closed, lost or changed between the wallet's yes and the block that decides.
+// A draw has exactly one seed, whatever is closed, lost or changed between the wallet's approval and the deciding
+// block.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { type FixedDraw, findProgram, type Program } from "@quorate/programs";
@@ -116,7 +117,7 @@ describe("a draw", { timeout: 120_000 }, () => {
     assert.equal((await fixDraw(client, { draw })).note, note);
   });
 
-  test("is told from one whose list, winners or number could be chosen", async () => {
+  test("is distinguished from one whose list, winners or seed could be chosen", async () => {
     const [draw, client] = [newDraw(), walletClient()];
     const { note } = await fixDraw(client, { draw });
     await chain.test.mine({ blocks: 5 });

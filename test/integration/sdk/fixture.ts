@@ -38,7 +38,7 @@ import { type HDAccount, mnemonicToAccount } from "viem/accounts";
 
 const MNEMONIC = "test test test test test test test test test test test junk";
 
-/** Windows of the test market: short, and moved over by the chain's clock, never waited for. Seconds. */
+/** The test market's windows, in seconds. Tests advance the chain's clock past them instead of waiting. */
 export const WINDOW = 600;
 
 export type Chain = {
@@ -87,7 +87,7 @@ async function spawnAnvil(): Promise<{ child: ChildProcess; url: string }> {
   return { child, url };
 }
 
-/** Deriving one takes as long as a hundred calls of the chain. */
+/** Cached, because deriving an account takes as long as a hundred RPC calls. */
 const accounts: HDAccount[] = [];
 const account = (index: number): HDAccount =>
   (accounts[index] ??= mnemonicToAccount(MNEMONIC, { addressIndex: index }));
@@ -202,7 +202,7 @@ export function smallPackage(
 
 export const PRICE = 1_000_000n;
 
-/** What the tests ask for. */
+/** Default job options for tests. */
 export function wishes(
   chain: Chain,
   changes: Record<string, unknown> = {},
@@ -235,10 +235,10 @@ export async function watchUntil(
   throw new Error(`the watch ended without the awaited view; last: ${last?.statusName}`);
 }
 
-/** A temporary folder that goes with the test. */
+/** A temporary folder that is removed after the test. */
 export async function temporaryFolder(t: TestContext): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "quorate-sdk-"));
-  // A store may still be giving back its lock.
+  // A store may still be releasing its lock.
   t.after(() => rm(folder, { recursive: true, force: true, maxRetries: 5 }));
   return folder;
 }

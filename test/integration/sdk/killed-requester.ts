@@ -1,6 +1,6 @@
 /**
- * A requester in a process of its own, for the test that kills it. Brings a job to the point where it is opened, says so,
- * and opens it when told. Arguments: RPC URL, market, token, folder of the key store.
+ * A requester in its own process, for the test that kills it. Prepares a job for opening, reports that, and opens it
+ * when told. Arguments: RPC URL, market, token, key store folder.
  */
 import { once } from "node:events";
 import type { Address } from "@quorate/core";

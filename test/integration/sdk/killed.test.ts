@@ -102,7 +102,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     assert.equal(balance - (await chain.balanceOf(chain.account(1).address)), await escrowIn(directory, jobId));
   });
 
-  test("when it is mined while the chain is asked, the job is found open", async (t) => {
+  test("when it's mined during the lookup, the job is found open", async (t) => {
     const { jobId, directory } = await killAtBroadcast(t);
     let isMined = false;
     const client = clientOver(async (args, send) => {
@@ -121,7 +121,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     );
   });
 
-  /** A client whose node loses messages of one kind on the way. */
+  /** A client that loses one kind of RPC message. */
   const lossyClient = (lose: { request?: string; reply?: string }): MarketClient =>
     clientOver(async (args, send) => {
       if (args.method === lose.request) throw new TypeError("connection reset");
@@ -132,7 +132,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
 
   type Call = { readonly method: string; readonly params?: unknown };
 
-  /** A client with something between it and its node. */
+  /** A client whose RPC calls go through an interceptor. */
   function clientOver(between: (args: Call, send: (args: Call) => Promise<unknown>) => Promise<unknown>): MarketClient {
     const inner = http(chain.rpcUrl, { retryCount: 0 })({ chain: chain.public.chain as never });
     const send = (args: Call): Promise<unknown> => inner.request(args as never);
@@ -248,7 +248,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
     assert.equal(balance - (await chain.balanceOf(chain.account(1).address)), opened.escrow);
   });
 
-  test("a wallet whose answer never came is not asked again until its owner has looked", async (t) => {
+  test("a wallet that never replied isn't prompted again until its owner has checked", async (t) => {
     const { relays, keyStore, jobId, selection, options } = await prepared(t);
     const [trusted, rest] = options;
     const good = chain.client(1);

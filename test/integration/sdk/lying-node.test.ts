@@ -37,14 +37,14 @@ import { placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "./scri
 const selectorOf = (name: "open" | "checkOffers" | "authorizationOf" | "jobState"): Hex =>
   toFunctionSelector(jobMarketAbi.find((item) => item.type === "function" && item.name === name) as never);
 
-describe("a node that lies to a requester", { timeout: 240_000 }, () => {
+describe("an RPC endpoint that lies to a requester", { timeout: 240_000 }, () => {
   let chain: Chain;
   let relays: ReturnType<typeof memoryRelays>;
   let providers: ScriptedProvider[];
   let liar: RpcNode;
   /** Calldata that the lying node was shown. */
   const seen: Hex[] = [];
-  /** Its friend: signs offers in the names of others. */
+  /** Its accomplice, who signs offers in other providers' names. */
   const forger = privateKeyToAccount(generatePrivateKey());
   let forgedLog: object | undefined;
   let forgedTransaction: object | undefined;
@@ -198,10 +198,10 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
     assert.match(reasonsOf(received).join(), /^only one RPC endpoint says/);
   });
 
-  test("an honest node beside it is enough to notice, two are enough to go on", async () => {
+  test("one honest endpoint is enough to detect it, and two are enough to continue", async () => {
     const one = requesterOn([liar.url, chain.rpcUrl]);
     assert.deepEqual(reasonsOf((await offered(one, true)).received), ["NODES_DISAGREE"]);
-    // The same node under two names would be one voice; `localhost` stands for another one here.
+    // One endpoint under two names would count once; `localhost` stands in for a second one.
     const two = requesterOn([liar.url, chain.rpcUrl, chain.rpcUrl.replace("127.0.0.1", "localhost")]);
     const forged = await offered(two, true);
     assert.match(reasonsOf(forged.received).join(), /^it isn't signed by the provider or one of its agents/);
@@ -219,7 +219,7 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
     assert.match(reasonsOf((await offered(elsewhere, false)).received).join(), /doesn't list that agent/);
   });
 
-  test("a result that it makes up with one provider is held against what the others signed", async (t) => {
+  test("a result that it forges with one provider is checked against the others' signatures", async (t) => {
     t.after(() => {
       forgedResult = undefined;
     });
@@ -246,12 +246,12 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
     // Nobody else has said anything yet: the result is given, with what is known of it.
     assert.equal((await by.fetchResult(job.jobId, options)).confirmed, false);
     await honest.publishOpening(placeOf(record, honest.address), voteOf(honest, RESULT));
-    // One signature under two places, or of somebody else's seat, is no second voice.
+    // A signature reused for two places, or for someone else's seat, doesn't count twice.
     await honest.publishOpening(placeOf(record, other.address), voteOf(honest, RESULT));
     assert.equal((await by.fetchResult(job.jobId, options)).confirmed, false);
     await other.publishOpening(placeOf(record, other.address), voteOf(other, RESULT));
     await assertCode(by.fetchResult(job.jobId, options), "RESULT_DISPUTED");
-    // Nor is a program that worked a failure because a node says so.
+    // Nor can an endpoint turn a successful run into a failure.
     forgedResult = settledWith({ ...voteOf(bought, lie), outcome: Outcome.Failed });
     await assertCode(by.fetchResult(job.jobId, options), "RESULT_DISPUTED");
 
@@ -261,7 +261,7 @@ describe("a node that lies to a requester", { timeout: 240_000 }, () => {
     assert.deepEqual([result.confirmed, result.bytes], [true, RESULT]);
   });
 
-  test("with a node of one's own its word is enough", async () => {
+  test("a self-hosted endpoint is trusted on its own", async () => {
     const own = requesterOn([liar.url], {}, { agreement: 1 });
     const forged = await offered(own, true);
     assert.equal((await own.selectOffers(forged.job.jobId, forged.received)).complete, true);

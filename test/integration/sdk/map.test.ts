@@ -37,7 +37,7 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     await chain?.stop();
   });
 
-  test("runs in as many jobs as it takes, goes on after an interruption, and pays for each job once", async () => {
+  test("uses as many jobs as needed, resumes after an interruption, and pays for each job once", async () => {
     const program = `export default ({ args, files }) => {
       if (args[0] === "3") throw new Error("no three");
       return args[0] + files.text("common") + files.text("own" + args[0]);

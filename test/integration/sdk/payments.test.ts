@@ -1,4 +1,4 @@
-// What an account pays: many at once, when fees rise, when a wallet cancels, and from two computers.
+// Payments from one account: concurrent, under rising fees, canceled in the wallet, and from two computers.
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, test } from "node:test";
 import { escrowOf, type Hex, termsOf } from "@quorate/core";
@@ -73,7 +73,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     };
   }
 
-  test("an account that gets money and gas once acts by itself, and gives back what's left", async () => {
+  test("an account funded once acts on its own, and returns what's left", async () => {
     await chain.mint(me(), 1_000n);
     const helper = privateKeyToAccount(generatePrivateKey());
     const needs = { account: helper.address, token: chain.token, amount: 1_000n, gas: 10n ** 16n };
@@ -129,7 +129,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     return escrowOf(termsOf(record.request, record.selection.spares, record.selection.offers));
   }
 
-  /** Money of the account, wherever it lies. */
+  /** The account's total funds, wherever they are held. */
   const wealth = async (): Promise<bigint> => (await chain.balanceOf(me())) + (await freeOf());
 
   /** Opens all at once, and checks that each is open and paid once. */
@@ -184,7 +184,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await chain.test.mine({ blocks: 1 });
   }
 
-  test("a payment that fees have left behind is signed again under its number, and paid once", async () => {
+  test("an underpriced payment is re-signed with the same nonce, and paid once", async () => {
     await mintAndDeposit(50_000_000n);
     const job = await prepare(clientOf({ outbidAfterMs: 200 }));
     const had = await wealth();
@@ -213,7 +213,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.equal(had - (await wealth()), await escrowIn(job));
   });
 
-  test("what an ended process left behind is raised by the next payment of the key, whatever that is for", async (t) => {
+  test("a dead process's stuck transaction is bumped by the key's next payment of any kind", async (t) => {
     await mintAndDeposit(50_000_000n);
     const folder = await temporaryFolder(t);
     const job = await prepare(clientOf({ sending: fileSendingStore(folder) }));
@@ -237,7 +237,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.equal(had - (await wealth()), await escrowIn(job));
   });
 
-  test("gas above the client's limit is said, and nothing dearer is signed", async () => {
+  test("reports gas above the client's limit, and signs nothing more expensive", async () => {
     await mintAndDeposit(50_000_000n);
     const job = await prepare(clientOf({ outbidAfterMs: 50, maxFeePerGas: 20n * GWEI }));
     await chain.test.setAutomine(false);
@@ -281,7 +281,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     return { ...clientOf(), wallet };
   }
 
-  test("a payment that was cancelled in the wallet while nobody looked is noticed, and can be sent again", async () => {
+  test("detects a payment canceled in the wallet while offline, and can resend it", async () => {
     await mintAndDeposit(50_000_000n);
     let fee = 2n * GWEI;
     const job = await prepare(walletOf(() => fee));
@@ -310,7 +310,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await chain.test.mine({ blocks: 1 });
     assert.equal((await chain.public.getTransactionReceipt({ hash: cancel as Hex })).status, "success");
     await chain.test.setAutomine(true);
-    // A look sends nothing; the person's word does.
+    // Checking sends nothing; only the user's confirmation does.
     await assertCode(job.requester.openJob(job.jobId, undefined, { onlyLook: true }), "TRANSACTION_REPLACED");
     assert.equal((await job.requester.resume(job.jobId)).record.transactions.length, 1);
     fee = 50n * GWEI;
@@ -318,7 +318,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.equal(had - (await wealth()), await escrowIn(job));
   });
 
-  test("a wallet is asked to replace what waits by the same with a higher fee, and the job is paid once", async () => {
+  test("asks a wallet to replace a pending transaction with a higher fee, and pays for the job once", async () => {
     await mintAndDeposit(50_000_000n);
     // Its tip is a hundredth of what blocks ask for.
     const job = await prepare(walletOf(() => 2n * GWEI));
@@ -339,7 +339,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.equal(had - (await wealth()), await escrowIn(job));
   });
 
-  test("a deposit of more than the wallet has is told as that, and not as somebody else's payment", async () => {
+  test("reports a deposit above the wallet's balance as such, not as someone else's payment", async () => {
     const amount = (await chain.balanceOf(me())) + 1n;
     await assertCode(depositWithPermit(clientOf(), { token: chain.token, amount }), "TOKEN_BALANCE_TOO_LOW");
   });
@@ -378,13 +378,13 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     const ended = await finishing;
     assert.equal(ended?.hash, transactions.at(-1)?.hash);
     assert.equal((await freeOf()) - had, amount);
-    // Asked again, it is the same end.
+    // Asking again gives the same outcome.
     await chain.test.setAutomine(true);
     assert.equal((await finishTransaction(client, { transactions, signedAt: 0 }))?.hash, ended?.hash);
     assert.equal((await freeOf()) - had, amount);
   });
 
-  test("a transaction whose number another one took is known to have no effect", async () => {
+  test("a transaction whose nonce was taken is known to have no effect", async () => {
     await chain.mint(me(), 8n);
     const transactions: SignedTransaction[] = [];
     const client = clientOf({ sending: memorySendingStore() });

@@ -51,7 +51,7 @@ import {
 const FUNDS = 100_000_000n;
 const verifiers = { "sealed-answer": [YES_CODE_HASH], scorecard: [] };
 
-describe("asker, subject and a domain provider on a query market", { timeout: 120_000 }, () => {
+describe("asker, subject and data provider on a query market", { timeout: 120_000 }, () => {
   let chain: Chain;
   let queries: QueryChain;
   let domain: ScriptedDomain;
@@ -180,7 +180,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     assert.deepEqual(await readQueryRecord(queries.client(1), domain), { answered: answered + 2, expired });
   });
 
-  test("an asker on a server hears of the consent by relays, also after a restart", async () => {
+  test("a server-side asker receives the consent through relays, also after a restart", async () => {
     const relays = memoryRelays({ chainId: 31_337, market: queries.market });
     const store = memoryQueryStore();
     const { queryId } = await prepare(askerOf(store));
@@ -197,7 +197,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     assert.equal(quote.query, BigInt(queryId));
   });
 
-  test("a lost reply means unknown: the same bytes are sent again and one quote comes of it", async () => {
+  test("after a lost reply, the same bytes are resent and yield one quote", async () => {
     const store = memoryQueryStore();
     const asker = askerOf(store);
     const { queryId, consentRequest } = await prepare(asker);
@@ -217,7 +217,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     assert.equal(domain.questions.length, count + 3, "a stored quote is not asked for again");
   });
 
-  test("two that quote, ask and consent at the same time: one question, one payment, no consent forgotten", async () => {
+  test("concurrent quoting, asking and consenting give one question, one payment and no lost consent", async () => {
     const asker = askerOf(memoryQueryStore());
     const store = memorySubjectStore();
     const twofold = subjectOf({ store });
@@ -245,7 +245,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     assert.equal((await store.get(subjectStateId(of)))?.consents.length, 2);
   });
 
-  test("data published while the subject thinks does no harm: what was asked about stands for its grace, then the newest", async () => {
+  test("data published before the subject consents is harmless: the old root holds for its grace period, then the newest", async () => {
     const asker = askerOf(memoryQueryStore());
     const { queryId, consentRequest } = await prepare(asker);
     const { queryId: late, consentRequest: lateRequest } = await prepare(asker, "90000");
@@ -323,7 +323,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     });
   }
 
-  test("a silent provider: the price comes back, once, and not to be asked again; the bond goes to nobody", async () => {
+  test("a silent provider: the price is refunded once, the query can't be asked again, and the bond is burned", async () => {
     const asker = askerOf(memoryQueryStore());
     const before = await wealthOf(1);
     const queryId = await quoted(asker);
@@ -341,7 +341,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     assert.equal(await wealthOf(1), before);
   });
 
-  test("a quote that nobody asked in time lapses, and is not sent to the chain", async () => {
+  test("an unused quote expires and isn't sent to the chain", async () => {
     const asker = askerOf(memoryQueryStore());
     const queryId = await quoted(asker);
     await chain.advance(901);
@@ -394,7 +394,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     assert.equal(await wealthOf(1), before - PRICE);
   });
 
-  test("who waits for a question that a node has lost sends the stored transaction again", async () => {
+  test("waiting for a question that the endpoint lost resends the stored transaction", async () => {
     const store = memoryQueryStore();
     const queryId = await quoted(askerOf(store));
     const lose = (): never => {
@@ -471,7 +471,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     assert.equal((await subject.records())[0]?.state, "published");
   });
 
-  test("a change that the subject accepts is what later states are held against", async () => {
+  test("a change that the subject accepts becomes the new baseline", async () => {
     const store = memorySubjectStore();
     const own = subjectOf({ store });
     await own.enrol({ code: CODE, papers });
@@ -492,7 +492,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     show(0n);
   });
 
-  test("what earlier consents tell is kept across restarts, and the same consent again counts once", async () => {
+  test("what earlier consents reveal is tracked across restarts, and a repeated consent counts once", async () => {
     const store = memorySubjectStore();
     const first = subjectOf({ store });
     await first.enrol({ code: CODE, papers });
@@ -540,7 +540,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     await assertCode(quoted(askerOf(memoryQueryStore())), "QUOTE_MISMATCH");
   });
 
-  test("an enrolment under somebody else's papers is found out", async () => {
+  test("detects an enrollment under someone else's identity document", async () => {
     domain.faults.otherPerson = 1n;
     const somebody = subjectOf({ secret: generateSubjectSecret(), store: memorySubjectStore() });
     await assertCode(somebody.enrol({ code: CODE, papers }), "ENROLMENT_MISMATCH");
@@ -566,7 +566,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
     assert.deepEqual(await asker.list(), []);
   });
 
-  test("a record of the store opens with its passphrase only, and damage is named", async (t) => {
+  test("a stored record opens only with its passphrase, and damage is reported", async (t) => {
     const directory = await temporaryFolder(t);
     const queryId = await quoted(askerOf(fileQueryStore({ directory, passphrase: "correct horse" })));
     await assertCode(fileQueryStore({ directory, passphrase: "wrong" }).get(queryId), "KEY_STORE_PASSPHRASE_WRONG");
@@ -577,7 +577,7 @@ describe("asker, subject and a domain provider on a query market", { timeout: 12
   });
 });
 
-/** The node, but raw transactions do not arrive. */
+/** An RPC transport that drops raw transactions. */
 function withoutBroadcast(node: PublicClient, onSend: () => never): PublicClient {
   return createPublicClient({
     ...(node.chain === undefined ? {} : { chain: node.chain }),

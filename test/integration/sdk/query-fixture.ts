@@ -43,9 +43,8 @@ import {
 import { type Abi, type Address, getAddress, keccak256, zeroAddress } from "viem";
 import type { Chain } from "./fixture.ts";
 
-/** A verifier that says yes to everything: one word, 1. What proofs say is not what these tests are about. */
+/** A verifier that accepts everything by returning 1. These tests aren't about proofs. */
 const YES_CODE: Hex = "0x600160005260206000f3";
-/** Where it stands. */
 export const YES_VERIFIER: Address = getAddress(`0x${"5e".repeat(20)}`);
 export const YES_CODE_HASH: Hex = keccak256(YES_CODE);
 
@@ -95,7 +94,7 @@ export async function deployQueryMarket(chain: Chain): Promise<QueryChain> {
   return { market, client: (index) => ({ ...chain.client(index), market }) };
 }
 
-/** A domain provider in this process, reached through its `fetch`: one subject, one record, answers without proofs. */
+/** An in-process data provider, reached through its `fetch`: one subject, one record, answers without proofs. */
 export type ScriptedDomain = {
   readonly url: string;
   readonly provider: Address;
@@ -117,7 +116,7 @@ export type ScriptedDomain = {
     keySigner: number;
     /** Account whose key signs quotes, by index. */
     quoteSigner: number;
-    /** Added to the person that an enrolment names. */
+    /** Added to the person in an enrollment. */
     otherPerson: bigint;
   };
   /** Answers on chain. */
@@ -126,7 +125,7 @@ export type ScriptedDomain = {
   publishAnother(): Promise<void>;
 };
 
-/** Registers a dataset of account `index`, enrols nobody yet, and listens. */
+/** Registers a dataset for account `index` and listens, with nobody enrolled yet. */
 export async function scriptedDomain(chain: Chain, queries: QueryChain, index: number): Promise<ScriptedDomain> {
   const client = queries.client(index);
   const provider = chain.account(index).address;

@@ -314,7 +314,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal((await getJob(chain.client(1), { jobId: job.jobId })).phase, "open");
   });
 
-  test("a package that no relay gives, or only the first block of, is never opened", async () => {
+  test("a job is never opened if the relays serve none or only the first block of its package", async () => {
     const job = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
     for (const provider of panelOf()) await provider.offer(job);
     const selection = await requester.selectOffers(job.jobId, await collect(requester, job.jobId, 3));
@@ -329,7 +329,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal((await getJob(chain.client(1), { jobId: job.jobId })).phase, "none");
   });
 
-  test("what an interrupted request had stored is uploaded and published later", async (t) => {
+  test("an interrupted request's stored data is uploaded and published later", async (t) => {
     const keyStore = memoryKeyStore();
     const by = requesterOf(chain, relays, [], { keyStore });
     const prepared = smallPackage();
@@ -414,7 +414,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal(told[0]?.code, "REQUESTER_CANNOT_FUND");
   });
 
-  test("a clock that is wrong is named instead of what it hides", async () => {
+  test("reports a wrong clock rather than its symptoms", async () => {
     const job = await openJob();
     await settleWith(
       job,
@@ -444,7 +444,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     await assertCode(requester.fetchResult(job.jobId, { timeoutMs: 200 }), "RELAYS_UNREACHABLE");
   });
 
-  test("one relay that is down keeps nobody from requesting, and is named", async () => {
+  test("a relay that is down is reported, but doesn't block requests", async () => {
     const down = "http://down.test";
     const by = requesterOf(chain, { ...relays, urls: [...relays.urls, down] }, []);
     const { jobId, missingRelays } = await by.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
@@ -452,7 +452,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal((await by.resume(jobId)).stage, "published");
   });
 
-  test("a package that lies on fewer relays than asked for is not published", async () => {
+  test("a package stored on too few relays isn't published", async () => {
     const before = relays.messages.length;
     const by = requesterOf(chain, relays, [], { leastRelays: 2 });
     const error = await assertCode(
@@ -518,7 +518,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.deepEqual(await stranger.findJobs(), []);
   });
 
-  test("a package that is requested again shows no sign of it, and no two machines share a key", async () => {
+  test("repeated requests for a package are unlinkable, and no two machines share a key", async () => {
     const prepared = smallPackage();
     const first = await requester.requestJob({ prepared, wishes: wishes(chain) });
     const second = await requester.requestJob({ prepared, wishes: wishes(chain) });
@@ -589,7 +589,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     await a.deliver(ref, placeOf(job.record, a.address), RESULT);
     assert.equal((await requester.fetchResult(job.jobId, { timeoutMs: 10_000 })).from, a.address);
 
-    // As a page has a worker open it: what is handed over and comes back survives a copy, and the hash is compared all the same.
+    // As when a page opens it in a worker: inputs and outputs survive cloning, and the hash is still checked.
     const elsewhere = (change: (opened: OpenedResult) => OpenedResult): Requester =>
       requesterOf(chain, relays, [], {
         keyStore,
@@ -612,7 +612,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.deepEqual(error.details, { cause: "NonZeroExit", exitCode: 3 });
   });
 
-  test("reports of the majority are told, and no decision is told", async () => {
+  test("surfaces majority reports and undecided jobs", async () => {
     const reported = await openJob();
     await settleWith(
       reported,
@@ -620,7 +620,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     );
     assert.match((await assertCode(requester.fetchResult(reported.jobId), "JOB_REPORTED")).message, /Usually/);
     const [a, b, c] = panelOf() as [ScriptedProvider, ScriptedProvider, ScriptedProvider];
-    // Who speaks twice counts once, and who speaks for another not at all.
+    // Duplicates count once, and impersonations not at all.
     for (const [speaker, holder, code] of [
       [a, a, ReportCode.PackageUnavailable],
       [b, b, ReportCode.WallTime],
@@ -659,7 +659,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     await assertCode(stranger.fetchResult(job.jobId), "JOB_UNKNOWN");
   });
 
-  test("what a watch saw settled stays settled while the next node is some blocks behind", async () => {
+  test("a settled job stays settled when the next endpoint lags behind", async () => {
     const job = await openJob();
     const before = await chain.public.getBlockNumber();
     await settleWith(
@@ -726,7 +726,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal(new Set(seen).size, seen.length, "no view came twice");
   });
 
-  test("a reorganisation that takes commitments back is shown as the present state", async () => {
+  test("a reorg that drops commitments is reflected in the current state", async () => {
     const job = await openJob();
     const stop = new AbortController();
     const states: string[] = [];
@@ -745,7 +745,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     await watching;
   });
 
-  test("a reorganisation that takes the opening back is told, and the same transaction opens the job again", async () => {
+  test("a reorg that drops the opening is reported, and the same transaction reopens the job", async () => {
     for (const selfHelp of ["off", "late"] as const) {
       const job = await openJob();
       const stop = new AbortController();
@@ -771,7 +771,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     }
   });
 
-  test("an opening that was taken back while nobody watched is sent again, and one that never left is not", async (t) => {
+  test("an opening reorged away while nobody watched is resent, but one that was never sent is not", async (t) => {
     const job = await openJob();
     await chain.test.request({ method: "anvil_reorg", params: [1, []] } as never);
     const draft = await requester.requestJob({ prepared: smallPackage(), wishes: wishes(chain) });
@@ -794,7 +794,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.deepEqual(record.transactions, job.record.transactions, "nothing else was signed");
   });
 
-  test("self-help waits for those whose duty it is, then carries commitments and openings to the end", async () => {
+  test("the keeper fallback waits for the assigned providers, then submits commitments and reveals", async () => {
     const job = await openJob();
     const votes = panelOf().map((provider) => {
       const place = placeOf(job.record, provider.address);
@@ -827,7 +827,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.match(last, /^accepted/);
   });
 
-  test("self-help promotes a spare for a seat that stays empty, and settles what nobody settles", async () => {
+  test("the keeper fallback promotes a spare to an empty seat, and settles if nobody else does", async () => {
     const spare = providers[2] as ScriptedProvider;
     const extra = await scriptedProvider(chain, relays, 9, { deposit: 50_000_000n });
     const panel = [providers[0], providers[1], extra, spare] as ScriptedProvider[];
@@ -903,7 +903,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal(buildHistory(jobs, policy, chain.account(11).address).size, 0, "a stranger's jobs count for nothing");
   });
 
-  test("a stranger is seated for a track record that two nodes confirm, not for one that somebody made up", async () => {
+  test("a stranger is seated for a track record that two endpoints confirm, but not for a forged one", async () => {
     const oneNode = await regularRequester();
     const rule = { leastAligned: 2, mostFaults: 9, mostMissedShare: 1 };
     const trustPolicy = parseTrustPolicy({ version: 1, accept: "history", history: rule });

@@ -173,7 +173,7 @@ async function claimAll(list: string): Promise<readonly bigint[]> {
 
 const units = (...amounts: readonly number[]): readonly bigint[] => amounts.map((amount) => BigInt(amount * 1e6));
 
-test("what three providers compute from a list is what people claim, month after month", async () => {
+test("people claim what three providers compute from a list, month after month", async () => {
   await deploy(bytecode);
   const march = listOf([12.5, 30, 7]);
   await propose(await packageOf("reward-root", march));
@@ -285,7 +285,7 @@ test("a job that the distributor would refuse is refused before it's paid for, w
   });
 });
 
-test("an account or a token is no distributor, although a call to an account never fails", async () => {
+test("an account or a token is rejected as a distributor, although calls to an account never fail", async () => {
   const reward = { account: chain.account(1).address, amount: 1n, proof: [], root: ZERO_HASH };
   for (const address of [reward.account, chain.token]) {
     await assert.rejects(previewRewardClaim(chain.client(1), { distributor: address, reward }), {

@@ -159,7 +159,7 @@ describe("runQuery", { timeout: 300_000 }, () => {
     });
   }
 
-  test("stops at its signal in every step, and goes on afterward", async () => {
+  test("stops at its signal in every step, and resumes afterward", async () => {
     const client = createClient();
     const question = await getConsent(client);
     const wealth = await getWealth();

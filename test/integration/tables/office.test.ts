@@ -32,7 +32,7 @@ it("entrants without an email address take part, whatever their names", async ()
   assert.equal(resultOf(await preview("draw", xlsx({ rows }), DRAW)).names, 4);
 });
 
-it("1.250 is in doubt in every form of a file, and each answer gives its sum", async () => {
+it("1.250 is ambiguous in every file format, and each answer gives the matching sum", async () => {
   const text = "group;amount\nMüller;1.250\nMüller;980\nWeiß;2.400\n";
   const rows = text.split("\n").map((line) => line.split(";"));
   for (const file of [
@@ -98,7 +98,7 @@ it("rewards with decimal commas have the root of those with points", async () =>
   }
 });
 
-it("hidden rows are in doubt, and hidden sheets are pointed out", async () => {
+it("hidden rows need a decision, and hidden sheets are pointed out", async () => {
   const rows = split("name|Ada|Ben|Chloe");
   const file = xlsx({ rows, hiddenLines: [3] }, { name: "Old", rows, isHidden: true });
   assert.deepEqual(adviceOf(await preview("draw", file, DRAW)), ["--hidden-rows keep", "--hidden-rows skip"]);

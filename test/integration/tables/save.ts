@@ -13,7 +13,7 @@ export type Saved = {
   readonly bytes: Uint8Array;
   /** For messages. */
   readonly how: string;
-  /** Nothing in it has two readings. */
+  /** Nothing in it is ambiguous. */
   readonly isClear: boolean;
   /** Lines that aren't blank. */
   readonly lines: number;

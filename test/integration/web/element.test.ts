@@ -7,7 +7,7 @@ import { build } from "esbuild";
 import type { Browser, Page } from "playwright-core";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
 
-/** What the page keeps of the element's life. */
+/** What the page records about the element. */
 type Life = { readonly checks: unknown[]; readonly events: string[] };
 type Scope = { element: ReceiptElement; life: Life; receiptCheck: { defineReceiptElement(): void } };
 
@@ -63,7 +63,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
     });
   });
 
-  /** Lets the element find a verdict, whatever it is given. */
+  /** Makes the element reach the given verdict for any input. */
   const findingOf = (verdict: CheckVerdict, answer: boolean): Promise<void> =>
     page.evaluate(
       (found) => {
@@ -85,7 +85,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
     );
   const lifeOf = (): Promise<Life> => page.evaluate(() => (window as unknown as Scope).life);
 
-  test("checks once for values that stay the same, however often a framework hands them over", async () => {
+  test("checks unchanged values once, however often a framework sets them", async () => {
     await findingOf("accepted", true);
     const life = await page.evaluate(async (given) => {
       const { element, life } = window as unknown as Scope;
@@ -93,7 +93,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
         element.options = { accepts: { ...given, maxAgeS }, rpc: ["http://127.0.0.1:1"], onStep: () => {} } as never;
         element.receipt = { value };
       };
-      // As a page that is drawn again whenever the element says something.
+      // Like a page that rerenders on every event from the element.
       element.addEventListener("quorate-receipt-checked", () => draw("a", 5));
       for (let n = 0; n < 5; n++) draw("a", 5);
       await new Promise((resolve) => setTimeout(resolve, 0));
@@ -120,7 +120,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
     assert.deepEqual((await lifeOf()).events, ["problem ACCEPTS_INVALID", "problem ACCEPTS_INVALID"]);
   });
 
-  test("takes settings that a page writes as text, and says how to set them where a framework cannot", async () => {
+  test("accepts settings as text, and explains how to set them where a framework can't", async () => {
     await findingOf("accepted", true);
     await page.evaluate((options) => {
       const { element } = window as unknown as Scope;
@@ -135,7 +135,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
       .waitFor();
   });
 
-  test("takes the page that a host shows for a missing file as no receipt, true or false", async () => {
+  test("doesn't mistake a host's not-found page for a receipt", async () => {
     const address = "http://harbor.localhost/receipt.json";
     const headers = { "access-control-allow-origin": "*" };
     await page.route(address, (route) => route.fulfill({ headers, body: "<!doctype html><title>Home</title>" }));
@@ -162,7 +162,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
     assert.equal(await page.getByText("income is at least").count(), 0);
   });
 
-  test("is green for a yes alone", async () => {
+  test("is green only for a yes", async () => {
     const colourOf = async (verdict: CheckVerdict, answer: boolean, title: string): Promise<string> => {
       await findingOf(verdict, answer);
       await page.evaluate((values) => Object.assign((window as unknown as Scope).element, values), {

@@ -1,4 +1,4 @@
-// The site of docs/integrate/receipts.md with a market for tests. With a real one, and a person who shows her income, it plays in test/e2e/web.
+// Runs the site from docs/integrate/receipts.md against a mock market. test/e2e/web runs it against a real one.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,7 +12,7 @@ const attribute = { name: "yearly income", unit: "EUR", scale: 2, signed: false,
 const statement = { kind: "attribute", attribute, relation: "at-least", value: "100000" } as const;
 const papers = { name: "Ada Sample", birthDate: "1990-05-17", documentNumber: "X-1" };
 
-test("the site of the guide takes a receipt once, signed, about the right person, from whom it sent away", async (t) => {
+test("the guide's site accepts a signed receipt once, about the right person, from the visitor that it redirected", async (t) => {
   const market = mockQueryMarket();
   const folder = mkdtempSync(join(tmpdir(), "quorate-site-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));

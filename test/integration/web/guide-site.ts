@@ -4,15 +4,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { root } from "../../../scripts/lib/workspace.ts";
 
-/** A site that runs. */
 export type GuideSite = { readonly url: string; stop(): Promise<void> };
 
 /**
- * Runs the sample `site.mjs` of the guide, as it is printed.
+ * Runs the guide's `site.mjs` exactly as printed.
  *
- * @param settings File that the local market writes, `site.json`.
- * @param port Of the site.
- * @throws Error with what it said when it ends.
+ * @param settings - The `site.json` that the local market writes.
+ * @throws Error with its output if it exits.
  */
 export async function startGuideSite(settings: string, port: number): Promise<GuideSite> {
   const guide = readFileSync(join(root, "docs/integrate/receipts.md"), "utf8");

@@ -1,4 +1,4 @@
-// The samples of docs/integrate/receipts.md for sites: as their authors' compiler, browser and Node see them.
+// Runs the site samples from docs/integrate/receipts.md through a compiler, a browser and Node.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -56,7 +56,7 @@ describe("samples for sites", { timeout: 120_000 }, () => {
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
-  test("the elements are tags to React's types, and a wrong property is none", () => {
+  test("React's types accept the elements, and reject a wrong property", () => {
     writeFileSync(join(folder, "tags.tsx"), TAGS);
     const compilerOptions = { isolatedDeclarations: false, declaration: false };
     const config = { extends: "../../tsconfig.base.json", compilerOptions, files: ["tags.tsx"] };

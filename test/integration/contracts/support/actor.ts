@@ -1,15 +1,15 @@
-// Somebody with a key on Hardhat's in-process network.
+// An account on Hardhat's in-process network.
 import { type TransactionRequest, type TransactionResponse, toQuantity, Wallet } from "ethers";
 import type { network } from "hardhat";
 
 type Provider = Awaited<ReturnType<typeof network.create>>["ethers"]["provider"];
 
-/** The most that a transaction may take. */
+/** Gas limit per transaction. */
 const MOST_GAS = 2 ** 24;
 
 /**
- * A wallet whose transactions the node sends in its name. Signing them, recovering the sender and searching for the least gas would take
- * longer than the contracts do. As with an estimate, a call that fails makes no block unless its gas is named.
+ * A wallet whose transactions are sent by impersonation, because signing, sender recovery and gas estimation would take
+ * longer than the contracts do. As with an estimate, a failing call mines no block unless it has an explicit gas limit.
  */
 export class Actor extends Wallet {
   readonly #node: Provider;

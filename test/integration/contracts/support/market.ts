@@ -46,11 +46,7 @@ export const FUNDS = 1_000_000_000n;
 /** The errors of the market, for decoding. */
 export const marketInterface: Interface = new Interface(jobMarketAbi);
 
-/**
- * A key that is the same in every run.
- *
- * @param name of the actor
- */
+/** A deterministic key for the named actor. */
 export function actorKey(name: string): Hex {
   return id(`quorate test actor ${name}`) as Hex;
 }
@@ -277,11 +273,11 @@ export class TestMarket {
   }
 
   /**
-   * Asserts that what the market holds is what its accounts, pots and burnt money add up to, and no more than it has.
+   * Asserts that the market's holdings equal its accounts, pots and burned funds, and don't exceed its token balance.
    *
-   * @param escrow of jobs that are open, base units
-   * @param quarantine of all entries, base units
-   * @param accounts as they are now, if they were read already
+   * @param escrow - Total of open jobs, in base units.
+   * @param quarantine - Total of all entries, in base units.
+   * @param accounts - Current balances, if already read.
    */
   async assertConservation(escrow = 0n, quarantine = 0n, accounts?: Record<string, Balance>): Promise<void> {
     const known = Object.values(accounts ?? (await this.accounts()));
@@ -355,9 +351,8 @@ function isJobEvent({ eventName }: DecodedEvent): boolean {
 export type MarketError = { readonly name: string; readonly args: readonly unknown[] };
 
 /**
- * The custom error that a call fails with.
+ * Returns the custom error that a call reverts with.
  *
- * @param failing a call that must fail
  * @throws AssertionError when it succeeds or fails without a known custom error
  */
 export async function errorOf(failing: Promise<unknown>): Promise<MarketError> {

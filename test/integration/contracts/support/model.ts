@@ -1,4 +1,4 @@
-// What core says about every call before it is sent: the error it fails with, and every balance afterwards.
+// Core's prediction for each call: its error, and every balance afterward.
 import {
   declineDeadline,
   escrowOf,
@@ -164,7 +164,6 @@ export class Model {
   }
 }
 
-/** Whether a job is over. */
 export function isOver(facts: JobFacts): boolean {
   return facts.settled !== undefined && isSettled(facts.settled.status);
 }

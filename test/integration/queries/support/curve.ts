@@ -21,7 +21,6 @@ async function precompile(chain: Caller, address: number, words: readonly bigint
   return (output.slice(2).match(/.{64}/g) ?? []).map((word) => BigInt(`0x${word}`));
 }
 
-/** Sum of two points. */
 export async function add(chain: Caller, a: G1, b: G1): Promise<G1> {
   const [x = 0n, y = 0n] = await precompile(chain, 6, [...a, ...b]);
   return [x, y];
@@ -44,13 +43,7 @@ export function malleated([ax, ay, bx0, bx1, by0, by1, cx, cy]: Words): Words {
 type VerificationKey = Readonly<Record<"vk_alpha_1", readonly string[]>> &
   Readonly<Record<"vk_beta_2" | "vk_gamma_2" | "vk_delta_2" | "IC", readonly (readonly string[])[]>>;
 
-/**
- * What a verifier of batches without random coefficients would compute: whether the product of all equations holds.
- *
- * @param chain with the precompiles
- * @param circuit whose key is taken
- * @param questions proofs with their signals
- */
+/** A batch verifier without random coefficients: checks only whether the product of all equations holds. */
 export async function naiveBatch(chain: Caller, circuit: string, questions: readonly Proven[]): Promise<boolean> {
   const url = new URL(`../../../../circuits/keys/${circuit}.json`, import.meta.url);
   const { verificationKey: key } = JSON.parse(readFileSync(url, "utf8")) as { verificationKey: VerificationKey };

@@ -95,9 +95,8 @@ const stored = JSON.parse(readFileSync(new URL("../../../vectors/proofs.json", i
 };
 
 /**
- * A question of test/vectors/proofs.json.
+ * Looks up a question in test/vectors/proofs.json.
  *
- * @param name of the question
  * @throws AssertionError for a name without a proof
  */
 export function proven(name: string): Proven {
@@ -205,7 +204,7 @@ export class TestQueryMarket {
     return this.connection.provider.request({ method, params });
   }
 
-  /** Puts the chain back to where it is now, whenever the returned function is called; once. */
+  /** Takes a snapshot and returns a single-use function that restores it. */
   async snapshot(): Promise<() => Promise<void>> {
     const snapshot = await this.rpc("evm_snapshot");
     return async () => {
@@ -272,7 +271,6 @@ export class TestQueryMarket {
     return BigInt(id(`query ${this.#nonce}`)) >> 8n;
   }
 
-  /** Signs a quote. */
   async sign(quote: Quote, signer: Wallet = this.provider, domain: MarketDomain = this.domain): Promise<string> {
     return signer.signTypedData(typedDomain(domain), mutable(quoteTypes), quote);
   }
@@ -324,7 +322,7 @@ export class TestQueryMarket {
     assert.deepEqual(await this.accounts(), before);
   }
 
-  /** A verifier that answers as it is told. */
+  /** A verifier with configurable behavior. */
   async moodyVerifier(mood: number): Promise<MoodyVerifier> {
     const verifier = (await this.connection.ethers.deployContract("MoodyVerifier")) as unknown as MoodyVerifier;
     await mined(verifier.set(mood));
@@ -378,9 +376,8 @@ export function eventsOf(receipt: ContractTransactionReceipt): readonly LogDescr
 }
 
 /**
- * The custom error that a call fails with.
+ * Returns the custom error that a call reverts with.
  *
- * @param failing a call that must fail
  * @throws AssertionError when it succeeds or fails without a known custom error
  */
 export async function errorOf(failing: Promise<unknown>): Promise<{ name: string; args: readonly unknown[] }> {

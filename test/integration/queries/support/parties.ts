@@ -27,21 +27,15 @@ export const CHAIN_ID = 31_337;
 export const START = 1_795_305_600;
 /** Who deploys, and nothing else. */
 export const DEPLOYER_KEY: string = actorKey("deployer of queries");
-/** The domain provider. */
 export const PROVIDER: string = addressOf("payroll");
-/** The asker. */
 export const ASKER: string = addressOf("lender");
 
-/**
- * Address of a contract of the scenario.
- *
- * @param name of the contract
- */
+/** Address of one of the scenario's contracts. */
 export function contractAddress(name: ContractName): string {
   return getCreateAddress({ from: new Wallet(DEPLOYER_KEY).address, nonce: deploymentOrder.indexOf(name) });
 }
 
-/** Number below 2^bits that a text names. */
+/** Derives a number below 2^bits from a string. */
 export const numberOf = (text: string, bits: bigint): bigint => BigInt(id(text)) >> (256n - bits);
 
 /** The parts of a query that a contract needs to make it again. */
@@ -54,11 +48,10 @@ export type Opening = {
 };
 
 /**
- * What a query is tied to.
+ * The context that a query is bound to.
  *
- * @param verifier that will be asked
- * @param nonce 128 bits
- * @param over other parties than those of the scenario
+ * @param nonce - 128 bits.
+ * @param over - Overrides for the scenario's parties.
  */
 export function contextOf(
   verifier: string,
