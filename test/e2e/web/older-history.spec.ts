@@ -36,7 +36,7 @@ test("older history comes from an index that matches the chain, and from no othe
   const lying = await visitWithIndex(visit, market, () => []);
   const other = lying.visitor.page;
   await expect(other.getByText("The index for older history isn't used.")).toBeVisible();
-  await expect(other.getByText(/it reports different events than your nodes/)).toBeVisible();
+  await expect(other.getByText(/it reports different events than your RPC endpoints/)).toBeVisible();
   await expect(other.getByText(/Read since block \d+; the market began at block \d+\./)).toBeVisible();
   await other.getByRole("button", { name: "Read all of it" }).click();
   await expect(other.locator(job)).toBeVisible();

@@ -150,7 +150,7 @@ describe("an index that lies is refused", () => {
   const lies: Readonly<Record<string, readonly [why: RegExp, index: BlockSource]>> = {
     "of another chain": [/it is of chain 1, not of 31337/, buildSource(events, { chainId: async () => 1 })],
     "of another fork": [
-      /is not that of your nodes/,
+      /differs from the one on your RPC endpoints/,
       buildSource(events, {
         header: async (number) => ({ ...headerAt(number as number), hash: testHash(1) }),
       }),

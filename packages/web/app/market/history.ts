@@ -84,9 +84,10 @@ export async function readHistory(options: HistoryOptions): Promise<History> {
     index.header(through, signal),
   ]);
   if (below?.hash !== cursor?.hash || (before !== undefined && before.genesisHash !== genesis.hash))
-    throw refused(index, "your nodes do not have the block up to which this browser has read");
+    throw refused(index, "your RPC endpoints lack the last block that this browser read");
   if (reached === undefined) throw refused(index, `it has not read as far as block ${through}`);
-  if (reached.hash !== tip.hash) throw refused(index, `its block ${through} is not that of your nodes`);
+  if (reached.hash !== tip.hash)
+    throw refused(index, `its block ${through} differs from the one on your RPC endpoints`);
   const raw = await readLogs(options);
   const logs = await placeLogs(options, raw);
   const places = await compareInPlaces(options, raw);
@@ -172,7 +173,7 @@ async function compareInPlaces(options: HistoryOptions, logs: readonly RawLog[])
     const theirs = await askNodes(options, (source) => source.logsRange(from, to, filter, signal));
     const told = logs.filter(({ blockNumber }) => blockNumber >= from && blockNumber <= to);
     if (JSON.stringify(told.map(getEntry)) !== JSON.stringify(theirs.map(getEntry)))
-      throw refused(index, `of the blocks ${from} to ${to} it reports different events than your nodes`);
+      throw refused(index, `for blocks ${from} to ${to}, it reports different events than your RPC endpoints`);
   }
   return starts.size;
 }

@@ -218,7 +218,10 @@ describe("older history from an index", () => {
   test("is rejected with a reason if it differs from the chain, and the market loads without it", async () => {
     const chain = new Chain(200);
     for (const [index, why] of [
-      [chain.source("index.example", { logsRange: async () => [] }), /reports different events than your nodes/],
+      [
+        chain.source("index.example", { logsRange: async () => [] }),
+        /reports different events than your RPC endpoints/,
+      ],
       [chain.source("index.example", { chainId: () => Promise.reject(new Error("nobody there")) }), /nobody there/],
     ] as const) {
       const options = network(chain, { index });
@@ -240,7 +243,7 @@ describe("older history from an index", () => {
     chain.forkedAt = 190;
     chain.height = 400;
     const state = await until(open({ ...options, index: chain.source("index.example") }), upTo(400));
-    assert.match(state.index?.kind === "refused" ? state.index.message : "", /up to which this browser has read/);
+    assert.match(state.index?.kind === "refused" ? state.index.message : "", /the last block that this browser read/);
     assert.deepEqual([state.since, known(state)], [before?.fromBlock, tens(150, 189)]);
   });
 });

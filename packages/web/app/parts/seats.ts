@@ -93,7 +93,7 @@ export function describeSeat(facts: JobFacts, place: number, now: number): SeatE
     case Verdict.Standby:
       return end("neutral", "Spare", "It wasn't needed, and gets the standby fee.");
     case Verdict.None:
-      return end("neutral", "No part", "It had no vote and computed nothing.");
+      return end("neutral", "Took no part", "It had no vote and computed nothing.");
     default:
       return verdict satisfies never;
   }

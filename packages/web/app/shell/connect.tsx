@@ -102,7 +102,7 @@ function Connected({ onDone }: { readonly onDone: () => void }): ReactNode {
           ["Account", <AddressName key="a" address={account.address} isLinked={false} />],
           ["Wallet", account.wallet],
           ["Kind", describeKind(account)],
-          ["Network", `${network.name} (chain id ${network.chainId})`],
+          ["Network", `${network.name} (chain ID ${network.chainId})`],
         ]}
       />
       {account.isContract ? (

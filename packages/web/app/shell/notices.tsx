@@ -47,7 +47,7 @@ function ChainNotice(): ReactNode {
       {navigator.onLine ? (
         <p className="soft small">
           {network.rpc.join(", ")}: {problem.message} <code>{problem.code}</code>{" "}
-          <a href={routes.settings}>Use another node</a>
+          <a href={routes.settings}>Use another endpoint</a>
         </p>
       ) : (
         <p>You're offline. Check your connection.</p>
@@ -81,7 +81,7 @@ function WalletNotice(): ReactNode {
   return (
     <Note tone="warn">
       <p>
-        <strong>Your wallet is on another network.</strong> Switch {account.wallet} to {network.name} (chain id{" "}
+        <strong>Your wallet is on another network.</strong> Switch {account.wallet} to {network.name} (chain ID{" "}
         {network.chainId}) to sign anything here.
         {error === null ? "" : " The wallet didn't switch. Do it in the wallet itself."}
       </p>

@@ -166,7 +166,9 @@ function Options({
             hint={
               draft.each === undefined
                 ? "One per line. Python finds them in sys.argv, JavaScript as args."
-                : `One per line. ${draft.each === "lines" ? "{column} stands for a cell" : "{file} stands for the file's name"}.`
+                : draft.each === "lines"
+                  ? `One per line. ${"{column}"} stands for a cell.`
+                  : `One per line. ${"{file}"} stands for the file's name.`
             }
             rows={3}
             value={draft.args}

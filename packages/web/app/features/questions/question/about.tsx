@@ -21,7 +21,7 @@ export function About({ record, view }: OwnQuestion): ReactNode {
       record.person === 0n ? "Not compared" : "Compared with the record",
     ],
     ["Created", <Moment key="c" at={Math.floor(view.createdAt / 1000)} />],
-    ["Question ID", <Hash key="q" value={view.queryId} label="question id" />],
+    ["Question ID", <Hash key="q" value={view.queryId} label="question ID" />],
   ];
   if (record.quote !== undefined) {
     rows.push(

@@ -34,7 +34,7 @@ export function AddProvider({ onAdded }: { readonly onAdded: (provider: string) 
           Look it up
         </Button>
         {!isAddress && provider !== "" ? (
-          <span className="soft small">An account is 0x and 40 digits.</span>
+          <span className="soft small">An account is 0x and 40 hexadecimal characters.</span>
         ) : undefined}
       </div>
       {dataset.isFetching ? <Wait>Connecting to {asked}</Wait> : undefined}

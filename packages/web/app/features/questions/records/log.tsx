@@ -37,7 +37,7 @@ const logColumns: readonly Column<LogRow>[] = [
       <div className="stack-tight">
         <span>{statement ? `Is it true that ${statement}?` : "You agreed to this in another browser."}</span>
         <span className="soft small">
-          Question <Hash value={numberToHex(query, { size: 32 })} label="question id" />
+          Question <Hash value={numberToHex(query, { size: 32 })} label="question ID" />
         </span>
       </div>
     ),

@@ -104,8 +104,8 @@ export function Advanced({
               inputMode="numeric"
               hint={
                 <>
-                  A <Term of="shadow">shadow</Term> is paid to compute, but its answer doesn't count. That's how a
-                  provider on <Term of="probation">probation</Term> earns back trust.
+                  A <Term of="shadow">non-voting provider</Term> is paid to compute, but its answer doesn't count.
+                  That's how a provider on <Term of="probation">probation</Term> earns back trust.
                 </>
               }
               {...field("shadows")}
@@ -128,7 +128,7 @@ export function Advanced({
           <h3>Time</h3>
           <div className="grid-2">
             <TextField
-              label="Time to answer the request"
+              label="Time for offers"
               unit="s"
               inputMode="numeric"
               hint={

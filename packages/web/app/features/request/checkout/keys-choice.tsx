@@ -39,7 +39,7 @@ export function KeysChoice({
         <Checkbox isSelected={derivedKeys} onChange={onDerivedKeys}>
           Let my wallet open it in other browsers too.{" "}
           <span className="soft">
-            It signs the same words twice, for free. Never sign these words on another site: it could read your jobs.
+            You sign the same message twice, for free. Never sign it on another site, which could then read your jobs.
           </span>
         </Checkbox>
       )}
@@ -49,7 +49,7 @@ export function KeysChoice({
             <p>Your wallet can open this job in any browser.</p>
           </Note>
         ) : asking.isBusy ? (
-          <Wait>Waiting for the wallet to sign the same words twice</Wait>
+          <Wait>Waiting for your wallet to sign the same message twice</Wait>
         ) : (
           <div>
             <Button isDisabled={account === undefined} onPress={() => void unlock()}>

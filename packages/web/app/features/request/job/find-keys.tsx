@@ -62,12 +62,12 @@ function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
   return (
     <>
       <p>
-        If you let your wallet open it in other browsers, you can read it here. Your wallet signs the same words twice,
-        for free.
+        If you let your wallet open it in other browsers, you can read it here. You sign the same message twice, for
+        free.
       </p>
       {error === undefined ? undefined : <ErrorNote error={error} />}
       {asking.isBusy ? (
-        <Wait>Waiting for your wallet to sign the same words twice</Wait>
+        <Wait>Waiting for your wallet to sign the same message twice</Wait>
       ) : secret !== undefined && error === undefined ? (
         <Wait>Looking for the job's keys</Wait>
       ) : (

@@ -24,7 +24,7 @@ export default function JobPage(): ReactNode {
   const jobId = id.toLowerCase();
   if (!isHash(jobId)) {
     return (
-      <Page title="There's no such job" lead="The address of a job ends with its id: 0x and 64 hex digits.">
+      <Page title="There's no such job" lead="The address of a job ends with its ID: 0x and 64 hexadecimal characters.">
         <div>
           <ButtonLink href={routes.jobs}>See all jobs</ButtonLink>
         </div>
@@ -112,7 +112,7 @@ function Stage({ page }: { readonly page: PageRun }): ReactNode {
       return (
         <Note tone="warn">
           <p>
-            This job is on another network, chain id {record?.chainId}. You're on {network.name}. Choose its network in
+            This job is on another network, chain ID {record?.chainId}. You're on {network.name}. Choose its network in
             the settings.
           </p>
           <ButtonLink isSmall href={routes.settings}>
@@ -158,7 +158,7 @@ function Unknown(): ReactNode {
   return (
     <Empty>
       <p>
-        Nobody started a job with this id here. If it still waits for offers, only the browser that made it knows it.
+        Nobody started a job with this ID here. If it still waits for offers, only the browser that made it knows it.
       </p>
       <ButtonLink href={routes.jobs}>See all jobs</ButtonLink>
     </Empty>

@@ -53,7 +53,9 @@ export function ResultCard({
         {summary && <Answer summary={summary} />}
         {output.confirmed ? undefined : (
           <Note tone="warn">
-            <p>Only one node says that the providers agreed on it. To be sure, add a second node in the settings.</p>
+            <p>
+              Only one RPC endpoint says that the providers agreed on it. To be sure, add a second one in the settings.
+            </p>
           </Note>
         )}
         <div className="row">

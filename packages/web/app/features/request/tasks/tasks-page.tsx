@@ -97,7 +97,7 @@ function Checks({ run }: { readonly run: TaskRun }): ReactNode {
               </li>
             ))}
           </ul>
-          <ButtonLink href={routes.trust}>Choose whom you trust</ButtonLink>
+          <ButtonLink href={routes.trust}>Choose who you trust</ButtonLink>
         </Note>
       )}
     </>

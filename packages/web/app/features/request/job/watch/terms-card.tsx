@@ -20,7 +20,7 @@ export function TermsCard({
     <Card isPlain title="Terms">
       <Facts
         rows={[
-          ["Job id", <Hash key="id" value={view.jobId} label="job id" />],
+          ["Job ID", <Hash key="id" value={view.jobId} label="job ID" />],
           ["Requested by", <AddressName key="requester" address={terms.requester} />],
           ...(openedAt === undefined ? [] : [["Started", <Moment key="opened" at={openedAt} />] as const]),
           [
