@@ -44,13 +44,14 @@ const comparedFields: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * A transport that believes what several nodes say alike. Heads differ by a block or two: a question about the newest state that
- * gets different answers is asked again about the newest block that enough of the nodes have. For reading only.
+ * A transport that believes what several nodes say alike. Heads differ by a block or two: a question about the newest
+ * state that gets different answers is asked again about the newest block that enough of the nodes have. For reading
+ * only.
  *
  * @param transports - one a node, of different operators
  * @param options - how many must agree
- * @returns a transport for any client of viem; it rejects with `NODES_DISAGREE` when nodes contradict each other, and with
- * `NODES_SILENT` when fewer answer than have to agree
+ * @returns a transport for any client of viem; it rejects with `NODES_DISAGREE` when nodes contradict each other, and
+ *   with `NODES_SILENT` when fewer answer than have to agree
  */
 export function agreeing(transports: readonly Transport[], { agreement = 2 }: AgreeingOptions = {}): Transport {
   return ({ chain, timeout }) => {

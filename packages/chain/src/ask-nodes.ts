@@ -9,9 +9,9 @@ export type SureReading<T> = {
 };
 
 /**
- * Reads something that money or a secret hangs on. A client whose transport is a `fallback` over several nodes believes the first that
- * answers; here enough of them have to say the same. Where there are too few, or the others are down, the reading is that of one node and
- * says so.
+ * Reads something that money or a secret hangs on. A client whose transport is a `fallback` over several nodes believes
+ * the first that answers; here enough of them have to say the same. Where there are too few, or the others are down,
+ * the reading is that of one node and says so.
  *
  * @param client - any client of viem that reads
  * @param question - gets a client whose answers are agreed on, or else the given one

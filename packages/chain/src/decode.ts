@@ -3,7 +3,10 @@ import { FatalError, isJobEventName, type JobEvent } from "@quorate/core";
 import { type Abi, type ContractEventName, type DecodeEventLogReturnType, decodeEventLog, type Hex } from "viem";
 import type { FollowedBlock, RawLog } from "./types.ts";
 
-/** An event of a contract with typed arguments and the log that it came in; a union over all events, told apart by `name`. */
+/**
+ * An event of a contract with typed arguments and the log that it came in; a union over all events, told apart by
+ * `name`.
+ */
 export type DecodedEvent<Contract extends Abi> = {
   [Name in ContractEventName<Contract>]: {
     readonly name: Name;

@@ -27,7 +27,8 @@ const raised = (fee: bigint): bigint => fee + fee / 8n + 1n;
  * than before for a replacement, never above the cap.
  *
  * @param input Market, history and limits.
- * @returns The fees, or `undefined` when nothing within the cap could be mined now or would be accepted as a replacement.
+ * @returns The fees, or `undefined` when nothing within the cap could be mined now or would be accepted as a
+ *   replacement.
  */
 export function planFees(input: FeeInput): Fees | undefined {
   const { baseFee, previous, cap, leastPriorityFee = 0n } = input;

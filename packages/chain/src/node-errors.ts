@@ -35,7 +35,8 @@ export function errorText(error: unknown): string {
 }
 
 /**
- * Reads a node's answer to `eth_sendRawTransaction`. Geth, Nethermind, Erigon, Besu, Reth, anvil and Hardhat word it differently.
+ * Reads a node's answer to `eth_sendRawTransaction`. Geth, Nethermind, Erigon, Besu, Reth, anvil and Hardhat word it
+ * differently.
  *
  * @param error What the client threw.
  */

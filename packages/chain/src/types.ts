@@ -57,7 +57,9 @@ export type BlockSource = {
   allLogs?(blockHash: Hex, signal?: AbortSignal): Promise<readonly RawLog[]>;
   /** The newest finalized block, where the chain has the notion. */
   finalized?(signal?: AbortSignal): Promise<BlockHeader | undefined>;
-  /** Questions that the node has answered so far, whoever asked: while the number grows, a question waits for its turn. */
+  /**
+   * Questions that the node has answered so far, whoever asked: while the number grows, a question waits for its turn.
+   */
   answered?(): number;
   /** Blocks that one question for logs covers at present. */
   logRange?(): number;
@@ -90,8 +92,8 @@ export type Rollback = {
 export type Batch = {
   readonly rollback?: Rollback;
   /**
-   * Consecutive blocks, ascending, the first one on top of what stays; may be empty. A sparse follower leaves out blocks without logs
-   * that are final, but for the last one of a range.
+   * Consecutive blocks, ascending, the first one on top of what stays; may be empty. A sparse follower leaves out
+   * blocks without logs that are final, but for the last one of a range.
    */
   readonly blocks: readonly FollowedBlock[];
   /** Newest block known when the batch was made; the batch may end below it. */

@@ -1,4 +1,5 @@
-// SHA-256 and ChaCha20-Poly1305 for packages, which may have many megabytes. Node's own are many times faster; browsers get JavaScript.
+// SHA-256 and ChaCha20-Poly1305 for packages, which may have many megabytes. Node's own are many times faster; browsers
+// get JavaScript.
 import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { sha256 as portableSha256 } from "@noble/hashes/sha2.js";
 import { concatBytes } from "./bytes.ts";

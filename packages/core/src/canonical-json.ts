@@ -4,8 +4,8 @@ import { FatalError } from "./errors.ts";
 const MAX_DEPTH = 64;
 
 /**
- * Serializes a value so that equal values give equal bytes: members sorted by UTF-16 code units, no white space, numbers
- * and strings as ECMAScript writes them. Members that are `undefined` are left out, as `JSON.stringify` does.
+ * Serializes a value so that equal values give equal bytes: members sorted by UTF-16 code units, no white space,
+ * numbers and strings as ECMAScript writes them. Members that are `undefined` are left out, as `JSON.stringify` does.
  *
  * @param value Null, boolean, finite number, well-formed string, array or plain object of these.
  * @throws FatalError `NOT_CANONICAL_JSON` for anything else.
@@ -16,11 +16,12 @@ export function canonicalJson(value: unknown): string {
 }
 
 /**
- * Reads JSON of others. What is nested deeper than any message is refused: `JSON.stringify` and whatever else walks through it would
- * run out of stack.
+ * Reads JSON of others. What is nested deeper than any message is refused: `JSON.stringify` and whatever else walks
+ * through it would run out of stack.
  *
  * @param source Text, or its bytes in UTF-8.
- * @throws SyntaxError when it is no JSON or nested too deep, TypeError when the bytes are no UTF-8; for the caller to put into words.
+ * @throws SyntaxError when it is no JSON or nested too deep, TypeError when the bytes are no UTF-8; for the caller to
+ *   put into words.
  */
 export function readJson(source: Uint8Array | string): unknown {
   const text = typeof source === "string" ? source : new TextDecoder("utf-8", { fatal: true }).decode(source);

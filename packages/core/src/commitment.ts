@@ -108,10 +108,9 @@ export function offerDigest(offer: Offer, domain: MarketDomain): Hex {
 }
 
 /**
- * Folds commitments into the word that the contract stores: `keccak256(abi.encode(previous, place, commitment))`, from the
- * job id on.
+ * Folds commitments into the word that the contract stores: `keccak256(abi.encode(previous, place, commitment))`, from
+ * the job id on.
  *
- * @param jobId The job.
  * @param commitments In the order in which they landed.
  * @returns The job id for an empty list.
  */

@@ -35,9 +35,9 @@ export type ShownParts = {
 };
 
 /**
- * Hash that binds the plaintext of a package to its key: over a salted hash of each part, so that one can be shown without the others.
- * It is `keccak256(contentKey ‖ package)` for engines of earlier versions, and for bytes that are no package. ChaCha20-Poly1305 alone
- * does not bind: a ciphertext can be made that opens differently under two keys.
+ * Hash that binds the plaintext of a package to its key: over a salted hash of each part, so that one can be shown
+ * without the others. It is `keccak256(contentKey ‖ package)` for engines of earlier versions, and for bytes that are
+ * no package. ChaCha20-Poly1305 alone does not bind: a ciphertext can be made that opens differently under two keys.
  *
  * @param contentKey From `derivePackageKeys`.
  * @param plaintext Encoded package.
@@ -98,8 +98,9 @@ export function showParts(contentKey: Uint8Array, pkg: Package, names: readonly 
  * @param contentHash From the request.
  * @param shown From {@link showParts}.
  * @returns The package, with the files that are shown.
- * @throws FatalError `PACKAGE_MISMATCH` when a part is none of this package, or the manifest is missing; `PACKAGE_MALFORMED` when
- * names are unsafe or repeated. A matching hash doesn't rule that out: the requester chose it.
+ * @throws FatalError `PACKAGE_MISMATCH` when a part is none of this package, or the manifest is missing;
+ *   `PACKAGE_MALFORMED` when names are unsafe or repeated. A matching hash doesn't rule that out: the requester chose
+ *   it.
  */
 export function openParts(contentHash: Hex, { hashes, parts }: ShownParts): Package {
   const isOurs =
@@ -150,7 +151,8 @@ function hashPart(salt: Uint8Array | Hex, name: string, bytes: Uint8Array): Hex 
 }
 
 /**
- * The file that people mean by the program of a package: the script, where an interpreter runs it that the package only names.
+ * The file that people mean by the program of a package: the script, where an interpreter runs it that the package only
+ * names.
  *
  * @param pkg Without the files that it shares, as certificates show it.
  */
@@ -169,7 +171,10 @@ export function programHashOf(pkg: Package): string {
   return hex(sha256(pkg.files.get(programFileOf(pkg)) ?? new Uint8Array())).slice(2);
 }
 
-/** The label stands where the content key stands in front of a package that is hashed whole: neither passes for the other. */
+/**
+ * The label stands where the content key stands in front of a package that is hashed whole: neither passes for the
+ * other.
+ */
 function hashOfHashes(hashes: readonly Hex[]): Hex {
   return keccak256(concatBytes(LABEL, ...hashes.map((hash) => key32(hash, "A hash"))));
 }

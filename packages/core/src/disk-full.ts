@@ -1,4 +1,7 @@
-/** SQLite's numbers for a full disk: nothing can be written; not even the index of its log can grow, which readers need as well. */
+/**
+ * SQLite's numbers for a full disk: nothing can be written; not even the index of its log can grow, which readers need
+ * as well.
+ */
 const SQLITE_FULL: readonly unknown[] = [13, 4_874];
 
 /**

@@ -12,8 +12,8 @@ export type QuorateErrorOptions = {
 };
 
 /**
- * Makes `instanceof` accept a class's errors from every copy of this module. A program has two copies if it uses both `quorate/core`
- * and a package that depends on `@quorate/core`. Subclasses keep the ordinary check.
+ * Makes `instanceof` accept a class's errors from every copy of this module. A program has two copies if it uses both
+ * `quorate/core` and a package that depends on `@quorate/core`. Subclasses keep the ordinary check.
  */
 function shareAcrossCopies(type: { readonly prototype: Error }, name: string): void {
   const brand = Symbol.for(`quorate.${name}`);

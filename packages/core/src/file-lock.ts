@@ -1,5 +1,6 @@
-// A lock that works on every supported Node. Libraries either detect a dead holder by a timeout, which lets two processes in when the
-// first is only suspended, or are native addons, which a bundle can't carry. So this asks each kernel directly.
+// A lock that works on every supported Node. Libraries either detect a dead holder by a timeout, which lets two
+// processes in when the first is only suspended, or are native addons, which a bundle can't carry. So this asks each
+// kernel directly.
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, fstatSync, openSync, readFileSync, rmSync, statSync } from "node:fs";
 import { FatalError, isQuorateError } from "./errors.ts";
@@ -21,11 +22,11 @@ const LOCKING_OPEN: Partial<Record<NodeJS.Platform, { readonly flags: number; re
 const SQLITE_LOCK_OFFSET = 0x4000_0000;
 
 /**
- * Takes an exclusive lock without waiting. The kernel releases it when the process ends for any reason, so it never goes stale.
- * It excludes other threads too, and needs no `node:sqlite`.
+ * Takes an exclusive lock without waiting. The kernel releases it when the process ends for any reason, so it never
+ * goes stale. It excludes other threads too, and needs no `node:sqlite`.
  *
- * Earlier releases take SQLite's lock for the same paths, so that one is taken too where Node has it. On Node 20, Linux shows
- * whether such a process holds it, but nothing keeps that process from taking it later.
+ * Earlier releases take SQLite's lock for the same paths, so that one is taken too where Node has it. On Node 20, Linux
+ * shows whether such a process holds it, but nothing keeps that process from taking it later.
  *
  * @param path File or directory to lock. The lock files are `<path>.os.lock` and `<path>.lock`.
  * @throws `ALREADY_RUNNING`, `STATE_NOT_WRITABLE`, `LOCK_UNAVAILABLE`.
@@ -49,7 +50,8 @@ export function lockFile(path: string): FileLock {
     close({ remove = false } = {}) {
       if (!isHeld) return;
       isHeld = false;
-      // Deleting after the release could delete the next holder's file. Windows refuses to delete a held file, so it's the reverse there.
+      // Deleting after the release could delete the next holder's file. Windows refuses to delete a held file, so it's
+      // the reverse there.
       const isWindows = process.platform === "win32";
       // SQLite's lock alone doesn't notice that its file was deleted after opening, so its file has to stay.
       const files = remove && fd !== undefined ? [`${path}.lock-journal`, `${path}.lock`, file] : [];
@@ -61,7 +63,10 @@ export function lockFile(path: string): FileLock {
   };
 }
 
-/** Like {@link lockFile}, but returns undefined if the path is locked. The returned function unlocks it and deletes the lock files. */
+/**
+ * Like {@link lockFile}, but returns undefined if the path is locked. The returned function unlocks it and deletes the
+ * lock files.
+ */
 export function tryLock(path: string): (() => Promise<void>) | undefined {
   try {
     const lock = lockFile(path);
@@ -96,7 +101,10 @@ function openLocked(path: string, file: string): number | undefined {
   }
 }
 
-/** Node has no flock(2). The lock belongs to the open file that flock(1) inherits, so it stays ours after that program exits. */
+/**
+ * Node has no flock(2). The lock belongs to the open file that flock(1) inherits, so it stays ours after that program
+ * exits.
+ */
 function flock(path: string, fd: number): boolean {
   const { status, signal, stderr, error } = spawnSync("flock", ["-x", "-n", "3"], {
     stdio: ["ignore", "ignore", "pipe", fd],

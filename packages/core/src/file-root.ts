@@ -5,7 +5,10 @@ import { MAX_BLOCK_BYTES, RAW_CODEC, verifyBlock } from "./block.ts";
 import { equalBytes } from "./bytes.ts";
 import { FatalError } from "./errors.ts";
 
-/** Most leaves of a file: 128 MiB and its tags. Below the 174 links of a node that IPFS makes, so that one root holds them all. */
+/**
+ * Most leaves of a file: 128 MiB and its tags. Below the 174 links of a node that IPFS makes, so that one root holds
+ * them all.
+ */
 export const MAX_LEAVES = 129;
 /** Largest root block that is read, bytes. */
 const MAX_ROOT_BYTES = 16_384;

@@ -6,7 +6,9 @@ export function isFolder(name: string): boolean {
   return existsSync(name) && statSync(name).isDirectory();
 }
 
-/** Tells whether a path has `*` or `?` in it, and isn't the name of a file. Quotes keep such a pattern from the shell. */
+/**
+ * Tells whether a path has `*` or `?` in it, and isn't the name of a file. Quotes keep such a pattern from the shell.
+ */
 export function isPattern(name: string): boolean {
   return /[*?]/.test(name) && !existsSync(name);
 }

@@ -135,7 +135,8 @@ test("results and offers of different lengths look alike", async () => {
   }
 });
 
-// Points of small order on Curve25519 and their non-canonical spellings (RFC 7748, section 7; the list used by libsodium).
+// Points of small order on Curve25519 and their non-canonical spellings (RFC 7748, section 7; the list used by
+// libsodium).
 const lowOrder = [
   "0000000000000000000000000000000000000000000000000000000000000000",
   "0100000000000000000000000000000000000000000000000000000000000000",

@@ -125,7 +125,8 @@ export type QuerySealContext = {
 };
 
 /**
- * Associated data of a sealed message of a query: `chain id (32) ‖ market (20) ‖ provider (20) ‖ dataset (32) ‖ asker (20)`.
+ * Associated data of a sealed message of a query: `chain id (32) ‖ market (20) ‖ provider (20) ‖ dataset (32) ‖ asker
+ * (20)`.
  *
  * @param context Market, provider, dataset, asker.
  */
@@ -157,8 +158,8 @@ export type SealParameters = {
 };
 
 /**
- * Seals a message to a key: HPKE base mode (RFC 9180), `enc (32) ‖ ciphertext`. Everything but a key wrap, whose length is
- * fixed, is padded to size classes first, so that the length of a result or the digits of a price do not show.
+ * Seals a message to a key: HPKE base mode (RFC 9180), `enc (32) ‖ ciphertext`. Everything but a key wrap, whose length
+ * is fixed, is padded to size classes first, so that the length of a result or the digits of a price do not show.
  *
  * @param parameters Recipient, purpose, associated data, plaintext.
  * @throws FatalError `ZERO_SHARED_SECRET` for a key of low order; `INVALID_KEY`.

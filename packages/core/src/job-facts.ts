@@ -11,8 +11,8 @@ export type JobFacts = {
   /** Unix s. */
   readonly openedAt: number;
   /**
-   * In the order of landing, those of a set in the order of places; the list that `reveal` brings. A place that committed before a set has
-   * two: {@link commitmentAt} tells which one counts.
+   * In the order of landing, those of a set in the order of places; the list that `reveal` brings. A place that
+   * committed before a set has two: {@link commitmentAt} tells which one counts.
    */
   readonly commitments: readonly PlacedCommitment[];
   /** Places with a commitment, in the order of landing; of a set also those that declined. */

@@ -34,7 +34,6 @@ export function derivePackageKeys(packageKey: Uint8Array): PackageKeys {
  * Derives the result key of a job (HKDF-SHA256, salt = job id, info `quorate/result-key/v1`).
  *
  * @param packageKey 32 bytes.
- * @param jobId The job.
  */
 export function deriveResultKey(packageKey: Uint8Array, jobId: Hex): Uint8Array {
   return derive(key32(packageKey, "The package key"), key32(jobId, "The job id"), "quorate/result-key/v1");
@@ -51,19 +50,18 @@ export function resultHashOf(resultKey: Uint8Array, result: Uint8Array): Hex {
 }
 
 /**
- * Derives what the salts of an agent's votes in a job follow from, so that they can be found again after a loss (HKDF-SHA256,
- * salt = job id, info `quorate/salt/v1`). Earlier versions took it for the salt itself.
+ * Derives what the salts of an agent's votes in a job follow from, so that they can be found again after a loss
+ * (HKDF-SHA256, salt = job id, info `quorate/salt/v1`). Earlier versions took it for the salt itself.
  *
  * @param agentSecret 32 bytes that only the agent knows.
- * @param jobId The job.
  */
 export function deriveSalt(agentSecret: Uint8Array, jobId: Hex): Hex {
   return hex(derive(key32(agentSecret, "The agent's secret"), key32(jobId, "The job id"), "quorate/salt/v1"));
 }
 
 /**
- * Derives the salt of a provider's vote (HKDF-SHA256 without salt, info `quorate/vote-salt/v1` ‖ provider). One agent may vote for
- * two providers: the first vote that is opened must not open the other one.
+ * Derives the salt of a provider's vote (HKDF-SHA256 without salt, info `quorate/vote-salt/v1` ‖ provider). One agent
+ * may vote for two providers: the first vote that is opened must not open the other one.
  *
  * @param jobSalt From {@link deriveSalt}.
  * @param provider Account that votes.
@@ -79,7 +77,6 @@ export function saltOfProvider(jobSalt: Hex, provider: Hex): Hex {
  * An agent that wants forward secrecy gives a secret that it deletes after settlement, not the one of its salts.
  *
  * @param agentSecret 32 bytes that only the agent knows.
- * @param jobId The job.
  * @param index Number of the offer for this job, from 0.
  */
 export function deriveOfferKeyPair(agentSecret: Uint8Array, jobId: Hex, index = 0): EncryptionKeyPair {

@@ -40,7 +40,8 @@ export type RunLimits = {
 };
 
 /**
- * Fuel that suits a run of so long: a computer that does little else uses it up in about that time. Who asks for more time means more work.
+ * Fuel that suits a run of so long: a computer that does little else uses it up in about that time. Who asks for more
+ * time means more work.
  *
  * @param wallTimeMs Milliseconds, as in {@link RunLimits}.
  * @returns 100 billion units for each minute.
@@ -49,7 +50,10 @@ export function fuelFor(wallTimeMs: number): number {
   return Math.ceil((wallTimeMs * 100_000_000) / 60);
 }
 
-/** A public file that a package names in place of carrying it, such as an interpreter: whoever runs the package may keep it. */
+/**
+ * A public file that a package names in place of carrying it, such as an interpreter: whoever runs the package may keep
+ * it.
+ */
 export type SharedFile = {
   /** Of the one raw block that it is, or of the root over its blocks. */
   readonly cid: string;
@@ -78,7 +82,10 @@ export type Manifest = {
   readonly stdin?: string;
   /** Files that don't travel in the package, by name. */
   readonly shared?: Readonly<Record<string, SharedFile>>;
-  /** Runs the program once for each; the result is an archive of theirs. The limits are those of all together: each gets its share. */
+  /**
+   * Runs the program once for each; the result is an archive of theirs. The limits are those of all together: each gets
+   * its share.
+   */
   readonly tasks?: readonly Task[];
   readonly limits: RunLimits;
 };

@@ -147,8 +147,8 @@ function decryptLeaves({ sizes }: PackageRoot, leaves: readonly Uint8Array[], pa
 }
 
 /**
- * Decrypts a package, holds it against its content hash, and decodes it. The content hash says more than the CIDs of the leaves,
- * which whoever fetched them has compared: they aren't hashed again.
+ * Decrypts a package, holds it against its content hash, and decodes it. The content hash says more than the CIDs of
+ * the leaves, which whoever fetched them has compared: they aren't hashed again.
  *
  * @param fetched Package hash, content hash, root block, leaves.
  * @param packageKey 32 bytes.

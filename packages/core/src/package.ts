@@ -125,7 +125,8 @@ function decodeName(bytes: Uint8Array): string {
 }
 
 /**
- * Checks that a package's file names, with those that its manifest shares, are distinct and safe to write below a folder.
+ * Checks that a package's file names, with those that its manifest shares, are distinct and safe to write below a
+ * folder.
  *
  * @param own Names of the files that travel in the package, or of some of them.
  * @returns All the names.

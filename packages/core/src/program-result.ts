@@ -12,9 +12,11 @@ export type ProgramResult = {
 const FILES = "files/";
 
 /**
- * Tells output and files of a program's result apart. A program that writes files gives an archive; of any other the result is its output.
+ * Tells output and files of a program's result apart. A program that writes files gives an archive; of any other the
+ * result is its output.
  *
- * @param result Bytes of the result, from anywhere. Names of files are safe to write below a folder: relative, and no part is hidden, `..` or empty.
+ * @param result Bytes of the result, from anywhere. Names of files are safe to write below a folder: relative, and no
+ *   part is hidden, `..` or empty.
  */
 export function readProgramResult(result: Uint8Array): ProgramResult {
   const [first, ...others] = readArchive(result) ?? [];

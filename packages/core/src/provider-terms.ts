@@ -125,10 +125,9 @@ function upTo(dividend: bigint, divisor: bigint): bigint {
 }
 
 /**
- * Longest time that a bond can stay locked when everybody is as slow as the rules allow: each promotion starts at the last moment at
- * which it is possible.
+ * Longest time that a bond can stay locked when everybody is as slow as the rules allow: each promotion starts at the
+ * last moment at which it is possible.
  *
- * @param request The request.
  * @returns Seconds from `open` until anybody may settle.
  */
 export function longestLock(request: Pick<Request, "commitWindow" | "revealWindow" | "spares">): number {

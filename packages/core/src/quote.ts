@@ -23,7 +23,6 @@ export type QuestionStatus = (typeof QuestionStatus)[keyof typeof QuestionStatus
 /**
  * Digest that a provider or its agent signs to quote; the id of the question that is asked with it.
  *
- * @param quote Quote.
  * @param domain Query market that it is for.
  */
 export function quoteDigest(quote: Quote, domain: MarketDomain): Hex {

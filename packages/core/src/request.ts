@@ -38,7 +38,6 @@ const KNOWN_FLAGS: number = Flag.AcceptProbation | Flag.SetVotes;
 /**
  * Job id of a request: its EIP-712 digest.
  *
- * @param request The request.
  * @param domain Market that would open it.
  */
 export function jobIdOf(request: Request, domain: MarketDomain): Hex {
@@ -65,7 +64,6 @@ function isUnsigned(value: number, bits: number): boolean {
 /**
  * Refuses everything in a request that `open` would refuse whatever the offers and the time are.
  *
- * @param request The request.
  * @param limits Windows of the market.
  * @throws FatalError `INVALID_REQUEST_*` naming the first field that is wrong.
  */

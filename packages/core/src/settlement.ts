@@ -86,7 +86,8 @@ export function settlementOf(facts: SettlementFacts): Settlement {
   const tally = tallyOf(facts);
   const leading = tally[0];
   const accepted = leading !== undefined && leading.votes >= terms.quorum ? leading : undefined;
-  // More than half of all seats gave this computed answer: the only one that another computed answer can be held against.
+  // More than half of all seats gave this computed answer: the only one that another computed answer can be held
+  // against.
   const majority = tally.find(({ outcome, votes }) => outcome !== Outcome.Report && 2 * votes > terms.seats);
 
   const verdicts = terms.places.map((_, place) => verdictOf(place, facts, accepted, majority));

@@ -9,7 +9,10 @@ export function shellWord(text: string): string {
   return /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** Double quotes work in both cmd and PowerShell. Where one of them would expand something inside, this quotes for PowerShell. */
+/**
+ * Double quotes work in both cmd and PowerShell. Where one of them would expand something inside, this quotes for
+ * PowerShell.
+ */
 function quoteForWindows(text: string): string {
   if (/^[\w./:-][\w./:@-]*$/.test(text)) return text;
   return /["$`%]|\\$/.test(text) ? `'${text.replaceAll("'", "''")}'` : `"${text}"`;

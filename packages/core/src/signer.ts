@@ -6,8 +6,9 @@ type Recover = typeof import("tiny-secp256k1").recover;
 let loaded: Promise<Recover | undefined> | undefined;
 
 /**
- * libsecp256k1 as WebAssembly. Agents and relays check a signature for every message, and this takes a tenth of the time. Browsers don't
- * load it (package.json tells their bundlers), and a bundle for Node may have left its file behind.
+ * libsecp256k1 as WebAssembly. Agents and relays check a signature for every message, and this takes a tenth of the
+ * time. Browsers don't load it (package.json tells their bundlers), and a bundle for Node may have left its file
+ * behind.
  */
 function fastRecover(): Promise<Recover | undefined> {
   if (globalThis.process?.versions?.node === undefined) return Promise.resolve(undefined);

@@ -28,7 +28,10 @@ export function lockWithSqlite<Connection extends SqliteConnection>(
   return lock;
 }
 
-/** Returns `DatabaseSync` if this Node has it, without the warning that it's experimental: the application didn't ask for SQLite. */
+/**
+ * Returns `DatabaseSync` if this Node has it, without the warning that it's experimental: the application didn't ask
+ * for SQLite.
+ */
 export function findSqlite(): SqliteClass | undefined {
   const { emitWarning } = process;
   process.emitWarning = () => {};

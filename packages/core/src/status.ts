@@ -138,7 +138,8 @@ function revealStart(
 }
 
 /**
- * End of the first quarter of the commit window, unix s: until then every place may decline, and nobody ends the time of a shadow.
+ * End of the first quarter of the commit window, unix s: until then every place may decline, and nobody ends the time
+ * of a shadow.
  *
  * @param facts Facts of the job.
  */
@@ -161,8 +162,8 @@ export function undecidedShadows({
 }
 
 /**
- * Whether a shadow that has neither committed nor declined can still commit on chain. Where votes may come by a set it has the first
- * quarter of the window: later somebody may have seen openings.
+ * Whether a shadow that has neither committed nor declined can still commit on chain. Where votes may come by a set it
+ * has the first quarter of the window: later somebody may have seen openings.
  *
  * @param facts Facts of the job.
  * @param now Timestamp of the block, unix s.

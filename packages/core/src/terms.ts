@@ -6,7 +6,6 @@ import { termsMembers } from "./typed-data.ts";
 /**
  * Terms that `open` fixes for a request and its panel.
  *
- * @param request The request.
  * @param spares Number of spares opened.
  * @param places Seats, spares, shadows.
  */
@@ -39,8 +38,8 @@ export function roleOfPlace(terms: Pick<Terms, "seats" | "spares">, place: numbe
 }
 
 /**
- * What the requester escrows: `n × highest price among seats and spares + Σ prices of shadows + Σ standby fees + carrier
- * fee`. Any spare may end up in any seat, so every seat is covered at the highest price.
+ * What the requester escrows: `n × highest price among seats and spares + Σ prices of shadows + Σ standby fees +
+ * carrier fee`. Any spare may end up in any seat, so every seat is covered at the highest price.
  *
  * @param terms Terms of the job.
  * @returns Base units.

@@ -77,7 +77,10 @@ const placesMember = {
 
 type KeptMember = Exclude<(typeof requestTypes.Request)[number], { readonly name: (typeof forgotten)[number] }>;
 
-/** Members of the Solidity struct `Terms`: what is kept of the request, and the panel. `spares` are those that were opened. */
+/**
+ * Members of the Solidity struct `Terms`: what is kept of the request, and the panel. `spares` are those that were
+ * opened.
+ */
 export const termsMembers: readonly (KeptMember | typeof placesMember)[] = [
   ...requestTypes.Request.filter(
     (member): member is KeptMember => !(forgotten as readonly string[]).includes(member.name),
@@ -109,8 +112,8 @@ export const commitmentTypes = {
 } as const;
 
 /**
- * EIP-712 types of a signature that lets anybody carry a commitment. `termsHash` names the panel: after a reorganisation the same request
- * can be opened with another one, where the provider promised nothing.
+ * EIP-712 types of a signature that lets anybody carry a commitment. `termsHash` names the panel: after a
+ * reorganisation the same request can be opened with another one, where the provider promised nothing.
  */
 export const signedCommitmentTypes = {
   SignedCommitment: [
@@ -121,7 +124,10 @@ export const signedCommitmentTypes = {
   ],
 } as const;
 
-/** EIP-712 types of what every member of a set of commitments signs; `commitments` by place, zero for places that take no part. */
+/**
+ * EIP-712 types of what every member of a set of commitments signs; `commitments` by place, zero for places that take
+ * no part.
+ */
 export const commitmentSetTypes = {
   CommitmentSet: [
     { name: "jobId", type: "bytes32" },
@@ -191,7 +197,9 @@ export const sealedQuestionTypes = {
   ],
 } as const;
 
-/** EIP-712 domain of the message from which a subject's wallet derives its key: no market, so that the key outlives it. */
+/**
+ * EIP-712 domain of the message from which a subject's wallet derives its key: no market, so that the key outlives it.
+ */
 export const subjectKeyDomain = { name: "Quorate subject", version: "1" } as const;
 
 /** EIP-712 types of the message from which a subject's wallet derives its key for a provider. */

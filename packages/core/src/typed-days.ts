@@ -5,8 +5,8 @@ import { withoutSpaces } from "./typed-text.ts";
 const PLAIN = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])$/;
 
 /**
- * The days that a typed date can mean: none if the calendar has no such day, two for `01/12/1992`. With dots, the day comes first wherever
- * people write them.
+ * The days that a typed date can mean: none if the calendar has no such day, two for `01/12/1992`. With dots, the day
+ * comes first wherever people write them.
  *
  * @param text `YYYY-MM-DD`, or a day, month and year of four digits with dots, slashes or hyphens.
  * @returns Each as `YYYY-MM-DD`.
@@ -30,11 +30,7 @@ function days(year: string, ...monthsAndDays: readonly (readonly [string, string
   });
 }
 
-/**
- * Tells whether a typed date says no century, as `17.5.90`: that may be anybody's birth or the end of a contract.
- *
- * @param text As typed.
- */
+/** Tells whether a typed date says no century, as `17.5.90`: that may be anybody's birth or the end of a contract. */
 export function hasShortYear(text: string): boolean {
   return text.length <= 40 && /^\d{1,2}([-./])\d{1,2}\1\d{2}$/.test(withoutSpaces(text));
 }
@@ -42,7 +38,6 @@ export function hasShortYear(text: string): boolean {
 /**
  * Reads a day that has to mean one thing.
  *
- * @param text As typed.
  * @returns `YYYY-MM-DD`
  */
 export function readDay(text: string): Typed<string> {

@@ -28,8 +28,8 @@ function separatorOf(domain: MarketDomain): Hex {
 }
 
 /**
- * EIP-712 digest of a flat struct. Viem's `hashTypedData` gives the same, but hashes the domain and the type anew each time, which
- * is most of the work, and agents and relays need a digest for every message.
+ * EIP-712 digest of a flat struct. Viem's `hashTypedData` gives the same, but hashes the domain and the type anew each
+ * time, which is most of the work, and agents and relays need a digest for every message.
  *
  * @param name Of the struct.
  * @param members Its table.

@@ -1,6 +1,9 @@
 import { MAX_AMOUNT } from "./amounts.ts";
 
-/** What somebody typed, or why it can't be taken: the rest of a sentence that begins with the text or the name of its field. */
+/**
+ * What somebody typed, or why it can't be taken: the rest of a sentence that begins with the text or the name of its
+ * field.
+ */
 export type Typed<T> =
   | { readonly value: T; readonly problem?: undefined }
   | { readonly value?: undefined; readonly problem: string };
@@ -80,7 +83,6 @@ export function writeNumber(decimal: string): string {
 /**
  * Reads a number that has to mean one thing.
  *
- * @param text As typed.
  * @param unit What it's in. If not given, any unit may stand beside it.
  * @returns A decimal such as `-1234.5`.
  */
@@ -103,7 +105,6 @@ export function readNumber(text: string, unit?: string): Typed<string> {
 /**
  * Reads an amount of money.
  *
- * @param text As typed.
  * @param token What it's in. The symbol may stand beside it, or the sign of its currency.
  * @returns Base units.
  */
@@ -123,7 +124,8 @@ export function readAmount(
 }
 
 /**
- * Tells whether a typed unit is the one that's expected. The sign of a currency stands for its code: `$` for `USD` and `tUSD`.
+ * Tells whether a typed unit is the one that's expected. The sign of a currency stands for its code: `$` for `USD` and
+ * `tUSD`.
  *
  * @param typed Beside the number; nothing is always right.
  * @param unit Expected.

@@ -1,6 +1,6 @@
 /**
- * Takes out what people and programs leave in an address, a code or a date when they copy it: spaces, line breaks and marks that
- * nobody sees.
+ * Takes out what people and programs leave in an address, a code or a date when they copy it: spaces, line breaks and
+ * marks that nobody sees.
  *
  * @param text As typed or copied.
  */
@@ -47,7 +47,8 @@ function garbledLine(bytes: Uint8Array): number {
 }
 
 /**
- * What two spellings of a name have in common: letter case, spaces and marks that nobody sees don't make another organization.
+ * What two spellings of a name have in common: letter case, spaces and marks that nobody sees don't make another
+ * organization.
  *
  * @param name As somebody typed it.
  */
@@ -61,7 +62,8 @@ export function nameKey(name: string): string {
 }
 
 /**
- * Text of others as a terminal or a log may show it: what would clear it, colour it or turn its letters round is written out instead.
+ * Text of others as a terminal or a log may show it: what would clear it, colour it or turn its letters round is
+ * written out instead.
  *
  * @param text With line breaks and tabs, which stay.
  */

@@ -2,8 +2,8 @@ import { part } from "./generated/is-blt.ts";
 import type { ProgramDescription } from "./program.ts";
 
 /**
- * Recognizes a file that a program reads in place of a table, by its name or content. Such a file has to reach the program unchanged
- * and under the same extension.
+ * Recognizes a file that a program reads in place of a table, by its name or content. Such a file has to reach the
+ * program unchanged and under the same extension.
  *
  * @param program - That gets the file.
  * @param fileName - Only its extension counts.
@@ -15,7 +15,8 @@ export function nativeFormat({ formats }: ProgramDescription, fileName: string, 
 }
 
 /**
- * The files that settings name beside the main table, such as `previous=may.csv`. The package has to hold each under that name.
+ * The files that settings name beside the main table, such as `previous=may.csv`. The package has to hold each under
+ * that name.
  *
  * @param program - That gets them.
  * @param settings - Values by the name of their option.
@@ -31,8 +32,8 @@ export function extraFiles(
 }
 
 /**
- * The settings that tell a program that a line that looks like a total is data. Without them, programs refuse such a line from
- * version 1.1 on.
+ * The settings that tell a program that a line that looks like a total is data. Without them, programs refuse such a
+ * line from version 1.1 on.
  *
  * @param program - That gets the table.
  * @returns No settings for a program that counts every line anyway.

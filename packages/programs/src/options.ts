@@ -63,7 +63,8 @@ export const TYPED_SEED = "typed by the organizer, not checked: ";
 /**
  * Calls a typed seed that, in the setting that the result repeats as the seed's source.
  *
- * @param program - Only `draw` from 1.1 on is affected: what published programs print for the same settings never changes.
+ * @param program - Only `draw` from 1.1 on is affected: what published programs print for the same settings never
+ *   changes.
  * @param settings - Values by the name of their option.
  */
 export function markTypedSeed(

@@ -9,7 +9,8 @@ export type ProgramColumn = {
   /**
    * What its cells hold. Ready programs always say it; a program that somebody published may not.
    *
-   * - `name`: text that identifies a person or thing, compared by `nameKey`. It stays as written, also if it looks like a number.
+   * - `name`: text that identifies a person or thing, compared by `nameKey`. It stays as written, also if it looks like
+   *   a number.
    * - `period`: a name that is usually a year, month or day.
    * - `address`: `0x` and 40 hex digits.
    * - `number`: a decimal number. `integer`: digits only.

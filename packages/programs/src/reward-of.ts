@@ -9,7 +9,8 @@ export type Reward = {
 };
 
 /**
- * Finds one's amount and proof in the list that the program `reward-root` was given. It runs this very program, so root and proof fit.
+ * Finds one's amount and proof in the list that the program `reward-root` was given. It runs this very program, so root
+ * and proof fit.
  *
  * @param list - Text of the table.
  * @param account - Address of who claims.

@@ -42,7 +42,8 @@ const TEXT_FIELDS = /^(place|rank|round|name|event|project|hash|bidder|meter|per
 /**
  * Summarizes the result of a ready program.
  *
- * @param sha256 Of a program that `identifyProgram` found to be `ready`. A hash alone doesn't say that the file ran unchanged.
+ * @param sha256 Of a program that `identifyProgram` found to be `ready`. A hash alone doesn't say that the file ran
+ *   unchanged.
  * @returns Undefined for other programs, and for bytes that don't have the shape of this program's result.
  */
 export function summarizeResult(

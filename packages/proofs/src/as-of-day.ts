@@ -2,8 +2,8 @@ import { FatalError } from "@quorate/core";
 import { dateOf } from "@quorate/receipt-check/questions";
 
 /**
- * The moment that a statement about a day names: now for today, the end of a day that is over, the beginning of one that comes. So
- * yesterday, today and tomorrow are answered for at any hour, wherever on earth somebody says "today".
+ * The moment that a statement about a day names: now for today, the end of a day that is over, the beginning of one
+ * that comes. So yesterday, today and tomorrow are answered for at any hour, wherever on earth somebody says "today".
  *
  * @param day `YYYY-MM-DD` (UTC).
  * @param now Unix s.

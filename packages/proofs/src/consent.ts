@@ -35,7 +35,6 @@ export function parseConsent(json: unknown): Consent {
 /**
  * Writes a consent.
  *
- * @param consent Consent.
  * @returns What `JSON.stringify` takes and {@link parseConsent} reads.
  */
 export function consentToJson(consent: Consent): unknown {

@@ -54,9 +54,10 @@ export type BuiltInputs = {
  * Builds the inputs of a proof, and refuses by the name of its rule whatever the circuit would refuse without one.
  *
  * @param parameters Question, record, consent, place in the tree.
- * @throws FatalError `CONSENT_INVALID`, `CONSENT_EXPIRED`, `CONSENT_OTHER_RECORD`, `SUBJECT_MISMATCH`, `PERSON_MISMATCH`,
- *   `RECORD_MISMATCH`, `RECORD_ENDED`, `RECORD_NOT_YET_VALID`, `RECORD_INVALID`, `VALUE_OUT_OF_RANGE`, `BUDGET_SPENT`,
- *   `PATH_INVALID`, `ROOT_MISMATCH`, `FIELD_OVERFLOW`, and what `queryOfQuestion` throws.
+ * @throws FatalError `CONSENT_INVALID`, `CONSENT_EXPIRED`, `CONSENT_OTHER_RECORD`, `SUBJECT_MISMATCH`,
+ *   `PERSON_MISMATCH`, `RECORD_MISMATCH`, `RECORD_ENDED`, `RECORD_NOT_YET_VALID`, `RECORD_INVALID`,
+ *   `VALUE_OUT_OF_RANGE`, `BUDGET_SPENT`, `PATH_INVALID`, `ROOT_MISMATCH`, `FIELD_OVERFLOW`, and what `queryOfQuestion`
+ *   throws.
  */
 export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   const { question, record, subjectKey, person, nk, consent, path, root, i, now } = parameters;
@@ -119,8 +120,6 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
 /**
  * Refuses a statement that a record has no proof for, whatever its values are.
  *
- * @param record Record.
- * @param statement Statement.
  * @throws FatalError `RECORD_MISMATCH`, `RECORD_ENDED`, `RECORD_NOT_YET_VALID`, `RECORD_INVALID`, `VALUE_OUT_OF_RANGE`.
  */
 export function checkProvable(record: RecordData, statement: Statement): void {

@@ -50,12 +50,9 @@ export function attributesIn(statement: Statement): ReadonlySet<bigint> {
 }
 
 /**
- * Values of an attribute with which a statement has a certain answer, if the answer depends on nothing else: scorecards can ask
- * about one figure as plainly as a statement about the attribute does.
+ * Values of an attribute with which a statement has a certain answer, if the answer depends on nothing else: scorecards
+ * can ask about one figure as plainly as a statement about the attribute does.
  *
- * @param statement Statement.
- * @param attribute Attribute.
- * @param answer Its answer.
  * @returns Disjoint intervals, lowest first; undefined when the answer depends on another attribute.
  */
 export function valuesWith(

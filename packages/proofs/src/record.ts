@@ -24,7 +24,10 @@ export type RecordMeta = {
   readonly budget: number;
 };
 
-/** Last second of a record that has no end, such as the pay of somebody who is still employed. Payroll systems write the same day. */
+/**
+ * Last second of a record that has no end, such as the pay of somebody who is still employed. Payroll systems write the
+ * same day.
+ */
 export const NO_END: number = Date.UTC(10_000, 0, 1) / 1_000 - 1;
 
 /** One value of one subject. */
@@ -80,7 +83,6 @@ export function parseRecord(json: unknown): RecordData {
 /**
  * Refuses a record that no circuit can prove anything about.
  *
- * @param record Record.
  * @throws FatalError `VALUE_OUT_OF_RANGE`, `RECORD_INVALID`.
  */
 export function checkRecord(record: RecordData): void {
@@ -107,27 +109,18 @@ export function checkRecord(record: RecordData): void {
 /**
  * Encoded values of a record.
  *
- * @param record Record.
  * @returns One of an attribute, eight of a scorecard.
  */
 export function valuesOf(record: RecordData): readonly bigint[] {
   return record.kind === "attribute" ? [record.value] : record.values;
 }
 
-/**
- * Number of what a record is about: the attribute, or the schema of the scorecard.
- *
- * @param record Record.
- */
+/** Number of what a record is about: the attribute, or the schema of the scorecard. */
 export function topicOf(record: RecordData): bigint {
   return record.kind === "attribute" ? attributeOf(record.attribute) : schemaOf(record.scorecard);
 }
 
-/**
- * Name of what a record is about.
- *
- * @param record Record.
- */
+/** Name of what a record is about. */
 export function titleOf(record: RecordData): string {
   return record.kind === "attribute" ? record.attribute.name : record.scorecard.name;
 }
@@ -135,7 +128,6 @@ export function titleOf(record: RecordData): string {
 /**
  * Leaf of a record in the tree.
  *
- * @param record Record.
  * @param owner Its subject.
  * @throws FatalError `VALUE_OUT_OF_RANGE`, `RECORD_INVALID`, `FIELD_OVERFLOW`.
  */

@@ -196,7 +196,6 @@ export function parseConsentRequest(json: unknown): ConsentRequest {
 /**
  * Writes a consent request.
  *
- * @param request Request.
  * @returns What `JSON.stringify` takes and {@link parseConsentRequest} reads.
  */
 export function consentRequestToJson(request: ConsentRequest): unknown {
@@ -207,8 +206,8 @@ export function consentRequestToJson(request: ConsentRequest): unknown {
 const reviews = new WeakSet<ConsentReview>();
 
 /**
- * Checks all that a subject is asked to sign against what it has itself, and puts it into plain words. It refuses what it
- * cannot recompute.
+ * Checks all that a subject is asked to sign against what it has itself, and puts it into plain words. It refuses what
+ * it cannot recompute.
  *
  * @param parameters Request, own keys and record, earlier consents, facts from the chain.
  * @throws FatalError `CONSENT_REFUSED_MARKET`, `_DATASET`, `_KEY`, `_SUBJECT`, `_VERIFIER`, `_ROOT`, `_STATEMENT`,

@@ -57,8 +57,8 @@ export function generateSubjectSecret(): Uint8Array {
 }
 
 /**
- * Derives the secret of a subject from a wallet: HKDF-SHA256 of an EIP-712 signature. The message is signed twice, because
- * a wallet that signs at random would make a key that nobody finds again.
+ * Derives the secret of a subject from a wallet: HKDF-SHA256 of an EIP-712 signature. The message is signed twice,
+ * because a wallet that signs at random would make a key that nobody finds again.
  *
  * @param wallet Of the subject, an EOA.
  * @param provider Domain provider: another provider, another key.
@@ -87,8 +87,8 @@ export async function deriveSubjectSecret(wallet: TypedDataSigner, provider: Add
 }
 
 /**
- * Derives a further secret of a subject, for a person who has records under several references at one provider: there a key belongs to
- * one reference, and a wallet gives one secret.
+ * Derives a further secret of a subject, for a person who has records under several references at one provider: there a
+ * key belongs to one reference, and a wallet gives one secret.
  *
  * @param secret 32 bytes, from {@link deriveSubjectSecret} or a key file.
  * @param number From 0, which is the secret itself.
@@ -143,8 +143,8 @@ export function eddsaKey(seed: Uint8Array): Pick<Subject, "publicKey" | "sign"> 
 }
 
 /**
- * Verifies an EdDSA-Poseidon signature as the circuits do: also that both points lie on the curve, that the key is not of
- * small order, and that `S` is below the order of the subgroup.
+ * Verifies an EdDSA-Poseidon signature as the circuits do: also that both points lie on the curve, that the key is not
+ * of small order, and that `S` is below the order of the subgroup.
  *
  * @param publicKey From anybody.
  * @param message Field element.

@@ -17,11 +17,13 @@ const RETURNING = ", returning to ";
 const FORMAT = /^For (.+?)(?:, returning to (\S+))?, (\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z), [0-9a-f]{32}$/u;
 
 /**
- * Draws the phrase that an asker signs to show that a receipt is their own. Keep it until the signature comes, and accept it once.
+ * Draws the phrase that an asker signs to show that a receipt is their own. Keep it until the signature comes, and
+ * accept it once.
  *
  * @param party Your name, as askers know it. For a link, the domain of your site.
  * @param options For a link, give its return address. A number is the time in Unix s.
- * @throws FatalError `CHALLENGE_INVALID` for a name that isn't one line of text, or a time in other units; `RETURN_ADDRESS_INVALID`.
+ * @throws FatalError `CHALLENGE_INVALID` for a name that isn't one line of text, or a time in other units;
+ *   `RETURN_ADDRESS_INVALID`.
  */
 export function drawChallenge(party: string, options: ChallengeOptions | number = {}): string {
   const { back, now = Math.floor(Date.now() / 1_000) }: ChallengeOptions =

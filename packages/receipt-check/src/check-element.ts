@@ -11,8 +11,8 @@ export type CheckElementParts<Options, Checked> = {
 };
 
 /**
- * What an element takes in JSX, for the types of React: `Own` are its properties, `Events` what it fires. React 19 sets and listens; React 18
- * gives the element by `ref`.
+ * What an element takes in JSX, for the types of React: `Own` are its properties, `Events` what it fires. React 19 sets
+ * and listens; React 18 gives the element by `ref`.
  */
 export type CheckElementProps<
   Element extends HTMLElement,
@@ -69,8 +69,8 @@ details > * + * { margin-top: .75rem; }
 `;
 
 /**
- * The class of an element that is given something, or asks for a file, checks it, and says in words what was found. Free of frameworks,
- * styles stay within it. Made on demand: modules of elements are imported in Node as well.
+ * The class of an element that is given something, or asks for a file, checks it, and says in words what was found.
+ * Free of frameworks, styles stay within it. Made on demand: modules of elements are imported in Node as well.
  *
  * @param parts What it checks.
  */
@@ -245,7 +245,10 @@ function copy(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, copy(member)]));
 }
 
-/** Whether two settings or things to check have the same values. Functions do not count, objects with a life are compared as themselves. */
+/**
+ * Whether two settings or things to check have the same values. Functions do not count, objects with a life are
+ * compared as themselves.
+ */
 function isAlike(a: unknown, b: unknown): boolean {
   if (a === b || (typeof a === "function" && typeof b === "function")) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;

@@ -30,7 +30,10 @@ export type AcceptedReceipts = {
   readonly providers: readonly Address[];
   /** Code hashes of the verifiers that are trusted, by circuit. */
   readonly verifiers: KnownVerifiers;
-  /** What it must say, on any day. Left out, any receipt would do, and none is accepted: say `"anything"` if you read it yourself. */
+  /**
+   * What it must say, on any day. Left out, any receipt would do, and none is accepted: say `"anything"` if you read it
+   * yourself.
+   */
   readonly statement?: ExpectedStatement | "anything" | undefined;
   /** From `personOf` over the papers that you saw. Left out, none is accepted: say `"anybody"` if it doesn't matter. */
   readonly person?: bigint | "anybody" | undefined;
@@ -38,7 +41,10 @@ export type AcceptedReceipts = {
   readonly maxAgeS?: number | undefined;
   /** Words of `drawChallenge`, with the asker's signature over `challengeMessage`. */
   readonly challenge?: SignedChallenge | undefined;
-  /** Verification keys of a ceremony, as it publishes them or from `parseVerificationKey`; those for development are known. */
+  /**
+   * Verification keys of a ceremony, as it publishes them or from `parseVerificationKey`; those for development are
+   * known.
+   */
   readonly verificationKeys?: VerificationKeys | Readonly<Record<string, object>> | undefined;
 };
 
@@ -46,8 +52,8 @@ export type AcceptedReceipts = {
 export type CheckReceiptOptions = {
   readonly accepts: AcceptedReceipts;
   /**
-   * JSON-RPC endpoints of the chain, preferred first; with two or more, two have to say the same. Without one or a client the chain is not
-   * asked, and nothing is accepted.
+   * JSON-RPC endpoints of the chain, preferred first; with two or more, two have to say the same. Without one or a
+   * client the chain is not asked, and nothing is accepted.
    */
   readonly rpc?: readonly string[] | undefined;
   /** Reads the chain, in place of `rpc`; it cannot be handed to a worker. */
@@ -61,15 +67,17 @@ export type CheckReceiptOptions = {
 };
 
 /**
- * A part of a check: `here` needs no chain, `chain` reads it, `verifier` calls the contract that judges proofs, `provider` is trust.
- * `expected` comes last, when nobody said which statement or person is expected.
+ * A part of a check: `here` needs no chain, `chain` reads it, `verifier` calls the contract that judges proofs,
+ * `provider` is trust. `expected` comes last, when nobody said which statement or person is expected.
  */
 export type CheckStepId = "here" | "chain" | "verifier" | "provider" | "expected";
 
 /** A part of a check that is decided. */
 export type CheckStep = {
   readonly id: CheckStepId;
-  /** `unknown`: the chain did not answer. `skipped`: not looked at, since an earlier part refused, or without a chain. */
+  /**
+   * `unknown`: the chain did not answer. `skipped`: not looked at, since an earlier part refused, or without a chain.
+   */
   readonly state: "passed" | "refused" | "unknown" | "skipped";
   /** Stable code of what is wrong. */
   readonly code?: string | undefined;
@@ -99,9 +107,14 @@ export type CheckedReceipt = {
   readonly answer?: boolean | undefined;
   /** Whether the asker signed the challenge. */
   readonly askerPresent: boolean;
-  /** When the provider published the data, and when it was superseded (0 if it is current), unix s; only by the chain. */
+  /**
+   * When the provider published the data, and when it was superseded (0 if it is current), unix s; only by the chain.
+   */
   readonly root?: { readonly publishedAt: number; readonly supersededAt: number } | undefined;
-  /** False when only one node was named, so that it could deceive you alone; undefined when the chain was not asked, or by a client. */
+  /**
+   * False when only one node was named, so that it could deceive you alone; undefined when the chain was not asked, or
+   * by a client.
+   */
   readonly confirmed?: boolean | undefined;
   readonly steps: readonly CheckStep[];
   readonly signals: readonly ExplainedSignal[];

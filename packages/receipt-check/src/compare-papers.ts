@@ -10,12 +10,12 @@ export type ComparePapersOptions = {
 };
 
 /**
- * Compares papers as officials do: the parts that differ, whichever way the others are written. Names may come in another order, with or
- * without further given names, titles, hyphens and apostrophes, and in Latin letters or their own ones, as the tables of ICAO Doc 9303
- * write them.
+ * Compares papers as officials do: the parts that differ, whichever way the others are written. Names may come in
+ * another order, with or without further given names, titles, hyphens and apostrophes, and in Latin letters or their
+ * own ones, as the tables of ICAO Doc 9303 write them.
  *
- * The same person takes all three: the same day of birth, the same number, and a name that the other one contains, with two words at
- * least unless it has only one. A twin has another number, and whoever borrows a number another name.
+ * The same person takes all three: the same day of birth, the same number, and a name that the other one contains, with
+ * two words at least unless it has only one. A twin has another number, and whoever borrows a number another name.
  *
  * @param one As somebody wrote them.
  * @param other As somebody else did.
@@ -62,7 +62,9 @@ function isSameName(one: string, other: string, romanize: ComparePapersOptions["
   return (isInB && isInA) || (isInB && a.length > 1) || (isInA && b.length > 1);
 }
 
-/** Whether each word of a name stands in the other one, maybe written together with its neighbours: Xiao-Ming, Xiaoming. */
+/**
+ * Whether each word of a name stands in the other one, maybe written together with its neighbours: Xiao-Ming, Xiaoming.
+ */
 function isWithin(words: readonly string[], others: readonly string[]): boolean {
   const known = new Set(runsOf(others).map(({ text }) => text));
   const found = new Set<number>();
@@ -115,8 +117,8 @@ function latin(name: string): readonly string[] {
 const KEPT: ReadonlySet<string> = new Set(["й", "ї", "ё", "ў"].map((letter) => letter.normalize("NFD")));
 
 /**
- * Letters as passports write them, by the tables of ICAO Doc 9303, part 3, section 6. What has several ways there becomes the shortest in
- * {@link plain}.
+ * Letters as passports write them, by the tables of ICAO Doc 9303, part 3, section 6. What has several ways there
+ * becomes the shortest in {@link plain}.
  */
 const LETTERS: Readonly<Record<string, string>> = Object.fromEntries(
   [

@@ -8,7 +8,6 @@ const GAP = "\u202f";
 /**
  * A statement in plain words, for example `yearly income is at least 100 000 EUR on 2026-11-22`.
  *
- * @param statement Statement.
  * @throws FatalError `VALUE_INVALID`, `STATEMENT_INVALID` when it has no meaning.
  */
 export function describeStatement(statement: Statement): string {

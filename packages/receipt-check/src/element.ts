@@ -10,7 +10,10 @@ export const RECEIPT_ELEMENT = "quorate-receipt";
 /** Name of the event that an element fires when a receipt was checked; its detail is a {@link CheckedReceipt}. */
 export const RECEIPT_CHECKED_EVENT = "quorate-receipt-checked";
 
-/** Name of the event that an element fires when it cannot check: its detail is the error, `ACCEPTS_INVALID` for wrong settings. */
+/**
+ * Name of the event that an element fires when it cannot check: its detail is the error, `ACCEPTS_INVALID` for wrong
+ * settings.
+ */
 export const RECEIPT_PROBLEM_EVENT = "quorate-receipt-problem";
 
 declare global {
@@ -90,8 +93,8 @@ export type ReceiptElement = HTMLElement & {
 };
 
 /**
- * Registers the element `<quorate-receipt>`, which asks for a receipt or is given one, checks it, and says in words what was found.
- * Free of frameworks, styles stay within it.
+ * Registers the element `<quorate-receipt>`, which asks for a receipt or is given one, checks it, and says in words
+ * what was found. Free of frameworks, styles stay within it.
  *
  * @param registry - Where; the page's own unless given.
  * @throws FatalError `ELEMENT_UNSUPPORTED` outside of a browser.

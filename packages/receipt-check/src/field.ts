@@ -8,7 +8,10 @@ export { FIELD_MODULUS };
 const PARTIAL_ROUNDS = [56, 57, 56, 60, 60, 63, 64, 63] as const;
 const permutations: ReturnType<typeof poseidon>[] = [];
 
-/** The permutation for so many inputs. Its constants are computed when it is first needed: they would be the larger part of a bundle. */
+/**
+ * The permutation for so many inputs. Its constants are computed when it is first needed: they would be the larger part
+ * of a bundle.
+ */
 function permutationOf(inputs: number): ReturnType<typeof poseidon> {
   const known = permutations[inputs];
   if (known !== undefined) return known;

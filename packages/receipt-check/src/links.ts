@@ -1,5 +1,5 @@
-// A site sends people to a hosted web app by a link, and gets them back at its own address. What they carry stands in the fragment,
-// which no server sees.
+// A site sends people to a hosted web app by a link, and gets them back at its own address. What they carry stands in
+// the fragment, which no server sees.
 import { FatalError, fromLinkPart, type Hex, isQuorateError, toLinkPart } from "@quorate/core";
 import * as z from "zod/mini";
 import { checkChallengeDestination } from "./challenge.ts";
@@ -44,8 +44,8 @@ export type ReceiptWish = {
   /** What it has to say, on any day. */
   readonly statement: ExpectedStatement;
   /**
-   * From `drawChallenge` with your domain and the same `back`: the person's wallet signs it, so that nobody can show someone else's
-   * receipt.
+   * From `drawChallenge` with your domain and the same `back`: the person's wallet signs it, so that nobody can show
+   * someone else's receipt.
    */
   readonly challenge?: string | undefined;
 };
@@ -56,7 +56,8 @@ const wishSchema = z.strictObject({
 });
 
 /**
- * The link by which a person asks about themselves, and brings the receipt to your page, where {@link returnedReceipt} reads it.
+ * The link by which a person asks about themselves, and brings the receipt to your page, where {@link returnedReceipt}
+ * reads it.
  *
  * @param wish What you want to be shown.
  * @param parameters Web app and return address.

@@ -88,8 +88,8 @@ export function cipherOf(answer: boolean, k: bigint, query: bigint): bigint {
 /** What {@link openCipher} may rely on. */
 export type OpenCipherOptions = {
   /**
-   * Whether the proof of this very cipher was verified. Then ciphers of the first release are read as well: there true was false plus
-   * one, so that anybody could change one into the other. False unless given.
+   * Whether the proof of this very cipher was verified. Then ciphers of the first release are read as well: there true
+   * was false plus one, so that anybody could change one into the other. False unless given.
    */
   readonly isProven?: boolean | undefined;
 };

@@ -1,4 +1,7 @@
-/** What questions, answers and receipts say, in words and in numbers: `@quorate/proofs` builds on it, and has it all too. */
+/**
+ * What questions, answers and receipts say, in words and in numbers: `@quorate/proofs` builds on it, and has it all
+ * too.
+ */
 export {
   type ChallengeOptions,
   checkChallengeDestination,

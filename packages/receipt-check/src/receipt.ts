@@ -24,7 +24,9 @@ import { judgeReceipt, type ReceiptFacts, type ReceiptJudgment, type ValidFacts 
 import { verificationKeyFor } from "./verifiers.ts";
 import { type ProofWords, type Signals, verifyProof } from "./verify.ts";
 
-/** An answer that can be shown to anybody: what was asked, the key, the proof. Nothing in it names the subject's record. */
+/**
+ * An answer that can be shown to anybody: what was asked, the key, the proof. Nothing in it names the subject's record.
+ */
 export type Receipt = {
   readonly version: 1;
   readonly chainId: number;
@@ -102,18 +104,13 @@ function isRead(given: unknown): boolean {
 /**
  * Writes a receipt.
  *
- * @param receipt Receipt.
  * @returns What `JSON.stringify` takes and {@link parseReceipt} reads.
  */
 export function receiptToJson(receipt: Receipt): unknown {
   return toJson(receipt);
 }
 
-/**
- * The query that a receipt is about.
- *
- * @param receipt Receipt.
- */
+/** The query that a receipt is about. */
 export function queryOfReceipt(receipt: Receipt): bigint {
   const { topic, params } = encodeStatement(receipt.statement);
   return queryOf({
@@ -143,7 +140,10 @@ const CHALLENGE_AGE_S = 86_400;
 
 /** What a receipt shows. */
 export type VerifiedReceipt = {
-  /** Whether it is what you expect. False when you named no `statement` or no `person`: then read both yourself before you act on it. */
+  /**
+   * Whether it is what you expect. False when you named no `statement` or no `person`: then read both yourself before
+   * you act on it.
+   */
   readonly ok: boolean;
   /** Whether the chain confirmed it. If not, words say so. */
   readonly anchored: boolean;
@@ -157,7 +157,9 @@ export type VerifiedReceipt = {
   readonly query: bigint;
   /** Whether the asker showed that the receipt is its own. */
   readonly askerPresent: boolean;
-  /** When the provider published the root, and when it was superseded (0 if it is current), unix s; only if anchored. */
+  /**
+   * When the provider published the root, and when it was superseded (0 if it is current), unix s; only if anchored.
+   */
   readonly root?: { readonly publishedAt: number; readonly supersededAt: number } | undefined;
 };
 
@@ -170,9 +172,10 @@ const CLOCK_TOLERANCE_S = 86_400;
  *
  * @param receipt From {@link parseReceipt}.
  * @param parameters What is accepted, and a client for the chain.
- * @throws FatalError `ACCEPTS_INVALID` for parameters that make no sense; `RECEIPT_MARKET`, `_PROVIDER`, `_VERIFIER`, `_STATEMENT`, `_VACUOUS`, `_PERSON`, `_STALE`, `_QUERY`,
- *   `_ANSWER`, `_PROOF`, `_CHALLENGE`, and from the chain `_UNANSWERED`, `_CIPHER`, `_NULLIFIER`, `_DATASET`, `_ROOT`,
- *   `_CODE`: each says what does not fit. `NODE_OF_OTHER_CHAIN`; errors of the client come as they are.
+ * @throws FatalError `ACCEPTS_INVALID` for parameters that make no sense; `RECEIPT_MARKET`, `_PROVIDER`, `_VERIFIER`,
+ *   `_STATEMENT`, `_VACUOUS`, `_PERSON`, `_STALE`, `_QUERY`, `_ANSWER`, `_PROOF`, `_CHALLENGE`, and from the chain
+ *   `_UNANSWERED`, `_CIPHER`, `_NULLIFIER`, `_DATASET`, `_ROOT`, `_CODE`: each says what does not fit.
+ *   `NODE_OF_OTHER_CHAIN`; errors of the client come as they are.
  */
 export async function verifyReceipt(
   receipt: Receipt,
@@ -257,7 +260,10 @@ function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number
   if (age < -CLOCK_TOLERANCE_S) throw refused("STALE", `it is about ${dateOf(statement.asOf)}, which is in the future`);
 }
 
-/** Whether the answer to one statement is that to another, on the same day: who earns at least 104,250 earns at least 100,000. */
+/**
+ * Whether the answer to one statement is that to another, on the same day: who earns at least 104,250 earns at least
+ * 100,000.
+ */
 function tells(asked: Statement, answer: boolean, expected: Statement): boolean {
   const [one, other] = [encodeStatement(asked), encodeStatement({ ...expected, asOf: asked.asOf })];
   if (one.topic !== other.topic) return false;

@@ -4,8 +4,9 @@ import { FatalError } from "@quorate/core";
 export const MAX_ADDRESS_LENGTH = 2_000;
 
 /**
- * Checks an address that a person is sent back to. It is a page and nothing else: https, or http on this machine, without a password
- * or a fragment. Where the asker calls itself by a domain, as `harbor.example`, the address belongs to that domain.
+ * Checks an address that a person is sent back to. It is a page and nothing else: https, or http on this machine,
+ * without a password or a fragment. Where the asker calls itself by a domain, as `harbor.example`, the address belongs
+ * to that domain.
  *
  * @param address From anywhere.
  * @param askerName What the asker calls itself, if it does.

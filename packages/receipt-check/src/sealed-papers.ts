@@ -3,8 +3,8 @@ import { documentNumberOf } from "./compare-papers.ts";
 import { type Papers, personOf } from "./person.ts";
 
 /**
- * Encrypts papers as a provider wrote them, for whoever saw them: day of birth and document number open it. With it an asker who writes
- * the name in another way still names the same person.
+ * Encrypts papers as a provider wrote them, for whoever saw them: day of birth and document number open it. With it an
+ * asker who writes the name in another way still names the same person.
  *
  * @param written Papers behind the number of a record.
  */
@@ -18,7 +18,8 @@ export function sealPapers(written: Papers): Promise<string> {
  *
  * @param sealed From the person that they are about, or from anybody.
  * @param seen Papers as the reader saw them.
- * @returns As the provider wrote them; undefined for who saw another birth date or number. The name is for `comparePapers`.
+ * @returns As the provider wrote them; undefined for who saw another birth date or number. The name is for
+ *   `comparePapers`.
  */
 export async function openPapers(sealed: string, seen: Papers): Promise<Papers | undefined> {
   const note = await openNote(sealed, knownOf(seen));

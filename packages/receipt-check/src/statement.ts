@@ -166,9 +166,8 @@ export function parseStatement(json: unknown): Statement {
 /**
  * Puts a statement into the numbers of its circuit.
  *
- * @param statement Statement.
- * @throws FatalError `STATEMENT_INVALID` when it does not fit; `VALUE_INVALID` for a bound that loses digits, has another
- *   unit or is out of range.
+ * @throws FatalError `STATEMENT_INVALID` when it does not fit; `VALUE_INVALID` for a bound that loses digits, has
+ *   another unit or is out of range.
  */
 export function encodeStatement(statement: Statement): EncodedStatement {
   return statement.kind === "attribute" ? encodeAttribute(statement) : encodeScorecard(statement);
@@ -234,10 +233,10 @@ function encodeScorecard(statement: ScorecardStatement): EncodedScorecardStateme
 }
 
 /**
- * Puts a clause into whole numbers over encoded values. A value `x` of scale `s` is encoded as `v = x · 10^s + shift`, so
- * the clause is multiplied by the power of ten that makes every coefficient of a `v` whole, divided by what these have in
- * common, and the shifts of signed fields go to the bound. A sum of whole numbers reaches a bound exactly if it reaches the
- * next whole number above it: nothing is rounded.
+ * Puts a clause into whole numbers over encoded values. A value `x` of scale `s` is encoded as `v = x · 10^s + shift`,
+ * so the clause is multiplied by the power of ten that makes every coefficient of a `v` whole, divided by what these
+ * have in common, and the shifts of signed fields go to the bound. A sum of whole numbers reaches a bound exactly if it
+ * reaches the next whole number above it: nothing is rounded.
  */
 function encodeClause(clause: Clause, { fields }: ScorecardDefinition, number: number): EncodedClause {
   const label = `Clause ${number}`;
@@ -318,7 +317,6 @@ export function pack(numbers: readonly bigint[], bits: bigint): bigint {
 /**
  * Whether a statement holds for a record's values.
  *
- * @param statement Statement.
  * @param values Encoded: one of an attribute, eight of a scorecard.
  */
 export function evaluateStatement(statement: Statement, values: readonly bigint[]): boolean {
@@ -348,7 +346,6 @@ export type CheckStatementParameters = {
 /**
  * Refuses statements that say nothing, and those about a day that the dataset does not answer for.
  *
- * @param statement Statement.
  * @param parameters Time and dataset.
  * @throws FatalError `STATEMENT_VACUOUS` when every record, or none, satisfies it; `STATEMENT_STALE`; what
  *   {@link encodeStatement} throws.
@@ -366,7 +363,6 @@ export function checkStatement(statement: Statement, { now, history }: CheckStat
  * Refuses statements that say nothing whatever the record holds: an empty or a full range, a cut-off that is always or
  * never reached.
  *
- * @param statement Statement.
  * @throws FatalError `STATEMENT_VACUOUS`.
  */
 export function checkNotVacuous(statement: Statement): void {
@@ -397,11 +393,7 @@ export function checkNotVacuous(statement: Statement): void {
   if (!reached.some(Boolean)) vacuous("No record reaches its cut-off");
 }
 
-/**
- * The day of a time, as `2026-03-01` (UTC).
- *
- * @param unixS Unix s.
- */
+/** The day of a time, as `2026-03-01` (UTC). */
 export function dateOf(unixS: number): string {
   return new Date(unixS * 1000).toISOString().slice(0, 10);
 }

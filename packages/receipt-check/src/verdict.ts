@@ -1,10 +1,11 @@
-// The one verdict on a receipt: the SDK, the element, the command line and the web app all show what `judgeReceipt` returns.
+// The one verdict on a receipt: the SDK, the element, the command line and the web app all show what `judgeReceipt`
+// returns.
 import { refusalWords } from "./words.ts";
 
 /**
- * What a check found: `accepted` by all that was asked for; `untrusted`: valid, but from a data provider that you don't trust;
- * `unspecified`: valid, but nobody said which statement or person is expected; `unanchored`: valid as far as that can be told without a
- * chain; `unknown`: the chain gave no reliable answer; `refused`.
+ * What a check found: `accepted` by all that was asked for; `untrusted`: valid, but from a data provider that you don't
+ * trust; `unspecified`: valid, but nobody said which statement or person is expected; `unanchored`: valid as far as
+ * that can be told without a chain; `unknown`: the chain gave no reliable answer; `refused`.
  */
 export type CheckVerdict = "accepted" | "untrusted" | "unspecified" | "unanchored" | "unknown" | "refused";
 

@@ -19,8 +19,8 @@ export type VerificationKeys = Readonly<Partial<Record<Circuit, VerificationPoin
   Readonly<Record<Hex, VerificationPoints>>;
 
 /**
- * Code hashes of the verifiers for development that this version reads: its own first, then that of the first release. Anybody can
- * forge proofs for them, and they stand on local chains only.
+ * Code hashes of the verifiers for development that this version reads: its own first, then that of the first release.
+ * Anybody can forge proofs for them, and they stand on local chains only.
  */
 export const developmentVerifiers: KnownVerifiers = {
   "sealed-answer": [codeHashes["sealed-answer"], releasedVerifiers["sealed-answer"].codeHash],
@@ -49,8 +49,8 @@ export function verificationKeyFor(
 }
 
 /**
- * Whether a cipher under a verifier can be changed by nobody who lacks the answer key. Those of the first release are worth something with
- * their proof alone.
+ * Whether a cipher under a verifier can be changed by nobody who lacks the answer key. Those of the first release are
+ * worth something with their proof alone.
  *
  * @param circuit Circuit of the verifier.
  * @param codeHash Hash of the verifier's code.

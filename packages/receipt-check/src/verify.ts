@@ -6,8 +6,8 @@ import type { G1Words, G2Words, VerificationKey, VerificationPoints } from "./in
 import type { Circuit } from "./statement.ts";
 
 /**
- * A Groth16 proof as the contracts take it: `a0, a1, b00, b01, b10, b11, c0, c1`, the coordinates of B with the imaginary
- * part first. Never an id: another proof with the same signals is easily made of it.
+ * A Groth16 proof as the contracts take it: `a0, a1, b00, b01, b10, b11, c0, c1`, the coordinates of B with the
+ * imaginary part first. Never an id: another proof with the same signals is easily made of it.
  */
 export type ProofWords = readonly [bigint, bigint, bigint, bigint, bigint, bigint, bigint, bigint];
 
@@ -18,18 +18,14 @@ const G1 = bn254.G1.Point;
 const G2 = bn254.G2.Point;
 const { Fp, Fp12 } = bn254.fields;
 
-/**
- * Key that proofs of a circuit verify under: the one for development that this version ships.
- *
- * @param circuit Circuit.
- */
+/** Key that proofs of a circuit verify under: the one for development that this version ships. */
 export function verificationKeyOf(circuit: Circuit): VerificationKey {
   return verificationKeys[circuit];
 }
 
 /**
- * Verifies a proof without a chain, in browsers as well. As the contracts, it refuses signals that are no field elements;
- * stricter than these, also points at infinity, which no honest proof holds.
+ * Verifies a proof without a chain, in browsers as well. As the contracts, it refuses signals that are no field
+ * elements; stricter than these, also points at infinity, which no honest proof holds.
  *
  * @param circuit Circuit that it shall be of.
  * @param proof From anybody.

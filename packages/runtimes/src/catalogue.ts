@@ -13,7 +13,8 @@ export const languages: readonly Runtime[] = runtimes.filter(({ modules }) => mo
  * Finds the interpreter of a program.
  *
  * @param fileName - `analysis.py`.
- * @param files - The program and what comes with it. Scripts that name a module such as `pandas` get the larger interpreter that has it.
+ * @param files - The program and what comes with it. Scripts that name a module such as `pandas` get the larger
+ *   interpreter that has it.
  * @returns None for programs that the sandbox runs by itself, and for others.
  */
 export function runtimeOf(fileName: string, files: ReadonlyMap<string, Uint8Array> = new Map()): Runtime | undefined {
@@ -43,7 +44,8 @@ const loaded = new Map<string, Promise<LoadedRuntime>>();
  * Reads an interpreter's files, once.
  *
  * @param name - `python`.
- * @param keep - In Node, a folder for unpacked files, so that other processes load them sooner. Only this user may write to it.
+ * @param keep - In Node, a folder for unpacked files, so that other processes load them sooner. Only this user may
+ *   write to it.
  * @throws FatalError `RUNTIME_UNKNOWN`, `RUNTIME_DAMAGED`.
  */
 export async function loadRuntime(name: string, keep?: string): Promise<LoadedRuntime> {

@@ -2,7 +2,8 @@ import type { Package } from "@quorate/core";
 import { loadFile, loadRuntime, runtimes } from "./catalogue.ts";
 
 /**
- * Adds the interpreter that a package only names, as certificates and jobs do, if it's from this release or an earlier one.
+ * Adds the interpreter that a package only names, as certificates and jobs do, if it's from this release or an earlier
+ * one.
  *
  * @param pkg - Manifest and files.
  * @returns The package as it was, if nothing is missing or known.

@@ -23,7 +23,6 @@ const NUMBERS = new Set(["amount", "value", "reading", "price", "quantity"]);
  * Finds the columns that a program needs in somebody's table: by their names, then by what stands in them.
  *
  * @param needed Columns of the program.
- * @param table The table.
  * @param said What somebody chose.
  * @deprecated It guesses. Use `prepareTable`, which reports a doubt instead.
  */
@@ -75,10 +74,10 @@ function freeIn({ columns }: Columns, taken: ReadonlyMap<string, string>): reado
 }
 
 /**
- * Columns that a program may mean as well as the one that was found for it: where nobody looks at the choice, somebody has to say.
+ * Columns that a program may mean as well as the one that was found for it: where nobody looks at the choice, somebody
+ * has to say.
  *
  * @param choice From {@link matchColumns}.
- * @param table The table.
  * @returns By the program's name, all that fit, the found one too; nothing for a column that has that name.
  * @deprecated Use the doubts of `prepareTable`.
  */
@@ -96,9 +95,9 @@ export function doubtfulColumns(choice: ColumnChoice, table: Columns): Readonly<
 }
 
 /**
- * Columns that leave this machine: those that were chosen, numbered ones, and those that a setting names. The rest is nobody's business.
+ * Columns that leave this machine: those that were chosen, numbered ones, and those that a setting names. The rest is
+ * nobody's business.
  *
- * @param table The table.
  * @param choice From {@link matchColumns}, or as somebody changed it.
  * @param settings Of the program, as typed.
  * @returns Pairs of the program's name and the table's.
@@ -129,7 +128,6 @@ function words(text: string): string {
 /**
  * The table as a program gets it: CSV with the names that it knows.
  *
- * @param table The table.
  * @param sent From {@link sentColumns}.
  * @deprecated Use `prepareTable`.
  */

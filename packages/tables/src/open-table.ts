@@ -15,7 +15,10 @@ export type OpenTable = {
   /** What stands above the names of the columns. */
   readonly titles: readonly string[];
   readonly doubts: readonly Doubt[];
-  /** Doubts about single lines and hidden rows; complete once the rows were read to their end. Don't use the rows while there is one. */
+  /**
+   * Doubts about single lines and hidden rows; complete once the rows were read to their end. Don't use the rows while
+   * there is one.
+   */
   readonly rowDoubts: readonly TableDoubt[];
   /** Complete once the rows were read to their end. */
   readonly tally: Tally;
@@ -46,7 +49,8 @@ export async function openTable(bytes: Bytes, options: ReadOptions): Promise<Ope
 }
 
 /**
- * Refuses to guess about lines for a caller that knows only `doubts`. Those come first, since their answers may change the lines.
+ * Refuses to guess about lines for a caller that knows only `doubts`. Those come first, since their answers may change
+ * the lines.
  *
  * @param table Read to its end.
  * @throws TableProblem that names the option which decides.

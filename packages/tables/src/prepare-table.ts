@@ -45,7 +45,6 @@ export type PreparedTable = {
  * What a ready program expects of its table: the option `expected` of `readCells`.
  *
  * @param program Its description.
- * @param settings Its settings.
  */
 export function expectTable({ columns }: TableProgram, settings: Readonly<Record<string, string>> = {}): Expected {
   const isLists = columns.length > 1 && columns.every(({ holds }) => holds === "name");
@@ -58,8 +57,9 @@ export function expectTable({ columns }: TableProgram, settings: Readonly<Record
 }
 
 /**
- * Turns a table into the input of a ready program. A file that the program would read the same way stays as it is, byte for byte,
- * since others may know its hash. Any other becomes CSV in UTF-8 with the program's columns. Both pass the same checks.
+ * Turns a table into the input of a ready program. A file that the program would read the same way stays as it is, byte
+ * for byte, since others may know its hash. Any other becomes CSV in UTF-8 with the program's columns. Both pass the
+ * same checks.
  *
  * @param cells From `readCells`, with {@link expectTable}.
  * @param program Its description.
@@ -87,7 +87,8 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
     mark: settings.decimal === "comma" ? "," : settings.decimal === "point" ? "." : undefined,
   };
   const isNumber = used.map(({ as }) => needed.some((one) => one.name === as && wantedShape(one) === "number"));
-  // Names stay as they're written, also if they look like numbers. Only days get one spelling, except on the list of a draw.
+  // Names stay as they're written, also if they look like numbers. Only days get one spelling, except on the list of a
+  // draw.
   const isDraw = program.options.some(({ comesLater }) => comesLater !== undefined);
   const { kinds } = interpretCells(narrow({ ...cells, rows: cells.rows.slice(0, 200) }, names), {}).understood;
   const isRead = names.map((_, n) => isNumber[n] === true || (!isDraw && kinds[n]?.kind === "date"));
@@ -152,7 +153,6 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
  * The columns that a program reads with these settings: a tender reads those that its weights name.
  *
  * @param program Its description.
- * @param settings Its settings.
  */
 export function neededColumns(
   { columns, options }: TableProgram,

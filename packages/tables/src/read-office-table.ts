@@ -3,8 +3,8 @@ import { readTable } from "./read-table.ts";
 import type { Doubt, ReadOptions, Table } from "./types.ts";
 
 /**
- * Reads a table as offices save it: CSV in any encoding, Excel, OpenDocument. A number or date that can mean two things stays as it
- * stands there.
+ * Reads a table as offices save it: CSV in any encoding, Excel, OpenDocument. A number or date that can mean two things
+ * stays as it stands there.
  *
  * @param name - Of the file.
  * @param bytes - The whole file.

@@ -7,13 +7,13 @@ import { inspectTable, type OpenTable, refuseRowDoubts } from "./open-table.ts";
 import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
 
 /**
- * Reads a table as people, Windows and spreadsheets save it, and says how it was understood. Nothing is guessed: what can mean two
- * things is a doubt, and names the option that decides.
+ * Reads a table as people, Windows and spreadsheets save it, and says how it was understood. Nothing is guessed: what
+ * can mean two things is a doubt, and names the option that decides.
  *
  * @param bytes The whole file.
  * @param options What is known of it. Give an option that a doubt names, and read again.
- * @throws FatalError `TABLE_UNREADABLE` with the line and the cause. It holds no value of the table. A doubt about single lines or
- * hidden rows is refused too: {@link readCells} and {@link interpretCells} let you ask instead.
+ * @throws FatalError `TABLE_UNREADABLE` with the line and the cause. It holds no value of the table. A doubt about
+ *   single lines or hidden rows is refused too: {@link readCells} and {@link interpretCells} let you ask instead.
  */
 export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): Promise<Table> {
   const cells = await readCells(bytes, options);

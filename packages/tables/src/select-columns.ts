@@ -4,7 +4,8 @@ import { createReport, type TableReport } from "./report.ts";
 import type { InterpretedTable, ReadOptions } from "./types.ts";
 
 /**
- * Reads a table of which only some columns count, as for tasks. The others stay as they're written, and neither raise nor settle a doubt.
+ * Reads a table of which only some columns count, as for tasks. The others stay as they're written, and neither raise
+ * nor settle a doubt.
  *
  * @param cells From `readCells`.
  * @param options What is known.

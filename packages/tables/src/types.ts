@@ -20,7 +20,10 @@ export type ReadOptions = {
   readonly header?: number | undefined;
   /** Lines that are data, although they look like titles, totals or remarks. */
   readonly keepLines?: readonly number[] | undefined;
-  /** Lines that aren't data. Naming a line that looks like any other row is an error, so next month's file can't lose one. */
+  /**
+   * Lines that aren't data. Naming a line that looks like any other row is an error, so next month's file can't lose
+   * one.
+   */
   readonly skipLines?: readonly number[] | undefined;
   /** Whether the rows that a workbook hides count. */
   readonly hiddenRows?: "keep" | "skip" | undefined;
@@ -51,7 +54,10 @@ export type Understood = {
   readonly sheet?: string;
   /** All sheets that hold something. */
   readonly sheets?: readonly string[];
-  /** Hidden sheets that hold something; absent if there are none. They aren't in `sheets`, and are read only if `sheet` names one. */
+  /**
+   * Hidden sheets that hold something; absent if there are none. They aren't in `sheets`, and are read only if `sheet`
+   * names one.
+   */
   readonly hiddenSheets?: readonly string[];
   /** Line with the names of the columns; 0 if there is none. */
   readonly headerLine: number;
@@ -72,7 +78,9 @@ export type ColumnKind = {
   readonly unit?: string;
 };
 
-/** Something that can mean two things, and the option that decides. Until then the cells stay as they are in the file. */
+/**
+ * Something that can mean two things, and the option that decides. Until then the cells stay as they are in the file.
+ */
 export type Doubt = {
   readonly option: DecidingOption;
   /** What is in doubt, in words that hold no value of the table. */
@@ -85,9 +93,14 @@ export type Doubt = {
   readonly readings: readonly { readonly value: string | number; readonly meaning: string }[];
 };
 
-/** A {@link Doubt}, or one about single lines, hidden rows or the choice of a column. `withAnswer` applies the answer to any of them. */
+/**
+ * A {@link Doubt}, or one about single lines, hidden rows or the choice of a column. `withAnswer` applies the answer to
+ * any of them.
+ */
 export type TableDoubt = Omit<Doubt, "option"> & {
-  /** `lines` is decided by `keepLines` or `skipLines`. `column` is decided by `columns`, and names the program's column. */
+  /**
+   * `lines` is decided by `keepLines` or `skipLines`. `column` is decided by `columns`, and names the program's column.
+   */
   readonly option: DecidingOption | "lines" | "hiddenRows" | "column";
   /** All lines that the answer applies to, for `lines` and `hiddenRows`. */
   readonly lines?: readonly number[];
@@ -110,7 +123,10 @@ export type Table = {
   readonly doubts: readonly Doubt[];
   /** What else accounts for the file's lines. */
   readonly tally?: Tally;
-  /** The first cell of each column whose number may have been meant as text: it lost a `%`, or may be a list like `64,128,256`. */
+  /**
+   * The first cell of each column whose number may have been meant as text: it lost a `%`, or may be a list like
+   * `64,128,256`.
+   */
   readonly rewritten?: readonly { readonly column: string; readonly from: string; readonly to: string }[];
 };
 

@@ -8,7 +8,10 @@ import { readCells, readTable } from "./read-table.ts";
 const zip = (parts: Record<string, string>): Uint8Array =>
   zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(xml)])));
 
-/** A workbook of Excel whose only sheet has these rows. The styles show a number plainly, as a day, with zeros, in euros, in percent. */
+/**
+ * A workbook of Excel whose only sheet has these rows. The styles show a number plainly, as a day, with zeros, in
+ * euros, in percent.
+ */
 function xlsx(
   rows: string,
   { sheets = '<sheet name="Pay" r:id="r1"/>', texts = "", calc = "", cols = "" } = {},

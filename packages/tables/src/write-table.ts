@@ -12,7 +12,8 @@ function quoted(cell: string): string {
 }
 
 /**
- * Writes lines as CSV for spreadsheets, which run a text that begins like a formula: an apostrophe before it keeps it text.
+ * Writes lines as CSV for spreadsheets, which run a text that begins like a formula: an apostrophe before it keeps it
+ * text.
  *
  * @param lines Cells of each line, the names of the columns first.
  * @param decimalMark Where it's a comma, spreadsheets expect semicolons between the cells.

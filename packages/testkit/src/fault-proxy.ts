@@ -62,7 +62,8 @@ export type FaultProxy = {
 export const emptyLogs: FaultRule = { do: "rewrite", method: "eth_getLogs", result: () => [] };
 
 /**
- * Starts a proxy between an actor and a server, on loopback. Batches of JSON-RPC are taken apart; each request meets its own fate.
+ * Starts a proxy between an actor and a server, on loopback. Batches of JSON-RPC are taken apart; each request meets
+ * its own fate.
  *
  * @param options Server to forward to; generator for `chance`, uniform in [0, 1).
  */

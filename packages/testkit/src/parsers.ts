@@ -18,8 +18,8 @@ export type ParserParameters<T> = {
 };
 
 /**
- * Asserts that a parser reads back what was written, and that it refuses what it can't read by a code of its own. A damaged sample that
- * it reads has to be written and read alike.
+ * Asserts that a parser reads back what was written, and that it refuses what it can't read by a code of its own. A
+ * damaged sample that it reads has to be written and read alike.
  *
  * @param parameters Parser and samples.
  */
@@ -38,8 +38,8 @@ export function assertParser<T>(parameters: ParserParameters<T>): void {
 }
 
 /**
- * Samples that were damaged in up to three places, by what strangers send: other types, numbers at the edge of theirs, names that objects
- * have already, long texts, nesting.
+ * Samples that were damaged in up to three places, by what strangers send: other types, numbers at the edge of theirs,
+ * names that objects have already, long texts, nesting.
  *
  * @param samples JSON values.
  * @param seed 32-bit integer.

@@ -1,6 +1,9 @@
 import { type IncomingMessage, request } from "node:http";
 
-/** The whole body of a request or an answer. Node's `buffer` goes through a Blob, which takes longer than a small request. */
+/**
+ * The whole body of a request or an answer. Node's `buffer` goes through a Blob, which takes longer than a small
+ * request.
+ */
 export function bodyOf(message: IncomingMessage): Promise<Buffer<ArrayBuffer>> {
   const chunks: Buffer[] = [];
   return new Promise((resolve, reject) => {
@@ -10,7 +13,8 @@ export function bodyOf(message: IncomingMessage): Promise<Buffer<ArrayBuffer>> {
 }
 
 /**
- * Stands in for `fetch` where a test itself talks to a node on loopback, at half the cost. Viem's `http` takes it as `fetchFn`.
+ * Stands in for `fetch` where a test itself talks to a node on loopback, at half the cost. Viem's `http` takes it as
+ * `fetchFn`.
  *
  * @param url Of the node.
  * @param init Its body is JSON text.

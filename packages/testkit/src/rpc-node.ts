@@ -1,7 +1,10 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** Answers of a node by method. What a handler throws is its error: an object with `code` and `message`, or a broken node. */
+/**
+ * Answers of a node by method. What a handler throws is its error: an object with `code` and `message`, or a broken
+ * node.
+ */
 export type RpcHandlers = Readonly<Record<string, (params: readonly unknown[]) => unknown>>;
 
 /** A JSON-RPC server on loopback. */
@@ -17,7 +20,8 @@ export type RpcNode = {
  *
  * @param handlers - Answers by method, or promises of them.
  * @param otherwise - Answers to every other method, which is refused without it.
- * @param refuse - Looks at the number of calls in a request, undefined for one that is in no list; what it returns stands in place of all answers.
+ * @param refuse - Looks at the number of calls in a request, undefined for one that is in no list; what it returns
+ *   stands in place of all answers.
  */
 export async function startRpcNode(
   handlers: RpcHandlers,

@@ -26,8 +26,8 @@ export type RequestBody = {
 };
 
 /**
- * Body of kind `requirements`: the document of a request that is announced on chain. Its hash stands in the request, so it proves
- * itself and may come from anybody.
+ * Body of kind `requirements`: the document of a request that is announced on chain. Its hash stands in the request, so
+ * it proves itself and may come from anybody.
  */
 export type RequirementsBody = Omit<RequestBody, "request">;
 
@@ -50,8 +50,8 @@ export type CommitmentBody = {
 };
 
 /**
- * Body of kind `set-commitment`: what a place would vote by in a set. It counts by the signature of its envelope, so that nobody
- * can carry it to the chain.
+ * Body of kind `set-commitment`: what a place would vote by in a set. It counts by the signature of its envelope, so
+ * that nobody can carry it to the chain.
  */
 export type SetCommitmentBody = {
   /** The provider's account. */

@@ -18,7 +18,9 @@ import { belongsToRequests } from "./internal/kinds.ts";
 import { address, bytes32, ecdsaSignature, unixTime } from "./internal/primitives.ts";
 import { MAX_CLOCK_SKEW_S } from "./limits.ts";
 
-/** Topic of all requests and of the documents of announced ones; every other message goes to the topic of its job id. */
+/**
+ * Topic of all requests and of the documents of announced ones; every other message goes to the topic of its job id.
+ */
 export const REQUESTS_TOPIC: Hex = keccak256(stringToBytes("quorate/requests/v1"));
 
 /** A signed message on a relay. A union with the tag `kind`. */
@@ -99,7 +101,6 @@ export function parseEnvelope(json: unknown): Envelope {
 /**
  * JSON value of an envelope in its one canonical spelling: lower-case hex, decimal strings for amounts.
  *
- * @param envelope Envelope.
  * @throws ZodError when the envelope was not built by this package and breaks its types.
  */
 export function encodeEnvelope(envelope: Envelope): Record<string, unknown> {
@@ -110,7 +111,6 @@ export function encodeEnvelope(envelope: Envelope): Record<string, unknown> {
  * Hash under which a body is signed: `keccak256` of the UTF-8 of its canonical JSON (RFC 8785).
  *
  * @param kind Kind of the envelope.
- * @param body Its body.
  */
 export function hashBody<K extends EnvelopeKind>(kind: K, body: EnvelopeBodies[K]): Hex {
   return keccak256(
@@ -142,7 +142,8 @@ type EnvelopeTypedData = {
 };
 
 /**
- * EIP-712 digest of an envelope. Two envelopes with the same digest are one message, whatever their signatures look like.
+ * EIP-712 digest of an envelope. Two envelopes with the same digest are one message, whatever their signatures look
+ * like.
  *
  * @param envelope Envelope, signed or with its sender named.
  * @param domain Market that it belongs to.
@@ -207,9 +208,9 @@ function bindingProblem(envelope: EnvelopeDraft & { sender: Address }, domain: M
 }
 
 /**
- * Digest of an envelope that was signed by its sender for this market and does not contradict itself: a request is sent by
- * its requester with the requirements that it names. Time is not looked at; see {@link assertFresh}.
- * A smart account's signature (ERC-1271) is not accepted: agents and requesters sign with EOAs.
+ * Digest of an envelope that was signed by its sender for this market and does not contradict itself: a request is sent
+ * by its requester with the requirements that it names. Time is not looked at; see {@link assertFresh}. A smart
+ * account's signature (ERC-1271) is not accepted: agents and requesters sign with EOAs.
  *
  * @param envelope Parsed envelope.
  * @param domain Market.

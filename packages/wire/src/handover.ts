@@ -1,4 +1,5 @@
-// What two people hand to each other by a short link: it lies on relays, sealed, and the link's secret finds and opens it.
+// What two people hand to each other by a short link: it lies on relays, sealed, and the link's secret finds and opens
+// it.
 import {
   concatBytes,
   encryptionPublicKey,
@@ -24,7 +25,8 @@ const SECRET = /^[A-Za-z0-9_-]{22}$/;
 /**
  * The secret of a short link.
  *
- * @param seed Secret bytes, for example an answer key: the same seed gives the same link, and the link doesn't tell the seed.
+ * @param seed Secret bytes, for example an answer key: the same seed gives the same link, and the link doesn't tell the
+ *   seed.
  * @returns 22 characters that an address may hold.
  */
 export function handoverSecret(seed: Uint8Array): string {
@@ -90,7 +92,8 @@ export async function handOver(
 }
 
 /**
- * What was left for a link, oldest first, and what comes until the signal ends it. What nobody with the secret wrote is left out.
+ * What was left for a link, oldest first, and what comes until the signal ends it. What nobody with the secret wrote is
+ * left out.
  *
  * @param relays Client of the relays.
  * @param secret Of the link.

@@ -32,7 +32,9 @@ export const postedMessageSchema: z.ZodType<PostedMessage, unknown> = z.object({
   duplicate: z.boolean(),
 });
 
-/** Messages of a topic after a cursor, in the order of their numbers. Messages are parsed one by one: one may be bad. */
+/**
+ * Messages of a topic after a cursor, in the order of their numbers. Messages are parsed one by one: one may be bad.
+ */
 export type MessagePage = {
   readonly messages: readonly {
     /** The message's sequence number on this relay. */

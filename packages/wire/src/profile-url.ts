@@ -46,13 +46,13 @@ export type ProfileUrlVerdict =
   | { readonly proved: false; readonly error: QuorateError };
 
 /**
- * Checks that the site in a profile names the profile's provider: `/.well-known/quorate.json` at its origin.
- * A signature binds the profile to the provider, this binds the provider to a name that people know.
+ * Checks that the site in a profile names the profile's provider: `/.well-known/quorate.json` at its origin. A
+ * signature binds the profile to the provider, this binds the provider to a name that people know.
  *
  * @param profile Verified profile.
  * @param options Ports.
- * @returns Why it is not proved in `error`: `PROFILE_URL_MISSING`, `PROFILE_URL_REFUSED` (not https, or a local address),
- * `PROFILE_URL_UNREADABLE` (may pass), `PROFILE_URL_NOT_NAMED` (the document does not name the provider)
+ * @returns Why it is not proved in `error`: `PROFILE_URL_MISSING`, `PROFILE_URL_REFUSED` (not https, or a local
+ *   address), `PROFILE_URL_UNREADABLE` (may pass), `PROFILE_URL_NOT_NAMED` (the document does not name the provider)
  * @throws Only the signal's reason, when the caller aborts
  */
 export async function verifyProfileUrl(

@@ -94,11 +94,7 @@ export const profileRecordSchema: z.ZodType<ProfileRecord, unknown> = z.strictOb
   presence: presenceSchema.optional(),
 });
 
-/**
- * JSON value of a profile.
- *
- * @param profile Profile.
- */
+/** JSON value of a profile. */
 export function encodeProfile(profile: Profile): Record<string, unknown> {
   return z.encode(profileSchema, profile) as Record<string, unknown>;
 }
@@ -172,8 +168,8 @@ function encodeOrExplain(body: ProfileBody): unknown {
 }
 
 /**
- * Tells whether a profile was signed by its provider. A provider that is a smart account cannot prove a profile this way,
- * since relays and readers check it without a chain; its URL proof still names it.
+ * Tells whether a profile was signed by its provider. A provider that is a smart account cannot prove a profile this
+ * way, since relays and readers check it without a chain; its URL proof still names it.
  *
  * @param profile Parsed profile.
  * @param domain Market.

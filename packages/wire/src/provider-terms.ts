@@ -7,8 +7,8 @@ import { typedStatement, verifyStatement } from "./internal/statement.ts";
 import type { Profile } from "./profile.ts";
 
 /**
- * What a provider takes and for how much, signed by one of its agents or by itself. It stands beside the profile, and names nobody
- * whom the provider works for or with.
+ * What a provider takes and for how much, signed by one of its agents or by itself. It stands beside the profile, and
+ * names nobody whom the provider works for or with.
  */
 export type TermsStatement = {
   /** The provider's account. */
@@ -71,11 +71,7 @@ export const termsStatementSchema: z.ZodType<TermsStatement, unknown> = z.strict
   signature: ecdsaSignature,
 });
 
-/**
- * JSON value of a statement.
- *
- * @param statement Statement.
- */
+/** JSON value of a statement. */
 export function encodeTerms(statement: TermsStatement): Record<string, unknown> {
   return z.encode(termsStatementSchema, statement) as Record<string, unknown>;
 }

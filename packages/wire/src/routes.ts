@@ -22,7 +22,10 @@ export const routes = {
   putProfile: { method: "PUT", path: "/v1/profiles/:provider" },
   /** Body: a presence signed by the provider or an agent of its profile. */
   putPresence: { method: "PUT", path: "/v1/profiles/:provider/presence" },
-  /** Query: `after` (provider address). Answer: {@link TermsPage}. Relays of the first release have neither this route nor the next. */
+  /**
+   * Query: `after` (provider address). Answer: {@link TermsPage}. Relays of the first release have neither this route
+   * nor the next.
+   */
   getTerms: { method: "GET", path: "/v1/terms" },
   /** Body: terms signed by the provider or an agent of its profile. */
   putTerms: { method: "PUT", path: "/v1/profiles/:provider/terms" },

@@ -60,8 +60,8 @@ export async function sealOffer(
  * @param envelope Verified envelope of kind `offer`.
  * @param privateKey Private half of the request's encryption key.
  * @param domain Market.
- * @throws FatalError `OFFER_NOT_READABLE` when it was sealed to another key or for another sender; `OFFER_MALFORMED` when
- * what is inside is no offer, or one for another job.
+ * @throws FatalError `OFFER_NOT_READABLE` when it was sealed to another key or for another sender; `OFFER_MALFORMED`
+ *   when what is inside is no offer, or one for another job.
  */
 export async function openOffer(
   envelope: Envelope<"offer">,

@@ -4,7 +4,10 @@ import { Cadence } from "./cadence.ts";
 
 const BLOCKS = 200;
 
-/** Polls a simulated chain whose block `n` arrives at `arrivalOf(n)`. Returns the mean lag behind a block and the polls per block. */
+/**
+ * Polls a simulated chain whose block `n` arrives at `arrivalOf(n)`. Returns the mean lag behind a block and the polls
+ * per block.
+ */
 function follow(chain: {
   readonly blockMs: number;
   readonly intervalMs: number;

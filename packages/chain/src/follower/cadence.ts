@@ -2,14 +2,16 @@
 const RETRIES = 3;
 /** Time between those polls, as a share of the block time. */
 const STEP = 1 / 8;
-/** Recent block times of which the shortest counts: missed slots and jumps of the chain's clock only make them longer. */
+/**
+ * Recent block times of which the shortest counts: missed slots and jumps of the chain's clock only make them longer.
+ */
 const SAMPLES = 8;
 
 type Head = { readonly number: number; readonly timestamp: number };
 
 /**
- * Learns when a chain's blocks reach this machine, so that a poll can follow each block closely. A fixed interval sees a block
- * half an interval late on average. This only chooses when to ask, never what is believed.
+ * Learns when a chain's blocks reach this machine, so that a poll can follow each block closely. A fixed interval sees
+ * a block half an interval late on average. This only chooses when to ask, never what is believed.
  */
 export class Cadence {
   #head: Head | undefined;

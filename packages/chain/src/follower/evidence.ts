@@ -36,7 +36,9 @@ export type GathererOptions = {
   readonly logger: Logger;
 };
 
-/** Where this many of other logs match a bloom by chance, a match is no evidence: blocks of busy chains fill half of it. */
+/**
+ * Where this many of other logs match a bloom by chance, a match is no evidence: blocks of busy chains fill half of it.
+ */
 const COMMON = 0.01;
 
 /** The chain under the request changed between two questions; ask for the head again. */
@@ -200,7 +202,10 @@ export function createGatherer(options: GathererOptions): Gatherer {
     return answers.find((logs) => answers.filter((other) => sameLogs(other, logs)).length >= Math.max(2, agreement));
   }
 
-  /** What the receipts of the sources prove. They can be forged to fit a bloom, so against a shared answer they only correct their own node's. */
+  /**
+   * What the receipts of the sources prove. They can be forged to fit a bloom, so against a shared answer they only
+   * correct their own node's.
+   */
   async function byReceipts(
     header: BlockHeader,
     said: Answers,
@@ -231,7 +236,8 @@ export function createGatherer(options: GathererOptions): Gatherer {
     const isTelling = chanceOfBloom(header.logsBloom, filter) <= COMMON;
     const shared = agreedOn(said);
     if (shared !== undefined) {
-      // Nodes show a block before its logs, and several may be late at once: against a bloom, their agreement isn't enough.
+      // Nodes show a block before its logs, and several may be late at once: against a bloom, their agreement isn't
+      // enough.
       if (shared.length > 0 || !isTelling || !announces(header)) return shared;
       return (await byReceipts(header, said, signal)) ?? (!isRecent || hasInsisted(header) ? shared : undefined);
     }

@@ -56,10 +56,13 @@ export type Follower = {
   /**
    * Follows until aborted. Failures of sources are waited out.
    *
-   * @throws `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`, `FOLLOWER_CONFIG`, or what the handler or the store threw.
+   * @throws `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`, `FOLLOWER_CONFIG`, or what the handler or the store
+   *   threw.
    */
   run(signal: AbortSignal): Promise<void>;
-  /** Follows up to the present head and returns; failures of sources are waited out. Throws as `run`, and when aborted. */
+  /**
+   * Follows up to the present head and returns; failures of sources are waited out. Throws as `run`, and when aborted.
+   */
   sync(signal: AbortSignal): Promise<FollowerStatus>;
   status(): FollowerStatus;
   /** Polls at once instead of when it is time. */

@@ -16,7 +16,9 @@ export type FollowerOptions<T> = {
   readonly onBatch: BatchHandler<T>;
   /** Blocks that must follow a block before it is final; 12 by default, 0 is final at once. */
   readonly confirmations?: number;
-  /** Takes finality from the chain's `finalized` tag in place of `confirmations`, which then only bounds the back-fill. */
+  /**
+   * Takes finality from the chain's `finalized` tag in place of `confirmations`, which then only bounds the back-fill.
+   */
   readonly useFinalizedTag?: boolean;
   /** Sources that must report the same blocks and logs; by default 2 with three or more sources, else 1. */
   readonly agreement?: number;
@@ -37,22 +39,26 @@ export type FollowerOptions<T> = {
   /** `ignore` on chains whose headers carry no real blooms; `check` by default. */
   readonly bloom?: "check" | "ignore";
   /**
-   * Reads final blocks by their logs alone, and delivers those that have some, and the last one of each range. Costs few questions; that logs
-   * are complete is then the word of the sources, two of them where there are two. Blocks near the head are read one by one all the same.
+   * Reads final blocks by their logs alone, and delivers those that have some, and the last one of each range. Costs
+   * few questions; that logs are complete is then the word of the sources, two of them where there are two. Blocks near
+   * the head are read one by one all the same.
    */
   readonly sparse?: boolean;
   /**
-   * Blocks below the head that are read one by one, since nodes behind one address may be late; by default `confirmations`, and for a sparse
-   * follower at least what the chain's profile says.
+   * Blocks below the head that are read one by one, since nodes behind one address may be late; by default
+   * `confirmations`, and for a sparse follower at least what the chain's profile says.
    */
   readonly tipBlocks?: number;
-  /** Asked at each poll of a sparse follower: while nothing is at stake, final blocks are enough, and polls are rare. */
+  /**
+   * Asked at each poll of a sparse follower: while nothing is at stake, final blocks are enough, and polls are rare.
+   */
   readonly isCalm?: () => boolean;
   /** Time between polls while nothing is at stake, as asked for each time; 60000 by default. */
   readonly calmPollIntervalMs?: () => number;
   /**
-   * Asked at each poll of a sparse follower: the first block whose logs are wanted, by the number of the newest block and the blocks that one
-   * question for logs covers. What lies below is left out if it wasn't read before. The poll waits for the answer.
+   * Asked at each poll of a sparse follower: the first block whose logs are wanted, by the number of the newest block
+   * and the blocks that one question for logs covers. What lies below is left out if it wasn't read before. The poll
+   * waits for the answer.
    */
   readonly readFrom?: (head: number, logRange: number) => number | Promise<number>;
   /** Polls on which sources without receipts must repeat "no logs" against a bloom; 5 by default. */

@@ -212,7 +212,8 @@ export class SourcePool {
         const before = entry.head;
         const head = await this.ask(entry, "latest block", signal, (source, inner) => source.latest(inner));
         entry.head = head;
-        // A shorter chain than before: perhaps a restarted node. Its identity is read again before anything is taken back.
+        // A shorter chain than before: perhaps a restarted node. Its identity is read again before anything is taken
+        // back.
         if (before !== undefined && head.number < before.number) entry.genesisHash = undefined;
         if (entry.genesisHash === undefined) await this.#identify(entry, signal);
         this.praise(entry);
@@ -337,13 +338,14 @@ export class SourcePool {
 }
 
 /**
- * Asks again after a failure, and when no answer has come for a while. The first answer counts, also one to an earlier question, and ends
- * the others.
+ * Asks again after a failure, and when no answer has come for a while. The first answer counts, also one to an earlier
+ * question, and ends the others.
  *
  * @param ask Asks once.
  * @param patienceMs Time after which an answer may be lost, milliseconds.
  * @param signal Ends asking.
- * @param isAnswering Whether the node has answered anything since it was last looked at: the question then waits for its turn.
+ * @param isAnswering Whether the node has answered anything since it was last looked at: the question then waits for
+ *   its turn.
  */
 function insist<T>(
   ask: (signal: AbortSignal) => Promise<T>,

@@ -41,7 +41,10 @@ const tipBlocksOf = ({ tipBlocks, confirmations }: FollowConfig): number => tipB
 /** What the core is busy with between two inputs. */
 export type FollowPhase =
   | { readonly name: "idle" }
-  /** Looking for the newest delivered block that the new chain still has: `match < it < mismatch` as indices of the tail. */
+  /**
+   * Looking for the newest delivered block that the new chain still has: `match < it < mismatch` as indices of the
+   * tail.
+   */
   | {
       readonly name: "searching";
       readonly mismatch: number;
@@ -76,8 +79,8 @@ export type FollowState = {
 /** What the driver found out. */
 export type FollowInput =
   /**
-   * A poll: the head that enough sources agree on, and the finalized block when the tag is used. For a sparse follower also whether final
-   * blocks are enough now, and the first block whose logs are wanted.
+   * A poll: the head that enough sources agree on, and the finalized block when the tag is used. For a sparse follower
+   * also whether final blocks are enough now, and the first block whose logs are wanted.
    */
   | {
       readonly type: "head";
@@ -99,7 +102,10 @@ export type FollowInput =
 
 /** What the driver is to do next. */
 export type FollowOutput =
-  /** Nothing before the next poll. `behind`: the sources' head is older than the cursor; `moved`: the chain changed meanwhile. */
+  /**
+   * Nothing before the next poll. `behind`: the sources' head is older than the cursor; `moved`: the chain changed
+   * meanwhile.
+   */
   | { readonly type: "wait"; readonly because: "caught-up" | "behind" | "moved" | "failed" }
   | { readonly type: "need-header"; readonly number: number }
   | { readonly type: "need-identity" }
@@ -351,7 +357,8 @@ function deliver(
   const kept = state.tail.slice(0, base + 1);
   const cursor = append.at(-1) ?? (kept.at(-1) as StoredHeader);
   const all = [...kept, ...append];
-  // Where blocks are left out, some of those that were delivered stay whatever their number: a fork is found among them.
+  // Where blocks are left out, some of those that were delivered stay whatever their number: a fork is found among
+  // them.
   const pruneBelow = Math.min(
     cursor.number - config.keepHeaders + 1,
     config.sparse ? (all.at(-LEAST_KEPT) ?? (all[0] as StoredHeader)).number : cursor.number,

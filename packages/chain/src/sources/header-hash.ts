@@ -9,7 +9,9 @@ export type RpcHeader = Readonly<Record<string, unknown>> & {
   readonly logsBloom: Hex;
 };
 
-/** Header fields in RLP order (yellow paper, then EIP-1559, 4895, 4844, 4788, 7685). `int` fields drop leading zeros. */
+/**
+ * Header fields in RLP order (yellow paper, then EIP-1559, 4895, 4844, 4788, 7685). `int` fields drop leading zeros.
+ */
 const fields: readonly { readonly name: string; readonly int: boolean; readonly since?: true }[] = [
   { name: "parentHash", int: false },
   { name: "sha3Uncles", int: false },

@@ -7,8 +7,8 @@ type Preset = NodeLimits & {
 };
 
 /**
- * Where to begin with known providers, by the end of the host's name: what their free plans take, as their documentation says. Paid plans take
- * more, which is found out.
+ * Where to begin with known providers, by the end of the host's name: what their free plans take, as their
+ * documentation says. Paid plans take more, which is found out.
  */
 const presets: readonly (readonly [host: string, limits: Preset])[] = [
   ["alchemy.com", { batch: 25, perSecond: 20, logRange: 10, isByCost: true }],
@@ -38,8 +38,8 @@ export function presetOf(url: string): Preset {
 const CALLS_PER_BLOCK = 2;
 
 /**
- * Whether a node's rate is enough for a chain's newest blocks. They're read one by one: asked for a range, a late node leaves out the
- * blocks that it lacks and doesn't say so.
+ * Whether a node's rate is enough for a chain's newest blocks. They're read one by one: asked for a range, a late node
+ * leaves out the blocks that it lacks and doesn't say so.
  *
  * @param blockMs Time between two blocks, milliseconds.
  * @param url URL of the node; a known provider is taken to be on its free plan.

@@ -19,8 +19,8 @@ const AT_ONCE = 10;
 const PER_STEP = 20;
 
 /**
- * Nodes limit the blocks or the logs of one question. What worked is kept; after many answers a little more is tried, and what was refused
- * is not tried again soon.
+ * Nodes limit the blocks or the logs of one question. What worked is kept; after many answers a little more is tried,
+ * and what was refused is not tried again soon.
  *
  * @param limit Never passed.
  * @param first Where to begin; at the limit if absent.

@@ -4,8 +4,8 @@ import { presetOf, weightsOf } from "./limits.ts";
 import { paceOf } from "./pace.ts";
 
 /**
- * Viem's `http` at the pace that a node takes: whatever a process asks an endpoint goes by the same limits, which are found out, and
- * transactions go first.
+ * Viem's `http` at the pace that a node takes: whatever a process asks an endpoint goes by the same limits, which are
+ * found out, and transactions go first.
  *
  * @param url URL of a node.
  * @param config As for `http`, what is known of the node's limits, and a signal that ends all calls.

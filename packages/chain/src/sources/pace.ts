@@ -35,11 +35,16 @@ const RATE_REST_MS = 1_000;
 const MOST_REFUSALS = 16;
 /** Calls that succeed before one more is tried at once, and more in a second. */
 const CALLS_PER_STEP = 100;
-/** What stays of the rate after a refusal; more of a low one, since a busy node refuses now and then whatever the rate. */
+/**
+ * What stays of the rate after a refusal; more of a low one, since a busy node refuses now and then whatever the rate.
+ */
 const SLOWER = { high: 0.7, low: 0.9, lowAt: 20, most: 0.5 } as const;
 /** Calls that a search for logs is found to count for at most. */
 const MOST_SEARCH_COST = 8;
-/** A node that has refused nothing for so long may only have been busy: while calls wait, the rate grows in steps. Milliseconds. */
+/**
+ * A node that has refused nothing for so long may only have been busy: while calls wait, the rate grows in steps.
+ * Milliseconds.
+ */
 const RECOVERY_MS = { after: 30_000, step: 5_000 } as const;
 /** Growth of the rate: before the first refusal, after it, and long after it. */
 const FASTER = { untried: 1.5, tried: 1.1, recovering: 1.25 } as const;
@@ -47,8 +52,8 @@ const FASTER = { untried: 1.5, tried: 1.1, recovering: 1.25 } as const;
 const BURST = 1 / 4;
 
 /**
- * Hosted nodes limit the calls of a request, and the calls or credits of a second. Each has its own limits: they are found by sending less
- * after a refusal, and a little more after many answers.
+ * Hosted nodes limit the calls of a request, and the calls or credits of a second. Each has its own limits: they are
+ * found by sending less after a refusal, and a little more after many answers.
  *
  * @param limits - never passed
  * @param first - where to begin; at the limits if absent
@@ -89,7 +94,8 @@ export function createPace(
     credit = Number.isFinite(rate) ? Math.min(atOnce, credit + ((now() - creditAt) / 1_000) * rate) : rate;
     creditAt = now();
     for (let next = waiting[0]; next !== undefined && running < size; next = waiting[0]) {
-      // A call that costs more than may go at once goes as soon as that much has come together, and the next ones wait longer.
+      // A call that costs more than may go at once goes as soon as that much has come together, and the next ones wait
+      // longer.
       const needed = Math.min(next.weight(), atOnce);
       // What was let through during a rest would all go at its end.
       if (isResting && !next.signal.aborted) return;
@@ -122,7 +128,8 @@ export function createPace(
     // Refused again within a second: what the node answered meanwhile is what it takes.
     const isFarOff = rest !== undefined && now() - sentAt < 1_000;
     const next = Math.min(rate, Math.max(1, isFarOff ? Math.min(gently, Math.max(taken, rate * SLOWER.most)) : gently));
-    // Where searches alone are too many, they count for more, and other calls keep their rate. Where others are, searches keep theirs.
+    // Where searches alone are too many, they count for more, and other calls keep their rate. Where others are,
+    // searches keep theirs.
     const cut = Number.isFinite(rate) ? rate / next : 1;
     const before = searchCost;
     searchCost = isSearch ? Math.min(MOST_SEARCH_COST, before * cut) : Math.max(1, before / cut);

@@ -18,9 +18,14 @@ export type RpcClient = {
 export type ViemBlockSourceOptions = {
   /** Name for logs and metrics; the host of the URL by default, never its path, which often holds a key. */
   readonly name?: string;
-  /** Requests per HTTP request during back-fill; 100 by default, 1 turns batching off. Fewer where the node refuses so many. */
+  /**
+   * Requests per HTTP request during back-fill; 100 by default, 1 turns batching off. Fewer where the node refuses so
+   * many.
+   */
   readonly batchSize?: number;
-  /** What the node takes at most. What is absent is found out; known providers begin with what their free plans take. */
+  /**
+   * What the node takes at most. What is absent is found out; known providers begin with what their free plans take.
+   */
   readonly limits?: NodeLimits | undefined;
   /**
    * Recomputation of header hashes: `auto` (default) enforces it once it succeeded, and gives up on chains with another

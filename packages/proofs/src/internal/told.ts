@@ -1,5 +1,5 @@
-// What an asker's answers tell together. The subject cannot know who shares what: all earlier consents count as answered, and all
-// askers as one.
+// What an asker's answers tell together. The subject cannot know who shares what: all earlier consents count as
+// answered, and all askers as one.
 
 import {
   type AttributeDefinition,
@@ -65,8 +65,8 @@ type Told = {
 };
 
 /**
- * Puts a new answer together with earlier ones about the same figures: of this record, of scorecards that hold the figure, and of
- * earlier records that had the same value.
+ * Puts a new answer together with earlier ones about the same figures: of this record, of scorecards that hold the
+ * figure, and of earlier records that had the same value.
  *
  * @param statement What is asked now.
  * @param parameters Records and earlier consents.

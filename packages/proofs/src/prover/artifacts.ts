@@ -16,10 +16,11 @@ import type { CircuitFiles } from "./messages.ts";
 export type CircuitArtifacts = Readonly<Record<Circuit, CircuitFiles>>;
 
 /**
- * Finds witness calculators and proving keys, and checks that the keys belong to the verification keys of this package, or to those that
- * a ceremony wrote beside them.
+ * Finds witness calculators and proving keys, and checks that the keys belong to the verification keys of this package,
+ * or to those that a ceremony wrote beside them.
  *
- * @param folder With `<circuit>.wasm` and `<circuit>.zkey`, and `<circuit>.json` of a ceremony; that of this package unless given.
+ * @param folder With `<circuit>.wasm` and `<circuit>.zkey`, and `<circuit>.json` of a ceremony; that of this package
+ *   unless given.
  * @returns Paths by circuit.
  * @throws FatalError `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`, `VERIFICATION_KEY_INVALID`.
  */

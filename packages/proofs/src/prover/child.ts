@@ -1,6 +1,7 @@
 /// <reference path="./snarkjs.d.ts" />
-// The process that proves. It keeps calculators, keys and curve warm, does one thing at a time, and ends with its parent:
-// snarkjs' workers would keep any process alive that holds them. It takes only types from our other packages, which load slowly.
+// The process that proves. It keeps calculators, keys and curve warm, does one thing at a time, and ends with its
+// parent: snarkjs' workers would keep any process alive that holds them. It takes only types from our other packages,
+// which load slowly.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, rm, writeFile } from "node:fs/promises";

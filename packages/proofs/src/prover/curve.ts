@@ -1,5 +1,6 @@
 /// <reference path="./snarkjs.d.ts" />
-// BN254 as snarkjs has it, in WebAssembly on a thread for each core, with faster fields and a faster way to add many points.
+// BN254 as snarkjs has it, in WebAssembly on a thread for each core, with faster fields and a faster way to add many
+// points.
 import { buildBn128 } from "ffjavascript";
 import type { ModuleBuilder } from "./wasm/builder.ts";
 import { replaceField } from "./wasm/field.ts";

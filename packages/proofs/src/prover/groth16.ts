@@ -1,6 +1,6 @@
 // Groth16 over BN254 with proving keys of snarkjs. Curve and transforms are those of snarkjs' WebAssembly; this file
-// evaluates the constraints. snarkjs crosses into WebAssembly for each coefficient, which is an eighth of its time for circuits with
-// wide hashes; here the rows are kept as numbers, and are evaluated while the workers already add points.
+// evaluates the constraints. snarkjs crosses into WebAssembly for each coefficient, which is an eighth of its time for
+// circuits with wide hashes; here the rows are kept as numbers, and are evaluated while the workers already add points.
 // Whoever calls this verifies the proof: a mistake here can make a proof that is refused, never one that lies.
 import { bn254_Fr } from "@noble/curves/bn254.js";
 import type { Curve } from "./curve.ts";
@@ -61,8 +61,8 @@ const HALF = FIELD_MODULUS >> 1n;
 /**
  * Reads a proving key.
  *
- * @param file a `.zkey` of snarkjs for Groth16 over BN254; what it announces has to lie in it, so that no more memory is taken than a
- *   few times its length
+ * @param file a `.zkey` of snarkjs for Groth16 over BN254; what it announces has to lie in it, so that no more memory
+ *   is taken than a few times its length
  * @throws Error when it is none
  */
 export function readProvingKey(file: Uint8Array): ProvingKey {
@@ -236,8 +236,9 @@ function evaluate({ a, b, domain }: ProvingKey, witness: readonly bigint[]): rea
 }
 
 /**
- * Values of a polynomial on the domain, moved by half a step: there the vanishing polynomial of the domain is a constant, which the
- * key has in its points. All steps are linear, so that numbers need not be put into the form of Montgomery.
+ * Values of a polynomial on the domain, moved by half a step: there the vanishing polynomial of the domain is a
+ * constant, which the key has in its points. All steps are linear, so that numbers need not be put into the form of
+ * Montgomery.
  */
 async function shiftDomain({ Fr }: Curve, values: Uint8Array, domain: number): Promise<Uint8Array> {
   const step = Fr.w[Math.log2(domain) + 1];

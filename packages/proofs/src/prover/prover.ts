@@ -33,11 +33,10 @@ export type Prover = {
   /**
    * Makes a proof and verifies it.
    *
-   * @param circuit Circuit.
    * @param inputs From `buildInputs`.
    * @param options How to give up, what must come out.
-   * @throws FatalError `FIELD_OVERFLOW`, `WITNESS_REFUSED`, `PROOF_WRONG`, `PROVER_CLOSED`; RetryableError `PROVER_FAILED`,
-   *   `PROVER_TIMEOUT`; the signal's reason.
+   * @throws FatalError `FIELD_OVERFLOW`, `WITNESS_REFUSED`, `PROOF_WRONG`, `PROVER_CLOSED`; RetryableError
+   *   `PROVER_FAILED`, `PROVER_TIMEOUT`; the signal's reason.
    */
   prove(circuit: Circuit, inputs: CircuitInputs, options?: ProveOptions): Promise<Proof>;
   /**
@@ -73,8 +72,9 @@ const DEFAULT_TIMEOUT_MS = 300_000;
 const HEAP_MIB = 512;
 
 /**
- * Makes a prover that proves in a process of its own. The process is started with the first proof, stays warm, is killed when
- * a running proof is given up, and never keeps an idle parent alive. A proof over which the process dies is tried once more.
+ * Makes a prover that proves in a process of its own. The process is started with the first proof, stays warm, is
+ * killed when a running proof is given up, and never keeps an idle parent alive. A proof over which the process dies is
+ * tried once more.
  *
  * @param options Artifacts, external prover, limits.
  * @throws FatalError `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`.

@@ -1,5 +1,5 @@
-// `Σ scalar · point` by Pippenger's buckets, which is most of a proof's work. This thread only plans which points are added to which.
-// The curve's threads add them, thousands of pairs at a time.
+// `Σ scalar · point` by Pippenger's buckets, which is most of a proof's work. This thread only plans which points are
+// added to which. The curve's threads add them, thousands of pairs at a time.
 import type { Curve, Group, Point, Step } from "./curve.ts";
 
 const SCALAR_BYTES = 32;
@@ -90,7 +90,10 @@ class Plan {
   }
 }
 
-/** Plans one point for each bit of some windows: the one that counts `2^bit` times. A bucket counts as often as its number says. */
+/**
+ * Plans one point for each bit of some windows: the one that counts `2^bit` times. A bucket counts as often as its
+ * number says.
+ */
 function planWindows(scalars: Uint8Array, width: number, first: number, windows: number): Plan {
   const count = scalars.length / SCALAR_BYTES;
   const buckets = windows << width;
@@ -101,7 +104,8 @@ function planWindows(scalars: Uint8Array, width: number, first: number, windows:
       if (digit !== 0) plan.put((window << width) + Math.abs(digit), digit > 0 ? n : count + n);
     }
   }
-  // Each bucket goes to one for the lower half of its bits and one for the upper half. Those few go to each of their bits.
+  // Each bucket goes to one for the lower half of its bits and one for the upper half. Those few go to each of their
+  // bits.
   const all = (1 << width) - 1;
   const lower = (1 << (width >> 1)) - 1;
   plan.addUp(buckets).forEach((point, bucket) => {
@@ -116,7 +120,10 @@ function planWindows(scalars: Uint8Array, width: number, first: number, windows:
   return plan;
 }
 
-/** Booth's digit of a scalar, at most `2^(width − 1)` either way: its highest bit counts negative, and the next digit makes up for it. */
+/**
+ * Booth's digit of a scalar, at most `2^(width − 1)` either way: its highest bit counts negative, and the next digit
+ * makes up for it.
+ */
 function digitOf(scalars: Uint8Array, n: number, from: number, width: number): number {
   const start = (from - 1) >> 3;
   let bits = 0;

@@ -1,4 +1,5 @@
-// What a check reads of a question. The whole ABI of `@quorate/abi` would be a tenth of a page's bundle; a test holds both together.
+// What a check reads of a question. The whole ABI of `@quorate/abi` would be a tenth of a page's bundle; a test holds
+// both together.
 /** The functions of the query market that tell about answers. */
 export const answersAbi = [
   {

@@ -14,8 +14,8 @@ export type SignedChallenge = {
   readonly text: string;
   readonly signature: Hex;
   /**
-   * Your name, as you drew the words: they are refused if they name somebody else or nobody. Left out, any words count, and another
-   * site may have had them signed for you.
+   * Your name, as you drew the words: they are refused if they name somebody else or nobody. Left out, any words count,
+   * and another site may have had them signed for you.
    */
   readonly party?: string | undefined;
   /** The return address that you drew it with: a phrase for any other address, or for none, is refused. */
@@ -86,7 +86,8 @@ const acceptsSchema = z.object({
 });
 
 /**
- * Refuses settings that make no sense before any receipt is looked at: a mistake in them is no fault of a receipt, nor silence of a chain.
+ * Refuses settings that make no sense before any receipt is looked at: a mistake in them is no fault of a receipt, nor
+ * silence of a chain.
  *
  * @param parameters From the relying party's program, maybe plain JavaScript.
  * @throws FatalError `ACCEPTS_INVALID` naming the fields.

@@ -78,7 +78,9 @@ export function parseWith<T>(schema: z.core.$ZodType<T>, value: unknown, code: s
 
 const isPlainName = (name: string): boolean => /^[\p{L}\p{N}_%$€£/ -]{0,30}$/u.test(name);
 
-/** A name from outside, for a message. Anything longer or with punctuation is left out: it could read like a verdict. */
+/**
+ * A name from outside, for a message. Anything longer or with punctuation is left out: it could read like a verdict.
+ */
 export function quoteName(name: string): string {
   return isPlainName(name) ? `"${name}"` : '"…"';
 }

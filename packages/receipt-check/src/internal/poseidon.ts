@@ -1,5 +1,6 @@
-// Poseidon as circomlib has it. Most of its rounds raise one element to the fifth power and only mix the others. Those are kept in
-// another basis meanwhile, where a round takes 2t products in place of t² (https://eprint.iacr.org/2019/458, appendix B).
+// Poseidon as circomlib has it. Most of its rounds raise one element to the fifth power and only mix the others. Those
+// are kept in another basis meanwhile, where a round takes 2t products in place of t²
+// (https://eprint.iacr.org/2019/458, appendix B).
 
 import { Field } from "@noble/curves/abstract/modular.js";
 import { grainGenConstants } from "@noble/curves/abstract/poseidon.js";
@@ -46,8 +47,8 @@ function inverseOf(matrix: Matrix): Matrix {
 }
 
 /**
- * All partial rounds as one function. With the matrix split into `[[corner, top], [left, inner]]`, the elements but the first are
- * `innerⁱ · rest + offset` before round i, and `rest` is what is kept.
+ * All partial rounds as one function. With the matrix split into `[[corner, top], [left, inner]]`, the elements but the
+ * first are `innerⁱ · rest + offset` before round i, and `rest` is what is kept.
  */
 function partialRounds([[corner = 0n, ...top] = [], ...lower]: Matrix, constants: Matrix): (state: Vector) => Vector {
   const inner = lower.map((row) => row.slice(1));

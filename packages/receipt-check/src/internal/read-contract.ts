@@ -19,7 +19,8 @@ export type ReadContractParameters<
 > = { readonly address: Address; readonly abi: abi; readonly functionName: name; readonly args: args };
 
 /**
- * Asks a contract. viem's function of that name brings name services, batches and overrides along, a sixth of a page's bundle.
+ * Asks a contract. viem's function of that name brings name services, batches and overrides along, a sixth of a page's
+ * bundle.
  *
  * @param client Reads the chain.
  * @param parameters As viem's.

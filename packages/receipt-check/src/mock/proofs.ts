@@ -1,5 +1,5 @@
-// Proofs for tests. Who knows the secret numbers of a set-up proves whatever they like: here everybody knows them, so that a test has its
-// proofs in a millisecond, and the check of a receipt computes what it always does.
+// Proofs for tests. Who knows the secret numbers of a set-up proves whatever they like: here everybody knows them, so
+// that a test has its proofs in a millisecond, and the check of a receipt computes what it always does.
 import { bn254 } from "@noble/curves/bn254.js";
 import type { ProofWords, Signals } from "../verify.ts";
 

@@ -24,8 +24,8 @@ import { mockNode, type NodeCall } from "./node.ts";
 import { mockProof, mockVerificationKey } from "./proofs.ts";
 
 /**
- * What a check finds: `yes` and `no` are good receipts; `expired` is a yes about a day a year ago; `forged` a no that somebody changed into
- * a yes; `copied` the yes that somebody else got, which only a challenge tells.
+ * What a check finds: `yes` and `no` are good receipts; `expired` is a yes about a day a year ago; `forged` a no that
+ * somebody changed into a yes; `copied` the yes that somebody else got, which only a challenge tells.
  */
 export type MockReceiptKind = "yes" | "no" | "expired" | "forged" | "copied";
 
@@ -40,7 +40,10 @@ export type MockReceiptParameters = {
 
 /** A market of questions for tests of a site; see {@link mockQueryMarket}. */
 export type MockQueryMarket = {
-  /** For `checkReceipt`: plain JSON, so that a file of settings may hold it. Add the statement and the person that your site expects. */
+  /**
+   * For `checkReceipt`: plain JSON, so that a file of settings may hold it. Add the statement and the person that your
+   * site expects.
+   */
   readonly accepts: Pick<AcceptedReceipts, "chainId" | "market" | "providers" | "verifiers" | "verificationKeys">;
   /** Reads its chain, in place of `rpc`. */
   readonly client: Client;
@@ -49,8 +52,8 @@ export type MockQueryMarket = {
   /** A receipt as people bring it: plain JSON. */
   receipt(parameters: MockReceiptParameters): Readonly<Record<string, unknown>>;
   /**
-   * Follows a link of `receiptLink` in place of a person, and says where it leads back to: the address of your page, with the receipt, and
-   * signed if you asked for that.
+   * Follows a link of `receiptLink` in place of a person, and says where it leads back to: the address of your page,
+   * with the receipt, and signed if you asked for that.
    */
   visit(link: string, parameters?: Omit<MockReceiptParameters, "statement">): Promise<string>;
 };

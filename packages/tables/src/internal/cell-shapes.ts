@@ -1,7 +1,10 @@
 import { dateReadings } from "./dates.ts";
 import { numberIn } from "./numbers.ts";
 
-/** What a cell looks like. `address` covers accounts, email addresses and URLs, and `other` is text that reads like a sentence. */
+/**
+ * What a cell looks like. `address` covers accounts, email addresses and URLs, and `other` is text that reads like a
+ * sentence.
+ */
 export type Shape = "empty" | "number" | "date" | "address" | "name" | "other";
 
 const ADDRESS = /^(?:0x[\da-f]{8,}|[^\s@]+@[^\s@]+\.[^\s@]+|@\w+|[a-z]+:\/\/\S+|[\w.-]+\.eth)$/i;

@@ -30,7 +30,8 @@ const RANK = /^(?:rank|ranking|preference|choice|rang|präferenz)$/i;
 const QUANTITY = /^(?:ca\. ?|[~\p{Sc}-])?\d[\d.,]*(?::\d\d){0,2}(?: ?\p{L}[\p{L} ./]*)?$/u;
 
 /**
- * Finds a program's columns in a table: by their names, or where only one column can be meant. Anything else is a doubt.
+ * Finds a program's columns in a table: by their names, or where only one column can be meant. Anything else is a
+ * doubt.
  *
  * @param needed The program's columns.
  * @param table The file's.

@@ -9,7 +9,8 @@ import { type OpenText, openText } from "./text.ts";
 const HEAD = 262_144;
 
 /**
- * Finds out how a CSV file is written. It may be larger than memory: it's read once for its encoding, and once for its rows.
+ * Finds out how a CSV file is written. It may be larger than memory: it's read once for its encoding, and once for its
+ * rows.
  *
  * @param bytes Of the file.
  * @param options What is known.

@@ -1,4 +1,7 @@
-/** An encoding with two bytes for a character, and whether a pair is one of its everyday characters or punctuation marks. */
+/**
+ * An encoding with two bytes for a character, and whether a pair is one of its everyday characters or punctuation
+ * marks.
+ */
 const ENCODINGS: Readonly<Record<string, (lead: number, trail: number) => boolean>> = {
   shift_jis: (lead) => (lead >= 0x81 && lead <= 0x83) || (lead >= 0x88 && lead <= 0x98),
   "euc-kr": (lead, trail) => trail >= 0xa1 && (lead === 0xa1 || lead === 0xa3 || (lead >= 0xb0 && lead <= 0xc8)),
@@ -7,7 +10,8 @@ const ENCODINGS: Readonly<Record<string, (lead: number, trail: number) => boolea
 };
 
 /**
- * Finds the encodings of Japanese, Korean and Chinese that fit a text. Byte by byte, such a text can pass for Greek or Russian.
+ * Finds the encodings of Japanese, Korean and Chinese that fit a text. Byte by byte, such a text can pass for Greek or
+ * Russian.
  *
  * @param lines Those with bytes beyond ASCII, each byte as a character.
  * @returns Each with a word as it would read.

@@ -51,8 +51,8 @@ export function lineAfter({ line, cells, typed }: RawRow): number {
 }
 
 /**
- * Finds the heading, below whatever title there is. A line is the heading only if its words say so, or if it has text above numbers,
- * dates or addresses. Anything else is a doubt.
+ * Finds the heading, below whatever title there is. A line is the heading only if its words say so, or if it has text
+ * above numbers, dates or addresses. Anything else is a doubt.
  *
  * @param head First rows of a file, empty ones too.
  * @param options What is known.

@@ -6,7 +6,9 @@ import { type Archive, damaged } from "./zip.ts";
 
 const CONTENT = "content.xml";
 const MANIFEST = "META-INF/manifest.xml";
-/** Elements whose text or tables aren't part of any cell: comments, drawings, pronunciation, history, caches of links. */
+/**
+ * Elements whose text or tables aren't part of any cell: comments, drawings, pronunciation, history, caches of links.
+ */
 const SKIPPED = /^(annotation|frame|shapes|note|ruby-text|tracked-changes|dde-links)$/;
 /** The children of a cell that hold its text. All others are anchored to it. */
 const BLOCKS = /^(p|h|list)$/;

@@ -17,7 +17,8 @@ const DIRECTIONS: readonly RegExp[] = [
 ];
 
 /**
- * Refuses a table whose used columns don't mean the same in every row, since a program would add or group them as if they did.
+ * Refuses a table whose used columns don't mean the same in every row, since a program would add or group them as if
+ * they did.
  *
  * @throws TableProblem
  */

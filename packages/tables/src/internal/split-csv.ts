@@ -32,8 +32,8 @@ export const MAX_ROW_LENGTH = 1_048_576;
 export class TableProblem extends Error {}
 
 /**
- * Splits CSV as it comes, piece by piece. An own one, since this needs the line in which a row or a quote begins, whatever the
- * line ends are, in browsers and for files that are larger than memory.
+ * Splits CSV as it comes, piece by piece. An own one, since this needs the line in which a row or a quote begins,
+ * whatever the line ends are, in browsers and for files that are larger than memory.
  */
 export class CsvSplitter {
   readonly #delimiter: string;

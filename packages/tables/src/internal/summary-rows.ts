@@ -29,8 +29,8 @@ const WEIGHTS = /^(?:weight(?:s|ing)?|gewicht(?:ung)?|pondération|max(?:imum|\.
 const YEAR = /^(?:year|jahr|année|año)\W*$/i;
 
 /**
- * Finds rows that may be about the other rows, whatever their language: sums, subtotals, averages, or a year as a heading. That takes
- * the whole table, so they're known only at its end.
+ * Finds rows that may be about the other rows, whatever their language: sums, subtotals, averages, or a year as a
+ * heading. That takes the whole table, so they're known only at its end.
  */
 export function createSummaryFinder(): {
   /** Call it for each row that reads like data by itself. */
@@ -107,7 +107,9 @@ function findInColumn(entries: readonly Entry[]): readonly Row[] {
   ].map(({ row }) => row);
 }
 
-/** Entries that equal the sum of all before them. Small or round numbers do that by chance: 1, 1, 1, 3 or 25, 50, 75. */
+/**
+ * Entries that equal the sum of all before them. Small or round numbers do that by chance: 1, 1, 1, 3 or 25, 50, 75.
+ */
 function findSums(entries: readonly Entry[]): readonly Entry[] {
   const [first, second] = entries.map(({ value }) => value) as [number, number];
   const isSeries = second === first || second === 2 * first;

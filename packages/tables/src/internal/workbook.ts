@@ -171,7 +171,10 @@ export class RowBuilder {
   }
 }
 
-/** Whether a formula combines several rows of a column and nothing else. A running balance also refers to another column. */
+/**
+ * Whether a formula combines several rows of a column and nothing else. A running balance also refers to another
+ * column.
+ */
 function isSummaryOf(letters: string, formula: string): boolean {
   if (formula.length > 1_000) return false;
   // OpenDocument writes B2:B9 as [.B2:.B9].

@@ -48,7 +48,10 @@ export function unescapeText(text: string): string {
   return text.replace(/_x([\dA-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
 }
 
-/** Finds the merged cells of a sheet, sorted by their top line. They're listed after the rows, so this takes a pass of its own. */
+/**
+ * Finds the merged cells of a sheet, sorted by their top line. They're listed after the rows, so this takes a pass of
+ * its own.
+ */
 export function readMerges(openPart: () => Iterable<Uint8Array>): readonly Merge[] {
   const merges: Merge[] = [];
   if (!mentions(openPart(), "mergeCell")) return merges;

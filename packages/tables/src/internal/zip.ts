@@ -1,7 +1,9 @@
 import { Inflate } from "fflate";
 import { TableProblem } from "./split-csv.ts";
 
-/** The parts of a ZIP archive. Names are compared without regard to capitals or the kind of slash, as spreadsheets do. */
+/**
+ * The parts of a ZIP archive. Names are compared without regard to capitals or the kind of slash, as spreadsheets do.
+ */
 export type Archive = {
   has(name: string): boolean;
   /**
@@ -39,8 +41,8 @@ export function tooLarge(why: string): TableProblem {
 }
 
 /**
- * Opens an archive by its central directory. fflate's streaming reader goes by local headers, which may be outdated, and
- * notices neither a missing end nor a wrong checksum.
+ * Opens an archive by its central directory. fflate's streaming reader goes by local headers, which may be outdated,
+ * and notices neither a missing end nor a wrong checksum.
  *
  * @throws TableProblem
  */

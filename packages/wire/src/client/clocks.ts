@@ -5,7 +5,10 @@ import { MAX_CLOCK_SKEW_S } from "../limits.ts";
 export type ClockWatch = {
   /** `fetch` that looks at the time of each answer. */
   readonly fetch: typeof fetch;
-  /** Seconds that this clock is behind the relays, negative when it is ahead; undefined while it is good enough or nothing is known. */
+  /**
+   * Seconds that this clock is behind the relays, negative when it is ahead; undefined while it is good enough or
+   * nothing is known.
+   */
   behindS(): number | undefined;
 };
 

@@ -102,7 +102,8 @@ export async function readProfiles(request: ProfileRequest): Promise<readonly Pr
  * Reads the terms of all providers at one relay.
  *
  * @param request Relay and ports.
- * @returns Those in force, by lower-case provider; who signed them isn't checked yet. None at a relay that keeps no terms.
+ * @returns Those in force, by lower-case provider; who signed them isn't checked yet. None at a relay that keeps no
+ *   terms.
  */
 export async function readTermsList(request: ProfileRequest): Promise<ReadonlyMap<string, TermsStatement>> {
   const found = new Map<string, TermsStatement>();
@@ -162,7 +163,6 @@ export async function newestTerms(
  * Reads one provider's profile at one relay.
  *
  * @param request Relay and ports.
- * @param provider Provider.
  * @throws QuorateError `PROFILE_NOT_FOUND` as the relay says, or `RELAY_BAD_RESPONSE`
  */
 export async function readProfile(request: ProfileRequest, provider: Address): Promise<ProfileRecord> {

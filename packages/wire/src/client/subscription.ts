@@ -62,11 +62,10 @@ class Memory {
 }
 
 /**
- * Follows a topic on all relays. Each relay has a reader of its own that holds at most one page until it is taken, so that
- * a relay that floods, hangs or lies slows only itself.
+ * Follows a topic on all relays. Each relay has a reader of its own that holds at most one page until it is taken, so
+ * that a relay that floods, hangs or lies slows only itself.
  *
  * @param context Relays and ports.
- * @param topic Topic.
  * @param options Signal and starting point.
  */
 export function createSubscription(

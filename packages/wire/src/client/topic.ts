@@ -59,8 +59,9 @@ export type CheckedMessage = {
 const MAX_REMEMBERED_LENGTH = 8 * 1024 * 1024;
 
 /**
- * Messages that were verified, by their text as a relay gives it. A reader sees the same messages at every relay and each time it
- * lists a topic, and to hash one and recover its signer takes milliseconds. Whatever differs in a byte, a signature too, is another.
+ * Messages that were verified, by their text as a relay gives it. A reader sees the same messages at every relay and
+ * each time it lists a topic, and to hash one and recover its signer takes milliseconds. Whatever differs in a byte, a
+ * signature too, is another.
  */
 export class VerifiedMessages {
   readonly #messages = new Map<string, CheckedMessage>();

@@ -37,8 +37,8 @@ function nameOf(party: Party | undefined, host: string): string {
  * @param fetch_ Implementation of `fetch`.
  * @param exchange The request.
  * @returns Bytes of a 2xx answer.
- * @throws QuorateError `RELAY_UNREACHABLE`, `RELAY_TIMEOUT`, `RELAY_RESPONSE_TOO_LARGE`, `RELAY_BAD_RESPONSE` (for a domain
- * provider `DOMAIN_…`), or the party's own code; the signal's reason when the caller aborts
+ * @throws QuorateError `RELAY_UNREACHABLE`, `RELAY_TIMEOUT`, `RELAY_RESPONSE_TOO_LARGE`, `RELAY_BAD_RESPONSE` (for a
+ *   domain provider `DOMAIN_…`), or the party's own code; the signal's reason when the caller aborts
  */
 export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): Promise<Uint8Array<ArrayBuffer>> {
   const host = new URL(exchange.url).host;
@@ -220,7 +220,6 @@ export function backoffMs(failures: number, baseMs: number, maxMs: number): numb
  *
  * @param attempts Most tries.
  * @param signal Ends the pauses.
- * @param call The call.
  */
 export async function withRetries<T>(
   attempts: number,

@@ -16,11 +16,16 @@ export type RelayClientOptions = {
   readonly logger?: Logger | undefined;
   /** Ends everything that the client does. */
   readonly signal?: AbortSignal | undefined;
-  /** Longest time for one request, answer included; a long poll may take its wait longer. Milliseconds, default 10,000. */
+  /**
+   * Longest time for one request, answer included; a long poll may take its wait longer. Milliseconds, default 10,000.
+   */
   readonly timeoutMs?: number | undefined;
   /** Tries of one request before a relay counts as failed. Default 3. */
   readonly attempts?: number | undefined;
-  /** Once one relay has accepted, how long the others may still take before they are reported as slow. Milliseconds, default 3,000. */
+  /**
+   * Once one relay has accepted, how long the others may still take before they are reported as slow. Milliseconds,
+   * default 3,000.
+   */
   readonly graceMs?: number | undefined;
   /** How long each long poll waits, at most {@link MAX_WAIT_MS}. Milliseconds, default 20,000. */
   readonly waitMs?: number | undefined;
@@ -82,8 +87,8 @@ export type RelayClient = {
   /** Market whose messages count. */
   readonly domain: MarketDomain;
   /**
-   * How wrong this machine's clock is, by the time of the relays' answers so far: seconds that it is behind, negative when it is ahead.
-   * Undefined while it is right enough for messages to pass, or nothing is known.
+   * How wrong this machine's clock is, by the time of the relays' answers so far: seconds that it is behind, negative
+   * when it is ahead. Undefined while it is right enough for messages to pass, or nothing is known.
    */
   clockBehindS?(): number | undefined;
   /**
@@ -124,7 +129,9 @@ export type RelayClient = {
    */
   putPresence(presence: Presence, options?: CallOptions): Promise<PublishReport>;
   /**
-   * Stores a provider's terms at every relay that knows its profile. Relays that keep no terms yet count as having accepted.
+   * Stores a provider's terms at every relay that knows its profile. Relays that keep no terms yet count as having
+   * accepted.
+   *
    * @throws QuorateError `RELAY_PUBLISH_FAILED`
    */
   putTerms?(statement: TermsStatement, options?: CallOptions): Promise<PublishReport>;

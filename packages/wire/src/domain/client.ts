@@ -36,8 +36,9 @@ export type DomainClientOptions = {
 
 /**
  * Client of one domain provider, which is not trusted: time and size of every answer are bounded, shapes are checked;
- * signatures and what they are worth on chain are the caller's to check. Every call may reject with `DOMAIN_UNREACHABLE`,
- * `DOMAIN_TIMEOUT`, `DOMAIN_BAD_RESPONSE`, `DOMAIN_RESPONSE_TOO_LARGE` or a code of `domainErrors`.
+ * signatures and what they are worth on chain are the caller's to check. Every call may reject with
+ * `DOMAIN_UNREACHABLE`, `DOMAIN_TIMEOUT`, `DOMAIN_BAD_RESPONSE`, `DOMAIN_RESPONSE_TOO_LARGE` or a code of
+ * `domainErrors`.
  */
 export type DomainClient = {
   readonly url: string;

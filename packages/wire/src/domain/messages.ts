@@ -356,7 +356,9 @@ export type SubjectAuditEntry = {
   readonly asker: Address;
   /** keccak256 of the consent's canonical JSON. */
   readonly consentHash: Hex;
-  /** `quoted` until it is asked, `asked` until it ends; `refused` when the consent was good and something else was not. */
+  /**
+   * `quoted` until it is asked, `asked` until it ends; `refused` when the consent was good and something else was not.
+   */
   readonly outcome: "quoted" | "lapsed" | "asked" | "answered" | "expired" | "refused";
   /** Code of the rule for which it was refused, or expired early. */
   readonly reason?: string | undefined;

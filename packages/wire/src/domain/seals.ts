@@ -171,7 +171,6 @@ export async function openSubjectRequest(
 /**
  * Seals a reply to a subject.
  *
- * @param reply Reply.
  * @param replyKey Key of the subject's message, X25519.
  * @param context Market, provider, dataset; `asker` is zero.
  * @returns Base64.

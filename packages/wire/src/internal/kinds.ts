@@ -1,7 +1,8 @@
 import type { EnvelopeKind } from "../bodies.ts";
 
 /**
- * Whether a message belongs to the topic of requests and names its market in its body, instead of to the topic of a job.
+ * Whether a message belongs to the topic of requests and names its market in its body, instead of to the topic of a
+ * job.
  *
  * @param envelope Message, or anything with its kind.
  */

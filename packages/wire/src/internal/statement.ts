@@ -2,7 +2,10 @@ import { type Address, canonicalJson, envelopeTypes, type Hex, type MarketDomain
 import { hashTypedData, isAddressEqual, keccak256, stringToBytes, type TypedDataDomain } from "viem";
 import { isSignedBy } from "../envelope.ts";
 
-/** What a provider, or an agent of its profile, says of the provider. Signed like a message, and kept beside the profile. */
+/**
+ * What a provider, or an agent of its profile, says of the provider. Signed like a message, and kept beside the
+ * profile.
+ */
 type Statement = {
   readonly provider: Address;
   readonly sender: Address;

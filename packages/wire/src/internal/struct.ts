@@ -17,7 +17,8 @@ const schemas: Readonly<Record<string, z.ZodType>> = {
 };
 
 /**
- * JSON of a Solidity struct: numbers above 48 bits as decimal strings. Other keys than the members are ignored; `.strict()` refuses them.
+ * JSON of a Solidity struct: numbers above 48 bits as decimal strings. Other keys than the members are ignored;
+ * `.strict()` refuses them.
  *
  * @param members The struct's table, as EIP-712 takes it.
  */

@@ -1,5 +1,6 @@
-// Arithmetic modulo a prime of 254 bits, without a branch. Numbers lie in memory as snarkjs has them: 32 bytes, times 2^256.
-// WebAssembly has no carry flag. So products are made of limbs of 29 bits, of which a whole column fits into 64 bits.
+// Arithmetic modulo a prime of 254 bits, without a branch. Numbers lie in memory as snarkjs has them: 32 bytes, times
+// 2^256. WebAssembly has no carry flag. So products are made of limbs of 29 bits, of which a whole column fits into 64
+// bits.
 import { type Code, define, type ModuleBuilder, type Writer } from "./builder.ts";
 
 const LIMB_BITS = 29;

@@ -1,12 +1,13 @@
-// Adds many pairs of affine points at once. Each sum needs a division, and all of them share one: that leaves six products for a sum,
-// where projective points take eleven.
+// Adds many pairs of affine points at once. Each sum needs a division, and all of them share one: that leaves six
+// products for a sum, where projective points take eleven.
 import { type Code, type CodeBuilder, define, type ModuleBuilder } from "./builder.ts";
 
 /**
  * Adds two functions to a group. Both write `count` affine points to `results`.
  *
  * - `negateAll(points, count, results)`
- * - `addPairs(points, pairs, count, results)`: a pair is two indexes of 32 bits into `points`. No result may lie where one of them does.
+ * - `addPairs(points, pairs, count, results)`: a pair is two indexes of 32 bits into `points`. No result may lie where
+ *   one of them does.
  *
  * @param module Of the curve.
  * @param group Begins the names of the group's functions.
@@ -38,7 +39,8 @@ function addPairs(module: ModuleBuilder, group: string, field: string, bytes: nu
     ...c.setLocal("b", item(c, "points", 2 * bytes, c.i32_load(item(c, "pairs", 8), 4))),
     ...c.setLocal("sum", item(c, "results", 2 * bytes)),
   ];
-  // Until a sum is known, its place holds its divisor and the product of those before. Zero marks a pair that has no slope.
+  // Until a sum is known, its place holds its divisor and the product of those before. Zero marks a pair that has no
+  // slope.
   const collect = [
     c.if(c.i32_or(g("isZeroAffine", a), g("isZeroAffine", b)), f("zero", sum), f("sub", b, a, sum)),
     c.if(f("isZero", sum), [], [...f("copy", product, y(sum)), ...f("mul", product, sum, product)]),
