@@ -22,7 +22,7 @@ export function readArchive(archive: Uint8Array): readonly ArchiveEntry[] | unde
     const size = Number.parseInt(String.fromCharCode(...header.subarray(124, 135)), 8);
     const type = String.fromCharCode(header[156] as number);
     const name = header.subarray(0, 100);
-    if (!TYPES.includes(type) || !equalBytes(header, headerOf(name, type, size))) return undefined;
+    if (!TYPES.includes(type) || !equalBytes(header, buildHeader(name, type, size))) return undefined;
     const end = offset + BLOCK + size;
     const next = offset + BLOCK * (1 + Math.ceil(size / BLOCK));
     if (next > archive.length || archive.subarray(end, next).some((byte) => byte !== 0)) return undefined;
@@ -43,7 +43,7 @@ export function readArchive(archive: Uint8Array): readonly ArchiveEntry[] | unde
   return entries.length > 0 && long === undefined && isWhole ? entries : undefined;
 }
 
-function headerOf(name: Uint8Array, type: string, size: number): Uint8Array {
+function buildHeader(name: Uint8Array, type: string, size: number): Uint8Array {
   const header = new Uint8Array(BLOCK);
   header.set(name);
   const fields = [

@@ -26,13 +26,13 @@ export function canonicalJson(value: unknown): string {
 export function readJson(source: Uint8Array | string): unknown {
   const text = typeof source === "string" ? source : new TextDecoder("utf-8", { fatal: true }).decode(source);
   const value: unknown = JSON.parse(text);
-  if (!isWithin(value, MAX_DEPTH)) throw new SyntaxError(`The JSON is nested deeper than ${MAX_DEPTH}`);
+  if (!isWithinDepth(value, MAX_DEPTH)) throw new SyntaxError(`The JSON is nested deeper than ${MAX_DEPTH}`);
   return value;
 }
 
-function isWithin(value: unknown, depth: number): boolean {
+function isWithinDepth(value: unknown, depth: number): boolean {
   if (typeof value !== "object" || value === null) return true;
-  return depth > 0 && Object.values(value).every((member) => isWithin(member, depth - 1));
+  return depth > 0 && Object.values(value).every((member) => isWithinDepth(member, depth - 1));
 }
 
 function serialize(value: unknown, depth: number): string {

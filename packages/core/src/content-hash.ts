@@ -9,13 +9,13 @@ import { parseManifest } from "./manifest.ts";
 import { checkFileNames, decodePackage, ownFiles, type Package } from "./package.ts";
 
 /** Versions of engines whose packages are hashed in one piece: earlier hosts know no other way. */
-const HASHED_WHOLE: readonly string[] = ["1.0.0", "0.32.0+1"];
+const LEGACY_HASH_ENGINES: readonly string[] = ["1.0.0", "0.32.0+1"];
 
 const LABEL = new Uint8Array(KEY_BYTES);
 LABEL.set(utf8("quorate/package-parts/v1"));
 
 /** Fewest hashes under a content hash: how many files a small package has stays secret. */
-const LEAST_PARTS = 8;
+const MIN_PARTS = 8;
 
 /** A part of a package, with what ties it to the content hash. */
 export type ShownPart = {
@@ -43,7 +43,7 @@ export type ShownParts = {
  * @param plaintext Encoded package.
  */
 export function contentHashOf(contentKey: Uint8Array, plaintext: Uint8Array): Hex {
-  return hashContent(contentKey, plaintext, packageIn(plaintext));
+  return hashContent(contentKey, plaintext, tryDecodePackage(plaintext));
 }
 
 /**
@@ -56,7 +56,7 @@ export function contentHashOf(contentKey: Uint8Array, plaintext: Uint8Array): He
  * @throws FatalError `PACKAGE_MALFORMED`.
  */
 export function openContent(contentKey: Uint8Array, plaintext: Uint8Array, contentHash: Hex): Package | undefined {
-  const pkg = packageIn(plaintext);
+  const pkg = tryDecodePackage(plaintext);
   if (hashContent(contentKey, plaintext, pkg) !== contentHash.toLowerCase()) return undefined;
   // What could not be decoded says why.
   return pkg ?? decodePackage(plaintext);
@@ -64,9 +64,9 @@ export function openContent(contentKey: Uint8Array, plaintext: Uint8Array, conte
 
 function hashContent(contentKey: Uint8Array, plaintext: Uint8Array, pkg: Package | undefined): Hex {
   const key = key32(contentKey, "The content key");
-  return pkg === undefined || isHashedWhole(pkg)
+  return pkg === undefined || usesLegacyHash(pkg)
     ? keccak256(concatBytes(key, plaintext))
-    : hashOfHashes(hashParts(key, pkg));
+    : combineHashes(hashParts(key, pkg));
 }
 
 /**
@@ -78,7 +78,7 @@ function hashContent(contentKey: Uint8Array, plaintext: Uint8Array, pkg: Package
  * @throws FatalError `PACKAGE_IN_ONE_PIECE` when its engine is of an earlier version.
  */
 export function showParts(contentKey: Uint8Array, pkg: Package, names: readonly string[]): ShownParts {
-  if (isHashedWhole(pkg)) {
+  if (usesLegacyHash(pkg)) {
     throw new FatalError(
       "PACKAGE_IN_ONE_PIECE",
       "This package was made by an earlier version: program and data can only be shown together.",
@@ -86,8 +86,8 @@ export function showParts(contentKey: Uint8Array, pkg: Package, names: readonly 
   }
   return {
     hashes: hashParts(contentKey, pkg),
-    parts: partsOf(pkg).flatMap(([name, bytes], index) =>
-      index === 0 || names.includes(name) ? [{ index, salt: hex(saltOf(contentKey, index)), name, bytes }] : [],
+    parts: listParts(pkg).flatMap(([name, bytes], index) =>
+      index === 0 || names.includes(name) ? [{ index, salt: hex(derivePartSalt(contentKey, index)), name, bytes }] : [],
     ),
   };
 }
@@ -104,7 +104,7 @@ export function showParts(contentKey: Uint8Array, pkg: Package, names: readonly 
  */
 export function openParts(contentHash: Hex, { hashes, parts }: ShownParts): Package {
   const isOurs =
-    hashOfHashes(hashes) === contentHash.toLowerCase() &&
+    combineHashes(hashes) === contentHash.toLowerCase() &&
     parts.every(({ index, salt, name, bytes }) => hashPart(salt, name, bytes) === hashes[index]?.toLowerCase());
   const first = parts.find(({ index, name }) => index === 0 && name === "");
   if (!isOurs || first === undefined) {
@@ -119,7 +119,7 @@ export function openParts(contentHash: Hex, { hashes, parts }: ShownParts): Pack
   return { manifest, files: new Map(files.map(({ name, bytes }) => [name, bytes])) };
 }
 
-function packageIn(plaintext: Uint8Array): Package | undefined {
+function tryDecodePackage(plaintext: Uint8Array): Package | undefined {
   try {
     return decodePackage(plaintext);
   } catch (error) {
@@ -128,21 +128,21 @@ function packageIn(plaintext: Uint8Array): Package | undefined {
   }
 }
 
-function isHashedWhole({ manifest }: Package): boolean {
-  return HASHED_WHOLE.includes(manifest.engine.version);
+function usesLegacyHash({ manifest }: Package): boolean {
+  return LEGACY_HASH_ENGINES.includes(manifest.engine.version);
 }
 
 /** The manifest under an empty name, then the files in the order of the encoding. */
-function partsOf(pkg: Package): [string, Uint8Array][] {
+function listParts(pkg: Package): [string, Uint8Array][] {
   const files = ownFiles(pkg).map((name): [string, Uint8Array] => [name, pkg.files.get(name) as Uint8Array]);
   return [["", utf8(canonicalJson(pkg.manifest))], ...files];
 }
 
 /** Filled up to a power of two with hashes that nobody can tell from others. */
 function hashParts(contentKey: Uint8Array, pkg: Package): Hex[] {
-  const hashes = partsOf(pkg).map(([name, bytes], index) => hashPart(saltOf(contentKey, index), name, bytes));
-  const count = Math.max(LEAST_PARTS, 2 ** Math.ceil(Math.log2(hashes.length)));
-  while (hashes.length < count) hashes.push(keccak256(saltOf(contentKey, hashes.length)));
+  const hashes = listParts(pkg).map(([name, bytes], index) => hashPart(derivePartSalt(contentKey, index), name, bytes));
+  const count = Math.max(MIN_PARTS, 2 ** Math.ceil(Math.log2(hashes.length)));
+  while (hashes.length < count) hashes.push(keccak256(derivePartSalt(contentKey, hashes.length)));
   return hashes;
 }
 
@@ -175,11 +175,11 @@ export function programHashOf(pkg: Package): string {
  * The label stands where the content key stands in front of a package that is hashed whole: neither passes for the
  * other.
  */
-function hashOfHashes(hashes: readonly Hex[]): Hex {
+function combineHashes(hashes: readonly Hex[]): Hex {
   return keccak256(concatBytes(LABEL, ...hashes.map((hash) => key32(hash, "A hash"))));
 }
 
-function saltOf(contentKey: Uint8Array, index: number): Uint8Array {
+function derivePartSalt(contentKey: Uint8Array, index: number): Uint8Array {
   return hkdf(
     saltHash,
     contentKey,

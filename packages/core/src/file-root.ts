@@ -45,11 +45,11 @@ export function encodeFileRoot(links: readonly Link[]): Uint8Array {
  *
  * @param cid CID of the root.
  * @param bytes Root block.
- * @param leastBytes Fewest bytes of the last leaf.
+ * @param minLastLeafBytes Fewest bytes of the last leaf.
  * @throws FatalError `PACKAGE_MISMATCH` when the bytes are not this block, `PACKAGE_MALFORMED` when it is no root that
  * {@link encodeFileRoot} makes.
  */
-export function readFileRoot(cid: string, bytes: Uint8Array, leastBytes: number): FileRoot {
+export function readFileRoot(cid: string, bytes: Uint8Array, minLastLeafBytes: number): FileRoot {
   if (bytes.length > MAX_ROOT_BYTES) return malformed(`its root is larger than ${MAX_ROOT_BYTES} bytes`);
   if (!verifyBlock(cid, bytes)) {
     throw new FatalError("PACKAGE_MISMATCH", "The package does not match: its root is not the block that was named.");
@@ -58,7 +58,7 @@ export function readFileRoot(cid: string, bytes: Uint8Array, leastBytes: number)
   if (links.length === 0 || links.length > MAX_LEAVES) return malformed(`it has ${links.length} leaves`);
   links.forEach(({ cid, size }, index) => {
     const isLast = index === links.length - 1;
-    const isSized = isLast ? size >= leastBytes && size <= MAX_BLOCK_BYTES : size === MAX_BLOCK_BYTES;
+    const isSized = isLast ? size >= minLastLeafBytes && size <= MAX_BLOCK_BYTES : size === MAX_BLOCK_BYTES;
     if (!isSized) malformed(`leaf ${index} has ${size} bytes`);
     if (!verifiableLeaf(cid)) malformed(`leaf ${index} isn't a raw SHA-256 block`);
   });

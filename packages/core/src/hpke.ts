@@ -167,7 +167,7 @@ export type SealParameters = {
 export async function sealTo({ recipient, purpose, aad, plaintext }: SealParameters): Promise<Uint8Array> {
   checkEncryptionKey(recipient);
   const content = isPadded(purpose) ? pad(plaintext, MIN_MESSAGE_BYTES) : plaintext;
-  return hpkeSeal(key32(recipient, "The encryption key"), infoOf(purpose), aad, content);
+  return hpkeSeal(key32(recipient, "The encryption key"), buildInfo(purpose), aad, content);
 }
 
 /** A message to open. */
@@ -188,21 +188,21 @@ export type OpenSealedParameters = {
  * malformed, altered, for another key, or bound to something else.
  */
 export async function openSealed({ privateKey, purpose, aad, sealed }: OpenSealedParameters): Promise<Uint8Array> {
-  if (sealed.length < ENC_BYTES + TAG_BYTES) throw doesNotOpen(purpose);
+  if (sealed.length < ENC_BYTES + TAG_BYTES) throw decryptionFailed(purpose);
   const enc = sealed.slice(0, ENC_BYTES);
   checkEncryptionKey(enc);
   const key = key32(privateKey, "The private key");
   let content: Uint8Array;
   try {
-    content = await hpkeOpen(key, enc, infoOf(purpose), aad, sealed.slice(ENC_BYTES));
+    content = await hpkeOpen(key, enc, buildInfo(purpose), aad, sealed.slice(ENC_BYTES));
   } catch (cause) {
-    throw doesNotOpen(purpose, cause);
+    throw decryptionFailed(purpose, cause);
   }
   if (!isPadded(purpose)) return content;
   try {
     return unpad(content, MIN_MESSAGE_BYTES);
   } catch (cause) {
-    throw doesNotOpen(purpose, cause);
+    throw decryptionFailed(purpose, cause);
   }
 }
 
@@ -210,11 +210,11 @@ function isPadded(purpose: SealPurpose): boolean {
   return purpose !== "key-wrap";
 }
 
-function infoOf(purpose: SealPurpose): Uint8Array {
+function buildInfo(purpose: SealPurpose): Uint8Array {
   return utf8(`quorate/${purpose}/v1`);
 }
 
-function doesNotOpen(purpose: SealPurpose, cause?: unknown): FatalError {
+function decryptionFailed(purpose: SealPurpose, cause?: unknown): FatalError {
   return new FatalError(
     "SEAL_DOES_NOT_OPEN",
     `The sealed ${purpose} can't be decrypted. It's damaged, meant for another key, or bound to something else.`,

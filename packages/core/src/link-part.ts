@@ -34,7 +34,7 @@ export function toBase64Url(bytes: Uint8Array): string {
 }
 
 /** Most that a part may unfold to, bytes: the rest is cut off. */
-const MOST_UNFOLDED = 4 * 1_048_576;
+const MAX_INFLATED_BYTES = 4 * 1_048_576;
 
 /**
  * Reads what {@link toLinkPart} or {@link toDenseLinkPart} packed.
@@ -49,6 +49,6 @@ export function fromLinkPart(part: string, dictionary?: Uint8Array): unknown {
   const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0));
   if (!isDense) return readJson(fromUtf8(bytes));
   return readJson(
-    fromUtf8(inflateSync(bytes, { out: new Uint8Array(MOST_UNFOLDED), ...(dictionary && { dictionary }) })),
+    fromUtf8(inflateSync(bytes, { out: new Uint8Array(MAX_INFLATED_BYTES), ...(dictionary && { dictionary }) })),
   );
 }

@@ -99,9 +99,12 @@ test("leaves that are missing, moved or altered are refused", async () => {
 });
 
 type Link = { cid: CID; size: number };
-const linkOf = (bytes: Uint8Array): Link => ({ cid: cidOf(RAW_CODEC, bytes), size: bytes.length });
+const toLink = (bytes: Uint8Array): Link => ({ cid: cidOf(RAW_CODEC, bytes), size: bytes.length });
 /** A root as a hostile requester would make it. */
-function rootOf(links: readonly Link[], data: Uint8Array = unixfs(links)): { bytes: Uint8Array; hash: `0x${string}` } {
+function forgeRoot(
+  links: readonly Link[],
+  data: Uint8Array = unixfs(links),
+): { bytes: Uint8Array; hash: `0x${string}` } {
   const bytes = encode(
     createNode(
       data,
@@ -122,24 +125,24 @@ test("a root that cuts, moves or repeats leaves names blocks that do not open", 
     [a, b, b, c],
     [a, a, c],
   ]) {
-    const { bytes, hash } = rootOf(leaves.map(linkOf));
+    const { bytes, hash } = forgeRoot(leaves.map(toLink));
     await assertCode(() => decryptPackage({ packageHash: hash, root: bytes, leaves }, key), "PACKAGE_MISMATCH");
   }
 });
 
-const small = linkOf(new Uint8Array(64));
-const full = linkOf(new Uint8Array(MAX_BLOCK_BYTES));
+const small = toLink(new Uint8Array(64));
+const full = toLink(new Uint8Array(MAX_BLOCK_BYTES));
 const hostile: readonly [string, { bytes: Uint8Array; hash: `0x${string}` }][] = [
-  ["no leaves", rootOf([])],
-  ["too many leaves", rootOf([...Array<Link>(129).fill(full), small])],
-  ["a leaf above 1 MiB", rootOf([{ ...small, size: MAX_BLOCK_BYTES + 1 }])],
-  ["a short leaf in the middle", rootOf([small, small])],
-  ["a leaf without content", rootOf([{ ...small, size: 16 }])],
-  ["a leaf that is a node", rootOf([{ ...small, cid: cidOf(DAG_PB_CODEC, new Uint8Array(64)) }])],
-  ["sizes that disagree", rootOf([small], unixfs([{ ...small, size: 65 }]))],
-  ["a folder", rootOf([small], new UnixFS({ type: "directory" }).marshal())],
-  ["a time", rootOf([small], new UnixFS({ type: "file", blockSizes: [64n], mtime: { secs: 5n } }).marshal())],
-  ["inline data", rootOf([small], new UnixFS({ type: "file", data: utf8("x"), blockSizes: [64n] }).marshal())],
+  ["no leaves", forgeRoot([])],
+  ["too many leaves", forgeRoot([...Array<Link>(129).fill(full), small])],
+  ["a leaf above 1 MiB", forgeRoot([{ ...small, size: MAX_BLOCK_BYTES + 1 }])],
+  ["a short leaf in the middle", forgeRoot([small, small])],
+  ["a leaf without content", forgeRoot([{ ...small, size: 16 }])],
+  ["a leaf that is a node", forgeRoot([{ ...small, cid: cidOf(DAG_PB_CODEC, new Uint8Array(64)) }])],
+  ["sizes that disagree", forgeRoot([small], unixfs([{ ...small, size: 65 }]))],
+  ["a folder", forgeRoot([small], new UnixFS({ type: "directory" }).marshal())],
+  ["a time", forgeRoot([small], new UnixFS({ type: "file", blockSizes: [64n], mtime: { secs: 5n } }).marshal())],
+  ["inline data", forgeRoot([small], new UnixFS({ type: "file", data: utf8("x"), blockSizes: [64n] }).marshal())],
 ];
 for (const [name, { bytes, hash }] of hostile) {
   test(`a root with ${name} is refused before anything is fetched`, async () => {

@@ -112,15 +112,15 @@ export function priceOf(prices: Prices, requirements: Requirements, packageBytes
   const { fuel, memoryBytes, outputBytes, wallTimeMs } = requirements.limits;
   return (
     prices.base +
-    upTo(BigInt(fuel) * prices.perMegafuel, 1_000_000n) +
-    upTo(BigInt(memoryBytes) * prices.perMebibyteMemory, MEBIBYTE) +
-    upTo(BigInt(outputBytes) * prices.perMebibyteOutput, MEBIBYTE) +
-    upTo(BigInt(wallTimeMs) * prices.perSecond, 1000n) +
-    upTo(BigInt(packageBytes) * prices.perMebibytePackage, MEBIBYTE)
+    divideRoundingUp(BigInt(fuel) * prices.perMegafuel, 1_000_000n) +
+    divideRoundingUp(BigInt(memoryBytes) * prices.perMebibyteMemory, MEBIBYTE) +
+    divideRoundingUp(BigInt(outputBytes) * prices.perMebibyteOutput, MEBIBYTE) +
+    divideRoundingUp(BigInt(wallTimeMs) * prices.perSecond, 1000n) +
+    divideRoundingUp(BigInt(packageBytes) * prices.perMebibytePackage, MEBIBYTE)
   );
 }
 
-function upTo(dividend: bigint, divisor: bigint): bigint {
+function divideRoundingUp(dividend: bigint, divisor: bigint): bigint {
   return (dividend + divisor - 1n) / divisor;
 }
 
@@ -142,7 +142,7 @@ export function longestLock(request: Pick<Request, "commitWindow" | "revealWindo
  * @param format Writes an amount of the job's token; in base units unless told.
  * @returns The price of a place, unless the token is not taken, and everything that speaks against the job.
  */
-export function judgeByTerms(
+export function evaluateProviderTerms(
   terms: ProviderTerms,
   asked: AskedTerms,
   format: (amount: bigint) => string = String,
@@ -158,8 +158,8 @@ export function judgeByTerms(
       found: asked.calloutBps,
       least: leastCalloutBps,
     });
-  judgeWindows(terms, asked, against);
-  judgeLimits(terms, asked, against);
+  checkWindows(terms, asked, against);
+  checkLimits(terms, asked, against);
 
   const token = terms.tokens[asked.token.toLowerCase() as Address];
   if (token === undefined) {
@@ -190,9 +190,9 @@ export function judgeByTerms(
   return { price, objections };
 }
 
-type Against = (code: string, message: string, change?: Omit<TermsObjection, "code" | "message">) => void;
+type AddObjection = (code: string, message: string, change?: Omit<TermsObjection, "code" | "message">) => void;
 
-function judgeWindows({ windows }: ProviderTerms, asked: AskedTerms, against: Against): void {
+function checkWindows({ windows }: ProviderTerms, asked: AskedTerms, against: AddObjection): void {
   const within = (name: "commit" | "reveal", found: number, least: number, most: number): void => {
     const figure = `${name}Window` as const;
     const code = `${name.toUpperCase()}_WINDOW_TOO`;
@@ -222,7 +222,7 @@ function judgeWindows({ windows }: ProviderTerms, asked: AskedTerms, against: Ag
     });
 }
 
-function judgeLimits(terms: ProviderTerms, asked: AskedTerms, against: Against): void {
+function checkLimits(terms: ProviderTerms, asked: AskedTerms, against: AddObjection): void {
   const { engine, limits } = asked.requirements;
   const isOffered =
     terms.engines?.some(({ name, version }) => name === engine.name && version === engine.version) ?? true;
@@ -246,3 +246,6 @@ function judgeLimits(terms: ProviderTerms, asked: AskedTerms, against: Against):
       most,
     });
 }
+
+/** @deprecated Use {@link evaluateProviderTerms}. */
+export const judgeByTerms: typeof evaluateProviderTerms = evaluateProviderTerms;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { assertCode, buildRequest, testAddress, testDomain } from "@quorate/testkit";
 import { MAX_AMOUNT } from "./amounts.ts";
 import { type Request, ZERO_ADDRESS, ZERO_HASH } from "./job.ts";
-import { checkRequest, jobIdOf, leastQuorum } from "./request.ts";
+import { checkRequest, getMinQuorum, jobIdOf } from "./request.ts";
 
 test("a valid request is accepted", () => {
   checkRequest(buildRequest());
@@ -69,5 +69,5 @@ test("every field and the market change the job id", () => {
 });
 
 test("the least quorum is a strict majority", () => {
-  assert.deepEqual([2, 3, 4, 5, 6, 7].map(leastQuorum), [2, 2, 3, 3, 4, 4]);
+  assert.deepEqual([2, 3, 4, 5, 6, 7].map(getMinQuorum), [2, 2, 3, 3, 4, 4]);
 });

@@ -49,7 +49,7 @@ export function jobIdOf(request: Request, domain: MarketDomain): Hex {
  *
  * @param seats n.
  */
-export function leastQuorum(seats: number): number {
+export function getMinQuorum(seats: number): number {
   return Math.floor(seats / 2) + 1;
 }
 
@@ -154,3 +154,6 @@ function checkExtras({ flags, callback, callbackGas, nonce }: Request): void {
   }
   if (nonce < 0n || nonce >= 1n << 256n) refuse("NONCE", "nonce does not fit 256 bits.", {});
 }
+
+/** @deprecated Use {@link getMinQuorum}. */
+export const leastQuorum: typeof getMinQuorum = getMinQuorum;

@@ -22,7 +22,7 @@ export async function sealNote(note: string, known: string): Promise<string> {
   const padded = new Uint8Array(Math.ceil(text.length / NOTE_BYTES) * NOTE_BYTES).fill(32);
   padded.set(text);
   // The key is made for this salt alone.
-  const sealed = chacha20poly1305(await keyOf(known, salt), new Uint8Array(12)).encrypt(padded);
+  const sealed = chacha20poly1305(await deriveKey(known, salt), new Uint8Array(12)).encrypt(padded);
   return toBase64Url(concatBytes(salt, sealed));
 }
 
@@ -36,13 +36,13 @@ export async function sealNote(note: string, known: string): Promise<string> {
 export async function openNote(sealed: string, known: string): Promise<string | undefined> {
   try {
     const bytes = Uint8Array.from(atob(sealed.replaceAll("-", "+").replaceAll("_", "/")), (byte) => byte.charCodeAt(0));
-    const key = await keyOf(known, bytes.subarray(0, SALT_BYTES));
+    const key = await deriveKey(known, bytes.subarray(0, SALT_BYTES));
     return fromUtf8(chacha20poly1305(key, new Uint8Array(12)).decrypt(bytes.subarray(SALT_BYTES))).trimEnd();
   } catch {
     return undefined;
   }
 }
 
-function keyOf(known: string, salt: Uint8Array): Promise<Uint8Array> {
+function deriveKey(known: string, salt: Uint8Array): Promise<Uint8Array> {
   return scryptAsync(utf8(known), salt, COST);
 }

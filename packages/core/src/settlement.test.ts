@@ -4,7 +4,7 @@ import { buildTerms, testHash } from "@quorate/testkit";
 import fc from "fast-check";
 import { shareOf } from "./amounts.ts";
 import { JobStatus, Outcome, type Request, Verdict, ZERO_HASH } from "./job.ts";
-import { classOfOpening, type SettlementFacts, settlementOf, tallyOf } from "./settlement.ts";
+import { classOfOpening, type SettlementFacts, settlementOf, tallyVotes } from "./settlement.ts";
 import { escrowOf } from "./terms.ts";
 
 const A = testHash(0xa);
@@ -168,7 +168,7 @@ test("openings are classed by outcome and hash together", () => {
 
 test("the tally counts weighted seats only, most votes first", () => {
   const facts = job(["B", "A", "A", "B", "B"], { shadows: 2 }, 2);
-  assert.deepEqual(tallyOf(facts), [
+  assert.deepEqual(tallyVotes(facts), [
     { outcome: 1, resultHash: A, votes: 2 },
     { outcome: 1, resultHash: B, votes: 1 },
   ]);
@@ -213,7 +213,7 @@ test("escrow is paid out to the unit, and faults need a majority that computed",
       assert.equal(sum + settled.refunded + settled.carrierFee, escrowOf(facts.terms));
       assert.ok(settled.refunded >= 0n);
       assert.equal(settled.burnt, BigInt(settled.forfeited.length) * facts.terms.bond);
-      const majority = tallyOf(facts).find(({ votes, outcome }) => outcome !== 3 && 2 * votes > facts.terms.seats);
+      const majority = tallyVotes(facts).find(({ votes, outcome }) => outcome !== 3 && 2 * votes > facts.terms.seats);
       assert.ok(settled.quarantined.length === 0 || (majority !== undefined && facts.terms.bond > 0n));
       for (const place of settled.quarantined) {
         const opening = facts.openings.find((candidate) => candidate.place === place);

@@ -62,7 +62,9 @@ export type VoteCount = {
  * @param facts Facts of the job.
  * @returns Most votes first.
  */
-export function tallyOf(facts: Pick<SettlementFacts, "openedAt" | "promotions" | "terms" | "openings">): VoteCount[] {
+export function tallyVotes(
+  facts: Pick<SettlementFacts, "openedAt" | "promotions" | "terms" | "openings">,
+): VoteCount[] {
   const { occupants } = panelOf(facts);
   const counts = new Map<string, { outcome: number; resultHash: Hex; votes: number }>();
   for (const { place, outcome, resultHash } of facts.openings) {
@@ -83,26 +85,26 @@ export function tallyOf(facts: Pick<SettlementFacts, "openedAt" | "promotions" |
  */
 export function settlementOf(facts: SettlementFacts): Settlement {
   const { terms } = facts;
-  const tally = tallyOf(facts);
+  const tally = tallyVotes(facts);
   const leading = tally[0];
   const accepted = leading !== undefined && leading.votes >= terms.quorum ? leading : undefined;
   // More than half of all seats gave this computed answer: the only one that another computed answer can be held
   // against.
   const majority = tally.find(({ outcome, votes }) => outcome !== Outcome.Report && 2 * votes > terms.seats);
 
-  const verdicts = terms.places.map((_, place) => verdictOf(place, facts, accepted, majority));
+  const verdicts = terms.places.map((_, place) => getVerdict(place, facts, accepted, majority));
   const results = verdicts.map(
     (verdict, place): PlaceResult => ({ verdict, paid: compensation(verdict, place, facts, accepted) }),
   );
 
-  const forfeited = facts.openings.length === 0 ? [] : placesWith(verdicts, Verdict.Late);
+  const forfeited = facts.openings.length === 0 ? [] : filterPlaces(verdicts, Verdict.Late);
   const paid = results.reduce((sum, result) => sum + result.paid, 0n);
   return {
     status: accepted === undefined ? JobStatus.Inconclusive : JobStatus.Accepted,
     outcome: accepted?.outcome ?? 0,
     resultHash: accepted?.resultHash ?? ZERO_HASH,
     results,
-    quarantined: placesWith(verdicts, Verdict.Fault),
+    quarantined: filterPlaces(verdicts, Verdict.Fault),
     forfeited,
     refunded: escrowOf(terms) - paid - terms.carrierFee,
     burnt: BigInt(forfeited.length) * terms.bond,
@@ -110,7 +112,7 @@ export function settlementOf(facts: SettlementFacts): Settlement {
   };
 }
 
-function verdictOf(
+function getVerdict(
   place: number,
   facts: SettlementFacts,
   accepted: VoteCount | undefined,
@@ -162,7 +164,7 @@ function compensation(
   }
 }
 
-function placesWith(verdicts: readonly Verdict[], verdict: Verdict): number[] {
+function filterPlaces(verdicts: readonly Verdict[], verdict: Verdict): number[] {
   return verdicts.flatMap((candidate, place) => (candidate === verdict ? [place] : []));
 }
 
@@ -176,3 +178,6 @@ function isSameAnswer(
 function answerKey(outcome: number, resultHash: Hex): string {
   return `${outcome}:${resultHash.toLowerCase()}`;
 }
+
+/** @deprecated Use {@link tallyVotes}. */
+export const tallyOf: typeof tallyVotes = tallyVotes;

@@ -50,7 +50,7 @@ export function statusAt(facts: StatusFacts | undefined, now: number): StatusVie
     };
   }
   const { occupants, deadlines } = panelOf(facts);
-  const sparesLeft = facts.bySet ? [] : sparesLeftOf(facts);
+  const sparesLeft = facts.bySet ? [] : listRemainingSpares(facts);
   const vacant = occupants.flatMap((place, seat) => {
     if (facts.bySet || facts.committed.includes(place)) return [];
     return facts.declined.includes(place) || now >= (deadlines[seat] as number) ? [seat] : [];
@@ -107,7 +107,7 @@ export function declineDeadline(facts: Pick<StatusFacts, "openedAt" | "promotion
   return (promotion?.promotedAt ?? facts.openedAt) + Math.floor(facts.terms.commitWindow / 4);
 }
 
-function sparesLeftOf({ terms, promotions, declined }: StatusFacts): number[] {
+function listRemainingSpares({ terms, promotions, declined }: StatusFacts): number[] {
   const used = new Set(promotions.map(({ spare }) => spare));
   return Array.from({ length: terms.spares }, (_, index) => terms.seats + index).filter(
     (place) => !used.has(place) && !declined.includes(place),

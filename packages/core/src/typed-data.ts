@@ -55,7 +55,7 @@ export const requestTypes = {
 } as const;
 
 /** Members of a request that the market doesn't keep once the job is open. */
-const forgotten = [
+const unstoredMembers = [
   "packageHash",
   "contentHash",
   "requirementsHash",
@@ -75,7 +75,7 @@ const placesMember = {
   ],
 } as const;
 
-type KeptMember = Exclude<(typeof requestTypes.Request)[number], { readonly name: (typeof forgotten)[number] }>;
+type KeptMember = Exclude<(typeof requestTypes.Request)[number], { readonly name: (typeof unstoredMembers)[number] }>;
 
 /**
  * Members of the Solidity struct `Terms`: what is kept of the request, and the panel. `spares` are those that were
@@ -83,7 +83,7 @@ type KeptMember = Exclude<(typeof requestTypes.Request)[number], { readonly name
  */
 export const termsMembers: readonly (KeptMember | typeof placesMember)[] = [
   ...requestTypes.Request.filter(
-    (member): member is KeptMember => !(forgotten as readonly string[]).includes(member.name),
+    (member): member is KeptMember => !(unstoredMembers as readonly string[]).includes(member.name),
   ),
   placesMember,
 ];

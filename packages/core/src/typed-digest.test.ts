@@ -9,7 +9,7 @@ import { typedDigest } from "./typed-digest.ts";
 const bytes = (length: number) =>
   fc.uint8Array({ minLength: length, maxLength: length }).map((value) => bytesToHex(value));
 
-function anyValueOf(type: string): fc.Arbitrary<unknown> {
+function arbitraryValue(type: string): fc.Arbitrary<unknown> {
   if (type === "string") return fc.string({ unit: "grapheme" });
   if (!type.startsWith("uint")) return bytes(type === "address" ? 20 : 32);
   const bits = BigInt(type.slice(4));
@@ -20,7 +20,7 @@ test("a digest is the one that viem computes, whatever the values and however ma
   // Few addresses: markets come again, on the same chain and on others.
   const anyDomain = fc.record({ chainId: fc.integer({ min: 1, max: 8 }), market: fc.nat(4).map(testAddress) });
   for (const [primaryType, members] of Object.entries({ ...requestTypes, ...quoteTypes, ...envelopeTypes })) {
-    const anyMessage = fc.record(Object.fromEntries(members.map(({ name, type }) => [name, anyValueOf(type)])));
+    const anyMessage = fc.record(Object.fromEntries(members.map(({ name, type }) => [name, arbitraryValue(type)])));
     const property = fc.property(anyMessage, anyDomain, (message, domain) => {
       const typedData = { domain: typedDomain(domain), types: { [primaryType]: members }, primaryType, message };
       assert.equal(typedDigest(primaryType, members, message as never, domain), hashTypedData(typedData as never));

@@ -8,10 +8,10 @@ type Member = { readonly name: string; readonly type: "address" | "bytes32" | "s
 const typeHashes = new WeakMap<readonly Member[], { readonly name: string; readonly hash: Hex }>();
 
 /** A process rarely deals with more than the two markets of one chain, but a stranger's message may name any. */
-const MOST_SEPARATORS = 16;
+const MAX_CACHED_SEPARATORS = 16;
 const separators = new Map<string, Hex>();
 
-function typeHashOf(name: string, members: readonly Member[]): Hex {
+function getTypeHash(name: string, members: readonly Member[]): Hex {
   const known = typeHashes.get(members);
   if (known?.name === name) return known.hash;
   const hash = keccak256(stringToHex(`${name}(${members.map((member) => `${member.type} ${member.name}`).join(",")})`));
@@ -19,10 +19,10 @@ function typeHashOf(name: string, members: readonly Member[]): Hex {
   return hash;
 }
 
-function separatorOf(domain: MarketDomain): Hex {
+function getDomainSeparator(domain: MarketDomain): Hex {
   const key = `${domain.chainId} ${domain.market}`;
   const separator = separators.get(key) ?? domainSeparator({ domain: typedDomain(domain) });
-  if (separators.size >= MOST_SEPARATORS) separators.clear();
+  if (separators.size >= MAX_CACHED_SEPARATORS) separators.clear();
   separators.set(key, separator);
   return separator;
 }
@@ -49,6 +49,6 @@ export function typedDigest<Members extends readonly Member[]>(
       : encodeAbiParameters([member], [value as never]);
   });
   return keccak256(
-    concatHex(["0x1901", separatorOf(domain), keccak256(concatHex([typeHashOf(name, members), ...words]))]),
+    concatHex(["0x1901", getDomainSeparator(domain), keccak256(concatHex([getTypeHash(name, members), ...words]))]),
   );
 }

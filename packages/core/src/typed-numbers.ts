@@ -17,7 +17,7 @@ export type NumberReadings = {
 };
 
 /** More than anybody types. */
-const MOST_CHARACTERS = 200;
+const MAX_LENGTH = 200;
 const THOUSANDS = /^[1-9]\d{0,2}(?:([., '])\d{3})(?:\1\d{3})*$/;
 const LAKHS = /^[1-9]\d?(?:,\d{2})+,\d{3}$/;
 
@@ -29,7 +29,7 @@ const LAKHS = /^[1-9]\d?(?:,\d{2})+,\d{3}$/;
  */
 export function numberReadings(text: string, mark?: "." | ","): NumberReadings {
   const nothing = { readings: [], unit: "" };
-  if (text.length > MOST_CHARACTERS) return nothing;
+  if (text.length > MAX_LENGTH) return nothing;
   // Calculators and spreadsheets copy marks of direction along; `_` separates thousands in programs.
   const plain = text
     .replace(/\p{Cf}/gu, "")
@@ -50,7 +50,9 @@ export function numberReadings(text: string, mark?: "." | ","): NumberReadings {
   if (sign.length > 1 || units.length > 1 || /^[-+]/.test(units[0] ?? "")) return nothing;
   const minus = sign === "-" ? sign : "";
   const found =
-    mark === undefined ? [readAs(digits, "."), readAs(digits, ","), withSlip(digits)] : [readAs(digits, mark)];
+    mark === undefined
+      ? [readAs(digits, "."), readAs(digits, ","), withMisplacedSeparator(digits)]
+      : [readAs(digits, mark)];
   const readings = found.filter((reading) => reading !== undefined);
   return {
     readings: [...new Set(readings)].map((reading) => (reading === "0" ? reading : minus + reading)),
@@ -67,7 +69,7 @@ function readAs(digits: string, mark: "." | ","): string | undefined {
 }
 
 /** Who writes a decimal point takes the comma of `10,50` for one of thousands that slipped. */
-function withSlip(digits: string): string | undefined {
+function withMisplacedSeparator(digits: string): string | undefined {
   return /^[1-9]\d*,\d+$/.test(digits) ? digits.replace(",", "") : undefined;
 }
 
@@ -132,20 +134,22 @@ export function readAmount(
  */
 export function isSameUnit(typed: string, unit: string): boolean {
   if (typed === "" || typed === unit) return true;
-  const signs = Array.from({ length: Math.max(0, unit.length - 2) }, (_, at) => signOf(unit.slice(at, at + 3)));
+  const signs = Array.from({ length: Math.max(0, unit.length - 2) }, (_, at) =>
+    getCurrencySymbol(unit.slice(at, at + 3)),
+  );
   // Capitals matter in `mW` and `MW`, not in money.
   return signs.some((sign) => sign !== undefined && (sign === typed || typed.toUpperCase() === unit.toUpperCase()));
 }
 
 /** An import asks for each of its rows. */
-const knownSigns = new Map<string, string | undefined>();
+const currencySymbols = new Map<string, string | undefined>();
 
 /** Undefined where the letters aren't the code of a currency with a sign. */
-function signOf(code: string): string | undefined {
+function getCurrencySymbol(code: string): string | undefined {
   if (!/^[A-Z]{3}$/.test(code)) return undefined;
-  if (knownSigns.has(code)) return knownSigns.get(code);
+  if (currencySymbols.has(code)) return currencySymbols.get(code);
   const format = new Intl.NumberFormat("en", { style: "currency", currency: code, currencyDisplay: "narrowSymbol" });
   const sign = format.formatToParts(0).find(({ type }) => type === "currency")?.value;
-  knownSigns.set(code, sign === code ? undefined : sign);
-  return knownSigns.get(code);
+  currencySymbols.set(code, sign === code ? undefined : sign);
+  return currencySymbols.get(code);
 }

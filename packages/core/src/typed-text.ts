@@ -23,7 +23,7 @@ export function decodeText(bytes: Uint8Array): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (cause) {
-    const where = encoding === "utf-8" ? `Line ${garbledLine(bytes)}` : "A letter";
+    const where = encoding === "utf-8" ? `Line ${findInvalidLine(bytes)}` : "A letter";
     throw new TypeError(`${where} isn't ${encoding.toUpperCase()}, so letters would be lost. Save the file as UTF-8`, {
       cause,
     });
@@ -31,7 +31,7 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /** Number of the first line that isn't UTF-8. */
-function garbledLine(bytes: Uint8Array): number {
+function findInvalidLine(bytes: Uint8Array): number {
   const decoder = new TextDecoder("utf-8", { fatal: true });
   let line = 1;
   for (let start = 0; ; line += 1) {

@@ -65,7 +65,7 @@ export function findJsonMember(tree: Node | undefined, path: readonly PropertyKe
 }
 
 /** In the words of somebody who never heard of a parser. */
-const mistakes: Readonly<Record<string, string>> = {
+const syntaxMessages: Readonly<Record<string, string>> = {
   InvalidSymbol: "this word isn't JSON: put text and names in double quotes",
   InvalidNumberFormat: "this isn't a number",
   PropertyNameExpected: "a name in double quotes is missing",
@@ -94,7 +94,7 @@ export function parseWrittenJson(text: string): {
     ...locateOffset(text, offset),
     message: /[“”„«»]/u.test(text.charAt(offset))
       ? "typographic quotes aren't JSON: write \""
-      : (mistakes[printParseErrorCode(error)] ?? "this character isn't JSON"),
+      : (syntaxMessages[printParseErrorCode(error)] ?? "this character isn't JSON"),
   }));
   return { tree, problems };
 }
