@@ -3,23 +3,23 @@ import { after, test } from "node:test";
 import { isQuorateError } from "@quorate/core";
 import { type RpcHandlers, type RpcNode, startRpcNode, testAddress, testHash } from "@quorate/testkit";
 import { BaseError, createPublicClient, fallback, http, type PublicClient } from "viem";
-import { agreeing } from "./agreeing.ts";
-import { askNodes } from "./ask-nodes.ts";
+import { quorumTransport } from "./agreeing.ts";
+import { quorumRead } from "./ask-nodes.ts";
 
-const nodes: RpcNode[] = [];
+const endpoints: RpcNode[] = [];
 after(() => {
-  for (const node of nodes) node.close();
+  for (const endpoint of endpoints) endpoint.close();
 });
 
-async function node(handlers: RpcHandlers): Promise<string> {
+async function endpoint(handlers: RpcHandlers): Promise<string> {
   const started = await startRpcNode(handlers);
-  nodes.push(started);
+  endpoints.push(started);
   return started.url;
 }
 
 const reader = (urls: readonly string[], agreement = 2): PublicClient =>
   createPublicClient({
-    transport: agreeing(
+    transport: quorumTransport(
       urls.map((url) => http(url, { timeout: 2_000 })),
       { agreement },
     ),
@@ -27,7 +27,7 @@ const reader = (urls: readonly string[], agreement = 2): PublicClient =>
 
 /** A node whose balance of everybody is a function of the block. */
 const ledger = (head: number, balance: (block: number) => number): Promise<string> =>
-  node({
+  endpoint({
     eth_blockNumber: () => `0x${head.toString(16)}`,
     eth_getBalance: ([, tag]) => {
       const block = tag === "latest" ? head : Number(tag);
@@ -39,7 +39,7 @@ const ledger = (head: number, balance: (block: number) => number): Promise<strin
 const down = "http://127.0.0.1:1";
 const address = testAddress(1);
 
-async function codeOf(promise: Promise<unknown>): Promise<string> {
+async function getErrorCode(promise: Promise<unknown>): Promise<string> {
   const error = await promise.then(
     () => assert.fail("it did not throw"),
     (thrown: unknown) => thrown,
@@ -57,7 +57,7 @@ test("one node that lies among three is outvoted, wherever it stands", async () 
   ]) {
     assert.equal(await reader(urls).getBalance({ address }), 7n);
   }
-  assert.equal(await codeOf(reader([liar, honest[0]]).getBalance({ address })), "NODES_DISAGREE");
+  assert.equal(await getErrorCode(reader([liar, honest[0]]).getBalance({ address })), "NODES_DISAGREE");
 });
 
 test("nodes that are a block apart are asked about the newest one that both have", async () => {
@@ -69,41 +69,42 @@ test("nodes that are a block apart are asked about the newest one that both have
 test("a node that names an old block makes nobody speak about old state", async () => {
   const honest = await ledger(1_000, (block) => (block < 900 ? 5 : 0));
   const liar = await ledger(800, () => 5);
-  assert.equal(await codeOf(reader([honest, liar]).getBalance({ address })), "NODES_DISAGREE");
+  assert.equal(await getErrorCode(reader([honest, liar]).getBalance({ address })), "NODES_DISAGREE");
 });
 
 test("a node that is down is no voice, and no obstacle while enough others answer", async () => {
   const [one, two] = await Promise.all([ledger(9, () => 3), ledger(9, () => 3)]);
   assert.equal(await reader([down, one, two]).getBalance({ address }), 3n);
-  assert.equal(await codeOf(reader([down, one]).getBalance({ address })), "NODES_SILENT");
+  assert.equal(await getErrorCode(reader([down, one]).getBalance({ address })), "NODES_SILENT");
   assert.equal(await reader([down, one], 1).getBalance({ address }), 3n);
 });
 
 test("a refusal of the contract counts as an answer, one of the node does not", async () => {
   const reverting = (data: string): Promise<string> =>
-    node({
+    endpoint({
       eth_blockNumber: () => "0x1",
       eth_call: () => {
         throw { code: 3, message: "execution reverted", data };
       },
     });
-  const limited = await node({
+  const limited = await endpoint({
     eth_call: () => {
       throw { code: -32_005, message: "limit exceeded" };
     },
   });
   const urls = await Promise.all([reverting("0xdeadbeef"), reverting("0xDEADBEEF"), reverting("0x")]);
   const [one, same, other] = urls as [string, string, string];
-  const call = (nodes: readonly string[]): Promise<unknown> => reader(nodes).call({ to: address, data: "0x01" });
+  const call = (endpoints: readonly string[]): Promise<unknown> =>
+    reader(endpoints).call({ to: address, data: "0x01" });
   await assert.rejects(call([one, same]), /reverted/);
-  assert.equal(await codeOf(call([one, other])), "NODES_DISAGREE");
-  assert.equal(await codeOf(call([one, limited])), "NODES_SILENT");
+  assert.equal(await getErrorCode(call([one, other])), "NODES_DISAGREE");
+  assert.equal(await getErrorCode(call([one, limited])), "NODES_SILENT");
 });
 
 test("only what was compared is passed on of a block", async () => {
   const block = { number: "0x5", hash: testHash(5), parentHash: testHash(4), timestamp: "0x64", baseFeePerGas: "0x7" };
   const urls = await Promise.all(
-    ["0x1", "0x2"].map((size) => node({ eth_getBlockByNumber: () => ({ ...block, size, miner: testAddress(9) }) })),
+    ["0x1", "0x2"].map((size) => endpoint({ eth_getBlockByNumber: () => ({ ...block, size, miner: testAddress(9) }) })),
   );
   const found = await reader(urls).getBlock();
   assert.deepEqual([found.number, found.timestamp, found.baseFeePerGas], [5n, 100n, 7n]);
@@ -113,16 +114,16 @@ test("only what was compared is passed on of a block", async () => {
 test("a reading says whether more than one node stands behind it", async () => {
   const [one, two, liar] = await Promise.all([ledger(9, () => 3), ledger(9, () => 3), ledger(9, () => 999)]);
   const ask = async (urls: readonly string[], agreement?: number): Promise<readonly [bigint, boolean]> => {
-    const nodes = urls.map((url) => http(url, { timeout: 2_000, retryCount: 0 }));
-    const client = createPublicClient({ transport: fallback(nodes, { retryCount: 0 }) }) as PublicClient;
+    const endpoints = urls.map((url) => http(url, { timeout: 2_000, retryCount: 0 }));
+    const client = createPublicClient({ transport: fallback(endpoints, { retryCount: 0 }) }) as PublicClient;
     const options = agreement === undefined ? {} : { agreement };
-    const { value, sure } = await askNodes(client, (reader) => reader.getBalance({ address }), options);
+    const { value, sure } = await quorumRead(client, (reader) => reader.getBalance({ address }), options);
     return [value, sure];
   };
   assert.deepEqual(await ask([one, two]), [3n, true]);
   assert.deepEqual(await ask([liar]), [999n, false]);
   assert.deepEqual(await ask([liar, liar]), [999n, false], "the same node twice is one voice");
   assert.deepEqual(await ask([down, one]), [3n, false]);
-  assert.equal(await codeOf(ask([liar, one])), "NODES_DISAGREE");
+  assert.equal(await getErrorCode(ask([liar, one])), "NODES_DISAGREE");
   assert.deepEqual(await ask([liar, one], 1), [999n, true], "a node of one's own");
 });

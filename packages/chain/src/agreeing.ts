@@ -4,16 +4,16 @@ import { NodesDisagreeError, NodesSilentError } from "./errors.ts";
 import { revertData } from "./node-errors.ts";
 import { logRangeOf } from "./sources/node-transport.ts";
 
-/** Settings of {@link agreeing}. */
-export type AgreeingOptions = {
+/** Settings of {@link quorumTransport}. */
+export type RpcQuorumOptions = {
   /** Nodes that must say the same. Default 2. */
   readonly agreement?: number;
 };
 
-type Question = { readonly method: string; readonly params?: unknown };
-type Ask = (question: Question) => Promise<unknown>;
+type RpcRequest = { readonly method: string; readonly params?: unknown };
+type SendRequest = (rpcRequest: RpcRequest) => Promise<unknown>;
 /** What one node said, and what of it is compared. */
-type Answer = { readonly key: string; readonly value: unknown } | { readonly key: string; readonly error: unknown };
+type RpcOutcome = { readonly key: string; readonly value: unknown } | { readonly key: string; readonly error: unknown };
 
 /** Blocks by which the heads of nodes may differ: older state is no answer about now. */
 const MAX_LAG = 32;
@@ -53,50 +53,55 @@ const comparedFields: Readonly<Record<string, readonly string[]>> = {
  * @returns a transport for any client of viem; it rejects with `NODES_DISAGREE` when nodes contradict each other, and
  *   with `NODES_SILENT` when fewer answer than have to agree
  */
-export function agreeing(transports: readonly Transport[], { agreement = 2 }: AgreeingOptions = {}): Transport {
+export function quorumTransport(transports: readonly Transport[], { agreement = 2 }: RpcQuorumOptions = {}): Transport {
   return ({ chain, timeout }) => {
     const nodes = transports.map((transport) =>
       transport({ chain, retryCount: 1, ...(timeout === undefined ? {} : { timeout }) }),
     );
-    const asks = nodes.map(({ request }) => request as unknown as Ask);
+    const asks = nodes.map(({ request }) => request as unknown as SendRequest);
     return createTransport(
       {
         key: "agreeing",
         name: "nodes that agree",
         type: "agreeing",
         retryCount: 0,
-        request: ((question: Question) => believe(asks, question, agreement)) as never,
+        request: ((rpcRequest: RpcRequest) => requestWithQuorum(asks, rpcRequest, agreement)) as never,
       },
       { logRange: logRangeOf(nodes[0]?.value) },
     );
   };
 }
 
-async function believe(asks: readonly Ask[], question: Question, agreement: number): Promise<unknown> {
-  const first = await compare(asks, question, agreement);
+async function requestWithQuorum(
+  asks: readonly SendRequest[],
+  rpcRequest: RpcRequest,
+  agreement: number,
+): Promise<unknown> {
+  const first = await compare(asks, rpcRequest, agreement);
   if ("agreed" in first) return settle(first.agreed);
-  if (first.answered < agreement) throw new NodesSilentError(question.method, first.answered, agreement, first.failure);
-  for (const height of await commonHeights(asks, question, agreement)) {
-    const again = await compare(asks, at(question, height), agreement);
+  if (first.answered < agreement)
+    throw new NodesSilentError(rpcRequest.method, first.answered, agreement, first.failure);
+  for (const height of await findCommonHeights(asks, rpcRequest, agreement)) {
+    const again = await compare(asks, atBlock(rpcRequest, height), agreement);
     if ("agreed" in again) return settle(again.agreed);
   }
-  throw new NodesDisagreeError(question.method, agreement);
+  throw new NodesDisagreeError(rpcRequest.method, agreement);
 }
 
-function settle(answer: Answer): unknown {
+function settle(answer: RpcOutcome): unknown {
   if ("error" in answer) throw answer.error;
   return answer.value;
 }
 
 type Comparison =
-  | { readonly agreed: Answer }
+  | { readonly agreed: RpcOutcome }
   /** `failure`: of a node that gave no answer. */
   | { readonly answered: number; readonly failure?: unknown };
 
 /** Asks all at once, and waits for no more than it needs. */
-function compare(asks: readonly Ask[], question: Question, agreement: number): Promise<Comparison> {
+function compare(asks: readonly SendRequest[], rpcRequest: RpcRequest, agreement: number): Promise<Comparison> {
   return new Promise((resolve) => {
-    const answers: Answer[] = [];
+    const answers: RpcOutcome[] = [];
     let failure: unknown;
     let open = asks.length;
     const close = (): void => {
@@ -105,7 +110,7 @@ function compare(asks: readonly Ask[], question: Question, agreement: number): P
     };
     if (open === 0) resolve({ answered: 0 });
     for (const ask of asks) {
-      void answerOf(ask, question).then(
+      void sendRequest(ask, rpcRequest).then(
         (answer) => {
           answers.push(answer);
           if (answers.filter(({ key }) => key === answer.key).length >= agreement) resolve({ agreed: answer });
@@ -120,9 +125,9 @@ function compare(asks: readonly Ask[], question: Question, agreement: number): P
   });
 }
 
-async function answerOf(ask: Ask, question: Question): Promise<Answer> {
+async function sendRequest(ask: SendRequest, rpcRequest: RpcRequest): Promise<RpcOutcome> {
   try {
-    const value = reduce(question.method, await ask(question));
+    const value = pickComparedFields(rpcRequest.method, await ask(rpcRequest));
     return { key: canonicalJson(value ?? null).toLowerCase(), value };
   } catch (error) {
     // That a contract refuses is an answer; that a node does not want to, or cannot, is none.
@@ -132,7 +137,7 @@ async function answerOf(ask: Ask, question: Question): Promise<Answer> {
   }
 }
 
-function reduce(method: string, value: unknown): unknown {
+function pickComparedFields(method: string, value: unknown): unknown {
   const fields = comparedFields[method];
   if (fields === undefined || typeof value !== "object" || value === null) return value;
   const pick = (item: Readonly<Record<string, unknown>>): unknown =>
@@ -141,9 +146,13 @@ function reduce(method: string, value: unknown): unknown {
 }
 
 /** Blocks that enough nodes have, the newest first; none for questions that do not name the newest state. */
-async function commonHeights(asks: readonly Ask[], question: Question, agreement: number): Promise<readonly number[]> {
-  const position = blockParameter[question.method];
-  const tag = position === undefined ? undefined : (question.params as readonly unknown[] | undefined)?.[position];
+async function findCommonHeights(
+  asks: readonly SendRequest[],
+  rpcRequest: RpcRequest,
+  agreement: number,
+): Promise<readonly number[]> {
+  const position = blockParameter[rpcRequest.method];
+  const tag = position === undefined ? undefined : (rpcRequest.params as readonly unknown[] | undefined)?.[position];
   if (position === undefined || (tag !== undefined && tag !== "latest" && tag !== "pending")) return [];
   const found = await Promise.allSettled(asks.map((ask) => ask({ method: "eth_blockNumber", params: [] })));
   const heights = found
@@ -155,8 +164,14 @@ async function commonHeights(asks: readonly Ask[], question: Question, agreement
   return [...new Set(heights.slice(agreement - 1))].filter((height) => newest - height <= MAX_LAG);
 }
 
-function at(question: Question, height: number): Question {
-  const params = [...((question.params as readonly unknown[] | undefined) ?? [])];
-  params[blockParameter[question.method] as number] = `0x${height.toString(16)}` satisfies Hex;
-  return { ...question, params };
+function atBlock(rpcRequest: RpcRequest, height: number): RpcRequest {
+  const params = [...((rpcRequest.params as readonly unknown[] | undefined) ?? [])];
+  params[blockParameter[rpcRequest.method] as number] = `0x${height.toString(16)}` satisfies Hex;
+  return { ...rpcRequest, params };
 }
+
+/** @deprecated Use {@link quorumTransport}. */
+export const agreeing: typeof quorumTransport = quorumTransport;
+
+/** @deprecated Use {@link RpcQuorumOptions}. */
+export type AgreeingOptions = RpcQuorumOptions;

@@ -1,9 +1,9 @@
 import { isQuorateError, type QuorateError } from "@quorate/core";
 import { BaseError, type Chain, type Client, createPublicClient, type PublicClient, type Transport } from "viem";
-import { type AgreeingOptions, agreeing } from "./agreeing.ts";
+import { quorumTransport, type RpcQuorumOptions } from "./agreeing.ts";
 
 /** What was read, and whether it is more than the word of one node. */
-export type SureReading<T> = {
+export type QuorumReadResult<T> = {
   readonly value: T;
   readonly sure: boolean;
 };
@@ -14,45 +14,45 @@ export type SureReading<T> = {
  * the reading is that of one node and says so.
  *
  * @param client - any client of viem that reads
- * @param question - gets a client whose answers are agreed on, or else the given one
+ * @param read - gets a client whose answers are agreed on, or else the given one
  * @param options - nodes that must say the same, 2 unless given; with 1 the node is trusted
  * @throws `NODES_DISAGREE` when nodes contradict each other, alone or inside an error of viem; what the question throws
  */
-export function askNodes<T>(
+export function quorumRead<T>(
   client: PublicClient,
-  question: (client: PublicClient) => Promise<T>,
-  options?: AgreeingOptions,
-): Promise<SureReading<T>> {
-  return askNodesOf(client, createPublicClient as (parameters: ReaderParameters) => PublicClient, question, options);
+  read: (client: PublicClient) => Promise<T>,
+  options?: RpcQuorumOptions,
+): Promise<QuorumReadResult<T>> {
+  return quorumReadWith(client, createPublicClient as (parameters: ReaderParameters) => PublicClient, read, options);
 }
 
 /** What a client is made from. */
 export type ReaderParameters = { readonly chain?: Chain | undefined; readonly transport: Transport };
 
 /**
- * {@link askNodes} for another kind of client: a page that needs a few actions bundles `createClient` alone.
+ * {@link quorumRead} for another kind of client: a page that needs a few actions bundles `createClient` alone.
  *
  * @param client - any client of viem that reads
- * @param make - makes one like it
- * @param question - gets a client whose answers are agreed on, or else the given one
+ * @param createClient - makes one like it
+ * @param read - gets a client whose answers are agreed on, or else the given one
  * @param options - nodes that must say the same, 2 unless given; with 1 the node is trusted
  * @throws as `askNodes`
  */
-export async function askNodesOf<C extends Client, T>(
+export async function quorumReadWith<C extends Client, T>(
   client: C,
-  make: (parameters: ReaderParameters) => C,
-  question: (client: C) => Promise<T>,
-  { agreement = 2 }: AgreeingOptions = {},
-): Promise<SureReading<T>> {
-  const agreed = agreement > 1 ? agreedReader(client, make, agreement) : undefined;
+  createClient: (parameters: ReaderParameters) => C,
+  read: (client: C) => Promise<T>,
+  { agreement = 2 }: RpcQuorumOptions = {},
+): Promise<QuorumReadResult<T>> {
+  const agreed = agreement > 1 ? createQuorumClient(client, createClient, agreement) : undefined;
   if (agreed !== undefined) {
     try {
-      return { value: await question(agreed), sure: true };
+      return { value: await read(agreed), sure: true };
     } catch (error) {
-      if (quorateErrorIn(error)?.code !== "NODES_SILENT") throw error;
+      if (findQuorateError(error)?.code !== "NODES_SILENT") throw error;
     }
   }
-  return { value: await question(client), sure: agreement <= 1 };
+  return { value: await read(client), sure: agreement <= 1 };
 }
 
 /**
@@ -60,7 +60,7 @@ export async function askNodesOf<C extends Client, T>(
  *
  * @param error - whatever was thrown
  */
-export function quorateErrorIn(error: unknown): QuorateError | undefined {
+export function findQuorateError(error: unknown): QuorateError | undefined {
   const found = error instanceof BaseError ? error.walk((cause) => isQuorateError(cause)) : error;
   return isQuorateError(found) ? found : undefined;
 }
@@ -68,9 +68,9 @@ export function quorateErrorIn(error: unknown): QuorateError | undefined {
 const readers = new WeakMap<Client, Map<number, Client>>();
 
 /** A client that believes what the nodes behind a `fallback` say alike; undefined when there are too few. */
-function agreedReader<C extends Client>(
+function createQuorumClient<C extends Client>(
   client: C,
-  make: (parameters: ReaderParameters) => C,
+  createClient: (parameters: ReaderParameters) => C,
   agreement: number,
 ): C | undefined {
   const known = readers.get(client)?.get(agreement);
@@ -80,11 +80,23 @@ function agreedReader<C extends Client>(
   // The same URL twice is one voice.
   const nodes = new Map(transports.map((node) => [(node.value?.url as string | undefined) ?? node, node]));
   if (nodes.size < agreement) return undefined;
-  const transport = agreeing(
+  const transport = quorumTransport(
     [...nodes.values()].map((node) => () => node),
     { agreement },
   );
-  const reader = make({ chain: client.chain, transport });
+  const reader = createClient({ chain: client.chain, transport });
   readers.set(client, (readers.get(client) ?? new Map()).set(agreement, reader));
   return reader;
 }
+
+/** @deprecated Use {@link quorumRead}. */
+export const askNodes: typeof quorumRead = quorumRead;
+
+/** @deprecated Use {@link quorumReadWith}. */
+export const askNodesOf: typeof quorumReadWith = quorumReadWith;
+
+/** @deprecated Use {@link QuorumReadResult}. */
+export type SureReading<T> = QuorumReadResult<T>;
+
+/** @deprecated Use {@link findQuorateError}. */
+export const quorateErrorIn: typeof findQuorateError = findQuorateError;

@@ -2,22 +2,22 @@ import { bytesToHex, type Hex, hexToBytes, keccak256 } from "viem";
 import type { LogFilter, RawLog } from "./types.ts";
 
 const bloomBytes = 256;
-const positionsOf = new Map<string, readonly number[]>();
+const positionCache = new Map<string, readonly number[]>();
 const cacheLimit = 4096;
 
 /** The three bits of an address or topic, as in the yellow paper, section 4.4.3. */
 function bitPositions(item: Hex): readonly number[] {
   const key = item.toLowerCase();
-  const known = positionsOf.get(key);
+  const known = positionCache.get(key);
   if (known !== undefined) return known;
   const hash = keccak256(hexToBytes(item), "bytes");
   const positions = [0, 2, 4].map((i) => (((hash[i] as number) << 8) | (hash[i + 1] as number)) & 2047);
-  if (positionsOf.size >= cacheLimit) positionsOf.clear();
-  positionsOf.set(key, positions);
+  if (positionCache.size >= cacheLimit) positionCache.clear();
+  positionCache.set(key, positions);
   return positions;
 }
 
-function holds(bloom: Uint8Array, item: Hex): boolean {
+function hasBits(bloom: Uint8Array, item: Hex): boolean {
   return bitPositions(item).every((bit) => ((bloom[bloomBytes - 1 - (bit >> 3)] as number) & (1 << (bit & 7))) !== 0);
 }
 
@@ -34,9 +34,9 @@ function asList<T>(value: T | readonly T[]): readonly T[] {
 export function bloomMayMatch(bloom: Hex, filter: LogFilter): boolean {
   const bits = hexToBytes(bloom);
   if (bits.length !== bloomBytes) return true;
-  if (!asList(filter.address).some((address) => holds(bits, address))) return false;
+  if (!asList(filter.address).some((address) => hasBits(bits, address))) return false;
   return (filter.topics ?? []).every(
-    (choice) => choice === null || asList<Hex>(choice).some((topic) => holds(bits, topic)),
+    (choice) => choice === null || asList<Hex>(choice).some((topic) => hasBits(bits, topic)),
   );
 }
 
@@ -49,7 +49,7 @@ export function bloomMayMatch(bloom: Hex, filter: LogFilter): boolean {
 export function bloomHoldsLog(bloom: Hex, log: Pick<RawLog, "address" | "topics">): boolean {
   const bits = hexToBytes(bloom);
   if (bits.length !== bloomBytes) return false;
-  return holds(bits, log.address) && log.topics.every((topic) => holds(bits, topic));
+  return hasBits(bits, log.address) && log.topics.every((topic) => hasBits(bits, topic));
 }
 
 /**
@@ -93,7 +93,7 @@ export function logMatches(log: Pick<RawLog, "address" | "topics">, filter: LogF
  * @param bloom 256 bytes.
  * @param filter What is looked for.
  */
-export function chanceOfBloom(bloom: Hex, filter: LogFilter): number {
+export function estimateFalsePositiveRate(bloom: Hex, filter: LogFilter): number {
   let bits = 0;
   for (const digit of bloom.slice(2))
     for (let rest = Number.parseInt(digit, 16); rest > 0; rest >>= 1) bits += rest & 1;

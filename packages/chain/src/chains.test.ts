@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CHAINS_PACE_MS, formatGasMoney, rhythmOf } from "./chains.ts";
+import { CHAINS_PACE_MS, formatGasMoney, resolvePollingProfile } from "./chains.ts";
 import { keepsUp } from "./sources/limits.ts";
 import type { BlockHeader, BlockSource } from "./types.ts";
 
@@ -18,17 +18,17 @@ function at(number: number): BlockHeader {
 const { signal } = new AbortController();
 
 test("a chain is looked at as often as its blocks need, unless the settings say how often", async () => {
-  const measured = await rhythmOf(987_654, [silent, slow], CHAINS_PACE_MS, signal);
+  const measured = await resolvePollingProfile(987_654, [silent, slow], CHAINS_PACE_MS, signal);
   assert.equal(measured.chain?.blockMs, 6_000);
   assert.equal(measured.pollIntervalMs, 3_000);
-  assert.equal((await rhythmOf(987_654, [slow], 500, signal)).pollIntervalMs, 500);
-  assert.deepEqual(await rhythmOf(987_654, [silent], CHAINS_PACE_MS, signal), {
+  assert.equal((await resolvePollingProfile(987_654, [slow], 500, signal)).pollIntervalMs, 500);
+  assert.deepEqual(await resolvePollingProfile(987_654, [silent], CHAINS_PACE_MS, signal), {
     chain: undefined,
     pollIntervalMs: CHAINS_PACE_MS,
   });
   // Ethereum's times are known, whatever a node says.
-  assert.equal((await rhythmOf(1, [silent], CHAINS_PACE_MS, signal)).pollIntervalMs, 4_000);
-  assert.equal((await rhythmOf(31_337, [slow], CHAINS_PACE_MS, signal)).chain, undefined);
+  assert.equal((await resolvePollingProfile(1, [silent], CHAINS_PACE_MS, signal)).pollIntervalMs, 4_000);
+  assert.equal((await resolvePollingProfile(31_337, [slow], CHAINS_PACE_MS, signal)).chain, undefined);
 });
 
 test("money for gas has the name of its chain's coin", () => {

@@ -27,7 +27,7 @@ export type ChainProfile = {
 type Row = Pick<ChainProfile, "name" | "title" | "chainId"> & Partial<ChainProfile>;
 
 /** What holds unless a chain says otherwise: Ethereum's rules, and 2 gwei of tip. */
-const usual = {
+const defaults = {
   blockMs: 12_000,
   coin: "ETH",
   confirmations: 2,
@@ -68,7 +68,7 @@ const rows: readonly Row[] = [
 ];
 
 /** Chains that clients know. */
-export const chains: readonly ChainProfile[] = rows.map((row) => ({ ...usual, ...row }));
+export const chains: readonly ChainProfile[] = rows.map((row) => ({ ...defaults, ...row }));
 
 /**
  * The profile of a chain.
@@ -87,7 +87,7 @@ export function chainOf(chain: number | string): ChainProfile | undefined {
  * @param wei The amount.
  */
 export function formatGasMoney(chainId: number, wei: bigint): string {
-  return `${formatEther(wei)} ${(chainOf(chainId) ?? usual).coin}`;
+  return `${formatEther(wei)} ${(chainOf(chainId) ?? defaults).coin}`;
 }
 
 /** Chains that live on one machine, where nobody's money is. */
@@ -103,7 +103,7 @@ export function isLocalChain(chainId: number): boolean {
 }
 
 /** Blocks between the two whose times are compared. */
-const MEASURED = 100;
+const SAMPLE_BLOCKS = 100;
 
 /**
  * Profile of a chain that isn't known: Ethereum's rules, with the time between blocks that a node shows.
@@ -116,15 +116,15 @@ export async function measureChain(chainId: number, source: BlockSource, signal?
   const known = chainOf(chainId);
   if (known !== undefined) return known;
   const newest = await source.latest(signal);
-  const earlier = await source.header(Math.max(1, newest.number - MEASURED), signal);
-  return { ...usual, name: `chain-${chainId}`, title: `chain ${chainId}`, chainId, ...timesOf(newest, earlier) };
+  const earlier = await source.header(Math.max(1, newest.number - SAMPLE_BLOCKS), signal);
+  return { ...defaults, name: `chain-${chainId}`, title: `chain ${chainId}`, chainId, ...getTimings(newest, earlier) };
 }
 
-/** Default time between two looks at a chain: the chain decides, see {@link rhythmOf}. Milliseconds. */
+/** Default time between two looks at a chain: the chain decides, see {@link resolvePollingProfile}. Milliseconds. */
 export const CHAINS_PACE_MS = 1_000;
 
 /** Longest wait for nodes that should show a chain's times, milliseconds. */
-const MEASURE_MS = 10_000;
+const MEASURE_TIMEOUT_MS = 10_000;
 
 /**
  * How a process that stays follows a chain: more rarely where blocks take longer, unless its settings say how often.
@@ -135,21 +135,21 @@ const MEASURE_MS = 10_000;
  * @param signal Ends it.
  * @returns No profile for a local chain, and where no node answers in time.
  */
-export async function rhythmOf(
+export async function resolvePollingProfile(
   chainId: number,
   sources: readonly BlockSource[],
   pollIntervalMs: number,
   signal: AbortSignal,
 ): Promise<{ readonly chain: ChainProfile | undefined; readonly pollIntervalMs: number }> {
   if (isLocalChain(chainId)) return { chain: undefined, pollIntervalMs };
-  const patience = AbortSignal.any([signal, AbortSignal.timeout(MEASURE_MS)]);
+  const patience = AbortSignal.any([signal, AbortSignal.timeout(MEASURE_TIMEOUT_MS)]);
   const asked = sources.map((source) => measureChain(chainId, source, patience));
   const chain = await Promise.any(asked).catch(() => undefined);
   const isChains = pollIntervalMs === CHAINS_PACE_MS && chain !== undefined;
-  return { chain, pollIntervalMs: isChains ? pollMsOf(chain) : pollIntervalMs };
+  return { chain, pollIntervalMs: isChains ? getPollIntervalMs(chain) : pollIntervalMs };
 }
 
-function timesOf(newest: BlockHeader, earlier: BlockHeader | undefined): Partial<ChainProfile> {
+function getTimings(newest: BlockHeader, earlier: BlockHeader | undefined): Partial<ChainProfile> {
   const blocks = newest.number - (earlier?.number ?? newest.number);
   const seconds = newest.timestamp - (earlier?.timestamp ?? newest.timestamp);
   if (blocks <= 0) return {};
@@ -158,8 +158,8 @@ function timesOf(newest: BlockHeader, earlier: BlockHeader | undefined): Partial
   const within = (ms: number): number => Math.ceil(ms / blockMs);
   return {
     blockMs,
-    confirmations: Math.max(usual.confirmations, within(2_000)),
-    depth: Math.max(usual.depth, within(15_000)),
+    confirmations: Math.max(defaults.confirmations, within(2_000)),
+    depth: Math.max(defaults.depth, within(15_000)),
   };
 }
 
@@ -168,6 +168,12 @@ function timesOf(newest: BlockHeader, earlier: BlockHeader | undefined): Partial
  *
  * @param profile The chain.
  */
-export function pollMsOf({ blockMs }: Pick<ChainProfile, "blockMs">): number {
+export function getPollIntervalMs({ blockMs }: Pick<ChainProfile, "blockMs">): number {
   return Math.min(4_000, Math.max(1_000, Math.floor(blockMs / 2)));
 }
+
+/** @deprecated Use {@link resolvePollingProfile}. */
+export const rhythmOf: typeof resolvePollingProfile = resolvePollingProfile;
+
+/** @deprecated Use {@link getPollIntervalMs}. */
+export const pollMsOf: typeof getPollIntervalMs = getPollIntervalMs;

@@ -10,7 +10,7 @@ import type { RawLog } from "./types.ts";
 const jobId: Hex = `0x${"07".repeat(32)}`;
 const commitment: Hex = `0x${"09".repeat(32)}`;
 
-function logOf(topics: Hex[], data: Hex): RawLog {
+function buildLog(topics: Hex[], data: Hex): RawLog {
   return {
     address: "0x1111111111111111111111111111111111111111",
     topics,
@@ -27,7 +27,7 @@ const topics = encodeEventTopics({ abi: jobMarketAbi, eventName: "CommitmentPlac
 const data = encodeAbiParameters([{ type: "uint8" }, { type: "bytes32" }], [2, commitment]);
 
 test("a log of the market becomes an event with typed arguments and keeps its log", () => {
-  const log = logOf(topics, data);
+  const log = buildLog(topics, data);
   const event = decodeMarketLog(log);
   assert.ok(event?.name === "CommitmentPlaced");
   assert.deepEqual(event.args, { jobId, place: 2, commitment });
@@ -35,10 +35,10 @@ test("a log of the market becomes an event with typed arguments and keeps its lo
 });
 
 test("an event that this version does not know is passed over, among known ones too", () => {
-  const unknown = logOf([keccak256(toHex("Later(uint256)"))], "0x");
+  const unknown = buildLog([keccak256(toHex("Later(uint256)"))], "0x");
   assert.equal(decodeMarketLog(unknown), undefined);
-  assert.equal(decodeMarketLog(logOf([], "0x")), undefined);
-  const block = { number: 5, hash: jobId, parentHash: jobId, timestamp: 1, logs: [unknown, logOf(topics, data)] };
+  assert.equal(decodeMarketLog(buildLog([], "0x")), undefined);
+  const block = { number: 5, hash: jobId, parentHash: jobId, timestamp: 1, logs: [unknown, buildLog(topics, data)] };
   assert.deepEqual(
     marketEvents([block]).map(({ name }) => name),
     ["CommitmentPlaced"],
@@ -47,7 +47,7 @@ test("an event that this version does not know is passed over, among known ones 
 
 test("a known event with data that does not fit is an error by name", () => {
   assert.throws(
-    () => decodeMarketLog(logOf(topics, "0x01")),
+    () => decodeMarketLog(buildLog(topics, "0x01")),
     (error) => isQuorateError(error, "LOG_UNKNOWN"),
   );
 });
@@ -66,7 +66,7 @@ test("whatever data a node gives an event, it is read or an error by name, and s
     fc.property(fc.constantFrom(...events), fc.array(word, { maxLength: 60 }), (event, words) => {
       const indexed = event.inputs.filter((input) => input.indexed).map(() => jobId);
       try {
-        decodeMarketLog(logOf([toEventSelector(event), ...indexed], `0x${words.join("")}`));
+        decodeMarketLog(buildLog([toEventSelector(event), ...indexed], `0x${words.join("")}`));
       } catch (error) {
         assert.ok(isQuorateError(error, "LOG_UNKNOWN"), error as Error);
       }

@@ -20,7 +20,7 @@ export type FeeInput = {
 const max = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 const min = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 /** Nodes ask for 10 % more before they replace a transaction; an eighth and one wei leaves no doubt about rounding. */
-const raised = (fee: bigint): bigint => fee + fee / 8n + 1n;
+const bumpFee = (fee: bigint): bigint => fee + fee / 8n + 1n;
 
 /**
  * Plans the fees of the next signature: room for six full blocks of rising base fee at first, at least an eighth more
@@ -33,8 +33,8 @@ const raised = (fee: bigint): bigint => fee + fee / 8n + 1n;
 export function planFees(input: FeeInput): Fees | undefined {
   const { baseFee, previous, cap, leastPriorityFee = 0n } = input;
   const first = max(min(input.suggested, input.maxPriorityFee), leastPriorityFee);
-  const priority = previous === undefined ? first : max(first, raised(previous.priorityFee));
-  const least = previous === undefined ? baseFee : raised(previous.maxFee);
+  const priority = previous === undefined ? first : max(first, bumpFee(previous.priorityFee));
+  const least = previous === undefined ? baseFee : bumpFee(previous.maxFee);
   const wanted = max(2n * baseFee + priority, max(least, priority));
   const maxFee = min(wanted, cap);
   if (maxFee < least || maxFee < baseFee || maxFee < leastPriorityFee || (previous !== undefined && maxFee < priority))
@@ -48,10 +48,13 @@ export function planFees(input: FeeInput): Fees | undefined {
  * @param previous What was signed.
  * @param input Market and limits.
  */
-export function isEnough(
+export function areFeesSufficient(
   previous: Fees,
   { baseFee, suggested, maxPriorityFee, leastPriorityFee = 0n }: FeeInput,
 ): boolean {
   const priority = max(min(suggested, maxPriorityFee), leastPriorityFee);
   return previous.priorityFee >= priority && previous.maxFee >= baseFee + baseFee / 4n + priority;
 }
+
+/** @deprecated Use {@link areFeesSufficient}. */
+export const isEnough: typeof areFeesSufficient = areFeesSufficient;

@@ -1,5 +1,15 @@
-export { type AgreeingOptions, agreeing } from "./agreeing.ts";
-export { askNodes, askNodesOf, quorateErrorIn, type ReaderParameters, type SureReading } from "./ask-nodes.ts";
+export { type AgreeingOptions, agreeing, quorumTransport, type RpcQuorumOptions } from "./agreeing.ts";
+export {
+  askNodes,
+  askNodesOf,
+  findQuorateError,
+  type QuorumReadResult,
+  quorateErrorIn,
+  quorumRead,
+  quorumReadWith,
+  type ReaderParameters,
+  type SureReading,
+} from "./ask-nodes.ts";
 export { bloomHoldsLog, bloomMayMatch, bloomOf, logMatches } from "./bloom.ts";
 export {
   CHAINS_PACE_MS,
@@ -7,14 +17,16 @@ export {
   chainOf,
   chains,
   formatGasMoney,
+  getPollIntervalMs,
   isLocalChain,
   measureChain,
   pollMsOf,
+  resolvePollingProfile,
   rhythmOf,
 } from "./chains.ts";
 export { type DecodedEvent, decodeLog, decodeMarketLog, jobEventOf, type MarketEvent, marketEvents } from "./decode.ts";
 export * from "./errors.ts";
-export { type FeeInput, type Fees, isEnough, planFees } from "./fees.ts";
+export { areFeesSufficient, type FeeInput, type Fees, isEnough, planFees } from "./fees.ts";
 export {
   type BlockRef,
   createFollower,
@@ -27,9 +39,11 @@ export * from "./follower/step.ts";
 export { applyUpdate, memoryStore } from "./memory-store.ts";
 export {
   type BroadcastVerdict,
+  classifyBroadcastError,
   errorText,
   judgeBroadcast,
   leastTipIn,
+  parseMinPriorityFee,
   revertData,
   revertDataIn,
 } from "./node-errors.ts";
@@ -37,7 +51,7 @@ export { type Sleep, sleep, withTimeout } from "./sleep.ts";
 export { headerHash, type RpcHeader } from "./sources/header-hash.ts";
 export { keepsUp } from "./sources/limits.ts";
 export { type KnownLogRange, logRangeOf, nodeTransport } from "./sources/node-transport.ts";
-export { type Refusal, refusalOf } from "./sources/refusal.ts";
+export { parseRpcLimitError, type Refusal, type RpcLimitError, refusalOf } from "./sources/refusal.ts";
 export { type RpcClient, type ViemBlockSourceOptions, viemBlockSource } from "./sources/viem-source.ts";
 export { type KnownToken, tokensOf } from "./tokens.ts";
 export type * from "./types.ts";

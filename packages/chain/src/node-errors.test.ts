@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { planFees } from "./fees.ts";
-import { judgeBroadcast, revertData, revertDataIn } from "./node-errors.ts";
+import { classifyBroadcastError, revertData, revertDataIn } from "./node-errors.ts";
 
 const gwei = 10n ** 9n;
 
@@ -70,7 +70,7 @@ test("answers of nodes are understood, whatever the words; what is not understoo
     ["fetch failed", "unknown"],
   ];
   for (const [message, verdict] of cases)
-    assert.equal(judgeBroadcast(new Error("RPC request failed", { cause: { message } })), verdict, message);
+    assert.equal(classifyBroadcastError(new Error("RPC request failed", { cause: { message } })), verdict, message);
 });
 
 test("revert data is found where clients hide it, also behind the word that older Nethermind nodes put before it", () => {

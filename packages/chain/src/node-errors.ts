@@ -40,7 +40,7 @@ export function errorText(error: unknown): string {
  *
  * @param error What the client threw.
  */
-export function judgeBroadcast(error: unknown): BroadcastVerdict {
+export function classifyBroadcastError(error: unknown): BroadcastVerdict {
   const text = errorText(error);
   if (/already known|already imported|alreadyknown|known transaction|already in (the )?(mem)?pool/i.test(text))
     return "known";
@@ -69,7 +69,7 @@ export function judgeBroadcast(error: unknown): BroadcastVerdict {
  * @param error What the client threw.
  * @returns Wei per unit of gas.
  */
-export function leastTipIn(error: unknown): bigint | undefined {
+export function parseMinPriorityFee(error: unknown): bigint | undefined {
   const [, needed] = /minimum needed (\d{1,30})/i.exec(errorText(error)) ?? [];
   return needed === undefined ? undefined : BigInt(needed);
 }
@@ -103,3 +103,9 @@ export function revertData(error: unknown): Hex | undefined {
   const isRevert = /revert|execution error|invalid opcode|out of gas|vm exception/i.test(errorText(error));
   return revertDataIn(error) ?? (isRevert ? "0x" : undefined);
 }
+
+/** @deprecated Use {@link classifyBroadcastError}. */
+export const judgeBroadcast: typeof classifyBroadcastError = classifyBroadcastError;
+
+/** @deprecated Use {@link parseMinPriorityFee}. */
+export const leastTipIn: typeof parseMinPriorityFee = parseMinPriorityFee;

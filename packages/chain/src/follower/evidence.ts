@@ -1,6 +1,6 @@
 import { isQuorateError, type Logger } from "@quorate/core";
 import type { Hex } from "viem";
-import { bloomHoldsLog, bloomMayMatch, bloomOf, chanceOfBloom, logMatches } from "../bloom.ts";
+import { bloomHoldsLog, bloomMayMatch, bloomOf, estimateFalsePositiveRate, logMatches } from "../bloom.ts";
 import { SourceLiedError, SourceUnavailableError } from "../errors.ts";
 import type { BlockHeader, FollowedBlock, LogFilter, RawLog } from "../types.ts";
 import { isRangeLimit, type PoolEntry, type SourcePool } from "./pool.ts";
@@ -20,10 +20,10 @@ export type BlockRequest = {
 };
 
 /** What the gatherer counts. */
-export type EvidenceCounters = { omissions: number; bloomFalsePositives: number };
+export type FetcherCounters = { omissions: number; bloomFalsePositives: number };
 
-/** Settings of {@link createGatherer}. */
-export type GathererOptions = {
+/** Settings of {@link createBlockFetcher}. */
+export type BlockFetcherOptions = {
   readonly pool: SourcePool;
   readonly filter: LogFilter;
   readonly agreement: number;
@@ -39,47 +39,47 @@ export type GathererOptions = {
 /**
  * Where this many of other logs match a bloom by chance, a match is no evidence: blocks of busy chains fill half of it.
  */
-const COMMON = 0.01;
+const MAX_FALSE_POSITIVE_RATE = 0.01;
 
 /** The chain under the request changed between two questions; ask for the head again. */
 export class ChainMovedError extends Error {}
 
 /** Collects blocks with their logs from the sources, verified as far as they can be. */
-export type Gatherer = {
-  readonly counters: EvidenceCounters;
+export type BlockFetcher = {
+  readonly counters: FetcherCounters;
   /**
    * @param request Which blocks.
    * @param supporters Sources that reported the head, best first.
    * @throws {@link ChainMovedError}; a range limit as the node reported it; `SOURCE_UNAVAILABLE`, `SOURCE_LIED`.
    */
-  gather(request: BlockRequest, supporters: readonly PoolEntry[], signal: AbortSignal): Promise<FollowedBlock[]>;
+  fetch(request: BlockRequest, supporters: readonly PoolEntry[], signal: AbortSignal): Promise<FollowedBlock[]>;
 };
 
 /** The logs of one block, by the source that gave them. */
-type Answers = Map<PoolEntry, readonly RawLog[]>;
+type LogsBySource = Map<PoolEntry, readonly RawLog[]>;
 
-const keyOf = (log: RawLog): string =>
+const getLogKey = (log: RawLog): string =>
   `${log.logIndex}:${log.transactionHash}:${log.address}:${log.topics.join()}:${log.data}`;
 const sameLogs = (a: readonly RawLog[], b: readonly RawLog[]): boolean =>
-  a.length === b.length && a.every((log, i) => keyOf(log) === keyOf(b[i] as RawLog));
+  a.length === b.length && a.every((log, i) => getLogKey(log) === getLogKey(b[i] as RawLog));
 
 /**
  * Makes a gatherer.
  *
  * @param options Sources, filter and how much to believe.
  */
-export function createGatherer(options: GathererOptions): Gatherer {
+export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
   const { pool, filter, agreement, logger } = options;
-  const counters: EvidenceCounters = { omissions: 0, bloomFalsePositives: 0 };
+  const counters: FetcherCounters = { omissions: 0, bloomFalsePositives: 0 };
   /** How often sources insisted that a block has no logs. */
-  const insisted = new Map<Hex, number>();
+  const emptyReports = new Map<Hex, number>();
   const mayMatch = (header: BlockHeader): boolean =>
     options.bloom === "ignore" || bloomMayMatch(header.logsBloom, filter);
   const announces = (header: BlockHeader): boolean => options.bloom === "check" && mayMatch(header);
 
   function lie(entry: PoolEntry, what: string): SourceLiedError {
     const error = new SourceLiedError(entry.source.name, what);
-    pool.blame(entry, error);
+    pool.penalize(entry, error);
     return error;
   }
 
@@ -129,7 +129,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
   }
 
   /** Logs of a range by one source: by block, in the order of their block. */
-  async function logsOfRange(
+  async function fetchRangeLogs(
     entry: PoolEntry,
     from: number,
     to: number,
@@ -150,7 +150,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
   }
 
   /** All logs of the request's blocks by one source, in the order of the headers. */
-  async function logsOf(
+  async function fetchLogs(
     entry: PoolEntry,
     headers: readonly BlockHeader[],
     deep: boolean,
@@ -164,7 +164,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
     }
     const from = (headers[0] as BlockHeader).number;
     const to = (headers.at(-1) as BlockHeader).number;
-    const byNumber = await logsOfRange(entry, from, to, signal);
+    const byNumber = await fetchRangeLogs(entry, from, to, signal);
     return headers.map((header) => {
       const logs = byNumber.get(header.number) ?? [];
       checkLogs(entry, header, logs);
@@ -189,15 +189,15 @@ export function createGatherer(options: GathererOptions): Gatherer {
   }
 
   /** A bloom can be wrong, and nodes can be late: "no logs" is believed once it was said on several polls. */
-  function hasInsisted({ hash }: BlockHeader): boolean {
-    const times = (insisted.get(hash) ?? 0) + 1;
-    insisted.set(hash, times);
-    if (insisted.size > 1024) insisted.delete(insisted.keys().next().value as Hex);
+  function isConsistentlyEmpty({ hash }: BlockHeader): boolean {
+    const times = (emptyReports.get(hash) ?? 0) + 1;
+    emptyReports.set(hash, times);
+    if (emptyReports.size > 1024) emptyReports.delete(emptyReports.keys().next().value as Hex);
     return times >= options.patience;
   }
 
   /** What two sources at least, and as many as have to, said alike. */
-  function agreedOn(said: Answers): readonly RawLog[] | undefined {
+  function findQuorumLogs(said: LogsBySource): readonly RawLog[] | undefined {
     const answers = [...said.values()];
     return answers.find((logs) => answers.filter((other) => sameLogs(other, logs)).length >= Math.max(2, agreement));
   }
@@ -206,17 +206,17 @@ export function createGatherer(options: GathererOptions): Gatherer {
    * What the receipts of the sources prove. They can be forged to fit a bloom, so against a shared answer they only
    * correct their own node's.
    */
-  async function byReceipts(
+  async function verifyWithReceipts(
     header: BlockHeader,
-    said: Answers,
+    said: LogsBySource,
     signal: AbortSignal,
   ): Promise<readonly RawLog[] | undefined> {
-    const isShared = agreedOn(said) !== undefined;
+    const isShared = findQuorumLogs(said) !== undefined;
     for (const entry of [...said.keys()]) {
       const proven = await fromReceipts(entry, header, signal);
       if (proven === undefined) continue;
       if (!isShared || proven.length === 0) return proven;
-      const corrected = agreedOn(said.set(entry, proven)) ?? [];
+      const corrected = findQuorumLogs(said.set(entry, proven)) ?? [];
       if (corrected.length > 0) return corrected;
     }
     return undefined;
@@ -227,26 +227,30 @@ export function createGatherer(options: GathererOptions): Gatherer {
    *
    * @param isRecent Whether several nodes may still be late with the block's logs.
    */
-  async function weigh(
+  async function chooseLogs(
     header: BlockHeader,
-    said: Answers,
+    said: LogsBySource,
     isRecent: boolean,
     signal: AbortSignal,
   ): Promise<readonly RawLog[] | undefined> {
-    const isTelling = chanceOfBloom(header.logsBloom, filter) <= COMMON;
-    const shared = agreedOn(said);
+    const isTelling = estimateFalsePositiveRate(header.logsBloom, filter) <= MAX_FALSE_POSITIVE_RATE;
+    const shared = findQuorumLogs(said);
     if (shared !== undefined) {
       // Nodes show a block before its logs, and several may be late at once: against a bloom, their agreement isn't
       // enough.
       if (shared.length > 0 || !isTelling || !announces(header)) return shared;
-      return (await byReceipts(header, said, signal)) ?? (!isRecent || hasInsisted(header) ? shared : undefined);
+      return (
+        (await verifyWithReceipts(header, said, signal)) ??
+        (!isRecent || isConsistentlyEmpty(header) ? shared : undefined)
+      );
     }
-    if (agreement > 1) return await byReceipts(header, said, signal);
+    if (agreement > 1) return await verifyWithReceipts(header, said, signal);
     // One word, or words against each other: logs that are in the bloom exist more likely than not.
     const [longest] = [...said.values()].sort((a, b) => b.length - a.length);
     if (longest === undefined || (longest.length === 0 && !isTelling)) return longest;
     return (
-      (await byReceipts(header, said, signal)) ?? (longest.length > 0 || hasInsisted(header) ? longest : undefined)
+      (await verifyWithReceipts(header, said, signal)) ??
+      (longest.length > 0 || isConsistentlyEmpty(header) ? longest : undefined)
     );
   }
 
@@ -256,17 +260,17 @@ export function createGatherer(options: GathererOptions): Gatherer {
    * @param first The answers so far.
    * @param byHash Whether they were given for the block's hash, as they are near the head.
    */
-  async function settle(
+  async function resolveConflict(
     header: BlockHeader,
-    first: Answers,
+    first: LogsBySource,
     byHash: boolean,
     signal: AbortSignal,
   ): Promise<readonly RawLog[]> {
     // What a node says about a range may stem from a moment at which it did not have the block yet; by hash it either
     // knows the block or fails. Only such answers count, so the first sources are asked again.
-    const said: Answers = new Map(byHash ? first : []);
+    const said: LogsBySource = new Map(byHash ? first : []);
     for (const entry of new Set([...first.keys(), ...pool.usable()])) {
-      if (agreedOn(said) !== undefined) break;
+      if (findQuorumLogs(said) !== undefined) break;
       try {
         if (!said.has(entry)) said.set(entry, await logsByHash(entry, header, signal));
       } catch (error) {
@@ -274,7 +278,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
         logger.debug("evidence.no-second-word", { source: entry.source.name, error });
       }
     }
-    const logs = await weigh(header, said, byHash, signal);
+    const logs = await chooseLogs(header, said, byHash, signal);
     if (logs === undefined) {
       const what = `the logs of block ${header.number}, whose bloom says that there are some`;
       throw new SourceUnavailableError("enough endpoints", what, undefined);
@@ -288,7 +292,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
   }
 
   /** A second source must have the same blocks, and gives its own logs of them. */
-  async function witness(
+  async function crossCheck(
     entry: PoolEntry,
     headers: readonly BlockHeader[],
     deep: boolean,
@@ -311,11 +315,11 @@ export function createGatherer(options: GathererOptions): Gatherer {
       );
     });
     if (!same) throw new ChainMovedError(`${entry.source.name} has other blocks ${from} to ${to}`);
-    return await logsOf(entry, headers, deep, signal);
+    return await fetchLogs(entry, headers, deep, signal);
   }
 
   /** Logs of a range, and the headers of those blocks alone that have some, and of the last one. */
-  async function gatherSparse(
+  async function fetchSparse(
     entry: PoolEntry,
     others: readonly PoolEntry[],
     { from, to, isAnchor = false }: BlockRequest,
@@ -330,7 +334,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
       source: PoolEntry,
     ): Promise<{ readonly last: BlockHeader; readonly logs: ReadonlyMap<number, readonly RawLog[]> }> => {
       const last = await headerOf(source, to);
-      return { last, logs: isAnchor ? new Map() : await logsOfRange(source, from, to, signal) };
+      return { last, logs: isAnchor ? new Map() : await fetchRangeLogs(source, from, to, signal) };
     };
     const own = await read(entry);
     const answers = new Map([[entry, own.logs]]);
@@ -367,10 +371,10 @@ export function createGatherer(options: GathererOptions): Gatherer {
         );
         const [logs = []] = said.values();
         const isUnanimous = [...said.values()].every((other) => sameLogs(other, logs));
-        return { header, logs: isUnanimous ? logs : await settle(header, said, false, signal) };
+        return { header, logs: isUnanimous ? logs : await resolveConflict(header, said, false, signal) };
       }),
     );
-    pool.praise(entry);
+    pool.markHealthy(entry);
     return blocks.map(({ header: { number, hash, parentHash, timestamp }, logs }) => ({
       number,
       hash,
@@ -387,7 +391,7 @@ export function createGatherer(options: GathererOptions): Gatherer {
     signal: AbortSignal,
   ): Promise<FollowedBlock[]> {
     const { from, to, deep } = request;
-    if (options.sparse && deep) return await gatherSparse(entry, witnesses, request, signal);
+    if (options.sparse && deep) return await fetchSparse(entry, witnesses, request, signal);
     // Most polls find one new block, and have its header already.
     const headers =
       from === to && entry.head?.number === to
@@ -395,11 +399,11 @@ export function createGatherer(options: GathererOptions): Gatherer {
         : await pool.ask(entry, `blocks ${from} to ${to}`, signal, (source, inner) => source.headers(from, to, inner));
     checkHeaders(entry, headers, request);
     const answers = new Map<PoolEntry, (readonly RawLog[])[]>();
-    answers.set(entry, await logsOf(entry, headers, deep, signal));
+    answers.set(entry, await fetchLogs(entry, headers, deep, signal));
     for (const other of witnesses) {
       if (answers.size >= agreement) break;
       try {
-        answers.set(other, await witness(other, headers, deep, signal));
+        answers.set(other, await crossCheck(other, headers, deep, signal));
       } catch (error) {
         signal.throwIfAborted();
         if (isRangeLimit(error)) throw error;
@@ -413,7 +417,8 @@ export function createGatherer(options: GathererOptions): Gatherer {
       const said = new Map([...answers].map(([source, lists]) => [source, lists[i] ?? []] as const));
       let [logs = []] = said.values();
       const unanimous = [...said.values()].every((other) => sameLogs(other, logs));
-      if (!unanimous || (logs.length === 0 && announces(header))) logs = await settle(header, said, !deep, signal);
+      if (!unanimous || (logs.length === 0 && announces(header)))
+        logs = await resolveConflict(header, said, !deep, signal);
       blocks.push({
         number: header.number,
         hash: header.hash,
@@ -422,13 +427,13 @@ export function createGatherer(options: GathererOptions): Gatherer {
         logs,
       });
     }
-    pool.praise(entry);
+    pool.markHealthy(entry);
     return blocks;
   }
 
   return {
     counters,
-    async gather(request, supporters, signal) {
+    async fetch(request, supporters, signal) {
       let last: unknown = new SourceUnavailableError(
         "every endpoint",
         `blocks ${request.from} to ${request.to}`,

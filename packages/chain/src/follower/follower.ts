@@ -2,7 +2,7 @@ import { isQuorateError, QuorateError } from "@quorate/core";
 import type { Hex } from "viem";
 import type { BlockHeader } from "../types.ts";
 import { Cadence } from "./cadence.ts";
-import { ChainMovedError, createGatherer, type Gatherer } from "./evidence.ts";
+import { type BlockFetcher, ChainMovedError, createBlockFetcher } from "./evidence.ts";
 import { configError, type FollowerOptions, type ResolvedFollowerOptions, resolveOptions } from "./options.ts";
 import { type Agreed, isRangeLimit, SourcePool } from "./pool.ts";
 import { type FollowInput, type FollowOutput, type FollowState, followStep, initialFollowState } from "./step.ts";
@@ -86,7 +86,7 @@ const LONG_POLL_MS = 4_000;
 class ChainFollower<T> implements Follower {
   readonly #options: ResolvedFollowerOptions<T>;
   readonly #pool: SourcePool;
-  readonly #gatherer: Gatherer;
+  readonly #fetcher: BlockFetcher;
   readonly #cadence = new Cadence();
   #state: FollowState | undefined;
   #busy = false;
@@ -98,8 +98,8 @@ class ChainFollower<T> implements Follower {
 
   constructor(options: ResolvedFollowerOptions<T>) {
     this.#options = options;
-    this.#pool = new SourcePool({ ...options, maxRestMs: options.maxPollIntervalMs });
-    this.#gatherer = createGatherer({ ...options, pool: this.#pool });
+    this.#pool = new SourcePool({ ...options, maxCooldownMs: options.maxPollIntervalMs });
+    this.#fetcher = createBlockFetcher({ ...options, pool: this.#pool });
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -150,7 +150,7 @@ class ChainFollower<T> implements Follower {
       })),
       counters: {
         ...this.#counters,
-        ...this.#gatherer.counters,
+        ...this.#fetcher.counters,
         sourceErrors: this.#pool.sourceErrors,
         sourceLies: this.#pool.sourceLies,
         disagreements: this.#pool.disagreements,
@@ -185,7 +185,7 @@ class ChainFollower<T> implements Follower {
       this.#failures = 0;
     } catch (error) {
       if (signal.aborted) return this.#failures;
-      if (!isWaitable(error)) throw error;
+      if (!isTransient(error)) throw error;
       // Pauses grow while nobody answers. A node that loses a part of its answers is asked on.
       this.#failures = this.#pool.answers > answers ? 1 : this.#failures + 1;
       this.#caughtUp = false;
@@ -210,7 +210,7 @@ class ChainFollower<T> implements Follower {
     const jittered = base * (0.8 + random() * 0.4);
     if (alignPolls && failures === 0 && !isCalm) return this.#cadence.getDelayMs(clock.now(), pollIntervalMs, jittered);
     // Nobody to ask before the first of them has rested.
-    return Math.max(jittered, failures === 0 ? 0 : Math.min(this.#pool.restMs(), maxPollIntervalMs));
+    return Math.max(jittered, failures === 0 ? 0 : Math.min(this.#pool.getWaitMs(), maxPollIntervalMs));
   }
 
   async #load(): Promise<FollowState> {
@@ -252,12 +252,12 @@ class ChainFollower<T> implements Follower {
         if (output.because === "moved") throw new ChainMovedError("the chain moved while it was read");
         return;
       }
-      input = await this.#answer(output, agreed, signal);
+      input = await this.#execute(output, agreed, signal);
     }
   }
 
   /** Does what the core asks for. */
-  async #answer(
+  async #execute(
     output: Exclude<FollowOutput, { type: "halt" | "wait" }>,
     agreed: Agreed,
     signal: AbortSignal,
@@ -274,7 +274,7 @@ class ChainFollower<T> implements Follower {
         try {
           return {
             type: "blocks",
-            blocks: await this.#gatherer.gather({ ...output, head: agreed.head }, agreed.supporters, signal),
+            blocks: await this.#fetcher.fetch({ ...output, head: agreed.head }, agreed.supporters, signal),
           };
         } catch (error) {
           if (signal.aborted) throw error;
@@ -342,7 +342,7 @@ class ChainFollower<T> implements Follower {
 }
 
 /** Failures that a later poll may not meet. */
-function isWaitable(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   return (
     error instanceof ChainMovedError ||
     isRangeLimit(error) ||

@@ -8,7 +8,7 @@ import {
   SourceUnavailableError,
 } from "../errors.ts";
 import { withTimeout } from "../sleep.ts";
-import { refusalOf } from "../sources/refusal.ts";
+import { parseRpcLimitError } from "../sources/refusal.ts";
 import type { BlockHeader, BlockSource } from "../types.ts";
 
 /** A source with what is known of it. */
@@ -22,7 +22,7 @@ export type PoolEntry = {
   /** Failures and lies since the last success; sets the length of the next rest. */
   streak: number;
   /** Its last rest, in which it is not asked: beginning in milliseconds since the epoch, and length. */
-  rest: { readonly since: number; readonly ms: number };
+  cooldown: { readonly since: number; readonly ms: number };
 };
 
 /** Ports and settings of {@link SourcePool}. */
@@ -33,7 +33,7 @@ export type PoolOptions = {
   readonly agreement: number;
   readonly requestTimeoutMs: number;
   /** Longest rest of a failing source. */
-  readonly maxRestMs: number;
+  readonly maxCooldownMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Uniform in [0, 1): jitter. */
@@ -46,10 +46,10 @@ const PRUNED: Hex = `0x${"00".repeat(32)}`;
 /** The head that is followed and who stands for it. */
 export type Agreed = { readonly head: BlockHeader; readonly supporters: readonly PoolEntry[] };
 
-const lieRestMs = 2000;
-const failureRestMs = 250;
+const invalidResponseCooldownMs = 2000;
+const failureCooldownMs = 250;
 /** Times that a question is asked before its failure counts: a lost answer is no outage. */
-const tries = 3;
+const maxAttempts = 3;
 
 /**
  * Several endpoints seen as one: asks, times out, rests those that fail or lie, and finds the block that enough of them
@@ -79,11 +79,11 @@ export class SourcePool {
 
   /** Sources that may be asked now. */
   usable(): PoolEntry[] {
-    return this.entries.filter((entry) => this.#restOf(entry) === 0);
+    return this.entries.filter((entry) => this.#getCooldownMs(entry) === 0);
   }
 
   /** What is left of a rest, milliseconds; nothing once the clock was set back to before its beginning. */
-  #restOf({ rest }: PoolEntry): number {
+  #getCooldownMs({ cooldown: rest }: PoolEntry): number {
     const now = this.#options.clock.now();
     return now < rest.since ? 0 : Math.max(0, rest.since + rest.ms - now);
   }
@@ -96,12 +96,18 @@ export class SourcePool {
     question: (source: BlockSource, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const { requestTimeoutMs } = this.#options;
-    const isAnswering = (): (() => boolean) => watch(() => entry.source.answered?.() ?? 0);
+    const isAnswering = (): (() => boolean) => watchCounter(() => entry.source.answered?.() ?? 0);
     try {
       const answer = await withTimeout(
         requestTimeoutMs,
         signal,
-        (inner) => insist((each) => question(entry.source, each), requestTimeoutMs / tries, inner, isAnswering()),
+        (inner) =>
+          requestWithHedging(
+            (each) => question(entry.source, each),
+            requestTimeoutMs / maxAttempts,
+            inner,
+            isAnswering(),
+          ),
         isAnswering(),
       );
       this.answers += 1;
@@ -109,13 +115,13 @@ export class SourcePool {
     } catch (error) {
       signal.throwIfAborted();
       if (isQuorateError(error, "SOURCE_LIED")) {
-        this.blame(entry, error as SourceLiedError);
+        this.penalize(entry, error as SourceLiedError);
         throw error;
       }
       if (isRangeLimit(error)) throw error;
       // It can answer anything else.
-      if (refusalOf(error)?.kind === "pruned") throw new HistoryPrunedError(entry.source.name, action, error);
-      this.#rest(entry, failureRestMs);
+      if (parseRpcLimitError(error)?.kind === "pruned") throw new HistoryPrunedError(entry.source.name, action, error);
+      this.#startCooldown(entry, failureCooldownMs);
       entry.failures += 1;
       this.sourceErrors += 1;
       // What comes back after an outage may be another chain.
@@ -142,29 +148,29 @@ export class SourcePool {
   }
 
   /** Counts a lie and lets the source rest. */
-  blame(entry: PoolEntry, error: SourceLiedError): void {
+  penalize(entry: PoolEntry, error: SourceLiedError): void {
     entry.lies += 1;
     this.sourceLies += 1;
     entry.genesisHash = undefined;
-    this.#rest(entry, lieRestMs);
+    this.#startCooldown(entry, invalidResponseCooldownMs);
     this.#options.logger.warn("source.lied", { source: entry.source.name, error });
   }
 
   /** Ends a streak of failures. */
-  praise(entry: PoolEntry): void {
+  markHealthy(entry: PoolEntry): void {
     entry.streak = 0;
   }
 
-  #rest(entry: PoolEntry, baseMs: number): void {
-    const { clock, maxRestMs, random } = this.#options;
+  #startCooldown(entry: PoolEntry, baseMs: number): void {
+    const { clock, maxCooldownMs: maxRestMs, random } = this.#options;
     const ms = Math.min(maxRestMs, baseMs * 2 ** Math.min(entry.streak, 16)) * (0.5 + random() / 2);
     entry.streak += 1;
-    entry.rest = { since: clock.now(), ms };
+    entry.cooldown = { since: clock.now(), ms };
   }
 
   /** When the first resting source may be asked again; 0 when one may be asked now. */
-  restMs(): number {
-    return Math.min(...this.entries.map((entry) => this.#restOf(entry)));
+  getWaitMs(): number {
+    return Math.min(...this.entries.map((entry) => this.#getCooldownMs(entry)));
   }
 
   /**
@@ -175,18 +181,18 @@ export class SourcePool {
   async #identify(entry: PoolEntry, signal: AbortSignal): Promise<void> {
     if (entry.genesisHash !== undefined) return;
     const [chainId, genesis] = await this.ask(entry, "chain id", signal, (source, inner) =>
-      Promise.all([source.chainId(inner), genesisOf(source, inner)]),
+      Promise.all([source.chainId(inner), fetchGenesisHash(source, inner)]),
     );
     if (chainId !== this.#options.chainId) {
       const error = new ChainMismatchError(this.#options.chainId, chainId, entry.source.name);
-      this.blame(
+      this.penalize(
         entry,
         new SourceLiedError(entry.source.name, `it serves chain ${chainId}, expected ${this.#options.chainId}`),
       );
       throw error;
     }
     if (genesis === undefined) {
-      this.#rest(entry, failureRestMs);
+      this.#startCooldown(entry, failureCooldownMs);
       throw new SourceUnavailableError(entry.source.name, "block 0", undefined);
     }
     entry.genesisHash = genesis;
@@ -216,7 +222,7 @@ export class SourcePool {
         // back.
         if (before !== undefined && head.number < before.number) entry.genesisHash = undefined;
         if (entry.genesisHash === undefined) await this.#identify(entry, signal);
-        this.praise(entry);
+        this.markHealthy(entry);
         return entry;
       }),
     );
@@ -238,7 +244,7 @@ export class SourcePool {
     const right = answered.filter(isRight);
     for (const entry of answered) {
       if (!isRight(entry))
-        this.blame(
+        this.penalize(
           entry,
           new SourceLiedError(entry.source.name, `block 0 is ${entry.genesisHash}, but others have ${genesis}`),
         );
@@ -342,14 +348,14 @@ export class SourcePool {
  * question, and ends the others.
  *
  * @param ask Asks once.
- * @param patienceMs Time after which an answer may be lost, milliseconds.
+ * @param hedgeDelayMs Time after which an answer may be lost, milliseconds.
  * @param signal Ends asking.
  * @param isAnswering Whether the node has answered anything since it was last looked at: the question then waits for
  *   its turn.
  */
-function insist<T>(
+function requestWithHedging<T>(
   ask: (signal: AbortSignal) => Promise<T>,
-  patienceMs: number,
+  hedgeDelayMs: number,
   signal: AbortSignal,
   isAnswering: () => boolean,
 ): Promise<T> {
@@ -366,16 +372,16 @@ function insist<T>(
     let failed = 0;
     const next = (): void => {
       clearTimeout(timer);
-      if (own.signal.aborted || asked === tries) return;
+      if (own.signal.aborted || asked === maxAttempts) return;
       asked += 1;
       const again = (): void => {
-        if (isAnswering()) timer = setTimeout(again, patienceMs);
+        if (isAnswering()) timer = setTimeout(again, hedgeDelayMs);
         else next();
       };
-      if (asked < tries) timer = setTimeout(again, patienceMs);
+      if (asked < maxAttempts) timer = setTimeout(again, hedgeDelayMs);
       ask(own.signal).then(resolve, (error: unknown) => {
         failed += 1;
-        if (failed === tries || own.signal.aborted || isRefusal(error)) reject(error);
+        if (failed === maxAttempts || own.signal.aborted || isDefinitiveError(error)) reject(error);
         else next();
       });
     };
@@ -384,13 +390,13 @@ function insist<T>(
 }
 
 /** Whether a node has answered, and would say the same again. */
-function isRefusal(error: unknown): boolean {
+function isDefinitiveError(error: unknown): boolean {
   const hasCode = !(error instanceof DOMException) && typeof (error as { code?: unknown } | null)?.code === "number";
   return hasCode || isQuorateError(error) || isRangeLimit(error);
 }
 
 /** Tells whether a counter has grown since it was last looked at. */
-function watch(count: () => number): () => boolean {
+function watchCounter(count: () => number): () => boolean {
   let before = count();
   return () => {
     const now = count();
@@ -401,11 +407,11 @@ function watch(count: () => number): () => boolean {
 }
 
 /** Hash of block 0; nodes that keep no old blocks say so, in one way or another. */
-async function genesisOf(source: BlockSource, signal: AbortSignal): Promise<Hex | undefined> {
+async function fetchGenesisHash(source: BlockSource, signal: AbortSignal): Promise<Hex | undefined> {
   try {
     return (await source.header(0, signal))?.hash;
   } catch (error) {
-    if (refusalOf(error)?.kind === "pruned") return PRUNED;
+    if (parseRpcLimitError(error)?.kind === "pruned") return PRUNED;
     throw error;
   }
 }
@@ -416,5 +422,5 @@ async function genesisOf(source: BlockSource, signal: AbortSignal): Promise<Hex 
  * @param error What the node's client threw.
  */
 export function isRangeLimit(error: unknown): boolean {
-  return error instanceof Error && refusalOf(error)?.kind === "range";
+  return error instanceof Error && parseRpcLimitError(error)?.kind === "range";
 }

@@ -36,7 +36,7 @@ export type FollowConfig = {
   readonly sparse?: boolean;
 };
 
-const tipBlocksOf = ({ tipBlocks, confirmations }: FollowConfig): number => tipBlocks ?? confirmations;
+const getTipBlocks = ({ tipBlocks, confirmations }: FollowConfig): number => tipBlocks ?? confirmations;
 
 /** What the core is busy with between two inputs. */
 export type FollowPhase =
@@ -172,7 +172,7 @@ export function followStep(state: FollowState, input: FollowInput): FollowResult
     case "failed":
       return onFailed(state, input.tooLarge);
     case "delivered":
-      return state.phase.name === "extending" ? askBlocks(state, state.phase.base) : wait(state, "caught-up");
+      return state.phase.name === "extending" ? requestBlocks(state, state.phase.base) : wait(state, "caught-up");
     default:
       return input satisfies never;
   }
@@ -186,7 +186,7 @@ function identify(state: FollowState, next: "search" | "extend" | "wait"): Follo
   return { state: { ...state, phase: { name: "identifying", next } }, output: { type: "need-identity" } };
 }
 
-function headOf(state: FollowState): Head {
+function toHead(state: FollowState): Head {
   if (state.head === undefined) throw new TypeError("followStep needs a head before anything else");
   return state.head;
 }
@@ -197,17 +197,17 @@ function isComplete(state: FollowState): boolean {
 }
 
 function onHead(state: FollowState): FollowResult {
-  const head = headOf(state);
+  const head = toHead(state);
   const cursor = state.tail.at(-1);
   if (cursor === undefined) {
     if (state.genesisHash === undefined) return identify(state, "extend");
-    return head.number < state.config.fromBlock ? wait(state, "behind") : askBlocks(state, -1);
+    return head.number < state.config.fromBlock ? wait(state, "behind") : requestBlocks(state, -1);
   }
-  if (head.hash === cursor.hash) return tellFinality(state);
-  if (state.isCalm && head.number >= cursor.number && head.number - tipBlocksOf(state.config) <= cursor.number)
+  if (head.hash === cursor.hash) return reportFinality(state);
+  if (state.isCalm && head.number >= cursor.number && head.number - getTipBlocks(state.config) <= cursor.number)
     return wait(state, "caught-up");
   if (head.number > cursor.number) {
-    if (head.parentHash === cursor.hash) return askBlocks(state, state.tail.length - 1);
+    if (head.parentHash === cursor.hash) return requestBlocks(state, state.tail.length - 1);
     return {
       state: { ...state, phase: { name: "searching", mismatch: state.tail.length, match: undefined, stride: 1 } },
       output: { type: "need-header", number: cursor.number },
@@ -223,19 +223,19 @@ function onHead(state: FollowState): FollowResult {
 }
 
 /** No new block; the newest final block may have moved by the chain's own tag, or after a restart. */
-function tellFinality(state: FollowState): FollowResult {
-  const finalTo = finalityOf(state, state.tail);
+function reportFinality(state: FollowState): FollowResult {
+  const finalTo = getFinalBlock(state, state.tail);
   if (finalTo === state.finalTo) return wait(state, "caught-up");
   return deliver(state, state.tail.length - 1, [], undefined);
 }
 
 function onHeader(state: FollowState, header: Pick<BlockHeader, "number" | "hash"> | undefined): FollowResult {
   if (state.phase.name !== "searching") return wait(state, "moved");
-  const index = probeOf(state.phase);
+  const index = getProbeIndex(state.phase);
   const probed = state.tail[index];
   if (header === undefined || probed === undefined || header.number !== probed.number) return wait(state, "moved");
   if (header.hash === probed.hash) {
-    if (state.phase.mismatch - index <= 1) return askBlocks(state, index);
+    if (state.phase.mismatch - index <= 1) return requestBlocks(state, index);
     return probe({ ...state, phase: { ...state.phase, match: index } });
   }
   const fresh = state.phase.mismatch === state.tail.length;
@@ -245,7 +245,7 @@ function onHeader(state: FollowState, header: Pick<BlockHeader, "number" | "hash
 }
 
 /** The index to ask for: at first in growing strides from the top, since most forks are shallow, then by halves. */
-function probeOf(phase: {
+function getProbeIndex(phase: {
   readonly mismatch: number;
   readonly match: number | undefined;
   readonly stride: number;
@@ -258,12 +258,15 @@ function probe(state: FollowState): FollowResult {
   if (state.phase.name !== "searching") return wait(state, "moved");
   const { match, mismatch } = state.phase;
   if (mismatch === 0) {
-    if (isComplete(state)) return askBlocks(state, -1);
+    if (isComplete(state)) return requestBlocks(state, -1);
     const oldest = (state.tail[0] as StoredHeader).number;
-    return { state, output: { type: "halt", error: new ReorgTooDeepError(oldest, headOf(state).number) } };
+    return { state, output: { type: "halt", error: new ReorgTooDeepError(oldest, toHead(state).number) } };
   }
-  if (match !== undefined && mismatch - match <= 1) return askBlocks(state, match);
-  return { state, output: { type: "need-header", number: (state.tail[probeOf(state.phase)] as StoredHeader).number } };
+  if (match !== undefined && mismatch - match <= 1) return requestBlocks(state, match);
+  return {
+    state,
+    output: { type: "need-header", number: (state.tail[getProbeIndex(state.phase)] as StoredHeader).number },
+  };
 }
 
 function onIdentity(state: FollowState, genesisHash: Hex): FollowResult {
@@ -271,12 +274,12 @@ function onIdentity(state: FollowState, genesisHash: Hex): FollowResult {
   if (state.genesisHash !== undefined && state.genesisHash !== genesisHash)
     return { state, output: { type: "halt", error: new ChainResetError(state.genesisHash, genesisHash) } };
   const known: FollowState = { ...state, genesisHash };
-  const head = headOf(state);
+  const head = toHead(state);
   switch (state.phase.next) {
     case "wait":
       return wait(known, "behind");
     case "extend":
-      return head.number < state.config.fromBlock ? wait(known, "behind") : askBlocks(known, -1);
+      return head.number < state.config.fromBlock ? wait(known, "behind") : requestBlocks(known, -1);
     case "search": {
       // Everything at or above the head's number differs; below it the search decides.
       const mismatch = state.tail.findLastIndex((header) => header.number <= head.number);
@@ -287,8 +290,8 @@ function onIdentity(state: FollowState, genesisHash: Hex): FollowResult {
   }
 }
 
-function askBlocks(state: FollowState, base: number): FollowResult {
-  const head = headOf(state);
+function requestBlocks(state: FollowState, base: number): FollowResult {
+  const head = toHead(state);
   const below = state.tail[base];
   const from = below === undefined ? state.config.fromBlock : below.number + 1;
   if (from > head.number) return wait(state, "caught-up");
@@ -298,7 +301,7 @@ function askBlocks(state: FollowState, base: number): FollowResult {
     const output = { from: anchor, to: anchor, parentHash: undefined, deep: true, isAnchor: true };
     return { state: extending, output: { type: "need-blocks", ...output } };
   }
-  const deepTo = head.number - tipBlocksOf(state.config);
+  const deepTo = head.number - getTipBlocks(state.config);
   const deep = from <= deepTo;
   if (!deep && state.isCalm) return wait(state, "caught-up");
   const to = deep ? Math.min(from + state.range - 1, deepTo) : Math.min(from + state.config.tipRange - 1, head.number);
@@ -308,7 +311,7 @@ function askBlocks(state: FollowState, base: number): FollowResult {
 function onFailed(state: FollowState, tooLarge: boolean): FollowResult {
   if (state.phase.name !== "extending") return wait(state, "failed");
   const halved: FollowState = { ...state, range: Math.max(1, Math.floor(state.range / 2)) };
-  return tooLarge && state.range > 1 ? askBlocks(halved, state.phase.base) : wait(halved, "failed");
+  return tooLarge && state.range > 1 ? requestBlocks(halved, state.phase.base) : wait(halved, "failed");
 }
 
 function onBlocks(state: FollowState, blocks: readonly FollowedBlock[]): FollowResult {
@@ -317,7 +320,7 @@ function onBlocks(state: FollowState, blocks: readonly FollowedBlock[]): FollowR
   const below = state.tail[base];
   let number = below === undefined ? state.config.fromBlock : below.number + 1;
   let parent = below?.hash;
-  const head = headOf(state);
+  const head = toHead(state);
   for (const block of blocks) {
     const isNext = block.number === number;
     const linked = isNext
@@ -337,11 +340,11 @@ function onBlocks(state: FollowState, blocks: readonly FollowedBlock[]): FollowR
 }
 
 /** Delivered headers that a sparse follower keeps at least. */
-const LEAST_KEPT = 64;
+const MIN_KEPT_HEADERS = 64;
 
-function finalityOf(state: FollowState, tail: readonly StoredHeader[]): number {
+function getFinalBlock(state: FollowState, tail: readonly StoredHeader[]): number {
   const cursor = tail.at(-1)?.number ?? state.config.fromBlock - 1;
-  const policy = state.finalized ?? headOf(state).number - state.config.confirmations;
+  const policy = state.finalized ?? toHead(state).number - state.config.confirmations;
   return Math.min(policy, cursor);
 }
 
@@ -352,7 +355,7 @@ function deliver(
   rollback: Rollback | undefined,
 ): FollowResult {
   const { config } = state;
-  const head = headOf(state);
+  const head = toHead(state);
   const append = blocks.map(({ number, hash, parentHash, timestamp }) => ({ number, hash, parentHash, timestamp }));
   const kept = state.tail.slice(0, base + 1);
   const cursor = append.at(-1) ?? (kept.at(-1) as StoredHeader);
@@ -361,10 +364,10 @@ function deliver(
   // them.
   const pruneBelow = Math.min(
     cursor.number - config.keepHeaders + 1,
-    config.sparse ? (all.at(-LEAST_KEPT) ?? (all[0] as StoredHeader)).number : cursor.number,
+    config.sparse ? (all.at(-MIN_KEPT_HEADERS) ?? (all[0] as StoredHeader)).number : cursor.number,
   );
   const tail = all.filter((header) => header.number >= pruneBelow);
-  const finalTo = finalityOf(state, tail);
+  const finalTo = getFinalBlock(state, tail);
   const batch: Batch = {
     ...(rollback === undefined ? {} : { rollback }),
     blocks,

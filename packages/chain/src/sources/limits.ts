@@ -29,7 +29,7 @@ const presets: readonly (readonly [host: string, limits: Preset])[] = [
  * @param url URL of a node.
  * @returns Nothing for a node that isn't known.
  */
-export function presetOf(url: string): Preset {
+export function getPresetLimits(url: string): Preset {
   const host = URL.canParse(url) ? new URL(url).hostname : "";
   return presets.find(([end]) => host === end || host.endsWith(`.${end}`))?.[1] ?? {};
 }
@@ -47,7 +47,7 @@ const CALLS_PER_BLOCK = 2;
  * @returns True also where nothing is known of its rate.
  */
 export function keepsUp(blockMs: number, url: string, limits: NodeLimits = {}): boolean {
-  const rate = limits.perSecond ?? presetOf(url).perSecond ?? Number.POSITIVE_INFINITY;
+  const rate = limits.perSecond ?? getPresetLimits(url).perSecond ?? Number.POSITIVE_INFINITY;
   return rate >= (CALLS_PER_BLOCK * 1_000) / blockMs;
 }
 
@@ -60,6 +60,6 @@ const weights: Readonly<Record<string, number>> = { eth_getLogs: 3, eth_getBlock
  * @param url URL of the node.
  * @returns By the name of a call; 1 where calls are counted.
  */
-export function weightsOf(url: string): (method: string) => number {
-  return presetOf(url).isByCost === true ? (method) => weights[method] ?? 1 : () => 1;
+export function getCallWeights(url: string): (method: string) => number {
+  return getPresetLimits(url).isByCost === true ? (method) => weights[method] ?? 1 : () => 1;
 }

@@ -1,9 +1,9 @@
-import { refusalOf } from "./refusal.ts";
+import { parseRpcLimitError } from "./refusal.ts";
 
 /** Reads logs of many blocks in as few questions as a node takes. */
 export type LogRange = {
   /** Blocks that one question covers at present. */
-  most(): number;
+  maxBlocks(): number;
   /**
    * @param from First block.
    * @param to Last block.
@@ -14,9 +14,9 @@ export type LogRange = {
 };
 
 /** Questions that go beside each other; the pace of the node holds back those that it would refuse. */
-const AT_ONCE = 10;
+const MAX_CONCURRENT_REQUESTS = 10;
 /** Questions of full length that succeed before a longer one is tried. */
-const PER_STEP = 20;
+const SUCCESSES_PER_STEP = 20;
 
 /**
  * Nodes limit the blocks or the logs of one question. What worked is kept; after many answers a little more is tried,
@@ -32,19 +32,19 @@ export function createLogRange(limit: number = Number.POSITIVE_INFINITY, first: 
 
   const grow = (): void => {
     full += 1;
-    if (full % PER_STEP !== 0) return;
+    if (full % SUCCESSES_PER_STEP !== 0) return;
     // Where logs are counted, other blocks may have fewer of them.
     if (size >= ceiling) ceiling = Math.min(limit, ceiling + Math.ceil(ceiling / 8));
     else size = Math.min(ceiling, size + Math.ceil(size / 8));
   };
 
   return {
-    most: () => size,
+    maxBlocks: () => size,
     async read<T>(from: number, to: number, ask: (from: number, to: number) => Promise<readonly T[]>) {
       const found: T[] = [];
       for (let next = from; next <= to; ) {
         const length = Math.min(size, to - next + 1);
-        const starts = Array.from({ length: AT_ONCE }, (_, index) => next + index * length).filter(
+        const starts = Array.from({ length: MAX_CONCURRENT_REQUESTS }, (_, index) => next + index * length).filter(
           (each) => each <= to,
         );
         try {
@@ -53,7 +53,7 @@ export function createLogRange(limit: number = Number.POSITIVE_INFINITY, first: 
           next += starts.length * length;
           if (length === size) grow();
         } catch (error) {
-          const refusal = refusalOf(error);
+          const refusal = parseRpcLimitError(error);
           if (refusal?.kind !== "range" || length <= 1) throw error;
           ceiling = length - 1;
           size = Math.min(ceiling, refusal.most ?? Math.floor(length / 2));

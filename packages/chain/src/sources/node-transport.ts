@@ -1,7 +1,7 @@
 import type { NodeLimits } from "@quorate/core";
 import { createTransport, type HttpTransport, type HttpTransportConfig, http } from "viem";
-import { presetOf, weightsOf } from "./limits.ts";
-import { paceOf } from "./pace.ts";
+import { getCallWeights, getPresetLimits } from "./limits.ts";
+import { getRateLimiter } from "./pace.ts";
 
 /**
  * Viem's `http` at the pace that a node takes: whatever a process asks an endpoint goes by the same limits, which are
@@ -19,8 +19,8 @@ export function nodeTransport(
     ...config
   }: HttpTransportConfig & { readonly limits?: NodeLimits | undefined; readonly signal?: AbortSignal } = {},
 ): HttpTransport {
-  const pace = paceOf(url, limits);
-  const weightOf = weightsOf(url);
+  const limiter = getRateLimiter(url, limits);
+  const weightOf = getCallWeights(url);
   const plain = http(url, { ...config, retryCount: 0 });
   return (parameters) => {
     const inner = plain({ ...parameters, retryCount: 0 });
@@ -37,7 +37,7 @@ export function nodeTransport(
         request: ({ method, params }, options) => {
           const own = options?.signal ?? undefined;
           const signal = own && ofAll ? AbortSignal.any([own, ofAll]) : (own ?? ofAll);
-          return pace.take(() => inner.request({ method, params } as never, { ...options, signal }), {
+          return limiter.take(() => inner.request({ method, params } as never, { ...options, signal }), {
             signal,
             weight: weightOf(method),
             isSearch: method === "eth_getLogs",
@@ -45,7 +45,7 @@ export function nodeTransport(
           }) as never;
         },
       },
-      { ...inner.value, logRange: { limit: limits?.logRange, usual: presetOf(url).logRange } },
+      { ...inner.value, logRange: { limit: limits?.logRange, usual: getPresetLimits(url).logRange } },
     ) as ReturnType<HttpTransport>;
   };
 }

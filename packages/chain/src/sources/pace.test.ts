@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { startRpcNode } from "@quorate/testkit";
-import { createPace } from "./pace.ts";
+import { createRateLimiter } from "./pace.ts";
 import { viemBlockSource } from "./viem-source.ts";
 
 const inBatch = { status: 200, error: { code: -32_600, message: "too many requests in the batch" } };
@@ -35,7 +35,7 @@ for (const perSecond of [5, 15, 100]) {
     let now = 0;
     let refusals = 0;
     const seen: number[] = [];
-    const pace = createPace(
+    const limiter = createRateLimiter(
       {},
       {},
       async (ms) => {
@@ -50,7 +50,7 @@ for (const perSecond of [5, 15, 100]) {
       throw Object.assign(new Error("HTTP request failed."), { status: 429 });
     };
     const calls = perSecond * 60;
-    await Promise.all(Array.from({ length: calls }, () => pace.take(call)));
+    await Promise.all(Array.from({ length: calls }, () => limiter.take(call)));
     assert.ok(now <= 120_000, `${calls} calls took ${now} ms`);
     // The first hundred go at once.
     assert.ok(refusals < 100 + calls / 5, `${refusals} refusals`);
@@ -59,12 +59,12 @@ for (const perSecond of [5, 15, 100]) {
 
 test("a node that says when to come back is left alone until then", async () => {
   const waits: number[] = [];
-  const pace = createPace({}, {}, async (ms) => {
+  const limiter = createRateLimiter({}, {}, async (ms) => {
     waits.push(ms);
   });
   let isOver = false;
   const refusal = { name: "HttpRequestError", status: 429, headers: new Headers({ "retry-after": "7" }) };
-  await pace.take(async () => {
+  await limiter.take(async () => {
     if (!isOver) {
       isOver = true;
       throw Object.assign(new Error("HTTP request failed."), refusal);
@@ -109,7 +109,7 @@ async function shareOfPlan(credits: number, header: number, search: number, retr
   let now = 0;
   const timers: { readonly at: number; readonly end: () => void }[] = [];
   const wait = (ms: number): Promise<void> => new Promise((end) => timers.push({ at: now + ms, end }));
-  const pace = createPace({}, {}, wait, () => now);
+  const limiter = createRateLimiter({}, {}, wait, () => now);
   let second = { since: 0, spent: 0 };
   let used = 0;
   const call = async (cost: number): Promise<void> => {
@@ -121,7 +121,7 @@ async function shareOfPlan(credits: number, header: number, search: number, retr
     if (!isTaken) throw Object.assign(new Error("HTTP request failed."), refusal);
   };
   const many = (length: number, isSearch: boolean): Promise<unknown> =>
-    Promise.all(Array.from({ length }, () => pace.take(() => call(isSearch ? search : header), { isSearch })));
+    Promise.all(Array.from({ length }, () => limiter.take(() => call(isSearch ? search : header), { isSearch })));
   let isDone = false;
   const work = async (): Promise<void> => {
     for (let round = 0; round < 10; round += 1) {

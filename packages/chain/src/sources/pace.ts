@@ -1,10 +1,10 @@
 import type { NodeLimits } from "@quorate/core";
 import { type Sleep, sleep } from "../sleep.ts";
-import { presetOf } from "./limits.ts";
-import { refusalOf } from "./refusal.ts";
+import { getPresetLimits } from "./limits.ts";
+import { parseRpcLimitError } from "./refusal.ts";
 
 /** Sends calls to a node no faster than it takes them. */
-export type Pace = {
+export type RateLimiter = {
   /**
    * Makes a call when it is its turn, and again after a refusal for too many calls.
    *
@@ -16,7 +16,7 @@ export type Pace = {
   answered(): number;
 };
 
-/** Options of {@link Pace.take}. */
+/** Options of {@link RateLimiter.take}. */
 export type TakeOptions = {
   readonly signal?: AbortSignal | undefined;
   readonly weight?: number;
@@ -26,28 +26,28 @@ export type TakeOptions = {
 };
 
 /** Calls that are under way together where nothing is known. */
-const CALLS_AT_ONCE = 100;
+const DEFAULT_CONCURRENCY = 100;
 /** Calls that go beside each other to a node that takes no lists of them. */
-const CALLS_ALONE = 10;
+const UNBATCHED_CONCURRENCY = 10;
 /** Time that a node rests after it refused calls for their rate, unless it names another. */
-const RATE_REST_MS = 1_000;
+const RATE_LIMIT_COOLDOWN_MS = 1_000;
 /** Refusals of one call in a row after which its error counts. */
-const MOST_REFUSALS = 16;
+const MAX_REFUSALS = 16;
 /** Calls that succeed before one more is tried at once, and more in a second. */
 const CALLS_PER_STEP = 100;
 /**
  * What stays of the rate after a refusal; more of a low one, since a busy node refuses now and then whatever the rate.
  */
-const SLOWER = { high: 0.7, low: 0.9, lowAt: 20, most: 0.5 } as const;
+const RATE_DECREASE = { high: 0.7, low: 0.9, lowAt: 20, most: 0.5 } as const;
 /** Calls that a search for logs is found to count for at most. */
-const MOST_SEARCH_COST = 8;
+const MAX_LOG_QUERY_COST = 8;
 /**
  * A node that has refused nothing for so long may only have been busy: while calls wait, the rate grows in steps.
  * Milliseconds.
  */
 const RECOVERY_MS = { after: 30_000, step: 5_000 } as const;
 /** Growth of the rate: before the first refusal, after it, and long after it. */
-const FASTER = { untried: 1.5, tried: 1.1, recovering: 1.25 } as const;
+const RATE_INCREASE = { untried: 1.5, tried: 1.1, recovering: 1.25 } as const;
 /** Part of a second's calls that may go at once: what went before it counts in the node's second too. */
 const BURST = 1 / 4;
 
@@ -60,16 +60,16 @@ const BURST = 1 / 4;
  * @param wait - replaces waiting, for tests
  * @param now - replaces the clock, for tests; milliseconds
  */
-export function createPace(
+export function createRateLimiter(
   limits: Pick<NodeLimits, "batch" | "perSecond"> = {},
   first: Pick<NodeLimits, "batch" | "perSecond"> = {},
   wait: Sleep = sleep,
   now: () => number = () => performance.now(),
-): Pace {
-  const most = limits.batch === undefined || limits.batch <= 1 ? CALLS_AT_ONCE : limits.batch;
+): RateLimiter {
+  const most = limits.batch === undefined || limits.batch <= 1 ? DEFAULT_CONCURRENCY : limits.batch;
   const fastest = limits.perSecond ?? Number.POSITIVE_INFINITY;
   let areAlone = limits.batch === 1;
-  let size = Math.min(most, areAlone ? CALLS_ALONE : (first.batch ?? most));
+  let size = Math.min(most, areAlone ? UNBATCHED_CONCURRENCY : (first.batch ?? most));
   let rate = Math.min(fastest, first.perSecond ?? fastest);
   let running = 0;
   let succeeded = 0;
@@ -124,19 +124,23 @@ export function createPace(
   };
   const slowDown = (waitMs: number | undefined, isSearch: boolean, signal: AbortSignal): void => {
     const seen = Math.min(rate, sent / Math.max(1, (now() - sentAt) / 1_000));
-    const gently = seen > SLOWER.lowAt ? SLOWER.high * seen : SLOWER.low * Math.min(rate, SLOWER.lowAt);
+    const gently =
+      seen > RATE_DECREASE.lowAt ? RATE_DECREASE.high * seen : RATE_DECREASE.low * Math.min(rate, RATE_DECREASE.lowAt);
     // Refused again within a second: what the node answered meanwhile is what it takes.
     const isFarOff = rest !== undefined && now() - sentAt < 1_000;
-    const next = Math.min(rate, Math.max(1, isFarOff ? Math.min(gently, Math.max(taken, rate * SLOWER.most)) : gently));
+    const next = Math.min(
+      rate,
+      Math.max(1, isFarOff ? Math.min(gently, Math.max(taken, rate * RATE_DECREASE.most)) : gently),
+    );
     // Where searches alone are too many, they count for more, and other calls keep their rate. Where others are,
     // searches keep theirs.
     const cut = Number.isFinite(rate) ? rate / next : 1;
     const before = searchCost;
-    searchCost = isSearch ? Math.min(MOST_SEARCH_COST, before * cut) : Math.max(1, before / cut);
+    searchCost = isSearch ? Math.min(MAX_LOG_QUERY_COST, before * cut) : Math.max(1, before / cut);
     rate = isSearch ? (next * searchCost) / before : next;
     isResting = true;
     recoverAt = now() + (waitMs ?? 0) + RECOVERY_MS.after;
-    rest = wait(waitMs ?? RATE_REST_MS, signal).then(() => {
+    rest = wait(waitMs ?? RATE_LIMIT_COOLDOWN_MS, signal).then(() => {
       [isResting, credit, creditAt, sent, taken, sentAt] = [false, 0, now(), 0, 0, now()];
       release();
     });
@@ -158,22 +162,22 @@ export function createPace(
           succeeded += 1;
           if (succeeded % CALLS_PER_STEP === 0) {
             size = Math.min(most, size + 1);
-            rate = Math.min(fastest, rate * (refusals === 0 ? FASTER.untried : FASTER.tried));
+            rate = Math.min(fastest, rate * (refusals === 0 ? RATE_INCREASE.untried : RATE_INCREASE.tried));
           }
           if (waiting.length > 0 && now() >= recoverAt) {
             if (rate === fastest) searchCost = 1;
-            [rate, recoverAt] = [Math.min(fastest, rate * FASTER.recovering), now() + RECOVERY_MS.step];
+            [rate, recoverAt] = [Math.min(fastest, rate * RATE_INCREASE.recovering), now() + RECOVERY_MS.step];
           }
           return result;
         } catch (error) {
-          const refusal = signal.aborted ? undefined : refusalOf(error);
+          const refusal = signal.aborted ? undefined : parseRpcLimitError(error);
           const isOfMany = refusal?.kind === "rate" || (refusal?.kind === "batch" && !wereAlone);
-          if (!isOfMany || tries >= MOST_REFUSALS) throw error;
+          if (!isOfMany || tries >= MAX_REFUSALS) throw error;
           // One refusal meets all calls that went together.
           if (refusals === refusalsThen) {
             refusals += 1;
             if (refusal.kind === "rate") slowDown(refusal.waitMs, isSearch, signal);
-            else if (size === 1) [areAlone, size] = [true, Math.min(most, CALLS_ALONE)];
+            else if (size === 1) [areAlone, size] = [true, Math.min(most, UNBATCHED_CONCURRENCY)];
             else size = Math.max(1, Math.min(refusal.most ?? size, Math.floor(size / 2)));
           }
         } finally {
@@ -185,7 +189,7 @@ export function createPace(
   };
 }
 
-const paces = new Map<string, Pace>();
+const limiters = new Map<string, RateLimiter>();
 
 /**
  * The pace at which one process asks an endpoint, whoever asks: the node counts all of them together.
@@ -193,10 +197,10 @@ const paces = new Map<string, Pace>();
  * @param url URL of a node.
  * @param limits - what the node's owner says of it; those of the first who asks count
  */
-export function paceOf(url: string, limits: NodeLimits = {}): Pace {
-  const known = paces.get(url);
+export function getRateLimiter(url: string, limits: NodeLimits = {}): RateLimiter {
+  const known = limiters.get(url);
   if (known !== undefined) return known;
-  const pace = createPace(limits, presetOf(url));
-  paces.set(url, pace);
-  return pace;
+  const limiter = createRateLimiter(limits, getPresetLimits(url));
+  limiters.set(url, limiter);
+  return limiter;
 }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createLogRange } from "./log-range.ts";
-import { type Refusal, refusalOf } from "./refusal.ts";
+import { parseRpcLimitError, type RpcLimitError } from "./refusal.ts";
 
 /** What providers say, with the code or status that comes along. */
-const said: readonly (readonly [number, string, Refusal | undefined])[] = [
+const providerErrors: readonly (readonly [number, string, RpcLimitError | undefined])[] = [
   [-32_005, "query returned more than 10000 results. Try with this block range [0x1, 0x2].", { kind: "range" }],
   [
     -32_600,
@@ -32,8 +32,8 @@ const said: readonly (readonly [number, string, Refusal | undefined])[] = [
 ];
 
 test("the words of providers are taken for what they mean", () => {
-  for (const [code, message, refusal] of said)
-    assert.deepEqual(refusalOf(Object.assign(new Error(message), { code })), refusal, message);
+  for (const [code, message, refusal] of providerErrors)
+    assert.deepEqual(parseRpcLimitError(Object.assign(new Error(message), { code })), refusal, message);
 });
 
 test("logs are read in ranges that a node takes, which are remembered", async () => {
@@ -46,7 +46,7 @@ test("logs are read in ranges that a node takes, which are remembered", async ()
   };
   const all = Array.from({ length: 1_000 }, (_, index) => index);
   assert.deepEqual(await range.read(0, 999, ask), all);
-  assert.ok(range.most() > 3 && range.most() <= 7, `${range.most()}`);
+  assert.ok(range.maxBlocks() > 3 && range.maxBlocks() <= 7, `${range.maxBlocks()}`);
   asked.length = 0;
   assert.deepEqual(await range.read(0, 999, ask), all);
   assert.ok(asked.filter((length) => length > 7).length <= 20, `${asked.filter((length) => length > 7).length}`);

@@ -7,7 +7,7 @@
  * - `pruned`: the node doesn't keep so old a history;
  * - `missing`: it doesn't know the method.
  */
-export type Refusal = {
+export type RpcLimitError = {
   readonly kind: "rate" | "batch" | "range" | "plan" | "pruned" | "missing";
   /** The most that it takes, where it says so: calls of a batch, blocks of a range. */
   readonly most?: number;
@@ -16,9 +16,9 @@ export type Refusal = {
 };
 
 /** A node that hasn't got a block yet: no limit. */
-const NOT_YET = /beyond (the )?(current )?head|invalid block range/i;
+const BLOCK_NOT_AVAILABLE = /beyond (the )?(current )?head|invalid block range/i;
 /** Providers say the same in many words. The first that fits counts: a plan's limit of blocks is a limit of blocks. */
-const words: readonly (readonly [Refusal["kind"], RegExp])[] = [
+const messagePatterns: readonly (readonly [RpcLimitError["kind"], RegExp])[] = [
   ["batch", /batch/i],
   [
     "range",
@@ -35,8 +35,8 @@ const words: readonly (readonly [Refusal["kind"], RegExp])[] = [
   ],
   ["missing", /method .*(not (found|supported|available|allowed)|does not exist)|unsupported method/i],
 ];
-const kindByStatus: Readonly<Record<number, Refusal["kind"]>> = { 402: "plan", 413: "batch", 429: "rate" };
-const kindByCode: Readonly<Record<number, Refusal["kind"]>> = {
+const kindByStatus: Readonly<Record<number, RpcLimitError["kind"]>> = { 402: "plan", 413: "batch", 429: "rate" };
+const kindByCode: Readonly<Record<number, RpcLimitError["kind"]>> = {
   429: "rate",
   4444: "pruned",
   [-32_005]: "range",
@@ -44,7 +44,7 @@ const kindByCode: Readonly<Record<number, Refusal["kind"]>> = {
   [-32_016]: "rate",
   [-32_601]: "missing",
 };
-const MOST =
+const LIMIT_PATTERN =
   /(?:up to an?|limited to an?|limit(?:ed)? (?:to|of|is)|over|at most|more than|max(?:imum)?[^\d\n]{0,24}?)\s*(\d[\d,]*)\s*(k\b)?/i;
 
 /**
@@ -53,8 +53,8 @@ const MOST =
  * @param error What the node's client threw.
  * @returns `undefined` when it is none: the node was not reached, or answered with another error.
  */
-export function refusalOf(error: unknown): Refusal | undefined {
-  let kind: Refusal["kind"] | undefined;
+export function parseRpcLimitError(error: unknown): RpcLimitError | undefined {
+  let kind: RpcLimitError["kind"] | undefined;
   let waitMs: number | undefined;
   let most: number | undefined;
   for (let cause = error, depth = 0; typeof cause === "object" && cause !== null && depth < 8; depth += 1) {
@@ -62,14 +62,14 @@ export function refusalOf(error: unknown): Refusal | undefined {
     const isOfClient = typeof details === "string";
     // The client's own message repeats the question.
     const text = isOfClient ? details : typeof message === "string" ? message : "";
-    if (NOT_YET.test(text)) return undefined;
-    const found = words.find(([, pattern]) => pattern.test(text))?.[0];
-    waitMs ??= waitOf(headers);
+    if (BLOCK_NOT_AVAILABLE.test(text)) return undefined;
+    const found = messagePatterns.find(([, pattern]) => pattern.test(text))?.[0];
+    waitMs ??= parseRetryAfter(headers);
     // Too many requests, whatever the words: only those of a plan say more.
     const byStatus = kindByStatus[status as number];
     const isMore = byStatus === undefined || found === "plan" || found === "batch";
     kind ??= (isMore ? found : undefined) ?? byStatus ?? kindByCode[code as number];
-    if (kind !== undefined && most === undefined && !/\b(results|logs)\b/i.test(text)) most = mostIn(text);
+    if (kind !== undefined && most === undefined && !/\b(results|logs)\b/i.test(text)) most = parseLimit(text);
     // Below lies what the network did: a node that is down refuses nothing.
     if (name === "HttpRequestError") break;
     // One error in place of a list of answers: viem takes it apart as if it were one.
@@ -84,16 +84,22 @@ export function refusalOf(error: unknown): Refusal | undefined {
   };
 }
 
-function mostIn(text: string): number | undefined {
-  const [, digits, thousands] = MOST.exec(text) ?? [];
+function parseLimit(text: string): number | undefined {
+  const [, digits, thousands] = LIMIT_PATTERN.exec(text) ?? [];
   const most = Number(digits?.replaceAll(",", "")) * (thousands === undefined ? 1 : 1_000);
   return Number.isSafeInteger(most) && most > 0 ? most : undefined;
 }
 
 /** `Retry-After`, in seconds or as a date; a node that names a day is asked again sooner all the same. */
-function waitOf(headers: unknown): number | undefined {
+function parseRetryAfter(headers: unknown): number | undefined {
   const text = headers instanceof Headers ? headers.get("retry-after") : null;
   if (text === null) return undefined;
   const ms = /^\d+$/.test(text) ? Number(text) * 1_000 : Date.parse(text) - Date.now();
   return ms > 0 ? Math.min(ms, 600_000) : undefined;
 }
+
+/** @deprecated Use {@link parseRpcLimitError}. */
+export const refusalOf: typeof parseRpcLimitError = parseRpcLimitError;
+
+/** @deprecated Use {@link RpcLimitError}. */
+export type Refusal = RpcLimitError;

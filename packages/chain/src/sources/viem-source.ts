@@ -4,10 +4,10 @@ import { SourceLiedError } from "../errors.ts";
 import { errorText } from "../node-errors.ts";
 import type { BlockHeader, BlockSource, LogFilter, RawLog } from "../types.ts";
 import { headerHash, type RpcHeader } from "./header-hash.ts";
-import { presetOf, weightsOf } from "./limits.ts";
+import { getCallWeights, getPresetLimits } from "./limits.ts";
 import { createLogRange } from "./log-range.ts";
-import { createPace, paceOf } from "./pace.ts";
-import { refusalOf } from "./refusal.ts";
+import { createRateLimiter, getRateLimiter } from "./pace.ts";
+import { parseRpcLimitError } from "./refusal.ts";
 
 /** The part of a viem client that a source uses. */
 export type RpcClient = {
@@ -83,7 +83,7 @@ function parseLogs(value: unknown, source: string): RawLog[] {
   return value.map((log) => parseLog(log, source));
 }
 
-function hostOf(url: string): string {
+function getHost(url: string): string {
   try {
     return new URL(url).host;
   } catch {
@@ -92,16 +92,19 @@ function hostOf(url: string): string {
 }
 
 /** Questions about a block that one of several nodes behind an address has shown, and others may not have yet. */
-const LATE_TRIES = 4;
+const UNKNOWN_BLOCK_ATTEMPTS = 4;
 
 /** Asks again while the answer is that the block isn't known. */
-async function untilKnown<T>(ask: () => Promise<T>): Promise<T> {
+async function retryUnknownBlock<T>(ask: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries += 1) {
     try {
       const answer = await ask();
-      if (answer !== undefined || tries === LATE_TRIES) return answer;
+      if (answer !== undefined || tries === UNKNOWN_BLOCK_ATTEMPTS) return answer;
     } catch (error) {
-      if (tries === LATE_TRIES || !/(unknown|no such) block|(block|header) not found/i.test(errorText(error)))
+      if (
+        tries === UNKNOWN_BLOCK_ATTEMPTS ||
+        !/(unknown|no such) block|(block|header) not found/i.test(errorText(error))
+      )
         throw error;
     }
   }
@@ -115,7 +118,7 @@ async function untilKnown<T>(ask: () => Promise<T>): Promise<T> {
  * @returns The source. Its methods reject with viem's errors, or `SOURCE_LIED` for malformed answers.
  */
 export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBlockSourceOptions = {}): BlockSource {
-  const name = options.name ?? (typeof urlOrClient === "string" ? hostOf(urlOrClient) : "rpc");
+  const name = options.name ?? (typeof urlOrClient === "string" ? getHost(urlOrClient) : "rpc");
   const mode = options.verifyHeaders ?? "auto";
   const limits: NodeLimits = {
     ...options.limits,
@@ -134,16 +137,16 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
   const alone = typeof urlOrClient === "string" ? clientOf(urlOrClient, false) : urlOrClient;
   const together =
     typeof urlOrClient === "string" && batchSize > 1 ? clientOf(urlOrClient, { batchSize, wait: 0 }) : alone;
-  const pace = typeof urlOrClient === "string" ? paceOf(urlOrClient, limits) : createPace(limits);
+  const limiter = typeof urlOrClient === "string" ? getRateLimiter(urlOrClient, limits) : createRateLimiter(limits);
   const logRange = createLogRange(
     limits.logRange,
-    typeof urlOrClient === "string" ? presetOf(urlOrClient).logRange : undefined,
+    typeof urlOrClient === "string" ? getPresetLimits(urlOrClient).logRange : undefined,
   );
-  const weightOf = weightsOf(typeof urlOrClient === "string" ? urlOrClient : "");
+  const weightOf = getCallWeights(typeof urlOrClient === "string" ? urlOrClient : "");
   const call = (method: string, params: unknown[], signal?: AbortSignal): Promise<unknown> => {
     // Each call of a batch listens to the signal, and Node 20 takes more than ten listeners for a leak.
     if (signal !== undefined) globalThis.process?.getBuiltinModule?.("node:events").setMaxListeners(0, signal);
-    return pace.take(
+    return limiter.take(
       (isAlone) => (isAlone ? alone : together).request({ method, params }, signal === undefined ? {} : { signal }),
       { signal, weight: weightOf(method), isSearch: method === "eth_getLogs" },
     );
@@ -200,8 +203,8 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
 
   return {
     name,
-    answered: () => pace.answered(),
-    logRange: () => logRange.most(),
+    answered: () => limiter.answered(),
+    logRange: () => logRange.maxBlocks(),
     async chainId(signal) {
       return quantity(await call("eth_chainId", [], signal), "chain id", name);
     },
@@ -213,7 +216,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     header: (reference, signal) => header(reference, signal),
     async headers(from, to, signal) {
       const numbers = Array.from({ length: Math.max(0, to - from + 1) }, (_, i) => from + i);
-      const found = await Promise.all(numbers.map((number) => untilKnown(() => header(number, signal))));
+      const found = await Promise.all(numbers.map((number) => retryUnknownBlock(() => header(number, signal))));
       const end = found.indexOf(undefined);
       return (end < 0 ? found : found.slice(0, end)) as BlockHeader[];
     },
@@ -223,7 +226,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
         address: filter.address,
         ...(filter.topics === undefined ? {} : { topics: filter.topics }),
       };
-      return await untilKnown(async () => parseLogs(await call("eth_getLogs", [request], signal), name));
+      return await retryUnknownBlock(async () => parseLogs(await call("eth_getLogs", [request], signal), name));
     },
     async logsRange(from, to, filter: LogFilter, signal) {
       const { address, topics } = filter;
@@ -236,7 +239,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     async allLogs(blockHash, signal) {
       if (!hasReceipts) throw new Error(`${name} has no receipts of whole blocks`);
       const receipts = await call("eth_getBlockReceipts", [blockHash], signal).catch((error: unknown) => {
-        if (refusalOf(error)?.kind === "missing") hasReceipts = false;
+        if (parseRpcLimitError(error)?.kind === "missing") hasReceipts = false;
         throw error;
       });
       if (!Array.isArray(receipts)) throw new SourceLiedError(name, `it has no receipts of block ${blockHash}`);

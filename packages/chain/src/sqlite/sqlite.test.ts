@@ -7,7 +7,7 @@ import { FakeChain, fakeSource, fakeTime, filter } from "../testing/fake-chain.t
 import type { Batch } from "../types.ts";
 import { afterCommit, inTransaction, onRollback, sqliteStore } from "./index.ts";
 
-function consumerOf(db: DatabaseSync): (batch: Batch) => void {
+function createConsumer(db: DatabaseSync): (batch: Batch) => void {
   db.exec(
     "CREATE TABLE IF NOT EXISTS seen (number INTEGER PRIMARY KEY, hash TEXT NOT NULL, logs INTEGER NOT NULL) STRICT",
   );
@@ -25,7 +25,7 @@ test("cursor and effects move together, over rollbacks and failures of the consu
   const db = new DatabaseSync(":memory:");
   const chain = new FakeChain();
   chain.mine(1, 0, 2, 1, 0, 1, 1, 1);
-  const consume = consumerOf(db);
+  const consume = createConsumer(db);
   let fail = false;
   const make = () =>
     createFollower({
