@@ -22,12 +22,12 @@ import { MAX_CLOCK_SKEW_S } from "./limits.ts";
 const signed = new Map<string, Envelope>();
 for (const kind of kinds) signed.set(kind, await signEnvelope(draftOf(kind), requester, testDomain));
 const of = (kind: string): Envelope => signed.get(kind) as Envelope;
-const jsonOf = (envelope: Envelope): Record<string, unknown> => JSON.parse(JSON.stringify(encodeEnvelope(envelope)));
+const toJson = (envelope: Envelope): Record<string, unknown> => JSON.parse(JSON.stringify(encodeEnvelope(envelope)));
 
 describe("envelope", () => {
   for (const kind of kinds) {
     it(`carries a ${kind} through JSON without a change and stays valid`, async () => {
-      const copy = parseEnvelope(jsonOf(of(kind)));
+      const copy = parseEnvelope(toJson(of(kind)));
       assert.deepEqual(copy, of(kind));
       assert.equal(await verifyEnvelope(copy, testDomain), true);
       assert.equal(envelopeDigest(copy, testDomain), envelopeDigest(of(kind), testDomain));
@@ -48,14 +48,14 @@ describe("envelope", () => {
       ],
     };
     const { kind, topic, sender, createdAt, expiry, signature } = envelope;
-    const bodyHash = keccak256(stringToBytes(canonicalJson(jsonOf(envelope).body)));
+    const bodyHash = keccak256(stringToBytes(canonicalJson(toJson(envelope).body)));
     const message = { kind, topic, sender, bodyHash, createdAt, expiry };
     assert.equal(envelopeDigest(envelope, testDomain), TypedDataEncoder.hash(domain, types, message));
     assert.equal(verifyTypedData(domain, types, message, signature), requester.address);
   });
 
   it("hashes a body alike whatever the case of its hex and the order of its keys", () => {
-    const json = jsonOf(of("commitment"));
+    const json = toJson(of("commitment"));
     const body = json.body as Record<string, string>;
     const shouted = {
       ...json,
@@ -129,8 +129,8 @@ describe("envelope", () => {
   });
 
   it("refuses JSON with unknown, missing, mistyped or oversized parts", async () => {
-    const offer = jsonOf(of("offer"));
-    const request = jsonOf(of("request"));
+    const offer = toJson(of("offer"));
+    const request = toJson(of("request"));
     const inner = (changes: Record<string, unknown>): unknown => ({
       ...request,
       body: {
@@ -166,12 +166,12 @@ describe("envelope", () => {
       "nonce above uint256": inner({ nonce: (1n << 256n).toString() }),
       "very long number": inner({ nonce: "9".repeat(100_000) }),
       "seats above uint8": inner({ seats: 256 }),
-      "place above 15": { ...jsonOf(of("delivery")), body: { ...bodies.delivery, place: 16 } },
-      "no blocks": { ...jsonOf(of("delivery")), body: { ...bodies.delivery, cids: [] } },
-      "path as block": { ...jsonOf(of("delivery")), body: { ...bodies.delivery, cids: ["../../etc/passwd"] } },
-      "control characters": { ...jsonOf(of("redelivery")), body: { reason: "a\u0000b" } },
-      "right-to-left override": { ...jsonOf(of("redelivery")), body: { reason: "a\u202eb" } },
-      "lone surrogate": { ...jsonOf(of("redelivery")), body: { reason: "a\ud800b" } },
+      "place above 15": { ...toJson(of("delivery")), body: { ...bodies.delivery, place: 16 } },
+      "no blocks": { ...toJson(of("delivery")), body: { ...bodies.delivery, cids: [] } },
+      "path as block": { ...toJson(of("delivery")), body: { ...bodies.delivery, cids: ["../../etc/passwd"] } },
+      "control characters": { ...toJson(of("redelivery")), body: { reason: "a\u0000b" } },
+      "right-to-left override": { ...toJson(of("redelivery")), body: { reason: "a\u202eb" } },
+      "lone surrogate": { ...toJson(of("redelivery")), body: { reason: "a\ud800b" } },
     };
     for (const [what, json] of Object.entries(broken)) {
       const error = await assertCode(() => parseEnvelope(json), "INVALID_MESSAGE").catch((failure: Error) => {
@@ -182,7 +182,7 @@ describe("envelope", () => {
   });
 
   it("names the place that is wrong", async () => {
-    const json = jsonOf(of("request")) as { body: { request: Record<string, unknown> } };
+    const json = toJson(of("request")) as { body: { request: Record<string, unknown> } };
     json.body.request.seats = "three";
     const error = await assertCode(() => parseEnvelope(json), "INVALID_MESSAGE");
     assert.match(error.message, /body\.request\.seats/);
@@ -202,7 +202,7 @@ describe("envelope", () => {
       fc.property(fc.bigInt(0n, (1n << 96n) - 1n), fc.bigInt(0n, (1n << 256n) - 1n), (bond, nonce) => {
         const base = of("request") as Envelope<"request">;
         const request = buildRequest({ ...base.body.request, bond, nonce });
-        const copy = parseEnvelope(jsonOf({ ...base, body: { ...base.body, request } })) as Envelope<"request">;
+        const copy = parseEnvelope(toJson({ ...base, body: { ...base.body, request } })) as Envelope<"request">;
         assert.equal(copy.body.request.bond, bond);
         assert.equal(copy.body.request.nonce, nonce);
       }),

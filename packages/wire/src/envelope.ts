@@ -61,7 +61,7 @@ export type EnvelopeSigner = {
   signTypedData(typedData: any): Promise<Hex>;
 };
 
-function envelopeOf<K extends EnvelopeKind>(kind: K): z.ZodObject {
+function createEnvelopeSchema<K extends EnvelopeKind>(kind: K): z.ZodObject {
   return z.strictObject({
     kind: z.literal(kind),
     topic: bytes32,
@@ -75,17 +75,17 @@ function envelopeOf<K extends EnvelopeKind>(kind: K): z.ZodObject {
 
 /** Schema of an envelope: JSON outside, {@link Envelope} inside. */
 export const envelopeSchema: z.ZodType<Envelope, unknown> = z.discriminatedUnion("kind", [
-  envelopeOf("request"),
-  envelopeOf("requirements"),
-  envelopeOf("offer"),
-  envelopeOf("commitment"),
-  envelopeOf("set-commitment"),
-  envelopeOf("set-signature"),
-  envelopeOf("opening"),
-  envelopeOf("delivery"),
-  envelopeOf("redelivery"),
-  envelopeOf("handover"),
-  envelopeOf("program"),
+  createEnvelopeSchema("request"),
+  createEnvelopeSchema("requirements"),
+  createEnvelopeSchema("offer"),
+  createEnvelopeSchema("commitment"),
+  createEnvelopeSchema("set-commitment"),
+  createEnvelopeSchema("set-signature"),
+  createEnvelopeSchema("opening"),
+  createEnvelopeSchema("delivery"),
+  createEnvelopeSchema("redelivery"),
+  createEnvelopeSchema("handover"),
+  createEnvelopeSchema("program"),
 ]) as unknown as z.ZodType<Envelope, unknown>;
 
 /**

@@ -45,7 +45,7 @@ export function isHandoverSecret(text: string): boolean {
 
 type HandoverKeys = { readonly topic: Hex; readonly signer: PrivateKeyAccount; readonly privateKey: Hex };
 
-function keysOf(secret: string): HandoverKeys {
+function deriveHandoverKeys(secret: string): HandoverKeys {
   if (!isHandoverSecret(secret))
     throw new FatalError("HANDOVER_SECRET_INVALID", "The link isn't complete. Copy all of it.");
   const derive = (use: string): Hex => keccak256(utf8(`quorate/handover/v1/${use}/${secret}`));
@@ -75,7 +75,7 @@ export async function handOver(
   { json, expiry }: Handover,
   options?: CallOptions,
 ): Promise<void> {
-  const { topic, signer, privateKey } = keysOf(secret);
+  const { topic, signer, privateKey } = deriveHandoverKeys(secret);
   const sealed = await sealTo({
     recipient: encryptionPublicKey(privateKey),
     purpose: "handover",
@@ -101,7 +101,7 @@ export async function handOver(
  * @throws FatalError `HANDOVER_SECRET_INVALID`.
  */
 export async function* handedOver(relays: RelayClient, secret: string, options?: CallOptions): AsyncIterable<unknown> {
-  const keys = keysOf(secret);
+  const keys = deriveHandoverKeys(secret);
   for await (const envelope of relays.subscribe(keys.topic, options)) {
     const found = await open(envelope, keys, relays);
     if (found !== undefined) yield found.json;

@@ -21,7 +21,7 @@ import { encodeTerms } from "../provider-terms.ts";
 import { routes, routeUrl } from "../routes.ts";
 import { watchClocks } from "./clocks.ts";
 import { isMissingRoute, newestRecords, newestTerms, readProfile, readProfiles, readTermsList } from "./profiles.ts";
-import { raceInTurn } from "./race.ts";
+import { hedgeRequests } from "./race.ts";
 import { createSubscription } from "./subscription.ts";
 import { noneAnswered, readTopic, VerifiedMessages } from "./topic.ts";
 import { asQuorateError, badResponse, exchangeBytes, parseJson, withRetries } from "./transport.ts";
@@ -130,7 +130,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   ): Promise<T> {
     const order = [...urls].sort((a, b) => (failures.get(a) ?? 0) - (failures.get(b) ?? 0));
     return withSignal(signal, (inner) =>
-      raceInTurn(cid, order, inner, async (url, limited) => {
+      hedgeRequests(cid, order, inner, async (url, limited) => {
         const outcome = await attempt(url, () => withRetries(attempts, limited, () => ask(url, cid, limited)));
         if (outcome.error !== undefined) throw outcome.error;
         return outcome.value as T;
@@ -192,7 +192,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   }
 
   /** Until when a relay keeps a block, unix s; 0 when it has none, or can't say. */
-  async function expiryOf(url: string, cid: string, signal: AbortSignal): Promise<number> {
+  async function getBlockExpiry(url: string, cid: string, signal: AbortSignal): Promise<number> {
     const target = routeUrl(url, routes.getBlockState, { cid });
     const headers = { accept: "application/json" };
     try {
@@ -245,7 +245,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       // Read where it is sent: a page's thread copies it once, whatever the number of relays.
       const body = new Blob([new Uint8Array(bytes)]);
       return writeAll(`The block ${cid}`, signal, async (url, inner) => {
-        if (until !== undefined && (await expiryOf(url, cid, inner)) >= until) return;
+        if (until !== undefined && (await getBlockExpiry(url, cid, inner)) >= until) return;
         await exchangeBytes(fetch_, {
           url: routeUrl(url, routes.putBlock, { cid }),
           method: "PUT",
@@ -262,7 +262,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
 
     checkBlock: (cid, { signal }: CallOptions = {}) =>
       askAny(cid, signal, async (...where) => {
-        if ((await expiryOf(...where)) === 0) await fetchBlock(...where);
+        if ((await getBlockExpiry(...where)) === 0) await fetchBlock(...where);
       }),
 
     putProfile: async (profile, { signal }: CallOptions = {}) => {

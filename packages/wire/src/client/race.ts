@@ -7,7 +7,7 @@ import { asQuorateError } from "./transport.ts";
 const HEDGE_MS = 1_000;
 
 /** Asks relays one after the other, the next one as soon as the last failed or has been silent for a while. */
-export async function raceInTurn<T>(
+export async function hedgeRequests<T>(
   cid: string,
   urls: readonly string[],
   signal: AbortSignal,

@@ -33,8 +33,8 @@ const MAX_REMEMBERED = 20_000;
 /** An answer faster than this, with nothing in it, did not wait as it was asked. Milliseconds. */
 const INSTANT_MS = 250;
 
-const FIRST_PAUSE_MS = 250;
-const LONGEST_PAUSE_MS = 30_000;
+const MIN_BACKOFF_MS = 250;
+const MAX_BACKOFF_MS = 30_000;
 
 /** New messages of one relay, waiting to be taken. */
 type Batch = {
@@ -44,7 +44,7 @@ type Batch = {
   readonly taken: () => void;
 };
 
-class Memory {
+class SeenDigests {
   readonly #digests = new Set<Hex>();
 
   has(digest: Hex): boolean {
@@ -102,13 +102,13 @@ async function* follow(
     if (one.aborted) return;
     one.addEventListener("abort", onAbort, { once: true });
   }
-  const delivered = context.urls.map(() => new Memory());
-  const yielded = context.urls.map(() => new Memory());
+  const delivered = context.urls.map(() => new SeenDigests());
+  const yielded = context.urls.map(() => new SeenDigests());
   const batches: Batch[] = [];
   let wake = (): void => {};
   stop.signal.addEventListener("abort", () => wake(), { once: true });
   const readers = context.urls.map((url, relay) =>
-    readRelay(context, url, topic, cursors.get(url), delivered[relay] as Memory, stop.signal, (offered) => {
+    readRelay(context, url, topic, cursors.get(url), delivered[relay] as SeenDigests, stop.signal, (offered) => {
       return new Promise<void>((taken) => {
         batches.push({ relay, ...offered, taken });
         wake();
@@ -155,7 +155,7 @@ async function readRelay(
   url: string,
   topic: Hex,
   start: Cursor | undefined,
-  own: Memory,
+  own: SeenDigests,
   signal: AbortSignal,
   offer: (batch: { messages: readonly CheckedMessage[]; cursor: Cursor }) => Promise<void>,
 ): Promise<void> {
@@ -195,7 +195,7 @@ async function readRelay(
     }
     if (fruitless > 0) {
       try {
-        await pause(backoffMs(fruitless, FIRST_PAUSE_MS, LONGEST_PAUSE_MS), signal);
+        await pause(backoffMs(fruitless, MIN_BACKOFF_MS, MAX_BACKOFF_MS), signal);
       } catch {
         return;
       }

@@ -118,7 +118,7 @@ export async function checkPage(
       lies++;
       continue;
     }
-    if (isOfAnotherMarket(envelope, domain) || !isFresh(envelope, nowS)) continue;
+    if (isForAnotherMarket(envelope, domain) || !isFresh(envelope, nowS)) continue;
     if (before !== undefined) {
       messages.push(before);
       continue;
@@ -137,7 +137,7 @@ export async function checkPage(
   return { messages, lies };
 }
 
-function isOfAnotherMarket(envelope: Envelope, domain: MarketDomain): boolean {
+function isForAnotherMarket(envelope: Envelope, domain: MarketDomain): boolean {
   if (!belongsToRequests(envelope)) return false;
   return envelope.body.chainId !== domain.chainId || !isAddressEqual(envelope.body.market, domain.market);
 }

@@ -27,7 +27,7 @@ const MAX_ERROR_BYTES = 8_192;
 const MAX_RETRY_AFTER_MS = 30_000;
 
 /** Party and host for messages, as "the relay example.org". */
-function nameOf(party: Party | undefined, host: string): string {
+function describeParty(party: Party | undefined, host: string): string {
   return `${party === "domain" ? "data provider" : "relay"} ${host}`;
 }
 
@@ -48,7 +48,7 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   const timeout = (): RetryableError =>
     new RetryableError(
       party === "domain" ? "DOMAIN_TIMEOUT" : "RELAY_TIMEOUT",
-      `The ${nameOf(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. Try again${party === "domain" ? "" : ", or use other relays"}.`,
+      `The ${describeParty(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. Try again${party === "domain" ? "" : ", or use other relays"}.`,
     );
   const timer = setTimeout(() => controller.abort(timeout()), timeoutMs);
   const onAbort = (): void => controller.abort(signal?.reason);
@@ -67,7 +67,7 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
     if (isQuorateError(error)) throw error;
     throw new RetryableError(
       party === "domain" ? "DOMAIN_UNREACHABLE" : "RELAY_UNREACHABLE",
-      `The ${nameOf(party, host)} cannot be reached: ${error instanceof Error ? rootMessage(error) : String(error)}.`,
+      `The ${describeParty(party, host)} cannot be reached: ${error instanceof Error ? rootMessage(error) : String(error)}.`,
       { cause: error },
     );
   } finally {
@@ -93,10 +93,10 @@ async function perform(
     referrerPolicy: "no-referrer",
   });
   if (response.ok) return readBounded(response, exchange.maxBytes, host, exchange.party);
-  throw await errorOf(response, host, exchange.party);
+  throw await toResponseError(response, host, exchange.party);
 }
 
-async function errorOf(response: Response, host: string, party: Party | undefined): Promise<QuorateError> {
+async function toResponseError(response: Response, host: string, party: Party | undefined): Promise<QuorateError> {
   const { status } = response;
   let body: ReturnType<typeof relayErrorBodySchema.safeParse> | undefined;
   try {
@@ -112,7 +112,7 @@ async function errorOf(response: Response, host: string, party: Party | undefine
     const Class = retryable ? RetryableError : FatalError;
     return new Class(
       party === "domain" ? "DOMAIN_BAD_RESPONSE" : "RELAY_BAD_RESPONSE",
-      `The ${nameOf(party, host)} answered with status ${status} and no explanation.`,
+      `The ${describeParty(party, host)} answered with status ${status} and no explanation.`,
       { details },
     );
   }
@@ -123,7 +123,7 @@ async function errorOf(response: Response, host: string, party: Party | undefine
   const Class = (known?.retryable ?? retryable) ? RetryableError : FatalError;
   // One line: a second one could pose as this program's own.
   const words = message.replace(/\s+/g, " ");
-  return new Class(code, `The ${nameOf(party, host)} refused: ${words}`, {
+  return new Class(code, `The ${describeParty(party, host)} refused: ${words}`, {
     details,
     docsPath: docs.replace(/\s+/g, " "),
   });
@@ -138,7 +138,7 @@ async function readBounded(
   const tooLarge = (): FatalError =>
     new FatalError(
       party === "domain" ? "DOMAIN_RESPONSE_TOO_LARGE" : "RELAY_RESPONSE_TOO_LARGE",
-      `The ${nameOf(party, host)} sent more than ${maxBytes} bytes, so its answer was dropped. If this happens again, use another one.`,
+      `The ${describeParty(party, host)} sent more than ${maxBytes} bytes, so its answer was dropped. If this happens again, use another one.`,
       { details: { host, maxBytes } },
     );
   if (Number(response.headers.get("content-length") ?? 0) > maxBytes) throw tooLarge();
@@ -198,7 +198,7 @@ export function badResponse(url: string, why: string, cause?: unknown, party?: P
   const { host } = new URL(url);
   return new FatalError(
     party === "domain" ? "DOMAIN_BAD_RESPONSE" : "RELAY_BAD_RESPONSE",
-    `The ${nameOf(party, host)}'s response can't be used: ${why}.`,
+    `The ${describeParty(party, host)}'s response can't be used: ${why}.`,
     { cause, details: { host } },
   );
 }

@@ -16,7 +16,7 @@ type Statement = {
 };
 
 /** The part of a profile that says who may speak for its provider. */
-type Speakers = { readonly provider: Address; readonly body: { readonly agents: readonly Address[] } };
+type AuthorizedSigners = { readonly provider: Address; readonly body: { readonly agents: readonly Address[] } };
 
 type StatementTypedData = {
   domain: TypedDataDomain;
@@ -69,7 +69,7 @@ export async function verifyStatement(
   kind: Kind,
   statement: Statement & { readonly signature: Hex },
   more: Readonly<Record<string, unknown>>,
-  profile: Speakers,
+  profile: AuthorizedSigners,
   domain: MarketDomain,
 ): Promise<boolean> {
   const { provider, sender, createdAt, expiry, signature } = statement;
