@@ -127,7 +127,7 @@ export function makeCheckElement<Options extends object, Checked>(
 
     set options(options: Options | undefined) {
       // A page that is drawn again hands over new objects with the old values.
-      const isSame = isAlike(options, this.#optionsChecked);
+      const isSame = isDeepEqual(options, this.#optionsChecked);
       this.#options = options;
       this.#optionsChecked = copy(options);
       if (!isSame) void this.check();
@@ -143,7 +143,7 @@ export function makeCheckElement<Options extends object, Checked>(
     }
 
     #take(given: unknown): void {
-      const isSame = isAlike(given, this.#given);
+      const isSame = isDeepEqual(given, this.#given);
       this.#given = given;
       if (!isSame) void this.check();
     }
@@ -166,7 +166,7 @@ export function makeCheckElement<Options extends object, Checked>(
         else this.given = value;
       } catch (cause) {
         const why = `"${attribute}" arrived as text that isn't JSON. Set it as a property of the element. React 19 and later do that for you. In older versions, use a ref.`;
-        this.#tell(new FatalError("ACCEPTS_INVALID", why, { cause }));
+        this.#reportProblem(new FatalError("ACCEPTS_INVALID", why, { cause }));
       }
     }
 
@@ -180,12 +180,12 @@ export function makeCheckElement<Options extends object, Checked>(
         if (address === this.getAttribute("src")) this.given = text;
       } catch (cause) {
         if (address !== this.getAttribute("src")) return;
-        this.#tell(new RetryableError("FILE_UNREACHABLE", `${address} can't be loaded.`, { cause }));
+        this.#reportProblem(new RetryableError("FILE_UNREACHABLE", `${address} can't be loaded.`, { cause }));
       }
     }
 
     /** Says why nothing can be checked. */
-    #tell(error: unknown): void {
+    #reportProblem(error: unknown): void {
       this.#run += 1;
       this.#checked = undefined;
       this.#body.replaceChildren();
@@ -221,7 +221,7 @@ export function makeCheckElement<Options extends object, Checked>(
       try {
         checked = await this.checker(this.#given, options);
       } catch (error) {
-        if (run === this.#run) this.#tell(error);
+        if (run === this.#run) this.#reportProblem(error);
         return;
       }
       if (run !== this.#run) return;
@@ -237,7 +237,7 @@ export function makeCheckElement<Options extends object, Checked>(
   return Class;
 }
 
-/** Copies plain objects and arrays, as far as {@link isAlike} looks into them. */
+/** Copies plain objects and arrays, as far as {@link isDeepEqual} looks into them. */
 function copy(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(copy);
   if (typeof value !== "object" || value === null || "request" in value) return value;
@@ -249,14 +249,14 @@ function copy(value: unknown): unknown {
  * Whether two settings or things to check have the same values. Functions do not count, objects with a life are
  * compared as themselves.
  */
-function isAlike(a: unknown, b: unknown): boolean {
+function isDeepEqual(a: unknown, b: unknown): boolean {
   if (a === b || (typeof a === "function" && typeof b === "function")) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (Array.isArray(a) !== Array.isArray(b)) return false;
   // A client of a chain has functions and connections in it.
   if ("request" in a || "request" in b) return false;
   const read = (from: object, key: string): unknown => (from as Readonly<Record<string, unknown>>)[key];
-  return [...new Set([...Object.keys(a), ...Object.keys(b)])].every((key) => isAlike(read(a, key), read(b, key)));
+  return [...new Set([...Object.keys(a), ...Object.keys(b)])].every((key) => isDeepEqual(read(a, key), read(b, key)));
 }
 
 /**

@@ -132,7 +132,7 @@ export type JudgedReceipt = CheckedReceipt & {
 
 /** For one answer of a node, and for all that the chain is asked. */
 const TIMEOUT_MS = 15_000;
-const LONGEST_MS = 60_000;
+const TOTAL_TIMEOUT_MS = 60_000;
 
 /**
  * Checks a receipt for a relying party: by computation alone, then against the chain, then by the contract that judges proofs
@@ -165,7 +165,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
     for (const id of ["chain", "verifier", "provider"] as const) skip(id, "Not checked, because there's no receipt.");
     return { ...judge({ refusal: "RECEIPT_INVALID" }), askerPresent: false, steps, signals: [] };
   }
-  const signals = signalsOf(receipt);
+  const signals = explainSignals(receipt);
   const common = {
     receipt,
     statement: attempt(() => describeStatement(receipt.statement)),
@@ -173,7 +173,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
   };
 
   const { signal = new AbortController().signal } = options;
-  const client = options.client ?? (rpc === undefined || rpc.length === 0 ? undefined : clientOf(rpc));
+  const client = options.client ?? (rpc === undefined || rpc.length === 0 ? undefined : createChainClient(rpc));
   const isTrusted = accepts.providers.some((provider) => isAddressEqual(provider, receipt.provider));
   // Trust is a part of its own: whether a proof is good does not depend on whose word counts.
   const { maxAgeS, challenge, ...accepted } = accepts;
@@ -210,16 +210,18 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
       const anchor = (reader: Client): ReturnType<typeof verifyReceipt> =>
         verifyReceipt(receipt, { ...parameters, client: reader, challenge });
       if (options.client !== undefined) {
-        ({ root, askerPresent } = await withTimeout(LONGEST_MS, signal, () => anchor(client)));
+        ({ root, askerPresent } = await withTimeout(TOTAL_TIMEOUT_MS, signal, () => anchor(client)));
       } else {
-        const { value, sure } = await withTimeout(LONGEST_MS, signal, () => askNodesOf(client, createClient, anchor));
+        const { value, sure } = await withTimeout(TOTAL_TIMEOUT_MS, signal, () =>
+          askNodesOf(client, createClient, anchor),
+        );
         ({ root, askerPresent } = value);
         confirmed = sure;
       }
       const isOneOfSeveral = confirmed === false && new Set(rpc).size > 1;
       add(
         isOneOfSeveral
-          ? oneNodeAnswered
+          ? oneEndpointAnswered
           : passed(
               "chain",
               `The chain has this answer to this question, paid for and from data that the provider has published and not revoked.${confirmed === false ? " Only one node says so. Ask a second one if a lot depends on it." : ""}`,
@@ -229,7 +231,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
       signal.throwIfAborted();
       add(refusal("chain", error));
     }
-    if (steps.at(-1)?.state === "passed") add(await askVerifier(client, receipt, signal));
+    if (steps.at(-1)?.state === "passed") add(await callVerifier(client, receipt, signal));
     else skip("verifier", "Not checked, because the chain hasn't confirmed the rest.");
   }
 
@@ -333,7 +335,7 @@ function refusal(id: CheckStepId, error: unknown): CheckStep {
   return unanswered(id, error);
 }
 
-const oneNodeAnswered: CheckStep = {
+const oneEndpointAnswered: CheckStep = {
   id: "chain",
   state: "unknown",
   code: "NODES_SILENT",
@@ -360,7 +362,7 @@ function unanswered(id: CheckStepId, error?: unknown): CheckStep {
   };
 }
 
-async function askVerifier(client: Client, receipt: Receipt, signal: AbortSignal): Promise<CheckStep> {
+async function callVerifier(client: Client, receipt: Receipt, signal: AbortSignal): Promise<CheckStep> {
   const [a0, a1, b00, b01, b10, b11, c0, c1] = receipt.proof;
   const { cipher, nullifier, root, verifier } = receipt;
   try {
@@ -388,7 +390,7 @@ async function askVerifier(client: Client, receipt: Receipt, signal: AbortSignal
   }
 }
 
-function signalsOf(receipt: Receipt): readonly ExplainedSignal[] {
+function explainSignals(receipt: Receipt): readonly ExplainedSignal[] {
   const { cipher, nullifier, root } = receipt;
   const query = attempt(() => queryOfReceipt(receipt));
   return [
@@ -399,7 +401,7 @@ function signalsOf(receipt: Receipt): readonly ExplainedSignal[] {
   ].map((signal) => ({ ...signal, ...signalWords[signal.name] }));
 }
 
-function clientOf(rpc: readonly string[]): Client {
+function createChainClient(rpc: readonly string[]): Client {
   const nodes = rpc.map((url) => http(url, { timeout: TIMEOUT_MS, retryCount: 1 }));
   const [only] = nodes;
   const transport = nodes.length === 1 && only !== undefined ? only : fallback(nodes);

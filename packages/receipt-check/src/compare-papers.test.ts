@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { comparePapers } from "./compare-papers.ts";
+import { compareIdentities } from "./compare-papers.ts";
 import { personOf } from "./person.ts";
 import { personLike } from "./person-like.ts";
 
 const NUMBER = { birthDate: "1990-05-17", documentNumber: "X-123 456" };
 const differences = (one: string, other: string, romanize?: (text: string) => string): string => {
-  const parts = comparePapers({ ...NUMBER, name: one }, { ...NUMBER, name: other }, { romanize });
-  assert.deepEqual(comparePapers({ ...NUMBER, name: other }, { ...NUMBER, name: one }, { romanize }), parts);
+  const parts = compareIdentities({ ...NUMBER, name: one }, { ...NUMBER, name: other }, { romanize });
+  assert.deepEqual(compareIdentities({ ...NUMBER, name: other }, { ...NUMBER, name: one }, { romanize }), parts);
   return parts.join();
 };
 
@@ -50,9 +50,9 @@ test("other people differ, and in which part", () => {
   ] as const)
     assert.equal(differences(one, other), "name", `${one} / ${other}`);
   const papers = { ...NUMBER, name: "Ada Sample" };
-  assert.deepEqual(comparePapers(papers, { ...papers, documentNumber: "x.123.456" }), []);
-  assert.deepEqual(comparePapers(papers, { ...papers, documentNumber: "X123457" }), ["documentNumber"]);
-  assert.deepEqual(comparePapers(papers, { name: "Bo", birthDate: "1990-05-18", documentNumber: "1" }), [
+  assert.deepEqual(compareIdentities(papers, { ...papers, documentNumber: "x.123.456" }), []);
+  assert.deepEqual(compareIdentities(papers, { ...papers, documentNumber: "X123457" }), ["documentNumber"]);
+  assert.deepEqual(compareIdentities(papers, { name: "Bo", birthDate: "1990-05-18", documentNumber: "1" }), [
     "name",
     "birthDate",
     "documentNumber",

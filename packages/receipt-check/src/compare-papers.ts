@@ -1,10 +1,10 @@
-import type { Papers } from "./person.ts";
+import type { IdentityDocument } from "./person.ts";
 
 /** A part of somebody's papers. */
-export type PapersPart = keyof Papers;
+export type IdentityField = keyof IdentityDocument;
 
-/** Settings of {@link comparePapers}. */
-export type ComparePapersOptions = {
+/** Settings of {@link compareIdentities}. */
+export type CompareIdentitiesOptions = {
   /** Writes Chinese characters in Latin letters, a word for each. Without it they are compared as they are. */
   readonly romanize?: ((characters: string) => string) | undefined;
 };
@@ -22,15 +22,16 @@ export type ComparePapersOptions = {
  * @param options For Chinese names.
  * @returns Nothing for the same person.
  */
-export function comparePapers(
-  one: Papers,
-  other: Papers,
-  { romanize }: ComparePapersOptions = {},
-): readonly PapersPart[] {
-  const parts: PapersPart[] = [];
+export function compareIdentities(
+  one: IdentityDocument,
+  other: IdentityDocument,
+  { romanize }: CompareIdentitiesOptions = {},
+): readonly IdentityField[] {
+  const parts: IdentityField[] = [];
   if (!isSameName(one.name, other.name, romanize)) parts.push("name");
   if (one.birthDate !== other.birthDate) parts.push("birthDate");
-  if (documentNumberOf(one.documentNumber) !== documentNumberOf(other.documentNumber)) parts.push("documentNumber");
+  if (normalizeDocumentNumber(one.documentNumber) !== normalizeDocumentNumber(other.documentNumber))
+    parts.push("documentNumber");
   return parts;
 }
 
@@ -39,49 +40,49 @@ export function comparePapers(
  *
  * @param text As somebody wrote it.
  */
-export function documentNumberOf(text: string): string {
+export function normalizeDocumentNumber(text: string): string {
   return text
     .normalize("NFKC")
     .toUpperCase()
     .replace(/[^\p{L}\p{N}]/gu, "");
 }
 
-function isSameName(one: string, other: string, romanize: ComparePapersOptions["romanize"]): boolean {
+function isSameName(one: string, other: string, romanize: CompareIdentitiesOptions["romanize"]): boolean {
   const isBare = ARABIC.test(one) || ARABIC.test(other);
   const wordsOf = (name: string): readonly string[] => {
-    const words = latin(
+    const words = transliterate(
       HAN.test(name) && romanize !== undefined ? name.replace(HAN_RUN, (run) => ` ${romanize(run)} `) : name,
     )
-      .map(isBare ? consonantsOf : plain)
+      .map(isBare ? getConsonants : foldSpelling)
       .filter((word) => word !== "");
     const named = words.filter((word) => !TITLES.has(word));
     return named.length === 0 ? words : named;
   };
   const [a, b] = [wordsOf(one), wordsOf(other)];
-  const [isInB, isInA] = [isWithin(a, b), isWithin(b, a)];
+  const [isInB, isInA] = [containsName(a, b), containsName(b, a)];
   return (isInB && isInA) || (isInB && a.length > 1) || (isInA && b.length > 1);
 }
 
 /**
  * Whether each word of a name stands in the other one, maybe written together with its neighbours: Xiao-Ming, Xiaoming.
  */
-function isWithin(words: readonly string[], others: readonly string[]): boolean {
-  const known = new Set(runsOf(others).map(({ text }) => text));
+function containsName(words: readonly string[], others: readonly string[]): boolean {
+  const known = new Set(listWordRuns(others).map(({ text }) => text));
   const found = new Set<number>();
-  for (const { text, from, to } of runsOf(words)) {
+  for (const { text, from, to } of listWordRuns(words)) {
     if (known.has(text)) for (let at = from; at < to; at += 1) found.add(at);
   }
   return words.length > 0 && found.size === words.length;
 }
 
 /** Longest name part that is written as several words, as de la Cruz. */
-const MOST_TOGETHER = 4;
+const MAX_JOINED_WORDS = 4;
 
-function runsOf(
+function listWordRuns(
   words: readonly string[],
 ): readonly { readonly text: string; readonly from: number; readonly to: number }[] {
   return words.flatMap((_, from) =>
-    Array.from({ length: Math.min(MOST_TOGETHER, words.length - from) }, (_, more) => {
+    Array.from({ length: Math.min(MAX_JOINED_WORDS, words.length - from) }, (_, more) => {
       const to = from + more + 1;
       return { text: words.slice(from, to).join(""), from, to };
     }),
@@ -94,7 +95,7 @@ const HAN_RUN = /\p{Script=Han}+/gu;
 const TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "HERR", "FRAU"]);
 
 /** Words of a name in capitals from A to Z; letters that no table has stay as they are. */
-function latin(name: string): readonly string[] {
+function transliterate(name: string): readonly string[] {
   const isUkrainian = /[іїєґ]/iu.test(name);
   return (
     name
@@ -118,7 +119,7 @@ const KEPT: ReadonlySet<string> = new Set(["й", "ї", "ё", "ў"].map((letter) 
 
 /**
  * Letters as passports write them, by the tables of ICAO Doc 9303, part 3, section 6. What has several ways there
- * becomes the shortest in {@link plain}.
+ * becomes the shortest in {@link foldSpelling}.
  */
 const LETTERS: Readonly<Record<string, string>> = Object.fromEntries(
   [
@@ -139,7 +140,7 @@ const LETTERS: Readonly<Record<string, string>> = Object.fromEntries(
 );
 
 /** What spellings of one name have in common: Müller, Mueller, Muller; Yuliya, Iuliia. */
-function plain(word: string): string {
+function foldSpelling(word: string): string {
   return word
     .replace(/KH/g, "H")
     .replace(/X/g, "KS")
@@ -149,7 +150,7 @@ function plain(word: string): string {
 }
 
 /** Consonants of a name: مُحَمَّد is written محمد, and Mohammad, Muhammed or Mohamed. */
-function consonantsOf(word: string): string {
+function getConsonants(word: string): string {
   return word
     .replace(/ZH|DJ/g, "J")
     .replace(/GH/g, "Q")
@@ -158,3 +159,15 @@ function consonantsOf(word: string): string {
     .replace(/[AEIOUWVYH]/g, "")
     .replace(/(.)\1+/gu, "$1");
 }
+
+/** @deprecated Use {@link compareIdentities}. */
+export const comparePapers: typeof compareIdentities = compareIdentities;
+
+/** @deprecated Use {@link IdentityField}. */
+export type PapersPart = IdentityField;
+
+/** @deprecated Use {@link CompareIdentitiesOptions}. */
+export type ComparePapersOptions = CompareIdentitiesOptions;
+
+/** @deprecated Use {@link normalizeDocumentNumber}. */
+export const documentNumberOf: typeof normalizeDocumentNumber = normalizeDocumentNumber;

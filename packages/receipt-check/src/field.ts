@@ -12,7 +12,7 @@ const permutations: ReturnType<typeof poseidon>[] = [];
  * The permutation for so many inputs. Its constants are computed when it is first needed: they would be the larger part
  * of a bundle.
  */
-function permutationOf(inputs: number): ReturnType<typeof poseidon> {
+function getPermutation(inputs: number): ReturnType<typeof poseidon> {
   const known = permutations[inputs];
   if (known !== undefined) return known;
   const roundsPartial = PARTIAL_ROUNDS[inputs - 1];
@@ -48,7 +48,7 @@ export function assertField(value: bigint, name: string): bigint {
  * @see https://eprint.iacr.org/2019/458
  */
 export function hash(...inputs: readonly bigint[]): bigint {
-  const permutation = permutationOf(inputs.length);
+  const permutation = getPermutation(inputs.length);
   const [first = 0n] = permutation([0n, ...inputs.map((input, n) => assertField(input, `Input ${n} of a hash`))]);
   return first;
 }

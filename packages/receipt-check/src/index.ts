@@ -4,8 +4,15 @@ export { type ChallengeOptions, drawChallenge } from "./challenge.ts";
 export * from "./check-receipt.ts";
 export * from "./element.ts";
 export type { ExpectedStatement } from "./internal/accepts.ts";
-export { type LinkParameters, type ReceiptWish, type ReturnedReceipt, receiptLink, returnedReceipt } from "./links.ts";
-export { type Papers, personOf } from "./person.ts";
+export {
+  type LinkParameters,
+  type ReceiptRequest,
+  type ReceiptWish,
+  type ReturnedReceipt,
+  receiptLink,
+  returnedReceipt,
+} from "./links.ts";
+export { type IdentityDocument, type Papers, personOf } from "./person.ts";
 export { personLike } from "./person-like.ts";
 export { challengeMessage, parseReceipt, type Receipt } from "./receipt.ts";
 export * from "./verdict.ts";

@@ -3,7 +3,7 @@ import { describe, test } from "node:test";
 import { fromLinkPart } from "@quorate/core";
 import { assertCode } from "@quorate/testkit";
 import { drawChallenge } from "./challenge.ts";
-import { checkReturnAddress, parseReceiptWish, receiptLink, returnedReceipt, returnWithReceipt } from "./links.ts";
+import { checkReturnAddress, parseReceiptRequest, receiptLink, returnedReceipt, returnWithReceipt } from "./links.ts";
 
 const income = { name: "yearly income", unit: "EUR", scale: 2, signed: false, description: "Gross income of 2025" };
 const statement = { kind: "attribute", attribute: income, relation: "at-least", value: "100000" } as const;
@@ -65,14 +65,14 @@ test("a receipt is wished for by a link, and comes back with its signature", asy
   const { hash } = new URL(receiptLink({ statement, challenge }, { app: "https://app.example/", back }));
   const [, part = "", address] = /^#\/prove\/([\w-]+)\?back=(.+)$/.exec(hash) ?? [];
   assert.equal(decodeURIComponent(address ?? ""), back);
-  assert.deepEqual(parseReceiptWish(fromLinkPart(part), back), { statement, challenge });
+  assert.deepEqual(parseReceiptRequest(fromLinkPart(part), back), { statement, challenge });
   for (const [wish, words] of [
     [{}, /statement: /],
     [{ statement: { ...statement, value: "much" } }, /statement: The value of "yearly income"/],
     [{ statement, challenge: "Anything" }, /doesn't say whom it's for/],
     [{ statement, challenge: drawChallenge("bank.example") }, /for bank\.example, .* returns to harbor\.example/],
   ] as const) {
-    const error = await assertCode(() => parseReceiptWish(wish, back), "WISH_INVALID");
+    const error = await assertCode(() => parseReceiptRequest(wish, back), "WISH_INVALID");
     assert.match(error.message, words);
   }
 

@@ -40,7 +40,7 @@ export function linkTo(page: string, { app, back }: LinkParameters, askerName?: 
 }
 
 /** What a site wants to be shown: a receipt that a person gets about themselves. */
-export type ReceiptWish = {
+export type ReceiptRequest = {
   /** What it has to say, on any day. */
   readonly statement: ExpectedStatement;
   /**
@@ -50,7 +50,7 @@ export type ReceiptWish = {
   readonly challenge?: string | undefined;
 };
 
-const wishSchema = z.strictObject({
+const receiptRequestSchema = z.strictObject({
   statement: z.looseObject({ kind: z.string() }),
   challenge: z.optional(z.string().check(z.minLength(1), z.maxLength(400 + MAX_ADDRESS_LENGTH))),
 });
@@ -59,12 +59,15 @@ const wishSchema = z.strictObject({
  * The link by which a person asks about themselves, and brings the receipt to your page, where {@link returnedReceipt}
  * reads it.
  *
- * @param wish What you want to be shown.
+ * @param request What you want to be shown.
  * @param parameters Web app and return address.
  * @throws FatalError `RETURN_ADDRESS_INVALID`, `WISH_INVALID`.
  */
-export function receiptLink(wish: ReceiptWish, { app, back }: LinkParameters & { readonly back: string }): string {
-  const { statement, challenge } = parseReceiptWish(wish, checkReturnAddress(back));
+export function receiptLink(
+  request: ReceiptRequest,
+  { app, back }: LinkParameters & { readonly back: string },
+): string {
+  const { statement, challenge } = parseReceiptRequest(request, checkReturnAddress(back));
   return linkTo(`prove/${toLinkPart({ statement, ...(challenge === undefined ? {} : { challenge }) })}`, {
     app,
     back,
@@ -78,9 +81,9 @@ export function receiptLink(wish: ReceiptWish, { app, back }: LinkParameters & {
  * @param back Where the person returns to. The challenge has to name that address: others could pass the signature on.
  * @throws FatalError `WISH_INVALID` naming the field.
  */
-export function parseReceiptWish(json: unknown, back: string): ReceiptWish {
+export function parseReceiptRequest(json: unknown, back: string): ReceiptRequest {
   const what = "The link doesn't say which receipt is wanted";
-  const { statement, challenge } = parseWith(wishSchema, json, "WISH_INVALID", what);
+  const { statement, challenge } = parseWith(receiptRequestSchema, json, "WISH_INVALID", what);
   if (challenge !== undefined) checkChallengeDestination(challenge, back);
   try {
     const { asOf: _, ...expected } = parseStatement({ ...statement, asOf: 0 });
@@ -147,3 +150,9 @@ export function returned(address: string, mark: string): { readonly value: unkno
     return { value: undefined };
   }
 }
+
+/** @deprecated Use {@link ReceiptRequest}. */
+export type ReceiptWish = ReceiptRequest;
+
+/** @deprecated Use {@link parseReceiptRequest}. */
+export const parseReceiptWish: typeof parseReceiptRequest = parseReceiptRequest;

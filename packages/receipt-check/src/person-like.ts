@@ -1,5 +1,5 @@
-import { documentNumberOf } from "./compare-papers.ts";
-import { type Papers, personOf } from "./person.ts";
+import { normalizeDocumentNumber } from "./compare-papers.ts";
+import { type IdentityDocument, personOf } from "./person.ts";
 
 /** Ways to write the same letters: what one office has typed, another one reads in the machine-readable lines. */
 const LETTERS: readonly ((name: string) => string)[] = [
@@ -18,7 +18,7 @@ const LETTERS: readonly ((name: string) => string)[] = [
 const EXPANDED: Readonly<Record<string, string>> = { ä: "ae", æ: "ae", ö: "oe", ø: "oe", ü: "ue", å: "aa", ß: "ss" };
 const PLAIN: Readonly<Record<string, string>> = { æ: "ae", ø: "o", ß: "ss", ł: "l", ı: "i", đ: "d" };
 /** Words of a name that change places: more of them are no spelling, and each place costs a hash. */
-const MOST_WORDS = 6;
+const MAX_PERMUTED_WORDS = 6;
 
 /**
  * Number of a person whose papers somebody else wrote: with the family name first, with a comma, without marks, titles or dots in the
@@ -33,23 +33,23 @@ const MOST_WORDS = 6;
  * ```
  * @throws FatalError `PAPERS_INVALID`.
  */
-export function personLike(papers: Papers, known: bigint): bigint {
+export function personLike(papers: IdentityDocument, known: bigint): bigint {
   const person = personOf(papers);
   if (person === known) return person;
-  const numbers = new Set([papers.documentNumber, documentNumberOf(papers.documentNumber)]);
-  const names = new Set(ordersOf(papers.name).flatMap((name) => LETTERS.map((write) => write(name))));
+  const numbers = new Set([papers.documentNumber, normalizeDocumentNumber(papers.documentNumber)]);
+  const names = new Set(listPermutations(papers.name).flatMap((name) => LETTERS.map((write) => write(name))));
   for (const name of names)
     for (const documentNumber of numbers)
       if (name !== "" && documentNumber !== "" && personOf({ ...papers, name, documentNumber }) === known) return known;
   return person;
 }
 
-function ordersOf(name: string): readonly string[] {
+function listPermutations(name: string): readonly string[] {
   const plain = name.replace(/\b(dr|prof|dipl|mr|mrs|herr|frau)\b\.?\s+/giu, "").trim();
   const [family = "", given, ...more] = plain.split(/\s*,\s*/u);
   const swapped = given === undefined || more.length > 0 ? [] : [`${given} ${family}`, `${family} ${given}`];
   const words = plain.replaceAll(",", " ").split(/\s+/u);
-  const turned = (words.length > MOST_WORDS ? [] : words.slice(1)).flatMap((_, n) => {
+  const turned = (words.length > MAX_PERMUTED_WORDS ? [] : words.slice(1)).flatMap((_, n) => {
     const [first, last] = [words.slice(0, n + 1).join(" "), words.slice(n + 1).join(" ")];
     return [`${last} ${first}`, `${last}, ${first}`, `${first}, ${last}`];
   });

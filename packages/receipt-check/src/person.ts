@@ -2,7 +2,7 @@ import { canonicalJson, FatalError, utf8 } from "@quorate/core";
 import { keccak256 } from "viem";
 
 /** What a person's papers say. */
-export type Papers = {
+export type IdentityDocument = {
   readonly name: string;
   /** `YYYY-MM-DD`. */
   readonly birthDate: string;
@@ -10,9 +10,13 @@ export type Papers = {
 };
 
 /** Longer than any paper's lines, and as much as a message to a provider holds, characters. */
-const MOST_CHARACTERS: Readonly<Record<keyof Papers, number>> = { name: 256, birthDate: 40, documentNumber: 64 };
+const MAX_FIELD_LENGTH: Readonly<Record<keyof IdentityDocument, number>> = {
+  name: 256,
+  birthDate: 40,
+  documentNumber: 64,
+};
 /** A lost letter, or one of UTF-8 that was read as Windows-1252: `Ã¶` for `ö`. */
-const GARBLED = /\ufffd|[ÂÃÄÅ][\u0080-\u00bf€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]/u;
+const MOJIBAKE = /\ufffd|[ÂÃÄÅ][\u0080-\u00bf€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]/u;
 
 /** Number of nobody: records that no papers were checked for. */
 export const NOBODY = 0n;
@@ -24,8 +28,8 @@ export const NOBODY = 0n;
  * @param papers As written; case, spaces around and between words, and hyphens in the number do not matter.
  * @throws FatalError `PAPERS_INVALID` when a part is missing or the birth date is none.
  */
-export function personOf(papers: Papers): bigint {
-  return BigInt(keccak256(utf8(canonicalJson(normalPapers(papers))))) >> 8n;
+export function personOf(papers: IdentityDocument): bigint {
+  return BigInt(keccak256(utf8(canonicalJson(normalizeIdentity(papers))))) >> 8n;
 }
 
 /**
@@ -34,16 +38,16 @@ export function personOf(papers: Papers): bigint {
  * @param papers As written.
  * @throws FatalError `PAPERS_INVALID` when a part is missing or the birth date is none.
  */
-export function normalPapers(papers: Papers): Papers {
+export function normalizeIdentity(papers: IdentityDocument): IdentityDocument {
   // Forms hand over what was filled in.
   const names = ["name", "birthDate", "documentNumber"] as const;
   const parts = names.map((name) => papers?.[name]);
   if (!parts.every((part) => typeof part === "string")) refuse("lack a name, a birth date or a number");
-  if (names.some((name) => papers[name].length > MOST_CHARACTERS[name]))
+  if (names.some((name) => papers[name].length > MAX_FIELD_LENGTH[name]))
     refuse(
-      `are too long. A name can have ${MOST_CHARACTERS.name} characters, and a document number ${MOST_CHARACTERS.documentNumber}`,
+      `are too long. A name can have ${MAX_FIELD_LENGTH.name} characters, and a document number ${MAX_FIELD_LENGTH.documentNumber}`,
     );
-  if (parts.some((part) => GARBLED.test(part))) refuse("have letters that were garbled when a file was saved");
+  if (parts.some((part) => MOJIBAKE.test(part))) refuse("have letters that were garbled when a file was saved");
   // Persian keeps letters of one word apart by a sign without width.
   const name = papers.name
     .replace(/(?<=\p{Script=Arabic})\u200c(?=\p{Script=Arabic})/gu, "")
@@ -76,3 +80,9 @@ function refuse(why: string): never {
     `The ID details ${why}. Copy the name, birth date and number exactly as they're written.`,
   );
 }
+
+/** @deprecated Use {@link IdentityDocument}. */
+export type Papers = IdentityDocument;
+
+/** @deprecated Use {@link normalizeIdentity}. */
+export const normalPapers: typeof normalizeIdentity = normalizeIdentity;

@@ -83,11 +83,11 @@ const receiptSchema: z.ZodMiniType<Receipt> = z.strictObject({
  * @throws FatalError `RECEIPT_INVALID`.
  */
 export function parseReceipt(given: unknown): Receipt {
-  const json = typeof given === "string" ? jsonOf(given) : isRead(given) ? toJson(given) : given;
+  const json = typeof given === "string" ? toReceiptJson(given) : isParsed(given) ? toJson(given) : given;
   return parseWith(receiptSchema, json, "RECEIPT_INVALID", "The receipt is malformed");
 }
 
-function jsonOf(text: string): unknown {
+function toReceiptJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
@@ -97,7 +97,7 @@ function jsonOf(text: string): unknown {
 }
 
 /** JSON has no numbers like this. */
-function isRead(given: unknown): boolean {
+function isParsed(given: unknown): boolean {
   return typeof given === "object" && given !== null && "nonce" in given && typeof given.nonce === "bigint";
 }
 
@@ -185,7 +185,7 @@ export async function verifyReceipt(
   checkAccepted(receipt, accepts, parameters.now);
   const query = queryOfReceipt(receipt);
   const answer = openOrRefuse(receipt, query);
-  if (accepts.statement !== undefined && !tells(receipt.statement, answer, accepts.statement)) {
+  if (accepts.statement !== undefined && !implies(receipt.statement, answer, accepts.statement)) {
     throw refused("STATEMENT", `its question is whether ${describeStatement(receipt.statement)}`);
   }
   const signals: Signals = [receipt.cipher, receipt.nullifier, receipt.root, query];
@@ -264,16 +264,16 @@ function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number
  * Whether the answer to one statement is that to another, on the same day: who earns at least 104,250 earns at least
  * 100,000.
  */
-function tells(asked: Statement, answer: boolean, expected: Statement): boolean {
+function implies(asked: Statement, answer: boolean, expected: Statement): boolean {
   const [one, other] = [encodeStatement(asked), encodeStatement({ ...expected, asOf: asked.asOf })];
   if (one.topic !== other.topic) return false;
   if (one.params === other.params) return true;
   if (one.circuit !== "sealed-answer" || other.circuit !== "sealed-answer") return false;
-  return answer ? isWithin(one, other) : isWithin(other, one);
+  return answer ? isSubset(one, other) : isSubset(other, one);
 }
 
 /** Whether every value that satisfies one statement satisfies the other. */
-function isWithin(one: EncodedAttributeStatement, other: EncodedAttributeStatement): boolean {
+function isSubset(one: EncodedAttributeStatement, other: EncodedAttributeStatement): boolean {
   if (!one.negate && !other.negate) return other.lo <= one.lo && one.hi <= other.hi;
   if (one.negate && other.negate) return one.lo <= other.lo && other.hi <= one.hi;
   return !one.negate && (one.hi < other.lo || other.hi < one.lo);

@@ -1,6 +1,6 @@
 import { canonicalJson, openNote, readJson, sealNote } from "@quorate/core";
-import { documentNumberOf } from "./compare-papers.ts";
-import { type Papers, personOf } from "./person.ts";
+import { normalizeDocumentNumber } from "./compare-papers.ts";
+import { type IdentityDocument, personOf } from "./person.ts";
 
 /**
  * Encrypts papers as a provider wrote them, for whoever saw them: day of birth and document number open it. With it an
@@ -8,24 +8,24 @@ import { type Papers, personOf } from "./person.ts";
  *
  * @param written Papers behind the number of a record.
  */
-export function sealPapers(written: Papers): Promise<string> {
+export function sealIdentity(written: IdentityDocument): Promise<string> {
   const { name, birthDate, documentNumber } = written;
-  return sealNote(canonicalJson({ name, birthDate, documentNumber }), knownOf(written));
+  return sealNote(canonicalJson({ name, birthDate, documentNumber }), toPassphrase(written));
 }
 
 /**
- * Opens papers of {@link sealPapers}.
+ * Opens papers of {@link sealIdentity}.
  *
  * @param sealed From the person that they are about, or from anybody.
  * @param seen Papers as the reader saw them.
  * @returns As the provider wrote them; undefined for who saw another birth date or number. The name is for
  *   `comparePapers`.
  */
-export async function openPapers(sealed: string, seen: Papers): Promise<Papers | undefined> {
-  const note = await openNote(sealed, knownOf(seen));
+export async function openIdentity(sealed: string, seen: IdentityDocument): Promise<IdentityDocument | undefined> {
+  const note = await openNote(sealed, toPassphrase(seen));
   if (note === undefined) return undefined;
   try {
-    const written = readJson(note) as Papers;
+    const written = readJson(note) as IdentityDocument;
     personOf(written);
     return written;
   } catch {
@@ -34,6 +34,12 @@ export async function openPapers(sealed: string, seen: Papers): Promise<Papers |
   }
 }
 
-function knownOf({ birthDate, documentNumber }: Papers): string {
-  return `${birthDate}/${documentNumberOf(documentNumber)}`;
+function toPassphrase({ birthDate, documentNumber }: IdentityDocument): string {
+  return `${birthDate}/${normalizeDocumentNumber(documentNumber)}`;
 }
+
+/** @deprecated Use {@link sealIdentity}. */
+export const sealPapers: typeof sealIdentity = sealIdentity;
+
+/** @deprecated Use {@link openIdentity}. */
+export const openPapers: typeof openIdentity = openIdentity;

@@ -119,7 +119,7 @@ export const AS_OF_TOLERANCE_S = 86_400;
 
 const decimal = z.string().check(z.minLength(1), z.maxLength(130));
 const name = z.string().check(z.minLength(1), z.maxLength(100));
-const wholeWithin = (least: number, most: number): z.ZodMiniNumberFormat => z.int().check(z.gte(least), z.lte(most));
+const boundedInteger = (least: number, most: number): z.ZodMiniNumberFormat => z.int().check(z.gte(least), z.lte(most));
 const attributePart = { kind: z.literal("attribute"), attribute: attributeDefinitionSchema, asOf: unixTime };
 const attributeStatement = z.discriminatedUnion("relation", [
   z.strictObject({
@@ -137,11 +137,11 @@ const scorecardStatement = z.strictObject({
       z.strictObject({
         coefficients: z.record(name, decimal),
         atLeast: decimal,
-        weight: wholeWithin(-(2 ** 31), 2 ** 31 - 1),
+        weight: boundedInteger(-(2 ** 31), 2 ** 31 - 1),
       }),
     )
     .check(z.minLength(1), z.maxLength(CLAUSES)),
-  cutoff: wholeWithin(-(2 ** 35), 2 ** 35 - 1),
+  cutoff: boundedInteger(-(2 ** 35), 2 ** 35 - 1),
   asOf: unixTime,
 });
 
@@ -175,14 +175,14 @@ export function encodeStatement(statement: Statement): EncodedStatement {
 
 function encodeAttribute(statement: AttributeStatement): EncodedAttributeStatement {
   const { attribute } = statement;
-  const asOf = timeOf(statement.asOf);
-  const [lo, hi, negate] = rangeOf(statement);
+  const asOf = formatTime(statement.asOf);
+  const [lo, hi, negate] = toRange(statement);
   const topic = attributeOf(attribute);
   const params = lo | (hi << 64n) | (asOf << 128n) | ((negate ? 1n : 0n) << 168n);
   return { circuit: "sealed-answer", form: 0, topic, nullifierTopic: topic, params, asOf, lo, hi, negate };
 }
 
-function rangeOf(statement: AttributeStatement): readonly [lo: bigint, hi: bigint, negate: boolean] {
+function toRange(statement: AttributeStatement): readonly [lo: bigint, hi: bigint, negate: boolean] {
   const { attribute } = statement;
   if ("low" in statement) {
     const low = encodeValue(statement.low, attribute);
@@ -211,7 +211,7 @@ function rangeOf(statement: AttributeStatement): readonly [lo: bigint, hi: bigin
 
 function encodeScorecard(statement: ScorecardStatement): EncodedScorecardStatement {
   const { scorecard, cutoff } = statement;
-  const asOf = timeOf(statement.asOf);
+  const asOf = formatTime(statement.asOf);
   const schema = schemaOf(scorecard);
   const clauses = statement.clauses.map((clause, n) => encodeClause(clause, scorecard, n + 1));
   if (clauses.length === 0 || clauses.length > CLAUSES) invalid(`has ${clauses.length} clauses, 1 to ${CLAUSES} fit`);
@@ -222,7 +222,7 @@ function encodeScorecard(statement: ScorecardStatement): EncodedScorecardStateme
   return {
     circuit: "scorecard",
     form: 1,
-    topic: programOf(clauses, encodedCutoff),
+    topic: hashProgram(clauses, encodedCutoff),
     nullifierTopic: schema,
     params: schema | (asOf << SCHEMA_BITS) | (1n << FORM_SHIFT),
     asOf,
@@ -269,7 +269,7 @@ function encodeClause(clause: Clause, { fields }: ScorecardDefinition, number: n
 }
 
 /** Id of a program, as `Program()` of the circuits computes it. */
-function programOf(clauses: readonly EncodedClause[], cutoff: bigint): bigint {
+function hashProgram(clauses: readonly EncodedClause[], cutoff: bigint): bigint {
   const coefficients = clauses.flatMap((clause) => clause.coefficients.map((number) => number + COEFFICIENT_SHIFT));
   const bounds = clauses.map(({ bound }) => bound + BOUND_SHIFT);
   const weights = clauses.map(({ weight }) => weight + COEFFICIENT_SHIFT);
@@ -398,7 +398,7 @@ export function dateOf(unixS: number): string {
   return new Date(unixS * 1000).toISOString().slice(0, 10);
 }
 
-function timeOf(asOf: number): bigint {
+function formatTime(asOf: number): bigint {
   if (!Number.isInteger(asOf) || asOf < 0 || asOf >= 2 ** 40)
     return invalid("doesn't name a day: asOf must be in Unix seconds");
   return BigInt(asOf);

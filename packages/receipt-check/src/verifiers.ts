@@ -55,7 +55,7 @@ export function verificationKeyFor(
  * @param circuit Circuit of the verifier.
  * @param codeHash Hash of the verifier's code.
  */
-export function isCipherFirm(circuit: Circuit, codeHash: Hex): boolean {
+export function isNonMalleable(circuit: Circuit, codeHash: Hex): boolean {
   return codeHash.toLowerCase() !== releasedVerifiers[circuit].codeHash;
 }
 
@@ -103,3 +103,6 @@ export function parseVerificationKey(json: unknown): VerificationPoints {
   if (isUsableKey(points)) return points;
   throw new FatalError("VERIFICATION_KEY_INVALID", "The verification key has a point that isn't on its curve.");
 }
+
+/** @deprecated Use {@link isNonMalleable}. */
+export const isCipherFirm: typeof isNonMalleable = isNonMalleable;

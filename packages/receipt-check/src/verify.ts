@@ -40,28 +40,30 @@ export async function verifyProof(
   signals: Signals,
   key?: VerificationPoints,
 ): Promise<boolean> {
-  if (key !== undefined) return holds(proof, signals, key);
-  return holds(proof, signals, verificationKeyOf(circuit)) || holds(proof, signals, releasedVerifiers[circuit]);
+  if (key !== undefined) return checkPairing(proof, signals, key);
+  return (
+    checkPairing(proof, signals, verificationKeyOf(circuit)) || checkPairing(proof, signals, releasedVerifiers[circuit])
+  );
 }
 
-function holds(proof: ProofWords, signals: Signals, key: VerificationPoints): boolean {
+function checkPairing(proof: ProofWords, signals: Signals, key: VerificationPoints): boolean {
   if (signals.length !== 4 || signals.some((signal) => signal < 0n || signal >= FIELD_MODULUS)) return false;
   const [a0, a1, b00, b01, b10, b11, c0, c1] = proof;
-  const a = g1Of([a0, a1]);
-  const b = g2Of([
+  const a = parseG1([a0, a1]);
+  const b = parseG2([
     [b01, b00],
     [b11, b10],
   ]);
-  const c = g1Of([c0, c1]);
+  const c = parseG1([c0, c1]);
   if (a === undefined || b === undefined || c === undefined) return false;
   const [constant, ...bases] = key.signals.map(trustedG1);
   if (constant === undefined || bases.length !== signals.length) return false;
   const inputs = bases.reduce((sum, base, n) => sum.add(base.multiplyUnsafe(signals[n] ?? 0n)), constant);
   const product = bn254.pairingBatch([
     { g1: a.negate(), g2: b },
-    { g1: trustedG1(key.alpha), g2: keptG2(key.beta) },
-    { g1: inputs, g2: keptG2(key.gamma) },
-    { g1: c, g2: keptG2(key.delta) },
+    { g1: trustedG1(key.alpha), g2: getCachedG2(key.beta) },
+    { g1: inputs, g2: getCachedG2(key.gamma) },
+    { g1: c, g2: getCachedG2(key.delta) },
   ]);
   return Fp12.eql(product, Fp12.ONE);
 }
@@ -72,7 +74,7 @@ function holds(proof: ProofWords, signals: Signals, key: VerificationPoints): bo
  * @param key From anywhere.
  */
 export function isUsableKey({ alpha, beta, gamma, delta, signals }: VerificationPoints): boolean {
-  const found = [...[alpha, ...signals].map(g1Of), ...[beta, gamma, delta].map(g2Of)];
+  const found = [...[alpha, ...signals].map(parseG1), ...[beta, gamma, delta].map(parseG2)];
   return found.every((point) => point !== undefined);
 }
 
@@ -87,19 +89,19 @@ function trustedG2([x, y]: G2Words): InstanceType<typeof G2> {
 /** Points of keys. A pairing checks each new point for its subgroup, which is a quarter of a verification. */
 const keyPoints = new WeakMap<G2Words, InstanceType<typeof G2>>();
 
-function keptG2(words: G2Words): InstanceType<typeof G2> {
+function getCachedG2(words: G2Words): InstanceType<typeof G2> {
   const point = keyPoints.get(words) ?? trustedG2(words);
   keyPoints.set(words, point);
   return point;
 }
 
 /** A point of the curve other than infinity, or undefined. */
-function g1Of(words: G1Words): InstanceType<typeof G1> | undefined {
+function parseG1(words: G1Words): InstanceType<typeof G1> | undefined {
   return words.every(isBaseElement) && words.some((word) => word !== 0n) ? checked(() => trustedG1(words)) : undefined;
 }
 
 /** A point of the right subgroup other than infinity, or undefined. */
-function g2Of(words: G2Words): InstanceType<typeof G2> | undefined {
+function parseG2(words: G2Words): InstanceType<typeof G2> | undefined {
   const flat = words.flat();
   return flat.every(isBaseElement) && flat.some((word) => word !== 0n) ? checked(() => trustedG2(words)) : undefined;
 }

@@ -29,11 +29,11 @@ function fifthPower(x: bigint): bigint {
 
 const plus = (left: Vector, right: Vector): Vector => left.map((x, n) => x + (right[n] ?? 0n));
 const times = (matrix: Matrix, vector: Vector): Vector => matrix.map((row) => dot(row, vector) % P);
-const transposed = (matrix: Matrix): Matrix => matrix.map((_, n) => matrix.map((row) => row[n] ?? 0n));
+const transpose = (matrix: Matrix): Matrix => matrix.map((_, n) => matrix.map((row) => row[n] ?? 0n));
 const identity = (like: Matrix): Matrix => like.map((row, m) => row.map((_, n) => (m === n ? 1n : 0n)));
 
 /** By Gauss and Jordan. No minor of an MDS matrix is zero, so no rows are swapped. */
-function inverseOf(matrix: Matrix): Matrix {
+function invert(matrix: Matrix): Matrix {
   const unit = identity(matrix);
   let rows: Matrix = matrix.map((row, n) => [...row, ...(unit[n] ?? [])]);
   for (const step of matrix.keys()) {
@@ -52,13 +52,13 @@ function inverseOf(matrix: Matrix): Matrix {
  */
 function partialRounds([[corner = 0n, ...top] = [], ...lower]: Matrix, constants: Matrix): (state: Vector) => Vector {
   const inner = lower.map((row) => row.slice(1));
-  const [undo, byColumns] = [inverseOf(inner), transposed(inner)];
+  const [undo, byColumns] = [invert(inner), transpose(inner)];
   let left: Vector = lower.map(([x = 0n]) => x);
   let offset: Vector = top.map(() => 0n);
   let power = identity(inner);
   const rounds = constants.map(([before = 0n, ...others]) => {
     const shifted = plus(offset, others);
-    const read = times(transposed(power), top);
+    const read = times(transpose(power), top);
     left = times(undo, left);
     offset = times(inner, shifted);
     power = power.map((row) => times(byColumns, row));

@@ -9,7 +9,7 @@ const contract = "0x00000000000000000000000000000000000000C3";
 const message = "I asked query 5.\nChallenge: For harbor.example";
 
 /** A chain on which every call has one answer. */
-const chainThat = (answer: () => Promise<Hex>): ReturnType<typeof createClient> =>
+const stubChain = (answer: () => Promise<Hex>): ReturnType<typeof createClient> =>
   createClient({ transport: custom({ request: answer }, { retryCount: 0 }) });
 
 test("the account that signed is told from others, in any spelling of the signature", async () => {
@@ -26,7 +26,7 @@ test("the account that signed is told from others, in any spelling of the signat
 });
 
 test("an account that is a contract is asked on chain; its silence is no answer", async () => {
-  const yes = chainThat(async () => padHex("0x1626ba7e", { dir: "right", size: 32 }));
+  const yes = stubChain(async () => padHex("0x1626ba7e", { dir: "right", size: 32 }));
   assert.equal(await isSignedBy(contract, message, "0x12", yes), true);
   const wrapped = serializeErc6492Signature({ address: contract, data: "0x", signature: "0x12" });
   assert.equal(await isSignedBy(contract, message, wrapped, yes), true);
@@ -35,12 +35,12 @@ test("an account that is a contract is asked on chain; its silence is no answer"
       contract,
       message,
       "0x12",
-      chainThat(async () => "0x"),
+      stubChain(async () => "0x"),
     ),
     false,
   );
-  const reverts = chainThat(() => Promise.reject({ code: 3, message: "execution reverted", data: "0x" }));
+  const reverts = stubChain(() => Promise.reject({ code: 3, message: "execution reverted", data: "0x" }));
   assert.equal(await isSignedBy(contract, message, "0x12", reverts), false);
-  const away = chainThat(() => Promise.reject(new Error("connection lost")));
+  const away = stubChain(() => Promise.reject(new Error("connection lost")));
   await assert.rejects(isSignedBy(contract, message, "0x12", away), /connection lost/);
 });

@@ -27,7 +27,7 @@ const accountAbi = [
   },
 ] as const;
 /** What an account that is a contract answers for its own signature. */
-const IS_VALID = "0x1626ba7e";
+const ERC1271_MAGIC_VALUE = "0x1626ba7e";
 
 /**
  * Whether an account signed a message. One that is a contract can be asked on chain alone (ERC-1271).
@@ -45,14 +45,14 @@ export async function isSignedBy(
   client: Client | undefined,
 ): Promise<boolean> {
   const hash = hashMessage(message);
-  const signer = signerOf(hash, signature);
+  const signer = recoverSigner(hash, signature);
   if (signer !== undefined && isAddressEqual(signer, account)) return true;
   if (client === undefined) return false;
   // Some wallets add how to make an account that is there already (ERC-6492).
   const own = isErc6492Signature(signature) ? parseErc6492Signature(signature).signature : signature;
   try {
     const question = encodeFunctionData({ abi: accountAbi, args: [hash, own] });
-    return (await callContract(client, account, question)).startsWith(IS_VALID);
+    return (await callContract(client, account, question)).startsWith(ERC1271_MAGIC_VALUE);
   } catch (error) {
     // A contract that refuses has answered.
     if (revertData(error) !== undefined) return false;
@@ -61,7 +61,7 @@ export async function isSignedBy(
 }
 
 /** Whose key made a signature of 65 bytes; undefined for any other bytes. */
-function signerOf(hash: Hex, signature: Hex): Address | undefined {
+function recoverSigner(hash: Hex, signature: Hex): Address | undefined {
   try {
     const bytes = hexToBytes(signature);
     const parity = (bytes[64] ?? 0) % 27;

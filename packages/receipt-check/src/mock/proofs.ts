@@ -12,12 +12,12 @@ const BETA = 3n;
 /** For the constant and each public signal. */
 const SIGNALS = [5n, 7n, 11n, 13n, 17n] as const;
 
-function g1Of(secret: bigint): readonly [string, string, "1"] {
+function toG1(secret: bigint): readonly [string, string, "1"] {
   const { x, y } = G1.BASE.multiply(secret).toAffine();
   return [`${x}`, `${y}`, "1"];
 }
 
-function g2Of(secret: bigint): readonly [readonly [string, string], readonly [string, string], readonly ["1", "0"]] {
+function toG2(secret: bigint): readonly [readonly [string, string], readonly [string, string], readonly ["1", "0"]] {
   const { x, y } = G2.BASE.multiply(secret).toAffine();
   return [
     [`${x.c0}`, `${x.c1}`],
@@ -32,11 +32,11 @@ export function mockVerificationKey(): object {
     protocol: "groth16",
     curve: "bn128",
     nPublic: SIGNALS.length - 1,
-    vk_alpha_1: g1Of(ALPHA),
-    vk_beta_2: g2Of(BETA),
-    vk_gamma_2: g2Of(1n),
-    vk_delta_2: g2Of(1n),
-    IC: SIGNALS.map(g1Of),
+    vk_alpha_1: toG1(ALPHA),
+    vk_beta_2: toG2(BETA),
+    vk_gamma_2: toG2(1n),
+    vk_delta_2: toG2(1n),
+    IC: SIGNALS.map(toG1),
   };
 }
 

@@ -13,8 +13,8 @@ import { privateKeyToAccount } from "viem/accounts";
 import type { AcceptedReceipts } from "../check-receipt.ts";
 import { answersAbi, verifierAbi } from "../internal/abi.ts";
 import type { ExpectedStatement } from "../internal/accepts.ts";
-import { checkReturnAddress, parseReceiptWish, returnWithReceipt } from "../links.ts";
-import { type Papers, personOf } from "../person.ts";
+import { checkReturnAddress, parseReceiptRequest, returnWithReceipt } from "../links.ts";
+import { type IdentityDocument, personOf } from "../person.ts";
 import { cipherOf } from "../query.ts";
 import { challengeMessage, queryOfReceipt, type Receipt, receiptToJson } from "../receipt.ts";
 import { encodeStatement, parseStatement } from "../statement.ts";
@@ -33,7 +33,7 @@ export type MockReceiptKind = "yes" | "no" | "expired" | "forged" | "copied";
 export type MockReceiptParameters = {
   readonly statement: ExpectedStatement;
   /** Of the person; nobody's unless given. */
-  readonly papers?: Papers | undefined;
+  readonly papers?: IdentityDocument | undefined;
   /** `yes` unless given. */
   readonly kind?: MockReceiptKind | undefined;
 };
@@ -171,7 +171,7 @@ export function mockQueryMarket(): MockQueryMarket {
       const [, part, query = ""] = /#\/prove\/([\w-]+)(\?.*)?$/.exec(link) ?? [];
       if (part === undefined) throw new FatalError("WISH_INVALID", "This link wasn't made by receiptLink.");
       const back = checkReturnAddress(new URLSearchParams(query).get("back") ?? "");
-      const { statement, challenge } = parseReceiptWish(fromLinkPart(part), back);
+      const { statement, challenge } = parseReceiptRequest(fromLinkPart(part), back);
       const receipt = make({ ...parameters, statement });
       const message = challenge === undefined ? undefined : challengeMessage(receipt, challenge);
       const signature = message === undefined ? undefined : await visitor.signMessage({ message });
