@@ -2,9 +2,9 @@ import {
   type AttributeDefinition,
   dateOf,
   describeValue,
+  type IdentityDocument,
+  type IdentityField,
   NOBODY,
-  type Papers,
-  type PapersPart,
 } from "@quorate/receipt-check/questions";
 import { NO_END, type RecordData, valuesOf } from "./record.ts";
 
@@ -38,7 +38,7 @@ function endChange(before: number, now: number): string {
     : `it ends on ${dateOf(now)} instead of ${dateOf(before)}`;
 }
 
-const parts: Readonly<Record<PapersPart, string>> = {
+const parts: Readonly<Record<IdentityField, string>> = {
   name: "your name",
   birthDate: "your birth date",
   documentNumber: "your document number",
@@ -51,11 +51,18 @@ const parts: Readonly<Record<PapersPart, string>> = {
  * @param now As the provider writes them; undefined where it saw none.
  * @param person Number that the records hold now.
  */
-export function papersChanges(before: Papers | undefined, now: Papers | undefined, person: bigint): readonly string[] {
+export function describeIdentityChanges(
+  before: IdentityDocument | undefined,
+  now: IdentityDocument | undefined,
+  person: bigint,
+): readonly string[] {
   if (now === undefined) return [person === NOBODY ? "your records are without ID details now" : "your ID details"];
   if (before === undefined)
     return [`your ID details are ${now.name}, born ${now.birthDate}, document ${now.documentNumber} now`];
-  return (Object.keys(parts) as PapersPart[])
+  return (Object.keys(parts) as IdentityField[])
     .filter((part) => before[part] !== now[part])
     .map((part) => `${parts[part]} was ${before[part]} and is ${now[part]} now`);
 }
+
+/** @deprecated Use {@link describeIdentityChanges}. */
+export const papersChanges: typeof describeIdentityChanges = describeIdentityChanges;

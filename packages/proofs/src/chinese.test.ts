@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { comparePapers } from "@quorate/receipt-check/questions";
+import { compareIdentities } from "@quorate/receipt-check/questions";
 import { romanizeChinese } from "./chinese.ts";
 
 test("a Chinese name is the one in the passport", () => {
   const papers = { birthDate: "1990-05-17", documentNumber: "E12345678" };
   const isSame = (one: string, other: string): boolean =>
-    comparePapers({ ...papers, name: one }, { ...papers, name: other }, { romanize: romanizeChinese }).length === 0;
+    compareIdentities({ ...papers, name: one }, { ...papers, name: other }, { romanize: romanizeChinese }).length === 0;
   for (const [characters, passport] of [
     ["王小明", "WANG XIAOMING"],
     ["曾丽娜", "Zeng, Li-Na"],

@@ -7,20 +7,20 @@ import { assertFieldElements, type BuildInputsParameters, buildInputs } from "./
 import { checkRecord, leafOf, parseRecord, type RecordData, type ScorecardRecord } from "./record.ts";
 import { subjectFromSecret } from "./subject.ts";
 import {
+  buildIncomeRecord,
+  buildProofParameters,
   CARD,
   consentTo,
   INCOME,
   income,
-  incomeOf,
   NOW,
   PERSON,
   PROVIDER,
-  parametersOf,
   subject,
   TERMS,
 } from "./testing/fixture.ts";
 
-const fits = parametersOf();
+const fits = buildProofParameters();
 const other = subjectFromSecret(new Uint8Array(32), PROVIDER);
 
 test("what fits has inputs, and signals that open to the answer", () => {
@@ -28,7 +28,7 @@ test("what fits has inputs, and signals that open to the answer", () => {
     ["99999.99", false],
     ["100000", true],
   ] as const) {
-    const parameters = parametersOf(incomeOf(value));
+    const parameters = buildProofParameters(buildIncomeRecord(value));
     const { circuit, signals, answer } = buildInputs(parameters);
     assert.deepEqual([circuit, answer], ["sealed-answer", expected]);
     assert.equal(signals[2], parameters.root);
@@ -39,14 +39,14 @@ test("what fits has inputs, and signals that open to the answer", () => {
 
 describe("what does not fit is refused by the name of its rule", () => {
   const about = (asOf: number): BuildInputsParameters =>
-    parametersOf(undefined, { ...income({ relation: "at-least", value: "1" }), asOf });
+    buildProofParameters(undefined, { ...income({ relation: "at-least", value: "1" }), asOf });
   const ended = Date.parse("2026-03-01T12:00:00Z") / 1000;
   const past = { ...TERMS, validFrom: ended - 1000, validUntil: ended };
   const question = fits.question;
   const reasons: readonly (readonly [string, BuildInputsParameters, string, RegExp])[] = [
     [
       "a record that is over",
-      parametersOf(incomeOf("5", past)),
+      buildProofParameters(buildIncomeRecord("5", past)),
       "RECORD_ENDED",
       /The record ended on 2026-03-01, and the statement is about 2026-11-22/,
     ],
@@ -59,13 +59,13 @@ describe("what does not fit is refused by the name of its rule", () => {
     ["another nullifier key", { ...fits, nk: subject.nk + 1n }, "CONSENT_OTHER_RECORD", /different version/],
     [
       "another value than the consent's",
-      { ...fits, record: incomeOf("120001") },
+      { ...fits, record: buildIncomeRecord("120001") },
       "CONSENT_OTHER_RECORD",
       /different version/,
     ],
     [
       "another budget than the consent's",
-      { ...fits, record: incomeOf("120000", { budget: 4 }) },
+      { ...fits, record: buildIncomeRecord("120000", { budget: 4 }) },
       "CONSENT_OTHER_RECORD",
       /different version/,
     ],
@@ -100,7 +100,7 @@ describe("what does not fit is refused by the name of its rule", () => {
       "an income in another unit",
       (() => {
         const dollars = { ...INCOME, unit: "USD" };
-        const record: RecordData = { ...incomeOf("5"), attribute: dollars } as RecordData;
+        const record: RecordData = { ...buildIncomeRecord("5"), attribute: dollars } as RecordData;
         return { ...fits, record };
       })(),
       "RECORD_MISMATCH",
@@ -117,7 +117,7 @@ describe("what does not fit is refused by the name of its rule", () => {
     ],
     [
       "a value of 65 bits",
-      { ...fits, record: { ...incomeOf("5"), value: 1n << 64n } as RecordData },
+      { ...fits, record: { ...buildIncomeRecord("5"), value: 1n << 64n } as RecordData },
       "VALUE_OUT_OF_RANGE",
       /64 bits/,
     ],
@@ -144,7 +144,7 @@ describe("records", () => {
     ...TERMS,
   };
   test("read back from JSON", () => {
-    for (const record of [incomeOf("5"), card]) {
+    for (const record of [buildIncomeRecord("5"), card]) {
       assert.deepEqual(parseRecord(JSON.parse(JSON.stringify(toJson(record)))), record);
     }
   });
@@ -152,13 +152,13 @@ describe("records", () => {
   test("each part of a record changes its leaf", () => {
     const owner = { subjectId: 1n, nk: 2n };
     const leaves = [
-      leafOf(incomeOf("5"), owner),
-      leafOf(incomeOf("5"), { ...owner, nk: 3n }),
-      leafOf(incomeOf("5"), { ...owner, subjectId: 2n }),
-      leafOf(incomeOf("6"), owner),
-      leafOf(incomeOf("5", { budget: 4 }), owner),
-      leafOf(incomeOf("5", { validFrom: 1 }), owner),
-      leafOf(incomeOf("5", { validUntil: NOW + 5 }), owner),
+      leafOf(buildIncomeRecord("5"), owner),
+      leafOf(buildIncomeRecord("5"), { ...owner, nk: 3n }),
+      leafOf(buildIncomeRecord("5"), { ...owner, subjectId: 2n }),
+      leafOf(buildIncomeRecord("6"), owner),
+      leafOf(buildIncomeRecord("5", { budget: 4 }), owner),
+      leafOf(buildIncomeRecord("5", { validFrom: 1 }), owner),
+      leafOf(buildIncomeRecord("5", { validUntil: NOW + 5 }), owner),
       ...card.values.slice(0, 3).map((_, n) => leafOf({ ...card, values: card.values.with(n, 9n) }, owner)),
       leafOf(card, owner),
       leafOf({ ...card, scorecard: { ...CARD, name: "other" } }, owner),
@@ -167,11 +167,11 @@ describe("records", () => {
   });
 
   for (const [name, record] of [
-    ["ends before it begins", incomeOf("5", { validUntil: TERMS.validFrom - 1 })],
-    ["has no budget", incomeOf("5", { budget: 0 })],
-    ["has a budget of 17 bits", incomeOf("5", { budget: 65_536 })],
-    ["begins at no second", incomeOf("5", { validFrom: 0.5 })],
-    ["ends after 40 bits", incomeOf("5", { validUntil: 2 ** 40 })],
+    ["ends before it begins", buildIncomeRecord("5", { validUntil: TERMS.validFrom - 1 })],
+    ["has no budget", buildIncomeRecord("5", { budget: 0 })],
+    ["has a budget of 17 bits", buildIncomeRecord("5", { budget: 65_536 })],
+    ["begins at no second", buildIncomeRecord("5", { validFrom: 0.5 })],
+    ["ends after 40 bits", buildIncomeRecord("5", { validUntil: 2 ** 40 })],
     ["has seven values", { ...card, values: card.values.slice(1) }],
     ["has a value without a field", { ...card, values: card.values.with(7, 1n) }],
   ] as const) {

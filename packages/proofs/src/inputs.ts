@@ -125,13 +125,19 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
 export function checkProvable(record: RecordData, statement: Statement): void {
   const { nullifierTopic } = encodeStatement(statement);
   if (record.kind !== statement.kind || topicOf(record) !== nullifierTopic) {
-    throw refusal("RECORD_MISMATCH", `The record is about ${about(record)}, the statement about ${about(statement)}.`);
+    throw refusal(
+      "RECORD_MISMATCH",
+      `The record is about ${describeTopic(record)}, the statement about ${describeTopic(statement)}.`,
+    );
   }
   if (statement.asOf < record.validFrom) {
-    throw refusal("RECORD_NOT_YET_VALID", `The record begins on ${dateOf(record.validFrom)}, ${askedFor(statement)}`);
+    throw refusal(
+      "RECORD_NOT_YET_VALID",
+      `The record begins on ${dateOf(record.validFrom)}, ${getRequestedTopic(statement)}`,
+    );
   }
   if (statement.asOf > record.validUntil) {
-    throw refusal("RECORD_ENDED", `The record ended on ${dateOf(record.validUntil)}, ${askedFor(statement)}`);
+    throw refusal("RECORD_ENDED", `The record ended on ${dateOf(record.validUntil)}, ${getRequestedTopic(statement)}`);
   }
 }
 
@@ -149,12 +155,12 @@ export function assertFieldElements(inputs: CircuitInputs): void {
   for (const [name, value] of Object.entries(inputs)) visit(value, name);
 }
 
-function askedFor({ asOf }: Statement): string {
+function getRequestedTopic({ asOf }: Statement): string {
   return `and the statement is about ${dateOf(asOf)}.`;
 }
 
 /** Names a topic so that two which look alike can be told apart. */
-function about(topic: RecordData | Statement): string {
+function describeTopic(topic: RecordData | Statement): string {
   if (topic.kind === "scorecard") return `"${topic.scorecard.name}" (schema ${topicNumber(topic)})`;
   const { name, unit, scale, signed } = topic.attribute;
   const kept = `${scale} decimal places${signed ? ", signed" : ""}`;

@@ -40,7 +40,7 @@ export function remainingValues(
 }
 
 /** Attributes that an answer depends on, by number. */
-export function attributesIn(statement: Statement): ReadonlySet<bigint> {
+export function listAttributes(statement: Statement): ReadonlySet<bigint> {
   if (statement.kind === "attribute") return new Set([attributeOf(statement.attribute)]);
   const encoded = encodeStatement(statement);
   if (encoded.circuit !== "scorecard") return new Set();
@@ -55,13 +55,13 @@ export function attributesIn(statement: Statement): ReadonlySet<bigint> {
  *
  * @returns Disjoint intervals, lowest first; undefined when the answer depends on another attribute.
  */
-export function valuesWith(
+export function findMatchingValues(
   statement: Statement,
   attribute: AttributeDefinition,
   answer: boolean,
 ): readonly Interval[] | undefined {
   const number = attributeOf(attribute);
-  const used = attributesIn(statement);
+  const used = listAttributes(statement);
   if (used.size !== 1 || !used.has(number)) return undefined;
   if (statement.kind === "attribute") return remainingValues([{ statement, answer }]);
   const encoded = encodeStatement(statement);
@@ -94,7 +94,7 @@ export function valuesWith(
  * @param some Disjoint intervals.
  * @param others Disjoint intervals.
  */
-export function valuesInBoth(some: readonly Interval[], others: readonly Interval[]): readonly Interval[] {
+export function intersectIntervals(some: readonly Interval[], others: readonly Interval[]): readonly Interval[] {
   return others.flatMap(({ low, high }) => intersect(some, low, high));
 }
 

@@ -13,16 +13,16 @@ import { parseRecord } from "./record.ts";
 import {
   ASKER,
   AT_LEAST,
+  buildIncomeRecord,
+  buildProofParameters,
+  buildReviewParameters,
   CARD,
   CODE_HASH,
   DATASET,
   income,
-  incomeOf,
   MARKET,
   NOW,
   PROVIDER,
-  parametersOf,
-  reviewOf,
   TERMS,
   VERIFIER,
 } from "./testing/fixture.ts";
@@ -63,7 +63,7 @@ describe("what comes as JSON is read as it was written, or refused by its code",
 
   it("a record", () => {
     const card = { kind: "scorecard", scorecard: CARD, values: [1n, 2n, 3n, 0n, 0n, 0n, 0n, 0n], ...TERMS };
-    assertParser({ samples: [incomeOf("5"), card], parse: parseRecord, codes: ["RECORD_INVALID"], seed: 2 });
+    assertParser({ samples: [buildIncomeRecord("5"), card], parse: parseRecord, codes: ["RECORD_INVALID"], seed: 2 });
   });
 
   it("the definition of a dataset", () => {
@@ -71,9 +71,17 @@ describe("what comes as JSON is read as it was written, or refused by its code",
   });
 
   it("a consent, and the request for one", () => {
-    assertParser({ samples: [parametersOf().consent], parse: parseConsent, codes: ["CONSENT_INVALID"], seed: 4 });
     assertParser({
-      samples: [consentRequestToJson(reviewOf().request), { ...reviewOf().request, askerName: "A bank" }],
+      samples: [buildProofParameters().consent],
+      parse: parseConsent,
+      codes: ["CONSENT_INVALID"],
+      seed: 4,
+    });
+    assertParser({
+      samples: [
+        consentRequestToJson(buildReviewParameters().request),
+        { ...buildReviewParameters().request, askerName: "A bank" },
+      ],
       parse: parseConsentRequest,
       codes: ["CONSENT_REQUEST_INVALID"],
       seed: 5,

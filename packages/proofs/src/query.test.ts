@@ -13,9 +13,9 @@ import {
   queryOfQuestion,
 } from "./query.ts";
 import { subjectFromSecret } from "./subject.ts";
-import { ASKER, income, PERSON, PROVIDER, parametersOf } from "./testing/fixture.ts";
+import { ASKER, buildProofParameters, income, PERSON, PROVIDER } from "./testing/fixture.ts";
 
-const { question } = parametersOf();
+const { question } = buildProofParameters();
 
 test("each part of a question changes its query, and the answer key works by its hash alone", () => {
   const query = queryOfQuestion(question);

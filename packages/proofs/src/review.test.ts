@@ -10,7 +10,7 @@ import {
 import { assertCode, seededRandom } from "@quorate/testkit";
 import { verifyConsent } from "./consent.ts";
 import type { AnsweredQuestion } from "./internal/told.ts";
-import { countValues, remainingValues, valuesWith } from "./knowledge.ts";
+import { countValues, findMatchingValues, remainingValues } from "./knowledge.ts";
 import { queryOfQuestion } from "./query.ts";
 import type { RecordData } from "./record.ts";
 import {
@@ -25,21 +25,21 @@ import { subjectFromSecret } from "./subject.ts";
 import {
   ASKER,
   AT_LEAST,
+  buildIncomeRecord,
+  buildProofParameters,
+  buildReviewParameters,
   CARD,
   DATASET,
   INCOME,
   income,
-  incomeOf,
   MARKET,
   NOW,
   PROVIDER,
-  parametersOf,
-  reviewOf,
   subject,
   TERMS,
 } from "./testing/fixture.ts";
 
-const fits = reviewOf();
+const fits = buildReviewParameters();
 const asked = (...statements: readonly object[]): readonly AnsweredQuestion[] =>
   statements.map((rest) => ({ statement: income(rest), validFrom: TERMS.validFrom, asker: ASKER }));
 const request = (over: Partial<ConsentRequest>): ReviewParameters => ({
@@ -83,7 +83,7 @@ describe("a review", () => {
   test("puts earlier answers together into what remains", () => {
     const earlier = asked({ relation: "at-least", value: "100000" }, { relation: "at-most", value: "150000" });
     const { statement } = { statement: income({ relation: "at-least", value: "125000" }) };
-    const { words } = reviewConsent({ ...reviewOf(undefined, statement), earlier });
+    const { words } = reviewConsent({ ...buildReviewParameters(undefined, statement), earlier });
     assert.equal(
       words.together,
       "With 2 earlier consents of yours to 1 asker, all put together: yearly income is from 100\u202f000 EUR to 150\u202f000 EUR. After it: yearly income is from 100\u202f000 EUR to 124\u202f999.99 EUR.",
@@ -93,7 +93,7 @@ describe("a review", () => {
   test("returns the record and what is revealed as data too", () => {
     const earlier = asked({ relation: "at-least", value: "100000" }, { relation: "at-most", value: "110000" });
     const lost = asked({ relation: "at-least", value: "1" }).map((question) => ({ ...question, validFrom: 5 }));
-    const parameters = reviewOf(undefined, income({ relation: "at-least", value: "125000" }));
+    const parameters = buildReviewParameters(undefined, income({ relation: "at-least", value: "125000" }));
     const { record, revealed } = reviewConsent({ ...parameters, earlier: [...earlier, ...lost] });
     assert.deepEqual(record, parameters.record.record);
     assert.deepEqual(
@@ -112,20 +112,20 @@ describe("a review", () => {
     const earlier = asked({ relation: "at-least", value: "120000" }).map((question) => ({ ...question, validFrom: 5 }));
     const togetherWith = (...stored: readonly RecordData[]) =>
       reviewConsent({ ...fits, earlier, record: { ...fits.record, stored: [...fits.record.stored, ...stored] } });
-    const same = togetherWith(incomeOf("120000", before));
+    const same = togetherWith(buildIncomeRecord("120000", before));
     assert.match(
       same.words.together,
       /^With 1 earlier consent of yours to 1 asker, .* is at least 120\u202f000 EUR\. After/,
     );
     // Nobody else knows that it did not change.
     assert.deepEqual(same.warnings, []);
-    for (const other of [togetherWith(incomeOf("130000", before)), togetherWith()]) {
+    for (const other of [togetherWith(buildIncomeRecord("130000", before)), togetherWith()]) {
       assert.match(other.words.together, /^1 earlier consent about it isn't counted here: .* After it: /);
     }
     // The provider corrected it since.
     const corrected = asked({ relation: "at-least", value: "120000" }).map((question) => ({
       ...question,
-      record: incomeOf("130000"),
+      record: buildIncomeRecord("130000"),
     }));
     const { words } = reviewConsent({ ...fits, earlier: corrected });
     assert.match(words.together, /^1 earlier consent about it isn't counted here: .* After it: /);
@@ -134,7 +134,7 @@ describe("a review", () => {
   test("counts what scorecards told about the same figure, to the cent", () => {
     const [least, most] = [aboutIncome("1", "120000"), aboutIncome("-1", "-120000")];
     const given = (statement: Statement): AnsweredQuestion => ({ statement, validFrom: TERMS.validFrom, asker: ASKER });
-    const second = reviewConsent({ ...reviewOf(card, most), earlier: [given(least)] });
+    const second = reviewConsent({ ...buildReviewParameters(card, most), earlier: [given(least)] });
     assert.match(second.words.together, /After it: yearly income is exactly 120\u202f000 EUR\.$/);
     assert.deepEqual(
       second.warnings.map(({ code, text }) => [code, /exact value of yearly income/.test(text)]),
@@ -181,7 +181,7 @@ describe("a review", () => {
       cutoff: 1,
       asOf: NOW,
     };
-    const parameters = reviewOf(record, statement);
+    const parameters = buildReviewParameters(record, statement);
     assert.match(reviewConsent(parameters).words.together, /haven't agreed to any earlier question/);
     const earlier = [{ statement, validFrom: TERMS.validFrom, asker: ASKER }];
     const { words, answer } = reviewConsent({ ...parameters, earlier });
@@ -194,7 +194,7 @@ describe("a review", () => {
     const review = reviewConsent(fits);
     const consent = signConsent(review, subject, NOW + 60);
     assert.equal(consent.query, queryOfQuestion(fits.request));
-    const { question } = parametersOf();
+    const { question } = buildProofParameters();
     verifyConsent({ consent, question, now: NOW });
     await assertCode(() => signConsent({ ...review }, subject, NOW + 60), "CONSENT_NOT_REVIEWED");
     await assertCode(() => signConsent({ ...review, query: 1n }, subject, NOW + 60), "CONSENT_NOT_REVIEWED");
@@ -273,37 +273,37 @@ describe("a review refuses", () => {
     ["another nullifier key", record({ nk: 5n }), "NULLIFIER_KEY", /nullifier key/],
     [
       "a nullifier key that the provider hides",
-      record({ nk: undefined, record: incomeOf("120000.01"), stored: [] }),
+      record({ nk: undefined, record: buildIncomeRecord("120000.01"), stored: [] }),
       "PATH",
       /isn't in the provider's published data/,
     ],
     [
       "another value than before",
-      record({ stored: [incomeOf("110000")] }),
+      record({ stored: [buildIncomeRecord("110000")] }),
       "RECORD_CHANGED",
       /was 110.000 EUR and is 120.000 EUR now/,
     ],
     [
       "another budget than before",
-      record({ stored: [incomeOf("120000", { budget: 2 })] }),
+      record({ stored: [buildIncomeRecord("120000", { budget: 2 })] }),
       "RECORD_CHANGED",
       /3 answers instead of 2/,
     ],
     [
       "another end than before",
-      record({ stored: [incomeOf("120000", { validUntil: NOW + 1 })] }),
+      record({ stored: [buildIncomeRecord("120000", { validUntil: NOW + 1 })] }),
       "RECORD_CHANGED",
       /instead of 2026-11-22/,
     ],
     [
       "a statement that says nothing",
-      reviewOf(undefined, income({ relation: "at-least", value: "0" })),
+      buildReviewParameters(undefined, income({ relation: "at-least", value: "0" })),
       "STATEMENT",
       /says nothing/,
     ],
     [
       "a statement about long ago",
-      reviewOf(incomeOf("5", { validFrom: 0 }), { ...AT_LEAST, asOf: 5 }),
+      buildReviewParameters(buildIncomeRecord("5", { validFrom: 0 }), { ...AT_LEAST, asOf: 5 }),
       "STATEMENT",
       /1970-01-01/,
     ],
@@ -319,7 +319,12 @@ describe("a review refuses", () => {
       "STATEMENT",
       /digits would be lost/,
     ],
-    ["a record that is over", reviewOf(incomeOf("5", { validUntil: NOW - 1 })), "RECORD", /ended on/],
+    [
+      "a record that is over",
+      buildReviewParameters(buildIncomeRecord("5", { validUntil: NOW - 1 })),
+      "RECORD",
+      /ended on/,
+    ],
   ];
   for (const [name, parameters, code, words] of cases) {
     test(`${name}: CONSENT_REFUSED_${code}`, async () => {
@@ -341,18 +346,18 @@ describe("a review warns", () => {
   });
 
   test("of a record that was renewed before its end, also beside the stored copy", () => {
-    const before = incomeOf("119000", { validFrom: TERMS.validFrom - 100, validUntil: TERMS.validFrom });
+    const before = buildIncomeRecord("119000", { validFrom: TERMS.validFrom - 100, validUntil: TERMS.validFrom });
     const stored = [before, ...fits.record.stored];
     assert.deepEqual(codes({ ...fits, record: { ...fits.record, stored } }), ["RENEWED_EARLY"]);
-    const inTime = [incomeOf("1", { validFrom: 5, validUntil: TERMS.validFrom - 1 }), ...fits.record.stored];
+    const inTime = [buildIncomeRecord("1", { validFrom: 5, validUntil: TERMS.validFrom - 1 }), ...fits.record.stored];
     assert.deepEqual(codes({ ...fits, record: { ...fits.record, stored: inTime } }), []);
   });
 
   test("when the answer would tell the exact value", () => {
-    const parameters = reviewOf(undefined, income({ relation: "equal", value: "120000" }));
+    const parameters = buildReviewParameters(undefined, income({ relation: "equal", value: "120000" }));
     assert.deepEqual(codes(parameters), ["EXACT_RELATION", "REVEALS_VALUE"]);
     const around = asked({ relation: "at-least", value: "120000" });
-    const atMost = reviewOf(undefined, income({ relation: "at-most", value: "120000" }));
+    const atMost = buildReviewParameters(undefined, income({ relation: "at-most", value: "120000" }));
     assert.deepEqual(codes({ ...atMost, earlier: around }), ["REVEALS_VALUE"]);
   });
 
@@ -366,7 +371,7 @@ describe("a review warns", () => {
     assert.deepEqual(codes({ ...fits, chainFacts: { ...fits.chainFacts, root: old } }), ["ROOT_SUPERSEDED"]);
     const definition = { ...DATASET, history: true };
     const dataset = datasetIdOf(PROVIDER, definitionHash(definition));
-    const made = reviewOf(undefined, { ...AT_LEAST, asOf: NOW - 5 * 86_400 });
+    const made = buildReviewParameters(undefined, { ...AT_LEAST, asOf: NOW - 5 * 86_400 });
     const { key } = made.request.questionKey;
     const past = {
       ...made.request,
@@ -409,7 +414,7 @@ describe("what answers tell together", () => {
       const score = CARD.fields[2] as (typeof CARD.fields)[number];
       const holds = (value: bigint) => evaluateStatement(statement, [0n, 0n, value, 0n, 0n, 0n, 0n, 0n]);
       for (const answer of [true, false]) {
-        const left = valuesWith(statement, score, answer);
+        const left = findMatchingValues(statement, score, answer);
         if (left === undefined) {
           assert.ok(clauses.every(({ weight }) => weight === 0));
           continue;

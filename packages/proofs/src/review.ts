@@ -24,7 +24,7 @@ import * as z from "zod";
 import { recordChanges } from "./changes.ts";
 import type { Consent } from "./consent.ts";
 import { checkProvable } from "./inputs.ts";
-import { type AnsweredQuestion, type Knowledge, knowledgeOf, type Revealed } from "./internal/told.ts";
+import { type AnsweredQuestion, combineAnswers, type Knowledge, type Revealed } from "./internal/told.ts";
 import { type BlindQuestion, consentMessage, queryOfQuestion } from "./query.ts";
 import { leafOf, NO_END, type RecordData, recordSchema, titleOf, topicOf, valuesOf } from "./record.ts";
 import { type PublicKey, type Subject, subjectIdOf } from "./subject.ts";
@@ -217,7 +217,7 @@ export function reviewConsent(parameters: ReviewParameters): ConsentReview {
   const { request, subject, record: own, earlier, now } = parameters;
   const { statement } = request;
   const { record } = own;
-  checkSurroundings(parameters);
+  checkContext(parameters);
   const history = request.definition.history;
   orRefuse(
     () => checkStatement(statement, { now, history }),
@@ -231,7 +231,7 @@ export function reviewConsent(parameters: ReviewParameters): ConsentReview {
   const query = queryOfQuestion(request);
 
   const sameRecord = earlier.filter((question) => isAbout(question.statement, record, question.validFrom));
-  const knowledge = knowledgeOf(statement, { record, stored: own.stored, earlier });
+  const knowledge = combineAnswers(statement, { record, stored: own.stored, earlier });
   const answer = evaluateStatement(statement, valuesOf(record));
   const review: ConsentReview = {
     query,
@@ -251,7 +251,7 @@ export function reviewConsent(parameters: ReviewParameters): ConsentReview {
       together: knowledge.words,
       forever: "They can prove the answer to anyone, forever. Once your consent is used, you can't take it back.",
     },
-    warnings: warningsOf(parameters, sameRecord, knowledge),
+    warnings: collectWarnings(parameters, sameRecord, knowledge),
   };
   reviews.add(review);
   return review;
@@ -274,7 +274,7 @@ export function signConsent(review: ConsentReview, subject: Subject, notAfter: n
 }
 
 /** Market, dataset, one-time key, subject, verifier, root. */
-function checkSurroundings({ request, subject, chainFacts, knownVerifiers, domain, now }: ReviewParameters): void {
+function checkContext({ request, subject, chainFacts, knownVerifiers, domain, now }: ReviewParameters): void {
   if (request.chainId !== domain.chainId || !sameAddress(request.market, domain.market)) {
     refuse("MARKET", `it is for market ${request.market} on chain ${request.chainId}, which you do not use`);
   }
@@ -338,7 +338,7 @@ function checkRecord({ request, subject, record: own }: ReviewParameters): bigin
   return leaf;
 }
 
-function warningsOf(
+function collectWarnings(
   parameters: ReviewParameters,
   earlier: readonly AnsweredQuestion[],
   knowledge: Knowledge,

@@ -4,8 +4,8 @@ import { FIELD_MODULUS } from "@quorate/receipt-check/questions";
 import { assertCode } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
 import {
+  deriveAdditionalSubjectSecret,
   deriveSubjectSecret,
-  furtherSubjectSecret,
   generateSubjectSecret,
   isPublicKey,
   type SubjectSignature,
@@ -76,12 +76,12 @@ describe("a subject's key", () => {
 
   test("can be followed by further ones, each with a nullifier key of its own, and the first stays what it was", async () => {
     const secret = new Uint8Array(32).fill(9);
-    const keys = [0, 1, 2].map((number) => subjectFromSecret(furtherSubjectSecret(secret, number), PROVIDER));
+    const keys = [0, 1, 2].map((number) => subjectFromSecret(deriveAdditionalSubjectSecret(secret, number), PROVIDER));
     assert.equal(keys[0]?.nk, subjectFromSecret(secret, PROVIDER).nk);
     assert.equal(new Set(keys.map(({ nk }) => nk)).size, 3);
     assert.equal(new Set(keys.map(({ publicKey: [x] }) => x)).size, 3);
-    assert.throws(() => furtherSubjectSecret(secret, -1), RangeError);
-    await assertCode(() => furtherSubjectSecret(new Uint8Array(31), 1), "INVALID_KEY");
+    assert.throws(() => deriveAdditionalSubjectSecret(secret, -1), RangeError);
+    await assertCode(() => deriveAdditionalSubjectSecret(new Uint8Array(31), 1), "INVALID_KEY");
   });
 
   test("needs a secret of 32 bytes", async () => {

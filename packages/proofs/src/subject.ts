@@ -95,7 +95,7 @@ export async function deriveSubjectSecret(wallet: TypedDataSigner, provider: Add
  * @returns 32 bytes.
  * @throws FatalError `INVALID_KEY` when the secret is no 32 bytes.
  */
-export function furtherSubjectSecret(secret: Uint8Array, number: number): Uint8Array {
+export function deriveAdditionalSubjectSecret(secret: Uint8Array, number: number): Uint8Array {
   const key = key32(secret, "The subject's secret");
   if (!Number.isSafeInteger(number) || number < 0) throw new RangeError("secrets are numbered from 0");
   return number === 0 ? key : hkdf(sha256, key, undefined, utf8(`quorate/subject/further/v1/${number}`), 32);
@@ -112,7 +112,7 @@ export function subjectFromSecret(secret: Uint8Array, provider: Address): Subjec
   const key = key32(secret, "The subject's secret");
   const salt = hexToBytes(getAddress(provider));
   const seed = hkdf(sha256, key, salt, utf8("quorate/subject/key/v1"), 32);
-  const nk = bigEndianOf(hkdf(sha256, key, salt, utf8("quorate/subject/nk/v1"), 32)) >> 6n;
+  const nk = fromBigEndian(hkdf(sha256, key, salt, utf8("quorate/subject/nk/v1"), 32)) >> 6n;
   return { provider: getAddress(provider), nk, ...eddsaKey(seed) };
 }
 
@@ -128,13 +128,13 @@ export function eddsaKey(seed: Uint8Array): Pick<Subject, "publicKey" | "sign"> 
   head[0] = (head[0] ?? 0) & 0xf8;
   head[31] = ((head[31] ?? 0) & 0x7f) | 0x40;
   // The clamped scalar is a multiple of the cofactor 8; signatures use it without.
-  const scalar = littleEndianOf(head) >> 3n;
+  const scalar = fromLittleEndian(head) >> 3n;
   const prefix = digest.slice(32);
   const { x: Ax, y: Ay } = Point.BASE.multiply(scalar % subgroupOrder).toAffine();
   return {
     publicKey: [Ax, Ay],
     sign: (message) => {
-      const nonce = littleEndianOf(blake512(concatBytes(prefix, littleEndianBytes(message)))) % subgroupOrder;
+      const nonce = fromLittleEndian(blake512(concatBytes(prefix, toLittleEndian(message)))) % subgroupOrder;
       const { x: R8x, y: R8y } = Point.BASE.multiply(nonce).toAffine();
       const S = (nonce + hash(R8x, R8y, Ax, Ay, message) * 8n * (scalar % subgroupOrder)) % subgroupOrder;
       return { R8x, R8y, S };
@@ -156,8 +156,8 @@ export function verifySignature(publicKey: PublicKey, message: bigint, signature
   const [Ax, Ay] = publicKey;
   // First of all: a negative or huge scalar must not reach the arithmetic.
   if (S < 0n || S >= subgroupOrder || message < 0n || message >= FIELD_MODULUS) return false;
-  const key = pointOf(Ax, Ay);
-  const nonce = pointOf(R8x, R8y);
+  const key = toPoint(Ax, Ay);
+  const nonce = toPoint(R8x, R8y);
   if (key === undefined || nonce === undefined || key.clearCofactor().is0()) return false;
   const challenge = hash(R8x, R8y, Ax, Ay, message) % subgroupOrder;
   const left = Point.BASE.multiplyUnsafe(S);
@@ -171,7 +171,7 @@ export function verifySignature(publicKey: PublicKey, message: bigint, signature
  * @param publicKey From anybody.
  */
 export function isPublicKey([Ax, Ay]: PublicKey): boolean {
-  const point = pointOf(Ax, Ay);
+  const point = toPoint(Ax, Ay);
   return point !== undefined && !point.clearCofactor().is0();
 }
 
@@ -186,7 +186,7 @@ export function subjectIdOf([Ax, Ay]: PublicKey, person: bigint): bigint {
   return hash(Ax, Ay, person);
 }
 
-function pointOf(x: bigint, y: bigint): InstanceType<typeof Point> | undefined {
+function toPoint(x: bigint, y: bigint): InstanceType<typeof Point> | undefined {
   if (x < 0n || y < 0n || x >= FIELD_MODULUS || y >= FIELD_MODULUS) return undefined;
   const { a, d } = Point.CURVE();
   const [x2, y2] = [(x * x) % FIELD_MODULUS, (y * y) % FIELD_MODULUS];
@@ -194,14 +194,17 @@ function pointOf(x: bigint, y: bigint): InstanceType<typeof Point> | undefined {
   return onCurve ? Point.fromAffine({ x, y }) : undefined;
 }
 
-function littleEndianOf(bytes: Uint8Array): bigint {
+function fromLittleEndian(bytes: Uint8Array): bigint {
   return bytes.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
 }
 
-function bigEndianOf(bytes: Uint8Array): bigint {
+function fromBigEndian(bytes: Uint8Array): bigint {
   return bytes.reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
 }
 
-function littleEndianBytes(value: bigint): Uint8Array {
+function toLittleEndian(value: bigint): Uint8Array {
   return Uint8Array.from({ length: 32 }, (_, n) => Number((value >> BigInt(8 * n)) & 0xffn));
 }
+
+/** @deprecated Use {@link deriveAdditionalSubjectSecret}. */
+export const furtherSubjectSecret: typeof deriveAdditionalSubjectSecret = deriveAdditionalSubjectSecret;

@@ -92,7 +92,7 @@ function emptyNode(level: number): bigint {
  */
 export function createTree({ depth = TREE_DEPTH }: TreeOptions = {}): RecordTree {
   if (!Number.isInteger(depth) || depth < 1 || depth > 10) throw new RangeError("a tree has 1 to 10 levels");
-  return treeOf(Array.from({ length: depth + 1 }, () => []));
+  return buildTree(Array.from({ length: depth + 1 }, () => []));
 }
 
 /**
@@ -125,7 +125,7 @@ export function loadTree(bytes: Uint8Array): RecordTree {
       return node < FIELD_MODULUS ? node : damaged("has a node that isn't a field element");
     }),
   );
-  return treeOf(levels);
+  return buildTree(levels);
 }
 
 /**
@@ -165,7 +165,7 @@ function nodeCounts(size: number, depth: number): number[] {
   return counts;
 }
 
-function treeOf(levels: Levels): RecordTree {
+function buildTree(levels: Levels): RecordTree {
   const depth = levels.length - 1;
   const leaves = levels[0] as bigint[];
   const capacity = TREE_ARITY ** depth;
@@ -239,7 +239,7 @@ function treeOf(levels: Levels): RecordTree {
     },
     clone: () => {
       settle();
-      return treeOf(levels.map((nodes) => [...nodes]));
+      return buildTree(levels.map((nodes) => [...nodes]));
     },
     serialize: () => {
       settle();

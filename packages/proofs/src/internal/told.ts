@@ -12,7 +12,14 @@ import {
   VALUE_LIMIT,
 } from "@quorate/receipt-check/questions";
 import type { Address } from "viem";
-import { ALL_VALUES, attributesIn, countValues, type Interval, valuesInBoth, valuesWith } from "../knowledge.ts";
+import {
+  ALL_VALUES,
+  countValues,
+  findMatchingValues,
+  type Interval,
+  intersectIntervals,
+  listAttributes,
+} from "../knowledge.ts";
 import { type RecordData, topicOf, valuesOf } from "../record.ts";
 
 /** An earlier question that the subject consented to. */
@@ -56,7 +63,7 @@ export type Knowledge = {
 };
 
 /** An earlier answer about one figure. */
-type Told = {
+type EarlierAnswer = {
   readonly question: AnsweredQuestion;
   /** Values that it leaves; undefined when it cannot be put together with others. */
   readonly left: readonly Interval[] | undefined;
@@ -71,28 +78,28 @@ type Told = {
  * @param statement What is asked now.
  * @param parameters Records and earlier consents.
  */
-export function knowledgeOf(statement: Statement, parameters: KnowledgeParameters): Knowledge {
+export function combineAnswers(statement: Statement, parameters: KnowledgeParameters): Knowledge {
   const { record } = parameters;
   const answer = evaluateStatement(statement, valuesOf(record));
-  const used = attributesIn(statement);
-  const fields = fieldsOf(record).filter(({ attribute }) => used.has(attributeOf(attribute)));
+  const used = listAttributes(statement);
+  const fields = listFields(record).filter(({ attribute }) => used.has(attributeOf(attribute)));
   const figures = fields.map(({ attribute, value }) => {
-    const told = toldAbout(attribute, value, statement.asOf, parameters);
-    const known = together(told);
-    const now = valuesWith(statement, attribute, answer);
-    const sure = together(told.filter(({ isCurrent }) => isCurrent));
+    const told = findEarlierAnswers(attribute, value, statement.asOf, parameters);
+    const known = intersectAnswers(told);
+    const now = findMatchingValues(statement, attribute, answer);
+    const sure = intersectAnswers(told.filter(({ isCurrent }) => isCurrent));
     return {
       attribute,
       told,
       known,
-      after: now === undefined ? known : valuesInBoth(known, now),
-      isOld: now !== undefined && countValues(valuesInBoth(sure, now)) === countValues(sure),
+      after: now === undefined ? known : intersectIntervals(known, now),
+      isOld: now !== undefined && countValues(intersectIntervals(sure, now)) === countValues(sure),
       isTold: now !== undefined,
     };
   });
   const [only] = figures;
   const related = parameters.earlier.filter((question) =>
-    [...attributesIn(question.statement)].some((number) => used.has(number)),
+    [...listAttributes(question.statement)].some((number) => used.has(number)),
   );
   const uncounted = figures.flatMap(({ told }) => told.filter(({ left }) => left === undefined));
   const revealed: Revealed = {
@@ -100,7 +107,7 @@ export function knowledgeOf(statement: Statement, parameters: KnowledgeParameter
       .filter(({ isTold, told }) => isTold || told.some(({ left }) => left !== undefined))
       .map(({ attribute, after }) => ({ attribute, intervals: after })),
     earlier: related.map((question) => {
-      const about = recordOf(question, [record, ...parameters.stored]);
+      const about = findRecord(question, [record, ...parameters.stored]);
       return { statement: question.statement, answer: about && evaluateStatement(question.statement, valuesOf(about)) };
     }),
     uncounted: new Set(uncounted.map(({ question }) => question)).size,
@@ -108,7 +115,7 @@ export function knowledgeOf(statement: Statement, parameters: KnowledgeParameter
   return {
     revealed,
     words:
-      statement.kind === "attribute" && only !== undefined ? describeFigure(only) : describeList(related, revealed),
+      statement.kind === "attribute" && only !== undefined ? describeAttribute(only) : describeList(related, revealed),
     isOld: figures.length === 1 && only?.isOld === true,
     exact: figures
       .filter(({ isTold, after }) => isTold && countValues(after) === 1n)
@@ -116,16 +123,16 @@ export function knowledgeOf(statement: Statement, parameters: KnowledgeParameter
   };
 }
 
-type Figure = {
+type AttributeKnowledge = {
   readonly attribute: AttributeDefinition;
-  readonly told: readonly Told[];
+  readonly told: readonly EarlierAnswer[];
   readonly known: readonly Interval[];
   readonly after: readonly Interval[];
   readonly isTold: boolean;
 };
 
 /** The figures of a record. */
-function fieldsOf(
+function listFields(
   record: RecordData,
 ): readonly { readonly attribute: AttributeDefinition; readonly value: bigint | undefined }[] {
   const attributes = record.kind === "attribute" ? [record.attribute] : record.scorecard.fields;
@@ -133,28 +140,30 @@ function fieldsOf(
 }
 
 /** Earlier answers that depend on an attribute. */
-function toldAbout(
+function findEarlierAnswers(
   attribute: AttributeDefinition,
   value: bigint | undefined,
   asOf: number,
   { record, stored, earlier }: KnowledgeParameters,
-): readonly Told[] {
+): readonly EarlierAnswer[] {
   const number = attributeOf(attribute);
   return earlier.flatMap((question) => {
     const { statement } = question;
-    if (!attributesIn(statement).has(number)) return [];
-    const about = recordOf(question, [record, ...stored]);
+    if (!listAttributes(statement).has(number)) return [];
+    const about = findRecord(question, [record, ...stored]);
     // Another value than today's: what was told about it says nothing about this one.
     const isSame =
       about !== undefined &&
-      fieldsOf(about).some((field) => attributeOf(field.attribute) === number && field.value === value);
-    const left = isSame ? valuesWith(statement, attribute, evaluateStatement(statement, valuesOf(about))) : undefined;
+      listFields(about).some((field) => attributeOf(field.attribute) === number && field.value === value);
+    const left = isSame
+      ? findMatchingValues(statement, attribute, evaluateStatement(statement, valuesOf(about)))
+      : undefined;
     return [{ question, left, isCurrent: about !== undefined && about.validFrom <= asOf && asOf <= about.validUntil }];
   });
 }
 
 /** The record that a question was about, if it's known. */
-function recordOf(
+function findRecord(
   { statement, validFrom, record }: AnsweredQuestion,
   records: readonly RecordData[],
 ): RecordData | undefined {
@@ -163,19 +172,19 @@ function recordOf(
   return records.find((kept) => kept.validFrom === validFrom && topicOf(kept) === topic);
 }
 
-function together(told: readonly Told[]): readonly Interval[] {
-  return told.reduce((known, { left }) => (left === undefined ? known : valuesInBoth(known, left)), ALL_VALUES);
+function intersectAnswers(told: readonly EarlierAnswer[]): readonly Interval[] {
+  return told.reduce((known, { left }) => (left === undefined ? known : intersectIntervals(known, left)), ALL_VALUES);
 }
 
-function describeFigure({ attribute, told, known, after }: Figure): string {
+function describeAttribute({ attribute, told, known, after }: AttributeKnowledge): string {
   const counted = told.flatMap(({ question, left }) => (left === undefined ? [] : [question]));
   const before =
     told.length === 0
       ? "Nothing is known before this question."
       : counted.length === 0
         ? ""
-        : `With ${consentsOf(counted)}, all put together: ${describeIntervals(known, attribute)}. `;
-  return `${before.trim()} ${notCounted(told)}After it: ${describeIntervals(after, attribute)}.`.trim();
+        : `With ${describeConsentCount(counted)}, all put together: ${describeIntervals(known, attribute)}. `;
+  return `${before.trim()} ${describeUncounted(told)}After it: ${describeIntervals(after, attribute)}.`.trim();
 }
 
 function describeList(related: readonly AnsweredQuestion[], { values, earlier }: Revealed): string {
@@ -183,18 +192,18 @@ function describeList(related: readonly AnsweredQuestion[], { values, earlier }:
   const then = fixed.length === 0 ? "" : ` After it: ${fixed.join("; ")}.`;
   if (related.length === 0) return `You haven't agreed to any earlier question about these figures.${then}`;
   const list = earlier.map(({ statement, answer }) => `${describeStatement(statement)}: ${answer ?? "answered"}`);
-  return `With ${consentsOf(related)}, all put together, it would be known: ${list.join("; ")}. And then the answer to this question.${then}`;
+  return `With ${describeConsentCount(related)}, all put together, it would be known: ${list.join("; ")}. And then the answer to this question.${then}`;
 }
 
 /** Says what is left out, rather than that nothing is known. */
-function notCounted(told: readonly Told[]): string {
+function describeUncounted(told: readonly EarlierAnswer[]): string {
   const count = told.filter(({ left }) => left === undefined).length;
   if (count === 0) return "";
   const consents = count === 1 ? "1 earlier consent about it isn't" : `${count} earlier consents about it aren't`;
   return `${consents} counted here: the question included other figures too, or was about another record. `;
 }
 
-function consentsOf(questions: readonly AnsweredQuestion[]): string {
+function describeConsentCount(questions: readonly AnsweredQuestion[]): string {
   const askers = new Set(questions.map(({ asker }) => asker.toLowerCase())).size;
   return `${questions.length} earlier ${questions.length === 1 ? "consent" : "consents"} of yours to ${askers} ${askers === 1 ? "asker" : "askers"}`;
 }

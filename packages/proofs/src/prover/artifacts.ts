@@ -26,11 +26,13 @@ export type CircuitArtifacts = Readonly<Record<Circuit, CircuitFiles>>;
  */
 export async function circuitArtifacts(folder?: string): Promise<CircuitArtifacts> {
   const from = folder ?? fileURLToPath(new URL("../../artifacts/", import.meta.url));
-  const entries = await Promise.all(CIRCUITS.map(async (circuit) => [circuit, await filesOf(circuit, from)] as const));
+  const entries = await Promise.all(
+    CIRCUITS.map(async (circuit) => [circuit, await findCircuitFiles(circuit, from)] as const),
+  );
   return Object.fromEntries(entries) as CircuitArtifacts;
 }
 
-async function filesOf(circuit: Circuit, folder: string): Promise<CircuitFiles> {
+async function findCircuitFiles(circuit: Circuit, folder: string): Promise<CircuitFiles> {
   const files = { wasm: join(folder, `${circuit}.wasm`), zkey: join(folder, `${circuit}.zkey`) };
   let key: Uint8Array;
   try {
@@ -58,13 +60,13 @@ async function filesOf(circuit: Circuit, folder: string): Promise<CircuitFiles> 
 export function withVerificationKeys(artifacts: CircuitArtifacts): CircuitArtifacts {
   const entries = CIRCUITS.map((circuit) => [
     circuit,
-    { verificationKey: snarkjsKey(verificationKeyOf(circuit)), ...artifacts[circuit] },
+    { verificationKey: toSnarkjsKey(verificationKeyOf(circuit)), ...artifacts[circuit] },
   ]);
   return Object.fromEntries(entries) as CircuitArtifacts;
 }
 
 /** A verification key as snarkjs takes it. */
-function snarkjsKey({ alpha, beta, gamma, delta, signals }: VerificationKey): unknown {
+function toSnarkjsKey({ alpha, beta, gamma, delta, signals }: VerificationKey): unknown {
   const one = (point: readonly bigint[]): readonly string[] => [...point.map(String), "1"];
   const two = (point: readonly (readonly bigint[])[]): unknown => [
     ...point.map((pair) => pair.map(String)),

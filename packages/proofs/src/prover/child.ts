@@ -14,7 +14,7 @@ import { type Curve, loadCurve } from "./curve.ts";
 import { type Groth16Proof, type ProvingKey, proveGroth16, readProvingKey } from "./groth16.ts";
 import type { ChildReply, ChildRequest, ChildSettings, ProofPoints } from "./messages.ts";
 
-type Warm = {
+type LoadedCircuit = {
   calculator: WitnessCalculator | undefined;
   readonly wasm: Uint8Array;
   readonly curve: Curve;
@@ -22,13 +22,13 @@ type Warm = {
   readonly provingKey: ProvingKey | undefined;
   readonly verificationKey: unknown;
 };
-type Made = { readonly proof: Groth16Proof; readonly publicSignals: readonly string[] };
+type ProofResult = { readonly proof: Groth16Proof; readonly publicSignals: readonly string[] };
 
 let settings: ChildSettings | undefined;
-const warm = new Map<Circuit, Warm>();
+const loadedCircuits = new Map<Circuit, LoadedCircuit>();
 
-async function warmUp(circuit: Circuit): Promise<Warm> {
-  const known = warm.get(circuit);
+async function warmUp(circuit: Circuit): Promise<LoadedCircuit> {
+  const known = loadedCircuits.get(circuit);
   if (known !== undefined) return known;
   const files = settings?.files[circuit];
   if (files === undefined) throw new Error(`no files are known of ${circuit}`);
@@ -36,18 +36,18 @@ async function warmUp(circuit: Circuit): Promise<Warm> {
     readFile(files.wasm),
     settings?.executable === undefined ? readFile(files.zkey) : undefined,
   ]);
-  const fresh: Warm = {
-    calculator: await calculatorOf(wasm),
+  const fresh: LoadedCircuit = {
+    calculator: await createCalculator(wasm),
     wasm,
     curve: await loadCurve(),
     provingKey: keyFile === undefined ? undefined : readProvingKey(keyFile),
     verificationKey: files.verificationKey,
   };
-  warm.set(circuit, fresh);
+  loadedCircuits.set(circuit, fresh);
   return fresh;
 }
 
-function calculatorOf(wasm: Uint8Array): Promise<WitnessCalculator> {
+function createCalculator(wasm: Uint8Array): Promise<WitnessCalculator> {
   // The memory is for calculators of circom 1; those of circom 2 bring their own.
   return WitnessCalculatorBuilder(wasm, { memorySize: 1 });
 }
@@ -57,19 +57,19 @@ async function prove(id: number, circuit: Circuit, inputs: CircuitInputs): Promi
   const start = performance.now();
   let witness: Uint8Array;
   try {
-    state.calculator ??= await calculatorOf(state.wasm);
+    state.calculator ??= await createCalculator(state.wasm);
     witness = await state.calculator.calculateWTNSBin(inputs, true);
   } catch (error) {
     // What a calculator does after it threw is nowhere said.
     state.calculator = undefined;
-    return { kind: "failed", id, stage: "witness", message: templateOf(error) };
+    return { kind: "failed", id, stage: "witness", message: describeWitnessError(error) };
   }
   const between = performance.now();
   const { executable, files } = settings ?? {};
   const { proof, publicSignals } =
     state.provingKey !== undefined
       ? await proveGroth16(state.curve, state.provingKey, witness)
-      : await proveOutside(executable, files?.[circuit].zkey ?? "", witness);
+      : await proveExternally(executable, files?.[circuit].zkey ?? "", witness);
   const proveMs = performance.now() - between;
   if (!(await groth16.verify(state.verificationKey, publicSignals, proof))) {
     return { kind: "failed", id, stage: "proof", message: "the proof does not verify" };
@@ -79,11 +79,11 @@ async function prove(id: number, circuit: Circuit, inputs: CircuitInputs): Promi
 }
 
 /** Runs `<executable> <key> <witness> <proof> <public>`, as the command line of rapidsnark has it. */
-async function proveOutside(
+async function proveExternally(
   executable: ChildSettings["executable"],
   provingKey: string,
   witness: Uint8Array,
-): Promise<Made> {
+): Promise<ProofResult> {
   if (executable === undefined) throw new Error("there is neither a proving key nor an external prover");
   const { path, scratch } = executable;
   const [witnessFile = "", proofFile = "", publicFile = ""] = ["witness.wtns", "proof.json", "public.json"].map(
@@ -102,14 +102,14 @@ async function proveOutside(
         async (file) => JSON.parse((await readFile(file, "utf8")).replace(/\0+$/, "")) as unknown,
       ),
     );
-    return { proof, publicSignals } as Made;
+    return { proof, publicSignals } as ProofResult;
   } finally {
     await Promise.all([witnessFile, proofFile, publicFile].map((file) => rm(file, { force: true })));
   }
 }
 
 /** Name of the template whose constraint failed; the rest of the message may be anything. */
-function templateOf(error: unknown): string {
+function describeWitnessError(error: unknown): string {
   const message = error instanceof Error ? error.message : "";
   const line = /Error in template (\w+?)_\d+ line: (\d+)/.exec(message);
   return line === null ? (message.split("\n")[0] ?? "") : `template ${line[1]}, line ${line[2]}`;

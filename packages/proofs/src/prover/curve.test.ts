@@ -4,7 +4,7 @@ import { after, test } from "node:test";
 import { bn254 } from "@noble/curves/bn254.js";
 import { bytesToNumberLE, concatBytes, numberToBytesLE } from "@noble/curves/utils.js";
 import { loadCurve } from "./curve.ts";
-import { sumOfMultiples } from "./sum-of-multiples.ts";
+import { multiScalarMul } from "./sum-of-multiples.ts";
 
 const curve = await loadCurve();
 after(() => curve.terminate());
@@ -50,7 +50,7 @@ for (const [name, [points, scalars]] of Object.entries(sums)) {
     const found = [];
     for (const group of [curve.G1, curve.G2]) {
       const affine = points.map((times) => group.toAffine(group.timesScalar(group.g, times)));
-      const sum = await sumOfMultiples(curve, group, concatBytes(...affine), concatBytes(...scalars.map(word)));
+      const sum = await multiScalarMul(curve, group, concatBytes(...affine), concatBytes(...scalars.map(word)));
       found.push(group.toObject(group.toAffine(sum)).slice(0, 2));
     }
     assert.deepEqual(found.flat(2), [one.x, one.y, two.x.c0, two.x.c1, two.y.c0, two.y.c1]);

@@ -10,7 +10,7 @@ const word = (value: bigint): Uint8Array =>
 const points = (count: number): Uint8Array => new Uint8Array(count * 64).fill(7);
 
 /** A file of snarkjs with these sections. */
-function fileOf(sections: readonly (readonly [type: number, ...parts: readonly Uint8Array[]])[]): Uint8Array {
+function buildKeyFile(sections: readonly (readonly [type: number, ...parts: readonly Uint8Array[]])[]): Uint8Array {
   const parts = sections.flatMap(([type, ...content]) => {
     const bytes = Buffer.concat(content);
     return [numbers(type, bytes.length, 0), bytes];
@@ -22,7 +22,7 @@ function fileOf(sections: readonly (readonly [type: number, ...parts: readonly U
 const [VARIABLES, PUBLIC, ROWS] = [3, 1, 2];
 const field = [numbers(32), word(FIELD_MODULUS)];
 const coefficients = [0, 1].flatMap((row) => [0, 1].flatMap((matrix) => [numbers(matrix, row, row + 1), word(5n)]));
-const file = fileOf([
+const file = buildKeyFile([
   [1, numbers(1)],
   [2, ...field, ...field, numbers(VARIABLES, PUBLIC, ROWS), points(9)],
   [3, points(PUBLIC + 1)],

@@ -4,7 +4,7 @@
 // Whoever calls this verifies the proof: a mistake here can make a proof that is refused, never one that lies.
 import { bn254_Fr } from "@noble/curves/bn254.js";
 import type { Curve } from "./curve.ts";
-import { sumOfMultiples } from "./sum-of-multiples.ts";
+import { multiScalarMul } from "./sum-of-multiples.ts";
 
 /** A proof as snarkjs writes it: decimal strings, points in projective coordinates. */
 export type Groth16Proof = {
@@ -66,7 +66,7 @@ const HALF = FIELD_MODULUS >> 1n;
  * @throws Error when it is none
  */
 export function readProvingKey(file: Uint8Array): ProvingKey {
-  const sections = sectionsOf(file, "zkey");
+  const sections = readSections(file, "zkey");
   const section = (type: number, bytes?: number): Uint8Array => {
     const found = sections.get(type);
     if (found === undefined) throw new Error(`the proving key has no section ${type}`);
@@ -75,19 +75,25 @@ export function readProvingKey(file: Uint8Array): ProvingKey {
     }
     return found;
   };
-  if (viewOf(section(1, 4)).getUint32(0, true) !== 1) throw new Error("the proving key is not for Groth16");
+  if (toDataView(section(1, 4)).getUint32(0, true) !== 1) throw new Error("the proving key is not for Groth16");
   const header = section(2);
   // Two moduli, each after its length, then three counts, then the points.
-  if (header.length !== 660 || viewOf(header).getUint32(36, true) !== WORD || wordAt(header, 40) !== FIELD_MODULUS) {
+  if (
+    header.length !== 660 ||
+    toDataView(header).getUint32(36, true) !== WORD ||
+    readWord(header, 40) !== FIELD_MODULUS
+  ) {
     throw new Error("the proving key is not for BN254");
   }
-  const [variables = 0, publicSignals = 0, domain = 0] = [72, 76, 80].map((at) => viewOf(header).getUint32(at, true));
+  const [variables = 0, publicSignals = 0, domain = 0] = [72, 76, 80].map((at) =>
+    toDataView(header).getUint32(at, true),
+  );
   const one = (offset: number): Uint8Array => header.slice(offset, offset + G1_BYTES);
   const two = (offset: number): Uint8Array => header.slice(offset, offset + G2_BYTES);
   // alpha1, beta1, beta2, gamma2, delta1, delta2.
   const points = { alpha1: one(84), beta1: one(148), beta2: two(212), delta1: one(468), delta2: two(532) };
   const pointsH = section(9, domain * G1_BYTES);
-  const [a, b] = matricesOf(section(4), domain, variables);
+  const [a, b] = readMatrices(section(4), domain, variables);
   const onRight = new Set(b.flatMap((row) => row.map(({ signal }) => signal)));
   const variablesB = [...onRight].sort((left, right) => left - right);
   return {
@@ -114,8 +120,8 @@ function gather(items: Uint8Array, indices: readonly number[], bytes: number): U
 }
 
 /** Sections of a file of snarkjs by their type. */
-function sectionsOf(file: Uint8Array, magic: string): ReadonlyMap<number, Uint8Array> {
-  const view = viewOf(file);
+function readSections(file: Uint8Array, magic: string): ReadonlyMap<number, Uint8Array> {
+  const view = toDataView(file);
   if (file.length < 12 || new TextDecoder().decode(file.subarray(0, 4)) !== magic) {
     throw new Error(`the file isn't a valid ${magic}`);
   }
@@ -133,8 +139,8 @@ function sectionsOf(file: Uint8Array, magic: string): ReadonlyMap<number, Uint8A
 }
 
 /** Matrices A and B from their coefficients, which come in any order: matrix, row, signal, number. */
-function matricesOf(section: Uint8Array, rows: number, variables: number): readonly [Matrix, Matrix] {
-  const view = viewOf(section);
+function readMatrices(section: Uint8Array, rows: number, variables: number): readonly [Matrix, Matrix] {
+  const view = toDataView(section);
   const entryBytes = 12 + WORD;
   const entries = (section.length - 4) / entryBytes;
   if (entries < 0 || view.getUint32(0, true) !== entries) {
@@ -149,7 +155,7 @@ function matricesOf(section: Uint8Array, rows: number, variables: number): reado
     if (row === undefined || signal >= variables) {
       throw new Error("the proving key has a coefficient outside of its matrices");
     }
-    const number = (wordAt(section, at + 12) * unscale) % FIELD_MODULUS;
+    const number = (readWord(section, at + 12) * unscale) % FIELD_MODULUS;
     row.push({ signal, coefficient: number > HALF ? number - FIELD_MODULUS : number });
   }
   const [a = [], b = []] = matrices;
@@ -172,22 +178,22 @@ export async function proveGroth16(
   witnessFile: Uint8Array,
 ): Promise<{ readonly proof: Groth16Proof; readonly publicSignals: readonly string[] }> {
   const { G1, G2 } = curve;
-  const scalars = sectionsOf(witnessFile, "wtns").get(2);
+  const scalars = readSections(witnessFile, "wtns").get(2);
   if (scalars?.length !== key.variables * WORD) throw new Error("the witness is for another circuit");
   // The workers add points while this thread evaluates the constraints.
   const scalarsB = gather(scalars, key.variablesB, WORD);
   const sums = Promise.all([
-    sumOfMultiples(curve, G1, key.pointsA, scalars),
-    sumOfMultiples(curve, G1, key.pointsB1, scalarsB),
-    sumOfMultiples(curve, G2, key.pointsB2, scalarsB),
+    multiScalarMul(curve, G1, key.pointsA, scalars),
+    multiScalarMul(curve, G1, key.pointsB1, scalarsB),
+    multiScalarMul(curve, G2, key.pointsB2, scalarsB),
   ]);
-  const witness = Array.from({ length: key.variables }, (_, n) => wordAt(scalars, n * WORD));
+  const witness = Array.from({ length: key.variables }, (_, n) => readWord(scalars, n * WORD));
   const onDomain = evaluate(key, witness);
-  const beside = Promise.all(onDomain.map((values) => shiftDomain(curve, values, key.domain)));
-  const [[sumA, sumB1, sumB2], [a, b, c]] = await Promise.all([sums, beside]);
+  const onCoset = Promise.all(onDomain.map((values) => evaluateOnCoset(curve, values, key.domain)));
+  const [[sumA, sumB1, sumB2], [a, b, c]] = await Promise.all([sums, onCoset]);
   if (a === undefined || b === undefined || c === undefined) throw new Error("three polynomials are transformed");
-  const privateSum = sumOfMultiples(curve, G1, key.pointsC, scalars.slice((key.publicSignals + 1) * WORD));
-  const quotientSum = sumOfMultiples(curve, G1, key.pointsH, quotient(a, b, c));
+  const privateSum = multiScalarMul(curve, G1, key.pointsC, scalars.slice((key.publicSignals + 1) * WORD));
+  const quotientSum = multiScalarMul(curve, G1, key.pointsH, quotient(a, b, c));
 
   const [r, s] = [randomScalar(), randomScalar()];
   const add = (group: typeof G1 | typeof G2, ...points: readonly Uint8Array[]): Uint8Array =>
@@ -228,9 +234,9 @@ function evaluate({ a, b, domain }: ProvingKey, witness: readonly bigint[]): rea
   };
   for (let row = 0; row < domain; row++) {
     const [x, y] = [evaluateRow(a[row]), evaluateRow(b[row])];
-    setWord(left, row, x);
-    setWord(right, row, y);
-    setWord(product, row, reduce(x * y));
+    writeWord(left, row, x);
+    writeWord(right, row, y);
+    writeWord(product, row, reduce(x * y));
   }
   return [left, right, product];
 }
@@ -240,7 +246,7 @@ function evaluate({ a, b, domain }: ProvingKey, witness: readonly bigint[]): rea
  * constant, which the key has in its points. All steps are linear, so that numbers need not be put into the form of
  * Montgomery.
  */
-async function shiftDomain({ Fr }: Curve, values: Uint8Array, domain: number): Promise<Uint8Array> {
+async function evaluateOnCoset({ Fr }: Curve, values: Uint8Array, domain: number): Promise<Uint8Array> {
   const step = Fr.w[Math.log2(domain) + 1];
   if (step === undefined) throw new Error("the domain is too large for the field");
   return await Fr.fft(await Fr.batchApplyKey(await Fr.ifft(values), Fr.e(1n), step));
@@ -250,7 +256,7 @@ async function shiftDomain({ Fr }: Curve, values: Uint8Array, domain: number): P
 function quotient(a: Uint8Array, b: Uint8Array, c: Uint8Array): Uint8Array {
   const result = new Uint8Array(a.length);
   for (let n = 0; n < a.length / WORD; n++) {
-    setWord(result, n, reduce(wordAt(a, n * WORD) * wordAt(b, n * WORD) - wordAt(c, n * WORD)));
+    writeWord(result, n, reduce(readWord(a, n * WORD) * readWord(b, n * WORD) - readWord(c, n * WORD)));
   }
   return result;
 }
@@ -264,7 +270,7 @@ function reduce(number: bigint): bigint {
 function randomScalar(): bigint {
   for (;;) {
     // The modulus has 254 bits.
-    const number = wordAt(crypto.getRandomValues(new Uint8Array(WORD)), 0) >> 2n;
+    const number = readWord(crypto.getRandomValues(new Uint8Array(WORD)), 0) >> 2n;
     if (number < FIELD_MODULUS) return number;
   }
 }
@@ -280,8 +286,8 @@ function inverse(number: bigint): bigint {
 }
 
 /** 32 bytes, lowest first, as a number. */
-function wordAt(bytes: Uint8Array, offset: number): bigint {
-  const view = viewOf(bytes);
+function readWord(bytes: Uint8Array, offset: number): bigint {
+  const view = toDataView(bytes);
   return (
     view.getBigUint64(offset, true) |
     (view.getBigUint64(offset + 8, true) << 64n) |
@@ -290,9 +296,9 @@ function wordAt(bytes: Uint8Array, offset: number): bigint {
   );
 }
 
-function setWord(bytes: Uint8Array, index: number, value: bigint): void {
+function writeWord(bytes: Uint8Array, index: number, value: bigint): void {
   if (value === 0n) return;
-  const view = viewOf(bytes);
+  const view = toDataView(bytes);
   const offset = index * WORD;
   view.setBigUint64(offset, value & 0xffff_ffff_ffff_ffffn, true);
   view.setBigUint64(offset + 8, (value >> 64n) & 0xffff_ffff_ffff_ffffn, true);
@@ -300,6 +306,6 @@ function setWord(bytes: Uint8Array, index: number, value: bigint): void {
   view.setBigUint64(offset + 24, value >> 192n, true);
 }
 
-function viewOf(bytes: Uint8Array): DataView {
+function toDataView(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -64,7 +64,7 @@ type Task = {
   readonly request: ChildRequest;
   readonly settle: (result: { readonly reply: ChildReply } | { readonly error: unknown }) => void;
   /** How often a child died over it. */
-  deaths: number;
+  crashes: number;
 };
 
 const DEFAULT_TIMEOUT_MS = 300_000;
@@ -161,8 +161,8 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
       if (reply.id === task.request.id) finish({ reply });
     };
     const onGone = (): void => {
-      task.deaths++;
-      if (task.deaths > 1) {
+      task.crashes++;
+      if (task.crashes > 1) {
         finish({
           error: new RetryableError(
             "PROVER_FAILED",
@@ -204,7 +204,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
     return new Promise<ChildReply>((resolve, reject) => {
       const task: Task = {
         request,
-        deaths: 0,
+        crashes: 0,
         settle: (result) => {
           signal?.removeEventListener("abort", onAbort);
           if ("reply" in result) resolve(result.reply);
@@ -228,17 +228,17 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
       // The calculator reduces what is too large without a word.
       assertFieldElements(inputs);
       const reply = await submit({ kind: "prove", id: nextId++, circuit, inputs }, signal);
-      if (reply.kind !== "proof") throw failureOf(reply);
+      if (reply.kind !== "proof") throw toError(reply);
       const signals = reply.signals.map(BigInt) as unknown as Signals;
       if (expected?.some((value, n) => value !== signals[n]) === true) {
         throw new FatalError("PROOF_WRONG", "The proof doesn't match the question, so it isn't used.");
       }
-      return { proof: wordsOf(reply.points), signals, witnessMs: reply.witnessMs, proveMs: reply.proveMs };
+      return { proof: toProofWords(reply.points), signals, witnessMs: reply.witnessMs, proveMs: reply.proveMs };
     },
     warm: async () => {
       for (const circuit of CIRCUITS) {
         const reply = await submit({ kind: "warm", id: nextId++, circuit });
-        if (reply.kind !== "warm") throw failureOf(reply);
+        if (reply.kind !== "warm") throw toError(reply);
       }
     },
     close: async () => {
@@ -253,14 +253,14 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
   };
 }
 
-function wordsOf({ a, b, c }: ProofPoints): ProofWords {
+function toProofWords({ a, b, c }: ProofPoints): ProofWords {
   const [ax, ay, [bx, by], cx, cy] = [a[0], a[1], b, c[0], c[1]];
   // The contracts take the imaginary part first.
   const words = [ax, ay, bx?.[1], bx?.[0], by?.[1], by?.[0], cx, cy].map((word) => BigInt(word ?? ""));
   return words as unknown as ProofWords;
 }
 
-function failureOf(reply: ChildReply): QuorateError {
+function toError(reply: ChildReply): QuorateError {
   if (reply.kind !== "failed") return new RetryableError("PROVER_FAILED", "The prover gave an unexpected response.");
   switch (reply.stage) {
     case "witness":

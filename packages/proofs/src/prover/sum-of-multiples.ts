@@ -6,7 +6,7 @@ const SCALAR_BYTES = 32;
 /** Those of a scalar, and one for the carry of signed digits. */
 const SCALAR_BITS = 255;
 /** Digits of all scalars that a thread takes at a time: more need more memory, fewer need more divisions. */
-const DIGITS_AT_ONCE = 65_536;
+const DIGITS_PER_TASK = 65_536;
 const NONE = -1;
 
 /**
@@ -17,7 +17,7 @@ const NONE = -1;
  * @param points Affine, one after the other.
  * @param scalars Below 2^254, of 32 bytes each, lowest first.
  */
-export async function sumOfMultiples(
+export async function multiScalarMul(
   curve: Curve,
   group: Group,
   points: Uint8Array,
@@ -27,10 +27,12 @@ export async function sumOfMultiples(
   if (count === 0) return group.zero;
   const width = Math.min(16, Math.max(2, Math.round(Math.log2(count)) - 3));
   const windows = Math.ceil(SCALAR_BITS / width);
-  const atOnce = Math.ceil(DIGITS_AT_ONCE / count);
+  const windowsPerTask = Math.ceil(DIGITS_PER_TASK / count);
   const parts: Promise<readonly Point[]>[] = [];
-  for (let first = 0; first < windows; first += atOnce)
-    parts.push(execute(curve, group, points, planWindows(scalars, width, first, Math.min(atOnce, windows - first))));
+  for (let first = 0; first < windows; first += windowsPerTask)
+    parts.push(
+      execute(curve, group, points, planWindows(scalars, width, first, Math.min(windowsPerTask, windows - first))),
+    );
   const byBit = (await Promise.all(parts)).flat();
   return byBit.reduceRight((sum, point) => group.add(group.double(sum), point), group.zero);
 }
@@ -47,10 +49,10 @@ class Plan {
   readonly #waiting: Int32Array;
   #length = 0;
 
-  constructor(points: number, mostSums: number) {
+  constructor(points: number, maxSums: number) {
     this.zero = 2 * points;
-    this.pairs = new Int32Array(2 * mostSums);
-    this.#waiting = new Int32Array(2 * mostSums);
+    this.pairs = new Int32Array(2 * maxSums);
+    this.#waiting = new Int32Array(2 * maxSums);
   }
 
   put(bucket: number, point: number): void {
@@ -60,7 +62,7 @@ class Plan {
   }
 
   /** Adds what was put into the same bucket, and gives the point that each of them ends with. */
-  addUp(buckets: number): Int32Array {
+  sumBuckets(buckets: number): Int32Array {
     const single = new Int32Array(buckets).fill(NONE);
     while (this.#length > 0) {
       const length = this.#length;
@@ -100,7 +102,7 @@ function planWindows(scalars: Uint8Array, width: number, first: number, windows:
   const plan = new Plan(count, windows * count + 3 * buckets);
   for (let window = 0; window < windows; window++) {
     for (let n = 0; n < count; n++) {
-      const digit = digitOf(scalars, n, (first + window) * width, width);
+      const digit = getBoothDigit(scalars, n, (first + window) * width, width);
       if (digit !== 0) plan.put((window << width) + Math.abs(digit), digit > 0 ? n : count + n);
     }
   }
@@ -108,15 +110,15 @@ function planWindows(scalars: Uint8Array, width: number, first: number, windows:
   // bits.
   const all = (1 << width) - 1;
   const lower = (1 << (width >> 1)) - 1;
-  plan.addUp(buckets).forEach((point, bucket) => {
+  plan.sumBuckets(buckets).forEach((point, bucket) => {
     if ((bucket & lower) !== 0) plan.put(bucket & ~(all - lower), point);
     if ((bucket & (all - lower)) !== 0) plan.put(bucket & ~lower, point);
   });
-  plan.addUp(buckets).forEach((point, bucket) => {
+  plan.sumBuckets(buckets).forEach((point, bucket) => {
     for (let bit = 0; point !== NONE && bit < width; bit++)
       if ((bucket & (1 << bit)) !== 0) plan.put((bucket >> width) * width + bit, point);
   });
-  plan.finish(plan.addUp(windows * width));
+  plan.finish(plan.sumBuckets(windows * width));
   return plan;
 }
 
@@ -124,7 +126,7 @@ function planWindows(scalars: Uint8Array, width: number, first: number, windows:
  * Booth's digit of a scalar, at most `2^(width − 1)` either way: its highest bit counts negative, and the next digit
  * makes up for it.
  */
-function digitOf(scalars: Uint8Array, n: number, from: number, width: number): number {
+function getBoothDigit(scalars: Uint8Array, n: number, from: number, width: number): number {
   const start = (from - 1) >> 3;
   let bits = 0;
   for (let byte = start + 2; byte >= start; byte--)

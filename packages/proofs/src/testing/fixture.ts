@@ -53,7 +53,7 @@ export const TERMS: { readonly validFrom: number; readonly validUntil: number; r
 };
 
 /** A record of an income. */
-export const incomeOf = (value: string, over: object = {}): RecordData => {
+export const buildIncomeRecord = (value: string, over: object = {}): RecordData => {
   return { kind: "attribute", attribute: INCOME, value: encodeValue(value, INCOME), ...TERMS, ...over };
 };
 /** A statement about the income. */
@@ -63,8 +63,8 @@ export const income = (rest: object): Statement => {
 export const AT_LEAST: Statement = income({ relation: "at-least", value: "100000" });
 
 /** Everything that a proof is made from; all of it fits together. */
-export function parametersOf(
-  record: RecordData = incomeOf("120000"),
+export function buildProofParameters(
+  record: RecordData = buildIncomeRecord("120000"),
   statement: Statement = AT_LEAST,
 ): BuildInputsParameters {
   const question: Question = {
@@ -104,11 +104,11 @@ export function consentTo(question: Question, leaf: bigint, notAfter: number = N
 }
 
 /** A consent request with all that its review needs; all of it fits together. */
-export function reviewOf(
+export function buildReviewParameters(
   record?: RecordData,
   statement?: Statement,
 ): ReviewParameters & { readonly request: ConsentRequest } {
-  const { question, record: made, path, root } = parametersOf(record, statement);
+  const { question, record: made, path, root } = buildProofParameters(record, statement);
   const { k, ...rest } = question;
   const dataset = datasetIdOf(PROVIDER, definitionHash(DATASET));
   return {

@@ -16,7 +16,7 @@ import { type Code, type CodeBuilder, define, type ModuleBuilder } from "./build
  */
 export function addPointFunctions(module: ModuleBuilder, group: string, field: string, bytes: number): void {
   const { c, emit } = define(module, `${group}_negateAll`, ["points", "count", "results"], ["n"]);
-  emit(upwards(c, c.call(`${group}_negAffine`, item(c, "points", 2 * bytes), item(c, "results", 2 * bytes))));
+  emit(loopUp(c, c.call(`${group}_negAffine`, item(c, "points", 2 * bytes), item(c, "results", 2 * bytes))));
   addPairs(module, group, field, bytes);
 }
 
@@ -65,9 +65,9 @@ function addPairs(module: ModuleBuilder, group: string, field: string, bytes: nu
   );
   emit(
     f("one", product),
-    upwards(c, locate, ...collect),
+    loopUp(c, locate, ...collect),
     f("inverse", product, inverse),
-    downwards(c, locate, c.if(f("isZero", sum), withoutSlope, bySlope.flat())),
+    loopDown(c, locate, c.if(f("isZero", sum), withoutSlope, bySlope.flat())),
   );
 }
 
@@ -77,14 +77,14 @@ function item(c: CodeBuilder, list: string, bytes: number, index: Code = c.getLo
 }
 
 /** Repeats while `n` goes up to `count`. */
-function upwards(c: CodeBuilder, ...body: readonly Code[]): Code {
+function loopUp(c: CodeBuilder, ...body: readonly Code[]): Code {
   const n = c.getLocal("n");
   const next = c.setLocal("n", c.i32_add(n, c.i32_const(1)));
   return c.block(c.loop(c.br_if(1, c.i32_eq(n, c.getLocal("count"))), ...body, next, c.br(0)));
 }
 
 /** Repeats while `n` goes back to zero. */
-function downwards(c: CodeBuilder, ...body: readonly Code[]): Code {
+function loopDown(c: CodeBuilder, ...body: readonly Code[]): Code {
   const n = c.getLocal("n");
   const next = c.setLocal("n", c.i32_sub(n, c.i32_const(1)));
   return c.block(c.loop(c.br_if(1, c.i32_eq(n, c.i32_const(0))), next, ...body, c.br(0)));
