@@ -30,7 +30,7 @@ export function matchColumns(needed: readonly NeededColumn[], table: Columns, sa
   const choice = new Map(Object.entries(said));
   for (const { name } of needed) {
     if (choice.has(name)) continue;
-    const same = freeIn(table, choice).find((column) => isSameColumn(column, name));
+    const same = listUnusedColumns(table, choice).find((column) => isSameColumn(column, name));
     if (same !== undefined) choice.set(name, same);
   }
   for (const { name, isOptional } of needed) {
@@ -38,7 +38,7 @@ export function matchColumns(needed: readonly NeededColumn[], table: Columns, sa
     const [fitting] = [...fittingColumns(name, table, choice)].sort(
       (a, b) => likelihood(name, b, table) - likelihood(name, a, table),
     );
-    const found = fitting ?? (isOptional ? undefined : freeIn(table, choice)[0]);
+    const found = fitting ?? (isOptional ? undefined : listUnusedColumns(table, choice)[0]);
     if (found !== undefined) choice.set(name, found);
   }
   return Object.fromEntries(choice);
@@ -46,7 +46,7 @@ export function matchColumns(needed: readonly NeededColumn[], table: Columns, sa
 
 /** Columns that no other name has taken, and that hold what a program's column holds: numbers or texts. */
 function fittingColumns(name: string, table: Columns, taken: ReadonlyMap<string, string>): readonly string[] {
-  return freeIn(table, taken).filter(
+  return listUnusedColumns(table, taken).filter(
     (column) => (table.understood.kinds[table.columns.indexOf(column)]?.kind === "number") === NUMBERS.has(name),
   );
 }
@@ -68,7 +68,7 @@ function likelihood(name: string, column: string, { columns, rows = [], understo
   return name === "group" && new Set(cells).size < cells.length ? 2 : 1;
 }
 
-function freeIn({ columns }: Columns, taken: ReadonlyMap<string, string>): readonly string[] {
+function listUnusedColumns({ columns }: Columns, taken: ReadonlyMap<string, string>): readonly string[] {
   const used = new Set(taken.values());
   return columns.filter((column) => !used.has(column));
 }
@@ -89,7 +89,7 @@ export function doubtfulColumns(choice: ColumnChoice, table: Columns): Readonly<
       const fitting = fittingColumns(name, table, others);
       return isSameColumn(name, column) || (fitting.length === 1 && fitting[0] === column)
         ? []
-        : [[name, fitting.includes(column) ? fitting : freeIn(table, others)]];
+        : [[name, fitting.includes(column) ? fitting : listUnusedColumns(table, others)]];
     }),
   );
 }

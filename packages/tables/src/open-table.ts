@@ -111,9 +111,9 @@ function refill<T>(list: T[], items: readonly T[]): void {
 }
 
 async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
-  const start = await startOf(bytes);
+  const start = await readStart(bytes);
   const text = String.fromCharCode(...start).replace(/\0/g, "");
-  if (text.startsWith("PK\x03\x04")) return openSheet(await wholeFile(bytes), options);
+  if (text.startsWith("PK\x03\x04")) return openSheet(await readWholeFile(bytes), options);
   if (text.startsWith("\xd0\xcf\x11\xe0"))
     throw new TableProblem(
       "it's a workbook with a password, or of Excel before 2007; save it as .xlsx without a password",
@@ -128,12 +128,12 @@ async function openSource(bytes: Bytes, options: ReadOptions): Promise<Source> {
   return openCsv(bytes, options);
 }
 
-async function startOf(bytes: Bytes): Promise<Uint8Array> {
+async function readStart(bytes: Bytes): Promise<Uint8Array> {
   for await (const piece of bytes()) if (piece.length > 0) return piece.subarray(0, 100);
   throw new TableProblem("it's empty");
 }
 
-async function wholeFile(bytes: Bytes): Promise<Uint8Array> {
+async function readWholeFile(bytes: Bytes): Promise<Uint8Array> {
   const pieces: Uint8Array[] = [];
   for await (const piece of bytes()) pieces.push(piece);
   if (pieces.length === 1) return pieces[0] as Uint8Array;

@@ -78,7 +78,7 @@ function interpretNotation(
   const notation = evidence.end(options);
   const decimal = notation.decimal.find((mark) => mark !== undefined);
   const dates = notation.dates.find((order) => order !== undefined);
-  const rows = raw.map((row) => columns.map((_, n) => cellOf(row, n, notation)));
+  const rows = raw.map((row) => columns.map((_, n) => interpretCell(row, n, notation)));
   const rewritten = columns.flatMap((column, n) => {
     if (notation.kinds[n]?.kind !== "number") return [];
     const at = raw.findIndex(({ cells }) => MAYBE_TEXT.test(cells[n]?.trim() ?? ""));
@@ -102,7 +102,7 @@ function interpretNotation(
   };
 }
 
-function cellOf({ cells, typed }: RawRow, n: number, { kinds, decimal, dates }: Notation): string {
+function interpretCell({ cells, typed }: RawRow, n: number, { kinds, decimal, dates }: Notation): string {
   const text = (cells[n] ?? "").trim();
   const { kind, unit } = kinds[n] ?? {};
   if (kind === "number") return writeNumber(text, typed?.[n] === true ? "." : decimal[n], unit);

@@ -5,7 +5,7 @@ import type { RawRow } from "./split-csv.ts";
  *
  * @param text Beginning of a file.
  */
-export function isRuled(text: string): boolean {
+export function isSapList(text: string): boolean {
   const lines = text.split(/\r\n|\r|\n/).map((line) => line.trim());
   // The last one may be cut off.
   const rows = lines.slice(0, -1).filter((line) => line.includes("|"));
@@ -17,7 +17,7 @@ export function isRuled(text: string): boolean {
  *
  * @param rows Divided at bars.
  */
-export function unruled(rows: readonly RawRow[]): RawRow[] {
+export function stripSapBorders(rows: readonly RawRow[]): RawRow[] {
   return rows
     .filter(
       ({ cells }) => !(cells.some((cell) => cell.includes("--")) && cells.every((cell) => /^[-+\s]*$/.test(cell))),

@@ -1,8 +1,8 @@
 import type { Aside, LeftOut, ReadOptions, TableDoubt, Tally } from "../types.ts";
 import { type Layout, lineAfter } from "./heading.ts";
-import { filledIn } from "./layout.ts";
+import { countFilledCells } from "./layout.ts";
 import { nameLines } from "./line-numbers.ts";
-import { createRowJudge, type Role, type Verdict } from "./row-judge.ts";
+import { createRowClassifier, type Role, type Verdict } from "./row-judge.ts";
 import { type RawRow, TableProblem } from "./split-csv.ts";
 import { createSummaryFinder } from "./summary-rows.ts";
 
@@ -45,7 +45,7 @@ export function createBody(
   const [keep, skip] = [new Set(keepLines), new Set(skipLines)];
   const both = [...keep].find((line) => skip.has(line));
   if (both !== undefined) throw new TableProblem(`line ${both} can't be both kept and skipped`);
-  const judge = createRowJudge(names, expected);
+  const judge = createRowClassifier(names, expected);
   const summaries = createSummaryFinder();
   /** Skipped, although they read like data. The end of the table has to explain that. */
   const unexplained: number[] = [];
@@ -96,7 +96,7 @@ export function createBody(
     } else if (row.isHidden && hiddenRows === "skip") leftOut.push({ line: row.line, why: "it's hidden" });
     else if (repeatsHeading(row)) leftOut.push({ line: row.line, why: "it repeats the names of the columns" });
     else {
-      const verdict = judge.judge(row, isAfterGap);
+      const verdict = judge.classify(row, isAfterGap);
       if (verdict[0] === "data" && expected?.hasNoTotals !== true) summaries.see(row, isAfterGap);
       const isUnexplained = verdict[1] === "data" && skip.has(row.line);
       if (isUnexplained) unexplained.push(row.line);
@@ -126,7 +126,7 @@ export function createBody(
   }
 
   function repeatsHeading({ line, cells }: RawRow): boolean {
-    if (headerLine === 0 || keep.has(line) || filledIn(names) < 2) return false;
+    if (headerLine === 0 || keep.has(line) || countFilledCells(names) < 2) return false;
     // A ballot for the candidates 1 and 2 only looks like its heading.
     return names.every((name, n) => (cells[n] ?? "").trim() === name) && !/^[\d,]*$/.test(names.join());
   }
@@ -149,7 +149,7 @@ export function createBody(
   return {
     take(rows) {
       kept = [];
-      for (const row of rows) if (filledIn(row.cells) > 0) see(row);
+      for (const row of rows) if (countFilledCells(row.cells) > 0) see(row);
       return kept;
     },
     end() {

@@ -12,7 +12,7 @@ const ADDRESS = /^(?:0x[\da-f]{8,}|[^\s@]+@[^\s@]+\.[^\s@]+|@\w+|[a-z]+:\/\/\S+|
 const PARTICLE = /^(?:van|von|de[lnr]?|d[aiou]s?|l[ae]|te[nr]|zu|bin|bint|ibn|al|el|y|&|[a-z]{1,2}['’-]\p{Lu}.*)$/u;
 
 /** @param text A trimmed cell. */
-export function shapeOf(text: string): Shape {
+export function classifyCell(text: string): Shape {
   if (text === "") return "empty";
   if (text.length > 300) return "other";
   if (ADDRESS.test(text)) return "address";
@@ -35,19 +35,19 @@ const HEADING =
 const HEADING_PART =
   /^(?:e|first|second|last|full|given|family|group|gruppe|team|class|klasse|person|member|employee|student|customer|candidate|voter|donor|bidder|project|item|meter|reading|period|price|quantity|value|wert|date|datum|day|time|timestamp|year|month|city|country|street|phone|telefon|number|no|type|status|title|description|comments?|notes?|list|file|text|word|input|ballots?|votes?|count|tickets?)$/;
 
-function wordsOf(text: string): readonly string[] {
+function splitWords(text: string): readonly string[] {
   return text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 
 /** Whether a cell says by itself that it's a heading: `Name`, `E-mail address`, `first_name`. */
 export function isHeadingWord(text: string): boolean {
-  return isMadeOfHeadingWords(text) && wordsOf(text).some((word) => HEADING.test(word));
+  return isMadeOfHeadingWords(text) && splitWords(text).some((word) => HEADING.test(word));
 }
 
 /** Whether a cell could be a heading by its words: `Price` could, although it's also a surname. */
 export function isMadeOfHeadingWords(text: string): boolean {
   if (text.length > 60 || /@|^no\s/i.test(text)) return false;
-  const words = wordsOf(text);
+  const words = splitWords(text);
   return words.length > 0 && words.every((word) => HEADING.test(word) || HEADING_PART.test(word));
 }
 
@@ -66,7 +66,7 @@ const ORDINALS = [
 const CHOICE = /^(?:choice|preference|pref|rank|ranking|pick|vote|wahl|wunsch|präferenz|rang|choix|opción|keuze)$/;
 
 /** The rank that a ballot's column stands for: 2 for `2`, `Choice 2`, `2nd preference` or `Second choice`. */
-export function rankOf(heading: string): number | undefined {
+export function parseRank(heading: string): number | undefined {
   if (/^[1-9]\d{0,2}$/.test(heading)) return Number(heading);
   const words = heading.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
   const ranks = words

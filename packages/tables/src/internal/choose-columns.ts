@@ -2,7 +2,7 @@ import type { ProgramColumn } from "@quorate/programs";
 import type { ColumnChoice } from "../columns.ts";
 import type { Cells } from "../read-table.ts";
 import type { TableDoubt } from "../types.ts";
-import { isSameColumn, isValue, rankOf, type Shape, shapeOf } from "./cell-shapes.ts";
+import { classifyCell, isSameColumn, isValue, parseRank, type Shape } from "./cell-shapes.ts";
 import { TableProblem } from "./split-csv.ts";
 
 /** A column of the file. */
@@ -73,7 +73,7 @@ export function chooseColumns(
       exact.length > 0
         ? exact
         : unused.filter(({ heading }) =>
-            ranks.includes(name) ? rankOf(heading) === Number(name) : isSameColumn(heading, name),
+            ranks.includes(name) ? parseRank(heading) === Number(name) : isSameColumn(heading, name),
           );
     if (same !== undefined && others.length === 0) choice.set(name, same.name);
     else if (same !== undefined) twice ??= columnDoubt(name, [same, ...others], false);
@@ -85,8 +85,8 @@ export function chooseColumns(
   const count = (shape: Shape): number => free().filter((column) => column.shape === shape).length;
   const isGrid =
     count("name") < (count("number") > 1 ? 2 : 1) ||
-    free().filter(({ shape, cells }) => shape === "name" && cells.every((cell) => rankOf(cell) !== undefined)).length >
-      1;
+    free().filter(({ shape, cells }) => shape === "name" && cells.every((cell) => parseRank(cell) !== undefined))
+      .length > 1;
   // A line for each rank, not for each ballot.
   const isByRank = free().some(({ heading, shape }) => shape === "number" && RANK.test(heading));
   if (maxRank > 0 && !choice.has("1") && !isHeadless && (isGrid || isByRank))
@@ -170,7 +170,7 @@ function hasQuantities({ shape, cells }: Column): boolean {
 
 /** Whether the ranks were named by hand, so any other text column may be the next one. */
 function isGuessing(chosen: readonly Column[], texts: readonly Column[]): boolean {
-  return texts.length > 0 && chosen.some(({ heading }) => rankOf(heading) === undefined);
+  return texts.length > 0 && chosen.some(({ heading }) => parseRank(heading) === undefined);
 }
 
 /** Whether most cells of a column also stand in others. */
@@ -194,7 +194,9 @@ function describe({ columns, rows, source }: Cells): readonly Column[] {
       if (cell !== "" && cells.push(cell) === SAMPLE) break;
     }
     // An email address is a name to a program.
-    const shapes = cells.map((cell) => (/^0x/i.test(cell) || shapeOf(cell) !== "address" ? shapeOf(cell) : "name"));
+    const shapes = cells.map((cell) =>
+      /^0x/i.test(cell) || classifyCell(cell) !== "address" ? classifyCell(cell) : "name",
+    );
     const most = [...new Set(shapes)].find(
       (shape) => isValue(shape) && shapes.filter((other) => other === shape).length >= shapes.length / 2,
     );

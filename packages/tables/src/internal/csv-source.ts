@@ -1,5 +1,5 @@
 import type { Doubt, ReadOptions } from "../types.ts";
-import { isRuled, unruled } from "./bars.ts";
+import { isSapList, stripSapBorders } from "./bars.ts";
 import { findDelimiters } from "./layout.ts";
 import type { Bytes, Source } from "./source.ts";
 import { CsvSplitter, MAX_ROW_LENGTH, type RawRow } from "./split-csv.ts";
@@ -19,8 +19,8 @@ const HEAD = 262_144;
 export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Source> {
   const source = await openText(bytes, options.encoding);
   const { encoding, evidence } = source;
-  const { text, isWhole } = await headOf(source);
-  const isList = (options.delimiter ?? "|") === "|" && isRuled(text);
+  const { text, isWhole } = await readHead(source);
+  const isList = (options.delimiter ?? "|") === "|" && isSapList(text);
   const delimiters = isList
     ? ["|"]
     : options.delimiter === undefined
@@ -28,7 +28,7 @@ export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Sourc
       : [options.delimiter];
   const delimiter = delimiters[0] as string;
   const isLenient = options.expected?.isLenient;
-  const plain = (rows: readonly RawRow[]): RawRow[] => (isList ? unruled(rows) : rows.filter(isNoDirective));
+  const plain = (rows: readonly RawRow[]): RawRow[] => (isList ? stripSapBorders(rows) : rows.filter(isNoDirective));
   return {
     known: { format: "csv", encoding, delimiter },
     evidence: {
@@ -49,7 +49,7 @@ export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Sourc
   };
 }
 
-async function headOf(source: OpenText): Promise<{ readonly text: string; readonly isWhole: boolean }> {
+async function readHead(source: OpenText): Promise<{ readonly text: string; readonly isWhole: boolean }> {
   let text = "";
   for await (const piece of source.pieces()) {
     text += piece;

@@ -19,10 +19,10 @@ export function dateReadings(text: string): DateReadings {
   if (text.length > 60 || !/\d{4}/.test(text)) return {};
   const plain = text.replace(/[\s\u00a0]+/g, " ").trim();
   const [, day, hours, minutes = "", seconds = "00", half, zone] = TIME.exec(plain) ?? [];
-  const time = day === undefined ? "" : timeOf(Number(hours), minutes, seconds, half, zone);
+  const time = day === undefined ? "" : parseTime(Number(hours), minutes, seconds, half, zone);
   if (time === undefined) return {};
   const date = day ?? plain;
-  const named = namedDay(date);
+  const named = parseNamedDate(date);
   if (named !== undefined) return { dmy: named + time, mdy: named + time };
   // Eight digits are a number to whoever doesn't know better.
   if (/^\d+$/.test(date)) return {};
@@ -44,7 +44,7 @@ export function hasDots(text: string): boolean {
   return /^\s*\d{1,2}\. ?\d{1,2}\. ?\d{4}/.test(text);
 }
 
-function timeOf(
+function parseTime(
   hours: number,
   minutes: string,
   seconds: string,
@@ -86,7 +86,7 @@ function monthNames(): ReadonlyMap<string, number> {
 }
 
 /** `17-May-1990`, `17. Mai 1990`, `May 17, 1990`. */
-function namedDay(text: string): string | undefined {
+function parseNamedDate(text: string): string | undefined {
   const [, a, b, c, d, year] =
     /^(?:(\d{1,2})[-. /]+(?:de )?(\p{L}+)|(\p{L}+)[-. /]+(\d{1,2}))[-., /]+(?:de )?(\d{4})$/u.exec(text) ?? [];
   if (year === undefined) return undefined;

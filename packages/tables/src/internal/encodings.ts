@@ -11,7 +11,7 @@ export type Decoder = {
 };
 
 /** What a browser calls otherwise than people do. */
-const OTHER_NAMES: Readonly<Record<string, string>> = {
+const ENCODING_ALIASES: Readonly<Record<string, string>> = {
   "mac-roman": "macintosh",
   macroman: "macintosh",
   ansi: "windows-1252",
@@ -26,9 +26,9 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
  * @throws TableProblem for a name that nobody knows.
  */
 export function createDecoder(encoding: string): Decoder {
-  const name = OTHER_NAMES[encoding.toLowerCase()] ?? encoding.toLowerCase();
+  const name = ENCODING_ALIASES[encoding.toLowerCase()] ?? encoding.toLowerCase();
   const page = name.replace(/^ibm-?(?=\d)/, "cp");
-  const table = tableOf(page);
+  const table = getCodePage(page);
   if (table !== undefined) return { decode: (bytes) => decodeByTable(bytes, table), end: () => "" };
   let decoder: InstanceType<typeof TextDecoder>;
   try {
@@ -39,7 +39,7 @@ export function createDecoder(encoding: string): Decoder {
   return { decode: (bytes) => decoder.decode(bytes, { stream: true }), end: () => decoder.decode() };
 }
 
-function tableOf(page: string): readonly string[] | undefined {
+function getCodePage(page: string): readonly string[] | undefined {
   const [dos, ebcdic] = [DOS[page], EBCDIC[page]];
   if (dos !== undefined) return [...Array.from({ length: 128 }, (_, byte) => String.fromCharCode(byte)), ...dos];
   if (ebcdic === undefined) return undefined;
@@ -67,8 +67,8 @@ export type FoundEncoding = {
 export type EncodingCheck = { see(bytes: Uint8Array): void; end(): FoundEncoding };
 
 /** Words that are kept to tell encodings apart. */
-const MOST_WORDS = 2_000;
-const MOST_LINES = 100;
+const MAX_WORDS = 2_000;
+const MAX_LINES = 100;
 
 /** Looks at the bytes of a file to tell its encoding: a letter that is misread makes another person. */
 export function createEncodingCheck(): EncodingCheck {
@@ -92,16 +92,16 @@ export function createEncodingCheck(): EncodingCheck {
   return {
     see(bytes) {
       if (isFirst) {
-        marked = markOf(bytes);
+        marked = detectBom(bytes);
         isFirst = false;
       }
       if (marked !== undefined) return;
       // Each look is at all bytes, so that a name in the last line counts as well; plain ones are passed over quickly.
-      if (counts.all < 65_536) countIn(bytes.subarray(0, 65_536), counts);
+      if (counts.all < 65_536) countBytes(bytes.subarray(0, 65_536), counts);
       const isAscii = !hasHighBytes(bytes);
       isPlain &&= isAscii;
       take(bytes, false);
-      if (utf8 === undefined && !isAscii && words.size < MOST_WORDS) collectWords(bytes, words, lines);
+      if (utf8 === undefined && !isAscii && words.size < MAX_WORDS) collectWords(bytes, words, lines);
     },
     end() {
       if (marked !== undefined) return { encoding: marked, evidence: "the file begins with its mark" };
@@ -133,7 +133,7 @@ export function createEncodingCheck(): EncodingCheck {
   };
 }
 
-function markOf(bytes: Uint8Array): string | undefined {
+function detectBom(bytes: Uint8Array): string | undefined {
   const [a, b, c] = bytes;
   if (a === 0xef && b === 0xbb && c === 0xbf) return "utf-8";
   if (a === 0xff && b === 0xfe) return "utf-16le";
@@ -145,7 +145,10 @@ function hasHighBytes(bytes: Uint8Array): boolean {
   return false;
 }
 
-function countIn(bytes: Uint8Array, counts: { all: number; zeroEven: number; zeroOdd: number; ebcdic: number }): void {
+function countBytes(
+  bytes: Uint8Array,
+  counts: { all: number; zeroEven: number; zeroOdd: number; ebcdic: number },
+): void {
   for (const byte of bytes) {
     if (byte === 0) counts[counts.all % 2 === 0 ? "zeroEven" : "zeroOdd"] += 1;
     // Letters, digits, spaces, points and commas of mainframes.
@@ -162,9 +165,9 @@ function collectWords(bytes: Uint8Array, words: Set<string>, lines: string[]): v
   ).join("");
   if (lines.length === 0)
     for (const line of text.split(/[\r\n]+/))
-      if (lines.length < MOST_LINES && /[\x80-\xff]/.test(line)) lines.push(line.slice(0, 1_000));
+      if (lines.length < MAX_LINES && /[\x80-\xff]/.test(line)) lines.push(line.slice(0, 1_000));
   for (const [word] of text.matchAll(/[^\r\n\t]?[A-Za-z'\-\x80-\xff]*[\x80-\xff][A-Za-z'\-\x80-\xff]*[^\r\n\t]?/g)) {
-    if (words.size >= MOST_WORDS) return;
+    if (words.size >= MAX_WORDS) return;
     words.add(word.slice(0, 60));
   }
 }
@@ -216,7 +219,7 @@ function chooseAmong(encodings: readonly string[], words: readonly string[]): Fo
       // What Windows has for letters, DOS has for frames and for letters that are rare.
       const rare =
         encoding.startsWith("cp8") || encoding === "cp437" ? bytes.filter((one) => one.some(isFrame)).length : 0;
-      return [{ encoding, texts, oddity: oddityOf(texts) + rare / 2 / Math.max(1, texts.length) }];
+      return [{ encoding, texts, oddity: scoreImplausibility(texts) + rare / 2 / Math.max(1, texts.length) }];
     } catch {
       return [];
     }
@@ -247,7 +250,7 @@ function trimWord(text: string): string {
 }
 
 /** How much of a text no language writes: per word, and less for letters that no single language has. */
-function oddityOf(texts: readonly string[]): number {
+function scoreImplausibility(texts: readonly string[]): number {
   let odd = 0;
   const letters = new Map<string, number>();
   for (const text of texts) {

@@ -66,8 +66,8 @@ export function createEvidence(names: readonly string[]): {
     },
     end(said) {
       const marks = decide<DecimalMark>(columns, said.decimal, (column) => column.marks, [".", ","]);
-      const orders = decide<DateOrder>(columns, said.dates, ordersOf, ["dmy", "mdy"]);
-      const kinds = columns.map(kindOf);
+      const orders = decide<DateOrder>(columns, said.dates, getDateOrders, ["dmy", "mdy"]);
+      const kinds = columns.map(getColumnKind);
       const doubts = columns.flatMap((column, n) => {
         const { name, twoNumbers, twoDays } = column;
         if (kinds[n]?.kind === "number" && twoNumbers !== undefined && marks.by[n] === undefined)
@@ -121,7 +121,7 @@ function look(column: Column, place: Place, isTyped: boolean): void {
   if (/\d/.test(text)) column.isText = true;
 }
 
-function kindOf({ filled, isText, numbers, dates, units }: Column): ColumnKind {
+function getColumnKind({ filled, isText, numbers, dates, units }: Column): ColumnKind {
   if (filled === 0) return { kind: isText ? "text" : "empty" };
   if (isText || numbers + dates < filled / 2 || (numbers > 0 && dates > 0)) return { kind: "text" };
   if (dates > 0) return { kind: "date" };
@@ -129,7 +129,7 @@ function kindOf({ filled, isText, numbers, dates, units }: Column): ColumnKind {
   return unit !== "" && others.length === 0 ? { kind: "number", unit } : { kind: "number" };
 }
 
-function ordersOf({ orders, dotted }: Column): Column["orders"] {
+function getDateOrders({ orders, dotted }: Column): Column["orders"] {
   return dotted === undefined || orders.mdy !== undefined ? orders : { dmy: dotted, ...orders };
 }
 
@@ -143,7 +143,7 @@ function decide<K extends string>(
   if (said !== undefined) return { by: columns.map(() => said), why: "as you said" };
   const own = columns.map((column) => {
     const proven =
-      kindOf(column).kind === "text" ? [] : choices.filter((choice) => proofsOf(column)[choice] !== undefined);
+      getColumnKind(column).kind === "text" ? [] : choices.filter((choice) => proofsOf(column)[choice] !== undefined);
     return { column, proven };
   });
   const all = new Set(own.flatMap(({ proven }) => proven));

@@ -1,14 +1,14 @@
 import type { Doubt, Expected, ReadOptions } from "../types.ts";
 import {
+  classifyCell,
   isHeadingWord,
   isMadeOfHeadingWords,
   isSameColumn,
   isValue,
-  rankOf,
+  parseRank,
   type Shape,
-  shapeOf,
 } from "./cell-shapes.ts";
-import { filledIn } from "./layout.ts";
+import { countFilledCells } from "./layout.ts";
 import { type RawRow, TableProblem } from "./split-csv.ts";
 
 /** Where the table stands in a file. */
@@ -58,13 +58,13 @@ export function lineAfter({ line, cells, typed }: RawRow): number {
  * @param options What is known.
  */
 export function findLayout(head: readonly RawRow[], { header, expected }: ReadOptions): Layout {
-  const rows = head.filter(({ cells }) => filledIn(cells) > 0);
+  const rows = head.filter(({ cells }) => countFilledCells(cells) > 0);
   if (rows.length === 0) return { headerLine: 0, names: [], leading: new Map() };
   if (header !== undefined && header > 0) {
     const row = rows.find(({ line }) => line === header);
     if (row === undefined) throw new TableProblem(`line ${header} is none of its first lines with cells`);
     const titles = rows.filter(({ line }) => line < header).map(({ line }) => [line, "title"] as const);
-    return { headerLine: header, names: namesOf(row.cells), leading: new Map(titles) };
+    return { headerLine: header, names: getColumnNames(row.cells), leading: new Map(titles) };
   }
   const lines = describe(rows.slice(0, HEAD));
   const first = lines.find(({ isFull }) => isFull) as Line;
@@ -78,16 +78,16 @@ export function findLayout(head: readonly RawRow[], { header, expected }: ReadOp
 }
 
 function describe(rows: readonly RawRow[]): readonly Line[] {
-  const most = Math.max(...rows.map(({ cells }) => filledIn(cells)));
+  const most = Math.max(...rows.map(({ cells }) => countFilledCells(cells)));
   return rows.map((row, n) => {
     const texts = row.cells.map((cell) => cell.trim());
-    const filled = filledIn(texts);
+    const filled = countFilledCells(texts);
     const isBeforeGap = (rows[n + 1]?.line ?? 0) > lineAfter(row);
     return {
       line: row.line,
       texts,
       key: texts.join(),
-      shapes: texts.map(shapeOf),
+      shapes: texts.map(classifyCell),
       filled,
       isFull: filled >= most * 0.6,
       isBeforeGap,
@@ -128,18 +128,18 @@ function findByWords(lines: readonly Line[], expected: Expected | undefined): Li
 
 /** Whether a line names the ranks of a ballot. `1,2,3` doesn't if the candidates are numbers too. */
 function hasRanks(row: Line, lines: readonly Line[], expected: Expected | undefined): boolean {
-  const ranks = row.texts.map(rankOf);
+  const ranks = row.texts.map(parseRank);
   const places = ranks.flatMap((rank, n) => (rank === undefined ? [] : [n]));
   const others = row.texts.filter((text, n) => text !== "" && ranks[n] === undefined);
   if (!ranks.includes(1) || new Set(places.map((n) => ranks[n])).size < places.length) return false;
-  if (others.some((text) => isValue(shapeOf(text)))) return false;
+  if (others.some((text) => isValue(classifyCell(text)))) return false;
   if (expected?.shape !== "ballots" && places.some((n) => row.shapes[n] === "number")) return false;
   if (others.some((text) => isSameColumn(text, "ballots"))) return true;
   if (places.length === 1 && !others.every(isMadeOfHeadingWords)) return false;
   const isRanked = ({ line, texts }: Line): boolean =>
     line > row.line
-      ? places.some((n) => rankOf(texts[n] ?? "") !== undefined)
-      : places.every((n) => rankOf(texts[n] ?? "") !== undefined);
+      ? places.some((n) => parseRank(texts[n] ?? "") !== undefined)
+      : places.every((n) => parseRank(texts[n] ?? "") !== undefined);
   return !lines.some((other) => other.key !== row.key && isRanked(other));
 }
 
@@ -195,16 +195,16 @@ function withHeading(heading: Line, lines: readonly Line[]): Layout {
     return !isSetOff && !isProse && !row.texts.some(isHeadingWord);
   };
   const leading = new Map(above.map((row) => [row.line, mayBeRow(row) ? "doubt" : "title"] as const));
-  return { headerLine: heading.line, names: namesOf(heading.texts), leading };
+  return { headerLine: heading.line, names: getColumnNames(heading.texts), leading };
 }
 
 function withoutHeading(rows: readonly RawRow[], lines: readonly Line[], expected: Expected | undefined): Layout {
   const start = lines.findIndex(({ isFull }) => isFull);
   const leading = new Map<number, "title" | "doubt">();
-  const width = rows.slice(start).reduce((most, { cells }) => Math.max(most, namesOf(cells).length), 0);
+  const width = rows.slice(start).reduce((most, { cells }) => Math.max(most, getColumnNames(cells).length), 0);
   for (const row of lines.slice(0, start)) {
     const text = row.texts.find((one) => one !== "") as string;
-    const isProse = shapeOf(text) === "other";
+    const isProse = classifyCell(text) === "other";
     const isSetOff = lines.slice(0, start).some(({ line, isBeforeGap }) => line >= row.line && isBeforeGap);
     if (row.shapes.includes("address") || lines.slice(start).some(({ texts }) => texts.includes(text))) continue;
     if (expected?.shape !== undefined && !isProse && !isSetOff) continue;
@@ -226,7 +226,7 @@ function headingDoubt(first: Line, lines: readonly Line[]): Doubt {
     ...(above !== undefined && !above.isBeforeGap && !isText(first) ? [above] : []),
     ...lines.slice(at, at + last + 1).filter((row) => row === first || (row.isFull && isText(row))),
   ];
-  const show = ({ texts }: Line): string => namesOf(texts).slice(0, 5).join(", ").slice(0, 200);
+  const show = ({ texts }: Line): string => getColumnNames(texts).slice(0, 5).join(", ").slice(0, 200);
   return {
     option: "header",
     question: `Does line ${first.line} hold the names of the columns?`,
@@ -239,7 +239,7 @@ function headingDoubt(first: Line, lines: readonly Line[]): Doubt {
   };
 }
 
-function namesOf(cells: readonly string[]): readonly string[] {
+function getColumnNames(cells: readonly string[]): readonly string[] {
   const names = cells.map((cell) => cell.trim());
   // Spreadsheets write delimiters for columns that were emptied.
   return names.slice(0, names.findLastIndex((name) => name !== "") + 1);

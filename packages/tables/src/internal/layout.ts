@@ -1,5 +1,5 @@
 import type { Expected } from "../types.ts";
-import { isHeadingWord, isSameColumn, shapeOf } from "./cell-shapes.ts";
+import { classifyCell, isHeadingWord, isSameColumn } from "./cell-shapes.ts";
 import { CsvSplitter, type RawRow, TableProblem } from "./split-csv.ts";
 
 const DELIMITERS = [",", ";", "\t", "|"];
@@ -7,7 +7,7 @@ const DELIMITERS = [",", ";", "\t", "|"];
 const DECIMAL_COMMAS = /^-?\d+(?:\.\d{3})*(?:,\d+)?$/;
 
 /** How many cells of a row hold something. */
-export function filledIn(cells: readonly string[]): number {
+export function countFilledCells(cells: readonly string[]): number {
   return cells.reduce((count, cell) => count + (cell.trim() === "" ? 0 : 1), 0);
 }
 
@@ -24,7 +24,7 @@ export function findDelimiters(text: string, isWhole: boolean, expected?: Expect
   if (said !== undefined) return [said];
   const splits = DELIMITERS.map((delimiter) => {
     const rows = split(text, delimiter, isWhole, expected);
-    return { delimiter, rows, divided: rows.filter((cells) => cells.length > 1), share: evenness(rows) };
+    return { delimiter, rows, divided: rows.filter((cells) => cells.length > 1), share: scoreConsistency(rows) };
   });
   const most = Math.max(...splits.map(({ share }) => share));
   // The wrong one would blame the quotes of a row that's only too long.
@@ -34,7 +34,7 @@ export function findDelimiters(text: string, isWhole: boolean, expected?: Expect
     ({ delimiter, share, divided }) =>
       delimiter !== "," &&
       share >= most / 2 &&
-      divided.every((cells) => cells.every((cell) => !cell.includes(",") || shapeOf(cell.trim()) === "number")),
+      divided.every((cells) => cells.every((cell) => !cell.includes(",") || classifyCell(cell.trim()) === "number")),
   );
   const left = splits.filter(({ delimiter }) => delimiter !== "," || !commasAreDecimal);
   const best = Math.max(...left.map(({ share }) => share));
@@ -60,7 +60,9 @@ function mayBeOneColumn(rows: readonly (readonly string[])[]): boolean {
   if (!divided.every((cells) => isNumber(cells) || isProse(cells))) return false;
   if (divided.some((cells) => cells.some((cell) => isHeadingWord(cell.trim())))) return false;
   if (divided.some(isNumber)) return true;
-  const values = divided.filter((cells) => cells.some((cell) => !["name", "other"].includes(shapeOf(cell.trim()))));
+  const values = divided.filter((cells) =>
+    cells.some((cell) => !["name", "other"].includes(classifyCell(cell.trim()))),
+  );
   return values.length < rows.length / 2;
 }
 
@@ -73,11 +75,11 @@ function split(text: string, delimiter: string, isWhole: boolean, expected?: Exp
     if (error instanceof TableProblem) return [];
     throw error;
   }
-  return rows.map(({ cells }) => cells).filter((cells) => filledIn(cells) > 0);
+  return rows.map(({ cells }) => cells).filter((cells) => countFilledCells(cells) > 0);
 }
 
 /** Which part of the rows has as many cells as most of them have. */
-function evenness(rows: readonly (readonly string[])[]): number {
+function scoreConsistency(rows: readonly (readonly string[])[]): number {
   const counts = new Map<number, number>();
   for (const { length } of rows) if (length > 1) counts.set(length, (counts.get(length) ?? 0) + 1);
   return Math.max(0, ...counts.values()) / Math.max(1, rows.length);

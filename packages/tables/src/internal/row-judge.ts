@@ -1,6 +1,6 @@
 import type { Expected } from "../types.ts";
-import { isHeadingWord, isMadeOfHeadingWords, type Shape, shapeOf } from "./cell-shapes.ts";
-import { filledIn } from "./layout.ts";
+import { classifyCell, isHeadingWord, isMadeOfHeadingWords, type Shape } from "./cell-shapes.ts";
+import { countFilledCells } from "./layout.ts";
 import type { RawRow } from "./split-csv.ts";
 import { createSums } from "./sums.ts";
 
@@ -53,18 +53,18 @@ const MAX_FIGURES = 3;
  * @param names Of the columns.
  * @param expected What the consumer knows.
  */
-export function createRowJudge(
+export function createRowClassifier(
   names: readonly string[],
   expected: Expected | undefined,
 ): {
-  judge(row: RawRow, isAfterGap: boolean): Verdict;
+  classify(row: RawRow, isAfterGap: boolean): Verdict;
   /** Call it for each row that may be data, before the next one is judged. */
   count(row: RawRow): void;
   /** Call it once a row has turned out to be data. */
   accept(row: RawRow): void;
   isNumeric(column: number): boolean;
 } {
-  const width = filledIn(names) || names.length;
+  const width = countFilledCells(names) || names.length;
   const sums = createSums(names.length);
   const seen = new Set<string>();
   /** Of the cells that were alone in their row, or first in a row of lists. */
@@ -79,14 +79,15 @@ export function createRowJudge(
   let gaps = 0;
 
   /** @returns Undefined if nothing points to a total. */
-  function judgeTotal(row: RawRow, texts: readonly string[]): Verdict | undefined {
-    const label = texts.find((text) => /[\p{L}*∑]/u.test(text) && shapeOf(text) !== "number") ?? "";
+  function classifyTotal(row: RawRow, texts: readonly string[]): Verdict | undefined {
+    const label = texts.find((text) => /[\p{L}*∑]/u.test(text) && classifyCell(text) !== "number") ?? "";
     const isKnown = seen.has(label);
     const [, group] = GROUP_TOTAL.exec(label) ?? [];
     const isSubtotal = SUBTOTAL.test(label) || (group !== undefined && above.includes(group));
     const isCertain = isSubtotal || GRAND_TOTAL.test(label);
     const isAlone = texts.some((text) => TOTAL_ALONE.test(text) && !above.includes(text));
-    const isWorded = isCertain || isAlone || (!isKnown && TOTAL_WITHIN.test(label) && shapeOf(label) !== "address");
+    const isWorded =
+      isCertain || isAlone || (!isKnown && TOTAL_WITHIN.test(label) && classifyCell(label) !== "address");
     const isStatistic = STATISTIC.test(label) && !isKnown;
     const isAggregate = isStatistic || (AGGREGATE.test(label) && !isKnown);
     const isSparse = rows > 0 && alwaysFilled.some((is, n) => is && (texts[n] ?? "") === "" && !sums.isNumeric(n));
@@ -97,10 +98,10 @@ export function createRowJudge(
         return isExact && expected?.shape === undefined ? ["total?", "total"] : MAYBE_TOTAL;
       // A total in a language that isn't listed here. With fewer numbers, it's more likely chance.
       const isSum = isExact && addends >= (isSparse ? 2 : 3);
-      return isSum && shapeOf(label) !== "address" ? ["data", "total?"] : undefined;
+      return isSum && classifyCell(label) !== "address" ? ["data", "total?"] : undefined;
     }
     const isLabel = TOTAL_ALONE.test(label);
-    if (!texts.some((text) => shapeOf(text) === "number")) {
+    if (!texts.some((text) => classifyCell(text) === "number")) {
       if (isKnown || !(isCertain || isLabel || /\d/.test(label))) return undefined;
       // In a single column, its number is in the next line.
       if (width === 1 && sums.isNumeric(0)) sinceTotal = MAX_SUMMARY_ROWS - 1;
@@ -124,10 +125,10 @@ export function createRowJudge(
   }
 
   /** A row with a single cell. */
-  function judgeLone(text: string, isAfterGap: boolean, isShort: boolean): Verdict {
+  function classifySingleCell(text: string, isAfterGap: boolean, isShort: boolean): Verdict {
     if (seen.has(text)) return DATA;
     if (REMARK.test(text)) return ["remark?", "remark"];
-    const shape = shapeOf(text);
+    const shape = classifyCell(text);
     if (shape === "address") return DATA;
     if (MAYBE_REMARK.test(text) || isHeadingWord(text)) return MAYBE_REMARK_ANYWHERE;
     // Numbers in a list that began with a code such as A17.
@@ -155,7 +156,7 @@ export function createRowJudge(
   }
 
   return {
-    judge(row, hasGap) {
+    classify(row, hasGap) {
       // Some programs leave a blank line after every row.
       const isAfterGap = hasGap && (rows === 0 || gaps < rows);
       if (hasGap) gaps += 1;
@@ -163,7 +164,7 @@ export function createRowJudge(
       sinceFigure += 1;
       const texts = row.cells.map((cell) => cell.trim());
       const filled = texts.filter((text) => text !== "");
-      const total = expected?.hasNoTotals === true ? undefined : judgeTotal(row, texts);
+      const total = expected?.hasNoTotals === true ? undefined : classifyTotal(row, texts);
       if (row.hasSummaryFormula && expected?.hasNoTotals !== true && total?.[0] !== "total") {
         sums.restart();
         sinceFigure = 0;
@@ -172,10 +173,11 @@ export function createRowJudge(
       if (total !== undefined) return total;
       let verdict = DATA;
       const place = texts.findIndex((text) => text !== "");
-      const isNumber = filled.length === 1 && sums.isNumeric(place) && shapeOf(texts[place] as string) === "number";
+      const isNumber =
+        filled.length === 1 && sums.isNumeric(place) && classifyCell(texts[place] as string) === "number";
       if (isNumber) verdict = DATA;
       else if (filled.length === 1)
-        verdict = judgeLone(filled[0] as string, isAfterGap, !row.typed && texts.length === 1);
+        verdict = classifySingleCell(filled[0] as string, isAfterGap, !row.typed && texts.length === 1);
       else if (REMARK.test(filled[0] as string) || filled[0]?.endsWith(":")) verdict = MAYBE_FOOTER;
       // The heading of a second table.
       else if (filled.every(isMadeOfHeadingWords) && filled.some(isHeadingWord)) verdict = MAYBE_REMARK_ANYWHERE;
@@ -194,7 +196,7 @@ export function createRowJudge(
       const isList = expected?.shape !== undefined;
       if (seen.size < MAX_SEEN) for (const text of isList ? filled : filled.slice(0, 1)) seen.add(text);
       if (filled.length > 1 && !isList) return;
-      const shape = shapeOf(filled[0] ?? "");
+      const shape = classifyCell(filled[0] ?? "");
       loneShapes.add(shape);
       if (shape === "other") proseRows += 1;
     },

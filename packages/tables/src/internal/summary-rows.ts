@@ -1,7 +1,7 @@
-import { shapeOf } from "./cell-shapes.ts";
+import { classifyCell } from "./cell-shapes.ts";
 import { numberIn } from "./numbers.ts";
 import type { RawRow } from "./split-csv.ts";
-import { isClose, pairOf } from "./sums.ts";
+import { isClose, parsePair } from "./sums.ts";
 
 /** A row with at least one number. */
 type Row = Pick<RawRow, "line" | "cells"> & {
@@ -46,7 +46,7 @@ export function createSummaryFinder(): {
         rows = [];
         return;
       }
-      const numbers = row.cells.map((_, n) => pairOf(row, n));
+      const numbers = row.cells.map((_, n) => parsePair(row, n));
       const labels = row.cells.map((cell) => cell.trim()).filter((cell) => cell !== "" && numberIn(cell) === undefined);
       if (numbers.some(Boolean)) rows.push({ line: row.line, cells: row.cells, isAfterGap, numbers, labels });
     },
@@ -83,7 +83,7 @@ function findByNumbers(rows: readonly Row[]): readonly Row[] {
   const labelsOf = (some: readonly Row[]): ReadonlySet<string> => new Set(some.flatMap(({ labels }) => labels));
   const standsOut = ({ labels }: Row, usual: ReadonlySet<string>): boolean => {
     const own = labels.filter((label) => !usual.has(label));
-    if (own.length > 2 || labels.some((label) => shapeOf(label) === "address")) return false;
+    if (own.length > 2 || labels.some((label) => classifyCell(label) === "address")) return false;
     return own.length > 0 || labels.length === 0 || labels.length < (others[0]?.labels.length ?? 0);
   };
   const usual = labelsOf(others);

@@ -28,7 +28,7 @@ export function createSums(width: number): Sums {
     add(row) {
       columns.forEach((column, n) => {
         if (column.isText) return;
-        const pair = pairOf(row, n);
+        const pair = parsePair(row, n);
         if (pair === undefined) column.isText = /\d/.test(row.cells[n] ?? "");
         else
           for (const sum of [column.all, column.group]) {
@@ -45,7 +45,7 @@ export function createSums(width: number): Sums {
       let addends = 0;
       let isExact = true;
       columns.forEach(({ all, group, isText }, n) => {
-        const pair = isText ? undefined : pairOf(row, n);
+        const pair = isText ? undefined : parsePair(row, n);
         if (pair === undefined) return;
         const equal = [all, group].filter((sum) => isClose(pair[0], sum.pair[0]) || isClose(pair[1], sum.pair[1]));
         addends = Math.max(addends, ...equal.map(({ count }) => count));
@@ -58,7 +58,7 @@ export function createSums(width: number): Sums {
 }
 
 /** The number in a row's cell, if it has one. */
-export function pairOf({ cells, typed }: RawRow, n: number): Pair | undefined {
+export function parsePair({ cells, typed }: RawRow, n: number): Pair | undefined {
   const readings = numberIn((cells[n] ?? "").trim())?.readings;
   if (readings === undefined) return undefined;
   const point = Number(readings["."] ?? readings[","]);

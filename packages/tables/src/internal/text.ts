@@ -26,7 +26,7 @@ export async function openText(bytes: Bytes, encoding?: string): Promise<OpenTex
   return {
     encoding: found.encoding,
     evidence: found.evidence,
-    doubts: doubtsOf(found),
+    doubts: listEncodingDoubts(found),
     async *pieces() {
       const decoder = createDecoder(found.encoding);
       for await (const piece of bytes()) yield decoder.decode(piece);
@@ -41,7 +41,7 @@ async function findEncoding(bytes: Bytes): Promise<FoundEncoding> {
   return check.end();
 }
 
-function doubtsOf({ readings }: FoundEncoding): readonly Doubt[] {
+function listEncodingDoubts({ readings }: FoundEncoding): readonly Doubt[] {
   if (readings === undefined) return [];
   return [
     {

@@ -88,7 +88,7 @@ export class RowBuilder {
   /** Puts a cell into the current row, `count` times side by side. */
   put(column: number, { text, isTyped = false, flaw }: Cell, count = 1, formula = ""): void {
     if (text === "" || this.isFull) return;
-    this.#hasSummaryFormula ||= formula !== "" && isSummaryOf(columnLetters(column), formula);
+    this.#hasSummaryFormula ||= formula !== "" && summarizesColumn(columnLetters(column), formula);
     if (column + count > MAX_COLUMNS) throw damaged(`a row has more than ${MAX_COLUMNS} cells`);
     this.#use(Math.max(0, column - this.#cells.length) + count - 1, text.length * count);
     while (this.#cells.length < column) {
@@ -175,7 +175,7 @@ export class RowBuilder {
  * Whether a formula combines several rows of a column and nothing else. A running balance also refers to another
  * column.
  */
-function isSummaryOf(letters: string, formula: string): boolean {
+function summarizesColumn(letters: string, formula: string): boolean {
   if (formula.length > 1_000) return false;
   // OpenDocument writes B2:B9 as [.B2:.B9].
   const plain = formula.replace(/^\w+:=|\[\.|(?<=:)\.|[\]$\s]/g, "");
