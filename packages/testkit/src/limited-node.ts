@@ -53,7 +53,7 @@ export type LimitedNode = {
 
 type Call = { readonly id: unknown; readonly method: string; readonly params?: readonly unknown[] };
 
-const usual = {
+const defaultErrors = {
   batch: { status: 400, code: -32_600, message: "too many calls in the batch" },
   rate: { status: 429, code: -32_005, message: "Too many requests" },
   range: { code: -32_602, message: "block range is too large" },
@@ -78,10 +78,10 @@ export async function startLimitedNode(
   /** Calls and credits of the second that began at `since`. */
   let second = { since: 0, calls: 0, credits: 0 };
   const creditsOf = ({ method }: Call): number => rules.credits?.[method] ?? rules.credits?.other ?? 1;
-  const refusal = (kind: keyof typeof usual): Refusal => rules.says?.[kind] ?? usual[kind];
+  const refusal = (kind: keyof typeof defaultErrors): Refusal => rules.says?.[kind] ?? defaultErrors[kind];
 
   /** Why a request as a whole is refused. */
-  const judge = (calls: readonly Call[]): Refusal | undefined => {
+  const checkLimits = (calls: readonly Call[]): Refusal | undefined => {
     if (calls.length > (rules.batch ?? Number.POSITIVE_INFINITY)) return refusal("batch");
     const now = performance.now();
     if (now - second.since >= 1_000) second = { since: now, calls: 0, credits: 0 };
@@ -133,7 +133,7 @@ export async function startLimitedNode(
     const body = JSON.parse(text) as Call | readonly Call[];
     const calls = [body].flat() as readonly Call[];
     response.setHeader("content-type", "application/json");
-    const refused = judge(calls);
+    const refused = checkLimits(calls);
     if (refused !== undefined) {
       counts.refused += 1;
       const { status = 200, retryAfter, ...error } = refused;
