@@ -2,7 +2,15 @@ export { findProgram, newestPrograms, programOfHash, programs } from "./catalogu
 export { DRAW_LATER, type DrawSource, drawNote, drawSource, type FixedDraw, readDrawSource } from "./draw-note.ts";
 export { extraFiles, nativeFormat, totalLineAsData } from "./inputs.ts";
 export { compareNames, nameKey } from "./names.ts";
-export { argumentsOf, markTypedSeed, numberFromElsewhere, settingsOf, settingsProblem, TYPED_SEED } from "./options.ts";
+export {
+  argumentsOf,
+  getUnverifiedSeedSource,
+  markTypedSeed,
+  numberFromElsewhere,
+  settingsOf,
+  settingsProblem,
+  TYPED_SEED,
+} from "./options.ts";
 export type { Program, ProgramColumn, ProgramDescription, ProgramOption } from "./program.ts";
 export { type Reward, rewardOf } from "./reward-of.ts";
 export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seed-source.ts";

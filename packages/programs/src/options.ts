@@ -51,7 +51,7 @@ export function settingsOf(args: readonly string[]): Readonly<Record<string, str
  * @param args - It was given.
  * @returns Undefined for a seed that checkers can verify, and for programs that draw nothing.
  */
-export function numberFromElsewhere({ options }: ProgramDescription, args: readonly string[]): string | undefined {
+export function getUnverifiedSeedSource({ options }: ProgramDescription, args: readonly string[]): string | undefined {
   const name = options.find(({ comesLater }) => comesLater === "source")?.name;
   const source = name === undefined ? undefined : settingsOf(args)[name];
   return source === undefined || isCheckable(source) ? undefined : source;
@@ -79,3 +79,6 @@ export function markTypedSeed(
 function isCheckable(source: string): boolean {
   return parseSeedSource(source) !== undefined || readDrawSource(source) !== undefined;
 }
+
+/** @deprecated Use {@link getUnverifiedSeedSource}. */
+export const numberFromElsewhere: typeof getUnverifiedSeedSource = getUnverifiedSeedSource;

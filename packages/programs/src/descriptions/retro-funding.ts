@@ -1,5 +1,5 @@
 import type { ProgramDescription } from "../program.ts";
-import { amountOptions, changed, totalLineOption } from "./shared.ts";
+import { amountOptions, overrideOptions, totalLineOption } from "./shared.ts";
 
 export const retroFunding: ProgramDescription = {
   name: "retro-funding",
@@ -33,7 +33,7 @@ export const retroFundingWithQuorum: ProgramDescription = {
   ...retroFunding,
   version: "1.1",
   options: [
-    ...changed(retroFunding.options, { quorum: { otherwise: "1, but it asks before a single vote decides" } }),
+    ...overrideOptions(retroFunding.options, { quorum: { otherwise: "1, but it asks before a single vote decides" } }),
     totalLineOption,
   ],
 };

@@ -27,7 +27,7 @@ export function withTotalLine(first: ProgramDescription): ProgramDescription {
 }
 
 /** Settings with some of them described anew. */
-export function changed(
+export function overrideOptions(
   options: readonly ProgramOption[],
   changes: Readonly<Record<string, Partial<ProgramOption>>>,
 ): readonly ProgramOption[] {

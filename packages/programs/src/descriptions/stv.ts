@@ -1,5 +1,5 @@
 import type { ProgramDescription } from "../program.ts";
-import { changed, totalLineOption } from "./shared.ts";
+import { overrideOptions, totalLineOption } from "./shared.ts";
 
 export const stv: ProgramDescription = {
   name: "stv",
@@ -49,7 +49,7 @@ export const stvWithBlt: ProgramDescription = {
   about:
     "Elects several people from ranked ballots, given as a table or as a BLT file. If your first choice has more votes than needed, or drops out, your vote moves on to your next choice. It's counted by the Reference Meek Rule of the Proportional Representation Foundation, or by the rule of Scottish council elections.",
   options: [
-    ...changed(stv.options, { seats: { otherwise: "what the BLT file says. A table needs this setting" } }),
+    ...overrideOptions(stv.options, { seats: { otherwise: "what the BLT file says. A table needs this setting" } }),
     { name: "method", about: "How votes are counted: meek or scottish.", otherwise: "meek" },
     totalLineOption,
   ],
