@@ -1,19 +1,19 @@
 import { ownFiles, type Package } from "@quorate/core";
-import { findPythonCautions } from "./python-cautions.ts";
-import { findScriptCautions } from "./script-cautions.ts";
+import { findPythonWarnings } from "./python-cautions.ts";
+import { findEnvironmentWarnings } from "./script-cautions.ts";
 
 /**
  * What works differently than at home, where the script's own run wouldn't tell why.
  *
  * @param pkg - Manifest and files.
  */
-export function cautionsOf(pkg: Package): readonly string[] {
+export function findScriptWarnings(pkg: Package): readonly string[] {
   const textOf = (ending: RegExp): string =>
     ownFiles(pkg)
       .filter((name) => ending.test(name))
       .map((name) => new TextDecoder().decode(pkg.files.get(name)))
       .join("\n");
-  const cautions = [...findPythonCautions(pkg), ...findScriptCautions(pkg)];
+  const cautions = [...findPythonWarnings(pkg), ...findEnvironmentWarnings(pkg)];
   if (/\bcreate(Read|Write)Stream\(/.test(textOf(/\.[cm]?js$/)))
     cautions.push("There are no file streams here. Use readFileSync, writeFileSync and appendFileSync.");
   for (const name of /^sqlite-|\.sql$/.test(pkg.manifest.program) ? ownFiles(pkg) : []) {
@@ -28,3 +28,6 @@ export function cautionsOf(pkg: Package): readonly string[] {
   }
   return cautions;
 }
+
+/** @deprecated Use {@link findScriptWarnings}. */
+export const cautionsOf: typeof findScriptWarnings = findScriptWarnings;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scriptsOf } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/scripts-of.ts";
 
-const { output, failure } = scriptsOf("analysis.lua");
+const { output, failure } = createScriptRunner("analysis.lua");
 
 test("a Lua script finds its data and modules, and goes on after errors that it catches", async () => {
   const script = `

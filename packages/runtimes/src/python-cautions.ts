@@ -6,7 +6,7 @@ import { runtimeOf, runtimes } from "./catalogue.ts";
  *
  * @param pkg - Its program is the script, or already the interpreter.
  */
-export function findPythonCautions(pkg: Package): string[] {
+export function findPythonWarnings(pkg: Package): string[] {
   const { program, args, env } = pkg.manifest;
   const runtime = runtimes.find((each) => each.program === program) ?? runtimeOf(program, pkg.files);
   if (!runtime?.endings.includes(".py")) return [];

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeWheel } from "./testing/make-wheel.ts";
-import { scriptsOf } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/scripts-of.ts";
 
-const { output, diagnostics, failure } = scriptsOf("analysis.py");
+const { output, diagnostics, failure } = createScriptRunner("analysis.py");
 
 test("asyncio runs tasks, queues and timeouts, in the order of their timers", async () => {
   const script = `

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scriptsOf } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/scripts-of.ts";
 
-const { output } = scriptsOf("analysis.py");
+const { output } = createScriptRunner("analysis.py");
 
 const TABLE = 'table = "".join(f"{i % 7},{i * i % 13}\\n" for i in range(1000)).encode()';
 /** That table, as liblzma compressed it. */

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeWheel } from "./testing/make-wheel.ts";
-import { scriptsOf } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/scripts-of.ts";
 
-const { output, failure } = scriptsOf("analysis.py");
+const { output, failure } = createScriptRunner("analysis.py");
 
 const OFFSETS = `
 import sys, pandas as pd

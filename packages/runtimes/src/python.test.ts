@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scriptsOf } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/scripts-of.ts";
 
-const { output, failure } = scriptsOf("analysis.py");
+const { output, failure } = createScriptRunner("analysis.py");
 
 test("a script finds its data, its modules and its arguments where they are at home", async () => {
   const script = `

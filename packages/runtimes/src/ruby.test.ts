@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scriptsOf } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/scripts-of.ts";
 
-const { output, failure } = scriptsOf("analysis.rb");
+const { output, failure } = createScriptRunner("analysis.rb");
 
 test("a Ruby script finds its data, its library and its arguments where they are at home", async () => {
   const script = `

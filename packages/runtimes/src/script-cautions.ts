@@ -28,7 +28,7 @@ function namesFolder(text: string, name: string): boolean {
  *
  * @param pkg - Its program is the script, or already the interpreter.
  */
-export function findScriptCautions(pkg: Package): string[] {
+export function findEnvironmentWarnings(pkg: Package): string[] {
   const { program, args, env } = pkg.manifest;
   const runtime = runtimes.find((each) => each.program === program) ?? runtimeOf(program, pkg.files);
   const ending = runtime?.endings[0] ?? (/\.[cm]?js$/.test(program) ? ".js" : undefined);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { scriptsOf } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/scripts-of.ts";
 
-const { output, failure } = scriptsOf("report.sql");
+const { output, failure } = createScriptRunner("report.sql");
 
 const files = {
   "readings.csv":

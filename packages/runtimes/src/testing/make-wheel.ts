@@ -1,4 +1,4 @@
-import { scriptsOf } from "./scripts-of.ts";
+import { createScriptRunner } from "./scripts-of.ts";
 
 /**
  * Packs files as a wheel, with the sandbox's own Python.
@@ -14,5 +14,5 @@ with zipfile.ZipFile(wheel := io.BytesIO(), "w", zipfile.ZIP_DEFLATED) as archiv
         archive.writestr(name, content)
 print(wheel.getvalue().hex())
 `;
-  return Buffer.from((await scriptsOf("pack.py").output(script)).trim(), "hex");
+  return Buffer.from((await createScriptRunner("pack.py").output(script)).trim(), "hex");
 }

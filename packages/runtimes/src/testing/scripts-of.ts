@@ -20,7 +20,7 @@ type Scripts = Readonly<
  *
  * @param program - Name of their file.
  */
-export function scriptsOf(program: string): Scripts {
+export function createScriptRunner(program: string): Scripts {
   const run = async (script: string, { args = [], env = {}, files = {} }: Options = {}): Promise<RunResult> => {
     const contents = new Map(
       Object.entries({ [program]: script, ...files }).map(([name, data]) => [
