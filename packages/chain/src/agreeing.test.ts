@@ -25,7 +25,7 @@ const reader = (urls: readonly string[], agreement = 2): PublicClient =>
     ),
   }) as PublicClient;
 
-/** A node whose balance of everybody is a function of the block. */
+/** A fake endpoint that derives every balance from the block number. */
 const ledger = (head: number, balance: (block: number) => number): Promise<string> =>
   endpoint({
     eth_blockNumber: () => `0x${head.toString(16)}`,
@@ -48,7 +48,7 @@ async function getErrorCode(promise: Promise<unknown>): Promise<string> {
   return isQuorateError(own) ? own.code : String(error);
 }
 
-test("one node that lies among three is outvoted, wherever it stands", async () => {
+test("outvotes one lying endpoint out of three, in any position", async () => {
   const honest = await Promise.all([ledger(100, () => 7), ledger(100, () => 7)]);
   const liar = await ledger(100, () => 999);
   for (const urls of [
@@ -60,26 +60,26 @@ test("one node that lies among three is outvoted, wherever it stands", async () 
   assert.equal(await getErrorCode(reader([liar, honest[0]]).getBalance({ address })), "NODES_DISAGREE");
 });
 
-test("nodes that are a block apart are asked about the newest one that both have", async () => {
+test("retries at the newest common block when endpoints are a block apart", async () => {
   const balance = (block: number): number => block * 10;
   const urls = await Promise.all([ledger(101, balance), ledger(100, balance)]);
   assert.equal(await reader(urls).getBalance({ address }), 1_000n);
 });
 
-test("a node that names an old block makes nobody speak about old state", async () => {
+test("doesn't read stale state because one endpoint reports an old head", async () => {
   const honest = await ledger(1_000, (block) => (block < 900 ? 5 : 0));
   const liar = await ledger(800, () => 5);
   assert.equal(await getErrorCode(reader([honest, liar]).getBalance({ address })), "NODES_DISAGREE");
 });
 
-test("a node that is down is no voice, and no obstacle while enough others answer", async () => {
+test("ignores an endpoint that is down while enough others respond", async () => {
   const [one, two] = await Promise.all([ledger(9, () => 3), ledger(9, () => 3)]);
   assert.equal(await reader([down, one, two]).getBalance({ address }), 3n);
   assert.equal(await getErrorCode(reader([down, one]).getBalance({ address })), "NODES_SILENT");
   assert.equal(await reader([down, one], 1).getBalance({ address }), 3n);
 });
 
-test("a refusal of the contract counts as an answer, one of the node does not", async () => {
+test("counts a contract revert as a response, but not an RPC error", async () => {
   const reverting = (data: string): Promise<string> =>
     endpoint({
       eth_blockNumber: () => "0x1",
@@ -101,7 +101,7 @@ test("a refusal of the contract counts as an answer, one of the node does not", 
   assert.equal(await getErrorCode(call([one, limited])), "NODES_SILENT");
 });
 
-test("only what was compared is passed on of a block", async () => {
+test("returns only the block fields that were compared", async () => {
   const block = { number: "0x5", hash: testHash(5), parentHash: testHash(4), timestamp: "0x64", baseFeePerGas: "0x7" };
   const urls = await Promise.all(
     ["0x1", "0x2"].map((size) => endpoint({ eth_getBlockByNumber: () => ({ ...block, size, miner: testAddress(9) }) })),
@@ -111,7 +111,7 @@ test("only what was compared is passed on of a block", async () => {
   assert.equal(found.miner, undefined);
 });
 
-test("a reading says whether more than one node stands behind it", async () => {
+test("reports whether more than one endpoint confirmed a read", async () => {
   const [one, two, liar] = await Promise.all([ledger(9, () => 3), ledger(9, () => 3), ledger(9, () => 999)]);
   const ask = async (urls: readonly string[], agreement?: number): Promise<readonly [bigint, boolean]> => {
     const endpoints = urls.map((url) => http(url, { timeout: 2_000, retryCount: 0 }));

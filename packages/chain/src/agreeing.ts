@@ -4,21 +4,21 @@ import { NodesDisagreeError, NodesSilentError } from "./errors.ts";
 import { revertData } from "./node-errors.ts";
 import { logRangeOf } from "./sources/node-transport.ts";
 
-/** Settings of {@link quorumTransport}. */
+/** Options of {@link quorumTransport}. */
 export type RpcQuorumOptions = {
-  /** Nodes that must say the same. Default 2. */
+  /** How many RPC endpoints must agree. Default: 2. */
   readonly agreement?: number;
 };
 
 type RpcRequest = { readonly method: string; readonly params?: unknown };
 type SendRequest = (rpcRequest: RpcRequest) => Promise<unknown>;
-/** What one node said, and what of it is compared. */
+/** One endpoint's response, and the key that it's compared by. */
 type RpcOutcome = { readonly key: string; readonly value: unknown } | { readonly key: string; readonly error: unknown };
 
-/** Blocks by which the heads of nodes may differ: older state is no answer about now. */
+/** How many blocks an endpoint may lag behind the newest head before its state counts as stale. */
 const MAX_LAG = 32;
 
-/** Where the parameter stands that names a block. */
+/** Position of each method's block parameter. */
 const blockParameter: Readonly<Record<string, number>> = {
   eth_call: 1,
   eth_getBalance: 1,
@@ -27,7 +27,7 @@ const blockParameter: Readonly<Record<string, number>> = {
   eth_getTransactionCount: 1,
 };
 
-/** Fields of answers that are objects: nodes add others, each its own. What is not compared is not passed on. */
+/** Fields to compare in object results. Clients add fields of their own, and those aren't returned. */
 const comparedFields: Readonly<Record<string, readonly string[]>> = {
   eth_getBlockByNumber: ["number", "hash", "parentHash", "timestamp", "baseFeePerGas", "logsBloom"],
   eth_getLogs: [
@@ -44,14 +44,12 @@ const comparedFields: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * A transport that believes what several nodes say alike. Heads differ by a block or two: a question about the newest
- * state that gets different answers is asked again about the newest block that enough of the nodes have. For reading
- * only.
+ * A read-only viem transport that returns a result only if enough RPC endpoints agree on it. Heads often differ by a
+ * block or two, so a disputed read of the latest state is retried at the newest block that enough endpoints have.
  *
- * @param transports - one a node, of different operators
- * @param options - how many must agree
- * @returns a transport for any client of viem; it rejects with `NODES_DISAGREE` when nodes contradict each other, and
- *   with `NODES_SILENT` when fewer answer than have to agree
+ * @param transports One per endpoint, ideally from different operators.
+ * @returns A transport that rejects with `NODES_DISAGREE` if endpoints contradict each other, and with `NODES_SILENT`
+ *   if too few respond.
  */
 export function quorumTransport(transports: readonly Transport[], { agreement = 2 }: RpcQuorumOptions = {}): Transport {
   return ({ chain, timeout }) => {
@@ -95,10 +93,10 @@ function settle(answer: RpcOutcome): unknown {
 
 type Comparison =
   | { readonly agreed: RpcOutcome }
-  /** `failure`: of a node that gave no answer. */
+  /** `failure` is the error of an endpoint that didn't respond. */
   | { readonly answered: number; readonly failure?: unknown };
 
-/** Asks all at once, and waits for no more than it needs. */
+/** Queries all endpoints in parallel, and returns as soon as there is a quorum. */
 function compare(asks: readonly SendRequest[], rpcRequest: RpcRequest, agreement: number): Promise<Comparison> {
   return new Promise((resolve) => {
     const answers: RpcOutcome[] = [];
@@ -130,7 +128,7 @@ async function sendRequest(ask: SendRequest, rpcRequest: RpcRequest): Promise<Rp
     const value = pickComparedFields(rpcRequest.method, await ask(rpcRequest));
     return { key: canonicalJson(value ?? null).toLowerCase(), value };
   } catch (error) {
-    // That a contract refuses is an answer; that a node does not want to, or cannot, is none.
+    // A revert is a result. An error of the endpoint itself isn't.
     const reason = revertData(error);
     if (reason === undefined) throw error;
     return { key: `revert ${reason.toLowerCase()}`, error };
@@ -145,7 +143,7 @@ function pickComparedFields(method: string, value: unknown): unknown {
   return Array.isArray(value) ? value.map(pick) : pick(value as Readonly<Record<string, unknown>>);
 }
 
-/** Blocks that enough nodes have, the newest first; none for questions that do not name the newest state. */
+/** Block numbers that enough endpoints have, newest first. Empty unless the request reads the latest state. */
 async function findCommonHeights(
   asks: readonly SendRequest[],
   rpcRequest: RpcRequest,
@@ -159,7 +157,7 @@ async function findCommonHeights(
     .flatMap((head) => (head.status === "fulfilled" ? [Number(head.value)] : []))
     .filter(Number.isSafeInteger)
     .sort((a, b) => b - a);
-  // Measured from the newest: a node that names an old block must not make the others speak about old state.
+  // Measure from the newest head, so that a lagging endpoint can't force a read of stale state.
   const newest = heights[0] ?? 0;
   return [...new Set(heights.slice(agreement - 1))].filter((height) => newest - height <= MAX_LAG);
 }

@@ -2,21 +2,21 @@ import { isQuorateError, type QuorateError } from "@quorate/core";
 import { BaseError, type Chain, type Client, createPublicClient, type PublicClient, type Transport } from "viem";
 import { quorumTransport, type RpcQuorumOptions } from "./agreeing.ts";
 
-/** What was read, and whether it is more than the word of one node. */
+/** A value read from the chain. `sure` is false if it rests on a single RPC endpoint. */
 export type QuorumReadResult<T> = {
   readonly value: T;
   readonly sure: boolean;
 };
 
 /**
- * Reads something that money or a secret hangs on. A client whose transport is a `fallback` over several nodes believes
- * the first that answers; here enough of them have to say the same. Where there are too few, or the others are down,
- * the reading is that of one node and says so.
+ * Reads chain state that money or a secret depends on. viem's `fallback` transport trusts the first RPC endpoint that
+ * responds, whereas this requires a quorum of them. If too few are configured or reachable, it reads from one and sets
+ * `sure` to false.
  *
- * @param client - any client of viem that reads
- * @param read - gets a client whose answers are agreed on, or else the given one
- * @param options - nodes that must say the same, 2 unless given; with 1 the node is trusted
- * @throws `NODES_DISAGREE` when nodes contradict each other, alone or inside an error of viem; what the question throws
+ * @param read Receives a quorum client, or the given client if no quorum is possible.
+ * @param options `agreement` defaults to 2. With 1, a single endpoint is trusted.
+ * @throws `NODES_DISAGREE`, possibly wrapped in a viem error, if endpoints contradict each other; whatever `read`
+ *   throws.
  */
 export function quorumRead<T>(
   client: PublicClient,
@@ -26,17 +26,13 @@ export function quorumRead<T>(
   return quorumReadWith(client, createPublicClient as (parameters: ReaderParameters) => PublicClient, read, options);
 }
 
-/** What a client is made from. */
+/** The parameters for creating a quorum client. */
 export type ReaderParameters = { readonly chain?: Chain | undefined; readonly transport: Transport };
 
 /**
- * {@link quorumRead} for another kind of client: a page that needs a few actions bundles `createClient` alone.
+ * Like {@link quorumRead}, but with a custom client factory, so that a web page can bundle only the actions it needs.
  *
- * @param client - any client of viem that reads
- * @param createClient - makes one like it
- * @param read - gets a client whose answers are agreed on, or else the given one
- * @param options - nodes that must say the same, 2 unless given; with 1 the node is trusted
- * @throws as `askNodes`
+ * @throws The same errors as `quorumRead`.
  */
 export async function quorumReadWith<C extends Client, T>(
   client: C,
@@ -55,11 +51,7 @@ export async function quorumReadWith<C extends Client, T>(
   return { value: await read(client), sure: agreement <= 1 };
 }
 
-/**
- * The error of this project inside one of viem: a transport of ours says why it gave no answer, and viem wraps it.
- *
- * @param error - whatever was thrown
- */
+/** Finds the Quorate error among an error's causes. viem wraps the errors that our transports throw. */
 export function findQuorateError(error: unknown): QuorateError | undefined {
   const found = error instanceof BaseError ? error.walk((cause) => isQuorateError(cause)) : error;
   return isQuorateError(found) ? found : undefined;
@@ -67,7 +59,7 @@ export function findQuorateError(error: unknown): QuorateError | undefined {
 
 const readers = new WeakMap<Client, Map<number, Client>>();
 
-/** A client that believes what the nodes behind a `fallback` say alike; undefined when there are too few. */
+/** Creates a quorum client from the endpoints of a `fallback` transport. Undefined if there are too few. */
 function createQuorumClient<C extends Client>(
   client: C,
   createClient: (parameters: ReaderParameters) => C,
@@ -77,7 +69,7 @@ function createQuorumClient<C extends Client>(
   if (known !== undefined) return known as C;
   type Node = ReturnType<Transport>;
   const { transports = [] } = (client.transport ?? {}) as { readonly transports?: readonly Node[] };
-  // The same URL twice is one voice.
+  // A repeated URL counts once.
   const nodes = new Map(transports.map((node) => [(node.value?.url as string | undefined) ?? node, node]));
   if (nodes.size < agreement) return undefined;
   const transport = quorumTransport(

@@ -12,7 +12,7 @@ const address = fc
   .map((bytes): Hex => `0x${Buffer.from(bytes).toString("hex")}`);
 const log = fc.record({ address, topics: fc.array(word, { maxLength: 4 }) });
 
-test("a bloom never denies a log that it was made from, nor a filter that matches it", () => {
+test("a bloom filter matches every log it was built from, and every filter for that log", () => {
   fc.assert(
     fc.property(fc.array(log, { minLength: 1, maxLength: 12 }), (logs) => {
       const bloom = bloomOf(logs);
@@ -24,11 +24,11 @@ test("a bloom never denies a log that it was made from, nor a filter that matche
   );
 });
 
-test("an empty bloom denies everything", () => {
+test("an empty bloom filter matches nothing", () => {
   fc.assert(fc.property(address, (each) => !bloomMayMatch(bloomOf([]), { address: each })));
 });
 
-test("topics are matched by position, with choices and wildcards", () => {
+test("matches topics by position, with alternatives and wildcards", () => {
   const [a, b, c] = ["0x01", "0x02", "0x03"].map((each) => `0x${each.slice(2).padStart(64, "0")}` as Hex) as [
     Hex,
     Hex,

@@ -25,12 +25,7 @@ function asList<T>(value: T | readonly T[]): readonly T[] {
   return Array.isArray(value) ? (value as readonly T[]) : [value as T];
 }
 
-/**
- * Tells whether a block with this bloom can hold a log that matches. `false` is a proof, `true` is not.
- *
- * @param bloom 256 bytes of a header's `logsBloom`.
- * @param filter What is looked for.
- */
+/** Checks whether a block with this `logsBloom` may contain a matching log. Only `false` is conclusive. */
 export function bloomMayMatch(bloom: Hex, filter: LogFilter): boolean {
   const bits = hexToBytes(bloom);
   if (bits.length !== bloomBytes) return true;
@@ -40,24 +35,14 @@ export function bloomMayMatch(bloom: Hex, filter: LogFilter): boolean {
   );
 }
 
-/**
- * Tells whether a log can belong to a block with this bloom; `false` proves that it does not.
- *
- * @param bloom 256 bytes of a header's `logsBloom`.
- * @param log Log to look for.
- */
+/** Checks whether a block with this `logsBloom` may contain the log. Only `false` is conclusive. */
 export function bloomHoldsLog(bloom: Hex, log: Pick<RawLog, "address" | "topics">): boolean {
   const bits = hexToBytes(bloom);
   if (bits.length !== bloomBytes) return false;
   return hasBits(bits, log.address) && log.topics.every((topic) => hasBits(bits, topic));
 }
 
-/**
- * The bloom of a set of logs; equals the header's when the set holds every log of the block.
- *
- * @param logs All logs of a block.
- * @returns 256 bytes.
- */
+/** Computes the 256-byte bloom filter of logs. For all logs of a block, it equals the header's `logsBloom`. */
 export function bloomOf(logs: readonly Pick<RawLog, "address" | "topics">[]): Hex {
   const bits = new Uint8Array(bloomBytes);
   for (const log of logs) {
@@ -71,12 +56,7 @@ export function bloomOf(logs: readonly Pick<RawLog, "address" | "topics">[]): He
   return bytesToHex(bits);
 }
 
-/**
- * Tells whether a log matches a filter as `eth_getLogs` defines it.
- *
- * @param log Log to judge.
- * @param filter What is looked for.
- */
+/** Checks whether a log matches a filter, as `eth_getLogs` does. */
 export function logMatches(log: Pick<RawLog, "address" | "topics">, filter: LogFilter): boolean {
   const same = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
   if (!asList(filter.address).some((address) => same(address, log.address))) return false;
@@ -87,17 +67,12 @@ export function logMatches(log: Pick<RawLog, "address" | "topics">, filter: LogF
   });
 }
 
-/**
- * How likely a bloom matches a filter by chance, through the logs of others.
- *
- * @param bloom 256 bytes.
- * @param filter What is looked for.
- */
+/** Estimates the probability that unrelated logs make a bloom filter match. */
 export function estimateFalsePositiveRate(bloom: Hex, filter: LogFilter): number {
   let bits = 0;
   for (const digit of bloom.slice(2))
     for (let rest = Number.parseInt(digit, 16); rest > 0; rest >>= 1) bits += rest & 1;
-  // Three bits for an address or a topic.
+  // Each address or topic sets three bits.
   const one = (bits / 2048) ** 3;
   const anyOf = (choices: number): number => 1 - (1 - one) ** choices;
   const topics = (filter.topics ?? []).flatMap((topic) => (topic === null ? [] : [[topic].flat().length]));

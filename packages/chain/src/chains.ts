@@ -1,32 +1,32 @@
 import { formatEther } from "viem";
 import type { BlockHeader, BlockSource } from "./types.ts";
 
-/** What a client has to know of a chain. */
+/** The chain parameters that a client needs. */
 export type ChainProfile = {
-  /** As `quorate network add` takes it. */
+  /** The name that `quorate network add` accepts. */
   readonly name: string;
   readonly title: string;
-  /** EIP-155 chain id. */
+  /** EIP-155 chain ID. */
   readonly chainId: number;
-  /** Time between two blocks, milliseconds. */
+  /** Block time in milliseconds. */
   readonly blockMs: number;
-  /** Symbol of the coin that pays for gas. */
+  /** Symbol of the native currency. */
   readonly coin: string;
-  /** Blocks after which an event is acted on. */
+  /** Confirmations to wait for before acting on an event. */
   readonly confirmations: number;
-  /** Blocks after which a reorganization is as good as impossible. */
+  /** Depth in blocks beyond which a reorg is practically impossible. */
   readonly depth: number;
-  /** Lowest tip that its nodes take, gwei. */
+  /** Minimum priority fee that the chain's nodes accept, in gwei. */
   readonly leastTipGwei: number;
-  /** Highest tip that is offered at first, gwei. */
+  /** Maximum priority fee for a first attempt, in gwei. */
   readonly modestTipGwei: number;
-  /** Highest fee per unit of gas that is signed unless somebody says otherwise, gwei. */
+  /** Default cap on the fee per gas, in gwei. */
   readonly maxFeeGwei: number;
 };
 
 type Row = Pick<ChainProfile, "name" | "title" | "chainId"> & Partial<ChainProfile>;
 
-/** What holds unless a chain says otherwise: Ethereum's rules, and 2 gwei of tip. */
+/** Ethereum's rules, with a priority fee of 2 gwei. */
 const defaults = {
   blockMs: 12_000,
   coin: "ETH",
@@ -36,10 +36,10 @@ const defaults = {
   modestTipGwei: 2,
   maxFeeGwei: 200,
 } as const;
-/** A sequencer gives the order, and takes back little; behind one address nodes may be some seconds apart. */
+/** A sequencer orders transactions, so reorgs are rare. Load-balanced endpoints may be a few seconds apart. */
 const rollup = { blockMs: 2_000, confirmations: 3, depth: 15 } as const;
 const nitro = { blockMs: 250, confirmations: 8, depth: 60 } as const;
-/** Bor refuses tips below 25 gwei, and its fees are in a coin of another value. */
+/** Bor rejects priority fees below 25 gwei, and its native currency has a different value. */
 const bor = {
   blockMs: 2_000,
   coin: "POL",
@@ -67,51 +67,31 @@ const rows: readonly Row[] = [
   { name: "gnosis-chiado", title: "Gnosis Chiado", chainId: 10_200, ...gnosis },
 ];
 
-/** Chains that clients know. */
+/** The built-in chain profiles. */
 export const chains: readonly ChainProfile[] = rows.map((row) => ({ ...defaults, ...row }));
 
-/**
- * The profile of a chain.
- *
- * @param chain Chain id, or the name that it has here.
- * @returns `undefined` for one that isn't known; {@link measureChain} finds out what it can.
- */
+/** Looks up a built-in chain profile by chain ID or name. For an unknown chain, use {@link measureChain}. */
 export function chainOf(chain: number | string): ChainProfile | undefined {
   return chains.find(({ name, chainId }) => name === chain || chainId === chain);
 }
 
-/**
- * An amount of the coin that pays for gas, with its name: `0.25 POL`.
- *
- * @param chainId EIP-155 chain id.
- * @param wei The amount.
- */
+/** Formats an amount in wei in the chain's native currency, such as `0.25 POL`. */
 export function formatGasMoney(chainId: number, wei: bigint): string {
   return `${formatEther(wei)} ${(chainOf(chainId) ?? defaults).coin}`;
 }
 
-/** Chains that live on one machine, where nobody's money is. */
+/** Development chains, which hold no real money. */
 const LOCAL_CHAINS: readonly number[] = [1_337, 31_337];
 
-/**
- * Tells whether a chain is a local one, where nobody's money is.
- *
- * @param chainId EIP-155 chain id.
- */
+/** Checks whether a chain ID belongs to a local development chain. */
 export function isLocalChain(chainId: number): boolean {
   return LOCAL_CHAINS.includes(chainId);
 }
 
-/** Blocks between the two whose times are compared. */
+/** Number of blocks to average the block time over. */
 const SAMPLE_BLOCKS = 100;
 
-/**
- * Profile of a chain that isn't known: Ethereum's rules, with the time between blocks that a node shows.
- *
- * @param chainId EIP-155 chain id.
- * @param source A node.
- * @param signal Ends it.
- */
+/** Builds a profile for an unknown chain from Ethereum's rules and the block time measured at an RPC endpoint. */
 export async function measureChain(chainId: number, source: BlockSource, signal?: AbortSignal): Promise<ChainProfile> {
   const known = chainOf(chainId);
   if (known !== undefined) return known;
@@ -120,20 +100,16 @@ export async function measureChain(chainId: number, source: BlockSource, signal?
   return { ...defaults, name: `chain-${chainId}`, title: `chain ${chainId}`, chainId, ...getTimings(newest, earlier) };
 }
 
-/** Default time between two looks at a chain: the chain decides, see {@link resolvePollingProfile}. Milliseconds. */
+/** Default polling interval in milliseconds. It lets the block time decide: see {@link resolvePollingProfile}. */
 export const CHAINS_PACE_MS = 1_000;
 
-/** Longest wait for nodes that should show a chain's times, milliseconds. */
+/** Timeout for measuring the block time. */
 const MEASURE_TIMEOUT_MS = 10_000;
 
 /**
- * How a process that stays follows a chain: more rarely where blocks take longer, unless its settings say how often.
+ * Chooses how a long-running process polls a chain: less often for slower blocks, unless an interval is configured.
  *
- * @param chainId EIP-155 chain id.
- * @param sources Nodes of it.
- * @param pollIntervalMs Of the settings.
- * @param signal Ends it.
- * @returns No profile for a local chain, and where no node answers in time.
+ * @returns No chain profile for a local chain, or if no endpoint responds in time.
  */
 export async function resolvePollingProfile(
   chainId: number,
@@ -154,7 +130,7 @@ function getTimings(newest: BlockHeader, earlier: BlockHeader | undefined): Part
   const seconds = newest.timestamp - (earlier?.timestamp ?? newest.timestamp);
   if (blocks <= 0) return {};
   const blockMs = Math.min(60_000, Math.max(100, Math.round((seconds * 1_000) / blocks)));
-  // Nodes behind one address are seconds apart, however many blocks that is.
+  // Load-balanced endpoints can be seconds apart, however many blocks that is.
   const within = (ms: number): number => Math.ceil(ms / blockMs);
   return {
     blockMs,
@@ -163,11 +139,7 @@ function getTimings(newest: BlockHeader, earlier: BlockHeader | undefined): Part
   };
 }
 
-/**
- * Time between two looks at a chain: often enough to see each block soon, and no more than once a second.
- *
- * @param profile The chain.
- */
+/** Returns a polling interval that sees each block promptly, but polls at most once a second. */
 export function getPollIntervalMs({ blockMs }: Pick<ChainProfile, "blockMs">): number {
   return Math.min(4_000, Math.max(1_000, Math.floor(blockMs / 2)));
 }

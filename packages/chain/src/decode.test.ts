@@ -26,7 +26,7 @@ function buildLog(topics: Hex[], data: Hex): RawLog {
 const topics = encodeEventTopics({ abi: jobMarketAbi, eventName: "CommitmentPlaced", args: { jobId } }) as Hex[];
 const data = encodeAbiParameters([{ type: "uint8" }, { type: "bytes32" }], [2, commitment]);
 
-test("a log of the market becomes an event with typed arguments and keeps its log", () => {
+test("decodes a market log into an event with typed arguments and the original log", () => {
   const log = buildLog(topics, data);
   const event = decodeMarketLog(log);
   assert.ok(event?.name === "CommitmentPlaced");
@@ -34,7 +34,7 @@ test("a log of the market becomes an event with typed arguments and keeps its lo
   assert.equal(event.log, log);
 });
 
-test("an event that this version does not know is passed over, among known ones too", () => {
+test("skips unknown events, also between known ones", () => {
   const unknown = buildLog([keccak256(toHex("Later(uint256)"))], "0x");
   assert.equal(decodeMarketLog(unknown), undefined);
   assert.equal(decodeMarketLog(buildLog([], "0x")), undefined);
@@ -45,15 +45,15 @@ test("an event that this version does not know is passed over, among known ones 
   );
 });
 
-test("a known event with data that does not fit is an error by name", () => {
+test("throws a coded error for a known event with malformed data", () => {
   assert.throws(
     () => decodeMarketLog(buildLog(topics, "0x01")),
     (error) => isQuorateError(error, "LOG_UNKNOWN"),
   );
 });
 
-test("whatever data a node gives an event, it is read or an error by name, and soon", () => {
-  // Lengths and offsets that lead to each other, or out of the data.
+test("decodes or rejects arbitrary event data promptly", () => {
+  // Lengths and offsets that are circular or out of bounds.
   const word = fc
     .oneof(
       fc.nat(40).map((n) => BigInt(32 * n)),

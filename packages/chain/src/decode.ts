@@ -3,10 +3,7 @@ import { FatalError, isJobEventName, type JobEvent } from "@quorate/core";
 import { type Abi, type ContractEventName, type DecodeEventLogReturnType, decodeEventLog, type Hex } from "viem";
 import type { FollowedBlock, RawLog } from "./types.ts";
 
-/**
- * An event of a contract with typed arguments and the log that it came in; a union over all events, told apart by
- * `name`.
- */
+/** A contract event with typed arguments and its log, as a union discriminated by `name`. */
 export type DecodedEvent<Contract extends Abi> = {
   [Name in ContractEventName<Contract>]: {
     readonly name: Name;
@@ -15,16 +12,14 @@ export type DecodedEvent<Contract extends Abi> = {
   };
 }[ContractEventName<Contract>];
 
-/** An event of the market. */
+/** An event of the job market contract. */
 export type MarketEvent = DecodedEvent<typeof jobMarketAbi>;
 
 /**
- * Decodes a log.
+ * Decodes a log. The caller must have filtered logs by the contract's address.
  *
- * @param abi Of the contract.
- * @param log Log as followed; the caller has filtered by the contract's address.
- * @returns The event, or `undefined` for an event that this version of the ABI does not know.
- * @throws `LOG_UNKNOWN` when topics and data do not fit the event that the first topic names.
+ * @returns Undefined for an event that isn't in the ABI.
+ * @throws `LOG_UNKNOWN` if the topics and data don't match the event's signature.
  */
 export function decodeLog<const Contract extends Abi>(abi: Contract, log: RawLog): DecodedEvent<Contract> | undefined {
   try {
@@ -45,30 +40,24 @@ export function decodeLog<const Contract extends Abi>(abi: Contract, log: RawLog
   }
 }
 
-/**
- * Decodes a log of the market, see {@link decodeLog}.
- *
- * @param log Log as followed; the caller has filtered by the market's address.
- */
+/** Decodes a log of the job market. See {@link decodeLog}. */
 export function decodeMarketLog(log: RawLog): MarketEvent | undefined {
   return decodeLog(jobMarketAbi, log);
 }
 
 /**
- * An event of the market as `foldJobEvent` takes it.
+ * Converts a market event into the input of `foldJobEvent`.
  *
- * @param event Decoded.
- * @param timestamp Of its block, unix s.
- * @returns Undefined for events that say nothing about one open job.
+ * @param timestamp The block's timestamp, in Unix seconds.
+ * @returns Undefined for events that aren't about an open job.
  */
 export function jobEventOf({ name, args }: MarketEvent, timestamp: number): JobEvent | undefined {
   return isJobEventName(name) ? ({ eventName: name, args, timestamp } as JobEvent) : undefined;
 }
 
 /**
- * The market's events in followed blocks, in order.
+ * Decodes the market's events in a batch of blocks, in order.
  *
- * @param blocks Blocks of a batch.
  * @throws `LOG_UNKNOWN`.
  */
 export function marketEvents(blocks: readonly FollowedBlock[]): MarketEvent[] {

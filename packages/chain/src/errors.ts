@@ -1,6 +1,6 @@
 import { FatalError, RetryableError } from "@quorate/core";
 
-/** Codes of the errors of this package. */
+/** The error codes of this package. */
 export type ChainErrorCode =
   | "CHAIN_RESET"
   | "CHAIN_MISMATCH"
@@ -15,7 +15,7 @@ export type ChainErrorCode =
   | "NODES_DISAGREE"
   | "NODES_SILENT";
 
-/** A source failed, timed out or refused; the same question may be answered later or by another source. */
+/** A source failed, timed out or refused. A retry or another source may succeed. */
 export class SourceUnavailableError extends RetryableError {
   constructor(source: string, action: string, cause: unknown) {
     super(
@@ -29,7 +29,7 @@ export class SourceUnavailableError extends RetryableError {
   }
 }
 
-/** A source doesn't keep blocks or logs as old as the question. */
+/** A source has pruned the requested blocks or logs. */
 export class HistoryPrunedError extends RetryableError {
   constructor(source: string, action: string, cause: unknown) {
     super(
@@ -40,7 +40,7 @@ export class HistoryPrunedError extends RetryableError {
   }
 }
 
-/** A source gave an answer that contradicts itself, the request, or what is proved by hashes. */
+/** A source's response contradicts itself, the request, or the block hashes. */
 export class SourceLiedError extends RetryableError {
   constructor(source: string, what: string) {
     super(
@@ -53,7 +53,7 @@ export class SourceLiedError extends RetryableError {
   }
 }
 
-/** Not enough sources agree on one chain; safe to wait. */
+/** Too few sources agree on the chain. It's safe to wait and retry. */
 export class SourcesDisagreeError extends RetryableError {
   constructor(height: number, needed: number) {
     super(
@@ -66,7 +66,7 @@ export class SourcesDisagreeError extends RetryableError {
   }
 }
 
-/** Nodes contradict each other about the same block: one of them lags, or lies. */
+/** RPC endpoints contradict each other about the same block, so one of them is lagging or dishonest. */
 export class NodesDisagreeError extends RetryableError {
   constructor(method: string, needed: number) {
     super(
@@ -77,7 +77,7 @@ export class NodesDisagreeError extends RetryableError {
   }
 }
 
-/** Fewer nodes answer than have to agree. */
+/** Too few RPC endpoints responded to form a quorum. */
 export class NodesSilentError extends RetryableError {
   constructor(method: string, answered: number, needed: number, cause: unknown) {
     super(
@@ -88,7 +88,7 @@ export class NodesSilentError extends RetryableError {
   }
 }
 
-/** The chain under this RPC is not the one that was followed before: a local chain was restarted. */
+/** The endpoint now serves a different chain, usually because a local chain was restarted. */
 export class ChainResetError extends FatalError {
   constructor(stored: string, found: string) {
     super(
@@ -114,7 +114,7 @@ export class ChainMismatchError extends FatalError {
   }
 }
 
-/** The fork point lies below all stored headers. */
+/** A reorg goes deeper than the stored headers. */
 export class ReorgTooDeepError extends FatalError {
   constructor(oldest: number, head: number) {
     super(

@@ -1,34 +1,32 @@
 /** Fees of an EIP-1559 transaction, in wei per gas. */
 export type Fees = { readonly maxFee: bigint; readonly priorityFee: bigint };
 
-/** What a fee is planned from. */
+/** The inputs of {@link planFees}. */
 export type FeeInput = {
-  /** Base fee of the newest block. */
+  /** Base fee of the latest block. */
   readonly baseFee: bigint;
-  /** What the node suggests as priority fee. */
+  /** The priority fee that the RPC endpoint suggests. */
   readonly suggested: bigint;
   /** Highest fees signed for this nonce so far. */
   readonly previous?: Fees;
-  /** Never sign above. */
+  /** Upper limit for any signed fee. */
   readonly cap: bigint;
-  /** Ceiling of a first priority fee; replacements may pass it, up to the cap. */
+  /** Maximum priority fee for the first attempt. Replacements may exceed it, up to `cap`. */
   readonly maxPriorityFee: bigint;
-  /** Lowest priority fee that nodes of the chain take; 0 by default. */
+  /** Minimum priority fee that the chain's nodes accept. Default: 0. */
   readonly leastPriorityFee?: bigint;
 };
 
 const max = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 const min = (a: bigint, b: bigint): bigint => (a < b ? a : b);
-/** Nodes ask for 10 % more before they replace a transaction; an eighth and one wei leaves no doubt about rounding. */
+/** Nodes require 10% more to replace a transaction. An eighth plus one wei is safe from rounding. */
 const bumpFee = (fee: bigint): bigint => fee + fee / 8n + 1n;
 
 /**
- * Plans the fees of the next signature: room for six full blocks of rising base fee at first, at least an eighth more
- * than before for a replacement, never above the cap.
+ * Chooses the fees for the next signature. A first attempt covers six full blocks of base fee growth, and a replacement
+ * pays at least an eighth more. Neither exceeds the cap.
  *
- * @param input Market, history and limits.
- * @returns The fees, or `undefined` when nothing within the cap could be mined now or would be accepted as a
- *   replacement.
+ * @returns Undefined if no fee within the cap could be mined now or would be accepted as a replacement.
  */
 export function planFees(input: FeeInput): Fees | undefined {
   const { baseFee, previous, cap, leastPriorityFee = 0n } = input;
@@ -42,12 +40,7 @@ export function planFees(input: FeeInput): Fees | undefined {
   return { maxFee, priorityFee: min(priority, maxFee) };
 }
 
-/**
- * Whether fees that were signed are those of today: enough for the next full blocks, and what the node suggests.
- *
- * @param previous What was signed.
- * @param input Market and limits.
- */
+/** Checks whether signed fees still cover the next full blocks and the suggested priority fee. */
 export function areFeesSufficient(
   previous: Fees,
   { baseFee, suggested, maxPriorityFee, leastPriorityFee = 0n }: FeeInput,

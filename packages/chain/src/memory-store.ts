@@ -1,10 +1,9 @@
 import type { FollowerSnapshot, FollowerStore, SnapshotUpdate } from "./types.ts";
 
 /**
- * Applies an update to a snapshot; shared by stores that keep the snapshot as one value.
+ * Applies an update to a snapshot, for stores that keep it as one value.
  *
- * @param snapshot State before, `undefined` before the first delivery.
- * @param update Change that a batch makes.
+ * @param snapshot Undefined before the first delivery.
  */
 export function applyUpdate(snapshot: FollowerSnapshot | undefined, update: SnapshotUpdate): FollowerSnapshot {
   const identity = update.identity ?? snapshot;
@@ -21,11 +20,7 @@ export function applyUpdate(snapshot: FollowerSnapshot | undefined, update: Snap
   };
 }
 
-/**
- * A store that forgets everything with the process; for short-lived clients and tests.
- *
- * @param initial State to begin with.
- */
+/** Creates an in-memory follower store, for short-lived clients and tests. */
 export function memoryStore(initial?: FollowerSnapshot): FollowerStore<undefined> {
   let snapshot = initial;
   return {

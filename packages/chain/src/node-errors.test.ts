@@ -6,7 +6,7 @@ import { classifyBroadcastError, revertData, revertDataIn } from "./node-errors.
 
 const gwei = 10n ** 9n;
 
-test("planned fees never pass the cap, cover the base fee, and raise a replacement by more than a tenth", () => {
+test("planned fees stay within the cap, cover the base fee, and bump a replacement by more than 10%", () => {
   const fee = fc.bigInt({ min: 0n, max: 1000n * gwei });
   fc.assert(
     fc.property(
@@ -27,7 +27,7 @@ test("planned fees never pass the cap, cover the base fee, and raise a replaceme
           ...(previous === undefined ? {} : { previous }),
         });
         if (fees === undefined) {
-          // Only refused when the cap leaves no room.
+          // Planning fails only when the cap leaves no room.
           const least = previous === undefined ? baseFee : previous.maxFee + previous.maxFee / 8n + 1n;
           assert.ok(
             cap < least ||
@@ -48,7 +48,7 @@ test("planned fees never pass the cap, cover the base fee, and raise a replaceme
   );
 });
 
-test("answers of nodes are understood, whatever the words; what is not understood means nothing", () => {
+test("classifies each client's broadcast errors, and leaves unknown ones unclassified", () => {
   const cases: [string, string][] = [
     ["already known", "known"],
     ["Known transaction: 0x12", "known"],
@@ -73,7 +73,7 @@ test("answers of nodes are understood, whatever the words; what is not understoo
     assert.equal(classifyBroadcastError(new Error("RPC request failed", { cause: { message } })), verdict, message);
 });
 
-test("revert data is found where clients hide it, also behind the word that older Nethermind nodes put before it", () => {
+test("finds revert data in each client's error format, including older Nethermind's prefix", () => {
   const error = (data: unknown): Error =>
     new Error("outer", { cause: Object.assign(new Error("VM execution error."), { data }) });
   for (const data of ["0xdeadbeef", "Reverted 0xdeadbeef", { data: "0xdeadbeef" }]) {

@@ -1,6 +1,9 @@
 import type { Hex } from "viem";
 
-/** What a node's refusal of a raw transaction means. Anything else means nothing: unknown is not failed. */
+/**
+ * The meaning of an error from `eth_sendRawTransaction`. An unrecognized error doesn't mean that the transaction
+ * failed.
+ */
 export type BroadcastVerdict =
   | "accepted"
   | "known"
@@ -18,11 +21,7 @@ function* causes(error: unknown): Iterable<Record<string, unknown>> {
   }
 }
 
-/**
- * The words of an error and its causes, for comparison with what nodes say.
- *
- * @param error Anything thrown by an RPC client.
- */
+/** Joins the messages of an error and its causes, for matching against RPC error texts. */
 export function errorText(error: unknown): string {
   const parts: string[] = [];
   for (const cause of causes(error)) {
@@ -35,10 +34,8 @@ export function errorText(error: unknown): string {
 }
 
 /**
- * Reads a node's answer to `eth_sendRawTransaction`. Geth, Nethermind, Erigon, Besu, Reth, anvil and Hardhat word it
+ * Classifies an error from `eth_sendRawTransaction`. Geth, Nethermind, Erigon, Besu, Reth, anvil and Hardhat word them
  * differently.
- *
- * @param error What the client threw.
  */
 export function classifyBroadcastError(error: unknown): BroadcastVerdict {
   const text = errorText(error);
@@ -63,26 +60,16 @@ export function classifyBroadcastError(error: unknown): BroadcastVerdict {
   return "unknown";
 }
 
-/**
- * The lowest tip that a node takes, where its refusal names one.
- *
- * @param error What the client threw.
- * @returns Wei per unit of gas.
- */
+/** Extracts the minimum priority fee, in wei per gas, from an RPC error that names one. */
 export function parseMinPriorityFee(error: unknown): bigint | undefined {
   const [, needed] = /minimum needed (\d{1,30})/i.exec(errorText(error)) ?? [];
   return needed === undefined ? undefined : BigInt(needed);
 }
 
-/** OpenEthereum and older Nethermind put a word before the data; Geth and others give nothing but hex. */
+/** OpenEthereum and older Nethermind prefix the data with a word. Geth and others return plain hex. */
 const REVERTED = /^(?:reverted )?(0x(?:[0-9a-f]{2})+)$/i;
 
-/**
- * The data that a contract reverted with, inside an error of `eth_call` or `eth_estimateGas`.
- *
- * @param error What the client threw.
- * @returns The data; `undefined` when the error has none.
- */
+/** Extracts the revert data from an error of `eth_call` or `eth_estimateGas`. Undefined if there is none. */
 export function revertDataIn(error: unknown): Hex | undefined {
   for (const cause of causes(error)) {
     const data = cause.data;
@@ -93,12 +80,7 @@ export function revertDataIn(error: unknown): Hex | undefined {
   return undefined;
 }
 
-/**
- * {@link revertDataIn}, with reverts that give no reason.
- *
- * @param error What the client threw.
- * @returns The data, `0x` for a revert without data, `undefined` when the error is no revert.
- */
+/** Like {@link revertDataIn}, but returns `0x` for a revert without data. Undefined if the error isn't a revert. */
 export function revertData(error: unknown): Hex | undefined {
   const isRevert = /revert|execution error|invalid opcode|out of gas|vm exception/i.test(errorText(error));
   return revertDataIn(error) ?? (isRevert ? "0x" : undefined);

@@ -1,26 +1,19 @@
 import { pause } from "@quorate/core";
 
-/** Waits; resolves early, without error, when the signal is aborted. */
+/** A timer that resolves early, without an error, when the signal aborts. */
 export type Sleep = (ms: number, signal: AbortSignal) => Promise<void>;
 
-/**
- * Waits for a time or an abort, whichever comes first.
- *
- * @param ms Milliseconds.
- * @param signal Ends the wait early.
- */
+/** Waits for `ms` milliseconds or until the signal aborts, whichever comes first. */
 export function sleep(ms: number, signal: AbortSignal): Promise<void> {
   return pause(ms, signal).catch(() => {});
 }
 
 /**
- * Runs something that takes a signal and gives it up after a time, whether or not it listens to the signal.
+ * Runs `work` with a timeout, even if it ignores its signal.
  *
- * @param timeoutMs Longest wait in milliseconds.
- * @param signal Aborts from outside.
- * @param work Receives a signal that is aborted in both cases.
- * @param isAlive Asked when the time is over: while it says yes, the same time is given again.
- * @throws The reason of the abort, a `TimeoutError` after `timeoutMs`, or what `work` throws.
+ * @param work Receives a signal that aborts on the timeout or with `signal`.
+ * @param isAlive Called when the timeout expires. Returning true restarts it.
+ * @throws The abort reason, a `TimeoutError`, or whatever `work` throws.
  */
 export async function withTimeout<T>(
   timeoutMs: number,

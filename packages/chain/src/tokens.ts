@@ -1,17 +1,16 @@
 import type { Address } from "viem";
 
-/** A token that many people hold. */
+/** A widely used ERC-20 token. */
 export type KnownToken = {
   readonly address: Address;
   readonly symbol: string;
-  /** Digits after the point. */
   readonly decimals: number;
 };
 
 const decimals = { USDC: 6, USDT: 6, DAI: 18, EURC: 6, WETH: 18, "USDC.e": 6, WXDAI: 18 } as const;
 type TokenSymbol = keyof typeof decimals;
 
-/** By chain id. USDC is Circle's own, never a bridge's copy of the same name. */
+/** By chain ID. USDC is always Circle's native token, never a bridged one. */
 const addresses: Readonly<Record<number, Readonly<Partial<Record<TokenSymbol, Address>>>>> = {
   1: {
     USDC: "0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48",
@@ -55,11 +54,7 @@ const addresses: Readonly<Record<number, Readonly<Partial<Record<TokenSymbol, Ad
   11155420: { USDC: "0x5fd84259d66Cd46123540766Be93DFE6D43130D7" },
 };
 
-/**
- * Tokens of a chain that are known by their symbol, the most usual first. A market takes others too, by their address.
- *
- * @param chainId EIP-155 chain id.
- */
+/** Lists a chain's well-known tokens, most common first. A market accepts other tokens too, by address. */
 export function tokensOf(chainId: number): readonly KnownToken[] {
   return Object.entries(addresses[chainId] ?? {}).map(([symbol, address]) => ({
     address,

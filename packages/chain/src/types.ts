@@ -1,6 +1,6 @@
 import type { Address, Hex } from "viem";
 
-/** A block header as far as the follower needs it. */
+/** The header fields that the follower needs. */
 export type BlockHeader = {
   readonly number: number;
   readonly hash: Hex;
@@ -9,11 +9,14 @@ export type BlockHeader = {
   readonly timestamp: number;
   /** 256 bytes: the bloom filter over addresses and topics of all logs of the block. */
   readonly logsBloom: Hex;
-  /** True when the source recomputed `hash` from the full header, so that bloom, parent and time belong to the hash. */
+  /**
+   * True if the source recomputed `hash` from the full header, which authenticates the bloom filter, parent and
+   * timestamp.
+   */
   readonly verified: boolean;
 };
 
-/** A log as a node reports it, with numbers instead of quantities; not decoded. */
+/** An undecoded log, with numbers instead of hex quantities. */
 export type RawLog = {
   readonly address: Address;
   readonly topics: readonly Hex[];
@@ -26,42 +29,40 @@ export type RawLog = {
   readonly logIndex: number;
 };
 
-/** Which logs are wanted: as the filter of `eth_getLogs`, without a range. */
+/** An `eth_getLogs` filter without a block range. */
 export type LogFilter = {
   /** One contract, or several. */
   readonly address: Address | readonly Address[];
-  /** By position: one topic, a choice of topics, or `null` for any. */
+  /** By position: one topic, a list of alternatives, or `null` for any. */
   readonly topics?: readonly (Hex | readonly Hex[] | null)[];
 };
 
 /**
- * A node of the chain, as the follower asks it. Every method may fail, lie or be late: the follower expects it.
- * Methods reject with any error; they never return data that they know to be wrong.
+ * The follower's view of an RPC endpoint. The follower expects any method to fail, lag or return wrong data. Methods
+ * may reject with any error, but never return data that they know is wrong.
  */
 export type BlockSource = {
   /** Shown in logs and metrics; never a URL with credentials. */
   readonly name: string;
-  /** EIP-155 chain id. */
+  /** EIP-155 chain ID. */
   chainId(signal?: AbortSignal): Promise<number>;
-  /** The newest block that the node knows. */
+  /** The endpoint's latest block. */
   latest(signal?: AbortSignal): Promise<BlockHeader>;
-  /** A header by number (on the node's canonical chain) or by hash; `undefined` when the node does not have it. */
+  /** A header by canonical number or by hash. Undefined if the endpoint doesn't have it. */
   header(numberOrHash: number | Hex, signal?: AbortSignal): Promise<BlockHeader | undefined>;
-  /** Canonical headers from `from` to `to`, both included; may be shorter when the node's chain ends earlier. */
+  /** Canonical headers from `from` to `to`, inclusive. Fewer if the endpoint's chain ends earlier. */
   headers(from: number, to: number, signal?: AbortSignal): Promise<readonly BlockHeader[]>;
-  /** Logs of one block, whatever chain it is on. */
+  /** The logs of one block, canonical or not. */
   logs(blockHash: Hex, filter: LogFilter, signal?: AbortSignal): Promise<readonly RawLog[]>;
-  /** Logs of canonical blocks from `from` to `to`, both included. */
+  /** The logs of canonical blocks from `from` to `to`, inclusive. */
   logsRange(from: number, to: number, filter: LogFilter, signal?: AbortSignal): Promise<readonly RawLog[]>;
-  /** Every log of one block taken from its receipts, unfiltered. Absent or rejecting: the node cannot do it. */
+  /** All logs of one block, from its receipts. Absent or rejecting if the endpoint doesn't support that. */
   allLogs?(blockHash: Hex, signal?: AbortSignal): Promise<readonly RawLog[]>;
-  /** The newest finalized block, where the chain has the notion. */
+  /** The latest finalized block, if the chain has that tag. */
   finalized?(signal?: AbortSignal): Promise<BlockHeader | undefined>;
-  /**
-   * Questions that the node has answered so far, whoever asked: while the number grows, a question waits for its turn.
-   */
+  /** Responses to all callers so far. While this grows, a slow request is queued rather than lost. */
   answered?(): number;
-  /** Blocks that one question for logs covers at present. */
+  /** The current block range of one log request. */
   logRange?(): number;
 };
 
@@ -75,30 +76,30 @@ export type FollowedBlock = {
   readonly logs: readonly RawLog[];
 };
 
-/** Blocks that were delivered before and are not canonical any more: everything above `toBlock`. */
+/** Delivered blocks that are no longer canonical: everything after `toBlock`. */
 export type Rollback = {
   /** The newest delivered block that stays; `fromBlock - 1` when nothing stays. */
   readonly toBlock: number;
   /** Its hash; `undefined` when nothing stays. */
   readonly toHash: Hex | undefined;
-  /** Blocks that are taken back, at least 1. */
+  /** Number of blocks rolled back, at least 1. */
   readonly removed: number;
 };
 
 /**
- * One step of the chain as the consumer sees it: first take back, then add.
- * Over all batches that were committed, every canonical block occurs exactly once.
+ * One update for the consumer: first the rollback, then the new blocks. Across all committed batches, every canonical
+ * block appears exactly once.
  */
 export type Batch = {
   readonly rollback?: Rollback;
   /**
-   * Consecutive blocks, ascending, the first one on top of what stays; may be empty. A sparse follower leaves out
-   * blocks without logs that are final, but for the last one of a range.
+   * Consecutive blocks in ascending order, possibly none. A sparse follower skips final blocks without logs, except the
+   * last one of a range.
    */
   readonly blocks: readonly FollowedBlock[];
   /** Newest block known when the batch was made; the batch may end below it. */
   readonly head: { readonly number: number; readonly hash: Hex; readonly timestamp: number };
-  /** All blocks up to this number are final by the follower's policy; may lie below `fromBlock`. */
+  /** All blocks up to this number are final under the follower's policy. It may be below `fromBlock`. */
   readonly finalTo: number;
   /** True when every block of the batch is final. */
   readonly final: boolean;
@@ -107,10 +108,10 @@ export type Batch = {
 };
 
 /**
- * The consumer. Runs inside the transaction of the store that also moves the cursor: what it writes through `tx`
- * and the cursor become durable together or not at all. What it throws ends the follower and rolls back.
+ * The consumer. It runs in the store transaction that moves the cursor, so its writes through `tx` are atomic with the
+ * cursor. If it throws, the transaction rolls back and the follower stops.
  *
- * @typeParam T Handle of the store's transaction: `DatabaseSync` for SQLite, `undefined` for memory.
+ * @typeParam T The store's transaction handle: `DatabaseSync` for SQLite, `undefined` for memory.
  */
 export type BatchHandler<T> = (batch: Batch, tx: T) => void | Promise<void>;
 
@@ -127,9 +128,9 @@ export type StoredHeader = {
 export type FollowerSnapshot = {
   /** Chain id at the first start. */
   readonly chainId: number;
-  /** Hash of block 0 at the first start: tells a restarted local chain from a reorganisation. */
+  /** The genesis hash at the first start. It distinguishes a reset local chain from a reorg. */
   readonly genesisHash: Hex;
-  /** First block that was ever asked for. */
+  /** The first block that was ever requested. */
   readonly fromBlock: number;
   /** Delivered headers, ascending and without gaps; the last one is the cursor. Empty before the first delivery. */
   readonly tail: readonly StoredHeader[];
@@ -143,7 +144,7 @@ export type SnapshotUpdate = {
   readonly truncateAbove?: number;
   /** Headers to add, ascending. */
   readonly append: readonly StoredHeader[];
-  /** Headers below this number may be forgotten. */
+  /** Headers below this number may be deleted. */
   readonly pruneBelow: number;
 };
 

@@ -1,25 +1,15 @@
-/** Largest amount of the ledger: accounts and escrows are uint96. */
+/** Maximum amount. Balances and escrows are `uint96`. */
 export const MAX_AMOUNT: bigint = (1n << 96n) - 1n;
 
-/** One whole in ten thousandths. */
+/** 100% in basis points. */
 export const BPS: bigint = 10_000n;
 
-/**
- * A share of an amount, rounded down as the contract rounds.
- *
- * @param amount Base units.
- * @param bps Ten thousandths.
- * @returns Base units.
- */
+/** Takes `bps` basis points of an amount, rounding down like the contract. */
 export function shareOf(amount: bigint, bps: number): bigint {
   return (amount * BigInt(bps)) / BPS;
 }
 
-/**
- * Tells whether an amount fits the ledger.
- *
- * @param amount Base units.
- */
+/** Checks whether an amount in base units fits the contract's ledger. */
 export function isAmount(amount: bigint): boolean {
   return amount >= 0n && amount <= MAX_AMOUNT;
 }

@@ -1,17 +1,16 @@
 import { equalBytes, fromUtf8, utf8 } from "./bytes.ts";
 
 const BLOCK = 512;
-/** Of what the header leaves open: a file, or the long name of the next one. */
+/** Type flags: a regular file, or the long name of the next one. */
 const TYPES = ["0", "x"];
 
-/** A file of an archive. */
+/** A file in an archive. */
 export type ArchiveEntry = { readonly name: string; readonly content: Uint8Array };
 
 /**
- * Reads a tar archive as the sandbox writes it: POSIX ustar that says nothing of its files but names and contents.
+ * Reads an untrusted tar archive in the sandbox's format: POSIX ustar with only names and contents.
  *
- * @param archive Bytes from anywhere.
- * @returns Its files in their order; undefined for anything else, another archive included.
+ * @returns The files in order, or undefined for anything else, including other tar variants.
  */
 export function readArchive(archive: Uint8Array): readonly ArchiveEntry[] | undefined {
   const entries: ArchiveEntry[] = [];

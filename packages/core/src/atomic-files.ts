@@ -4,7 +4,7 @@ import { link, open, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 
-/** Settings of {@link writeFileAtomic}. */
+/** Options of {@link writeFileAtomic}. */
 export type AtomicWriteOptions = {
   /** False for a cache: faster, but the file may be lost or damaged after a power failure. Default: true. */
   readonly durable?: boolean;

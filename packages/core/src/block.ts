@@ -4,14 +4,14 @@ import type { Hex } from "viem";
 import { sha256 } from "./bulk-crypto.ts";
 import { equalBytes, hex, key32 } from "./bytes.ts";
 
-/** A content-addressed piece of bytes. */
+/** A content-addressed block of bytes. */
 export type Block = {
   /** CID version 1 in base32. */
   readonly cid: string;
   readonly bytes: Uint8Array;
 };
 
-/** Largest block that is made or accepted: 1 MiB, the size of an IPFS chunk. */
+/** Maximum block size: 1 MiB, the size of an IPFS chunk. */
 export const MAX_BLOCK_BYTES = 1_048_576;
 
 /** Multicodec of raw bytes. */
@@ -21,20 +21,15 @@ export const DAG_PB_CODEC = 0x70;
 const SHA2_256 = 0x12;
 
 /**
- * CID of bytes under a codec: version 1, SHA-256.
+ * Computes a version 1 CID with SHA-256.
  *
  * @param codec {@link RAW_CODEC} or {@link DAG_PB_CODEC}.
- * @param bytes Content.
  */
 export function cidOf(codec: number, bytes: Uint8Array): CID {
   return CID.createV1(codec, digest.create(SHA2_256, sha256(bytes)));
 }
 
-/**
- * Cuts bytes into raw blocks of at most 1 MiB.
- *
- * @param bytes Content; empty content gives one empty block.
- */
+/** Splits bytes into raw blocks of at most 1 MiB. Empty input gives one empty block. */
 export function blocksOf(bytes: Uint8Array): Block[] {
   const blocks: Block[] = [];
   for (let start = 0; start === 0 || start < bytes.length; start += MAX_BLOCK_BYTES) {
@@ -44,42 +39,25 @@ export function blocksOf(bytes: Uint8Array): Block[] {
   return blocks;
 }
 
-/**
- * Tells whether a string is the canonical spelling of a CID that this project uses: version 1, base32, SHA-256, raw or
- * dag-pb.
- *
- * @param cid From anywhere.
- */
+/** Checks for a canonical CID of the supported kind: version 1, base32, SHA-256, and raw or dag-pb. */
 export function isCid(cid: string): boolean {
   return parseCid(cid) !== undefined;
 }
 
-/**
- * Tells whether a CID names raw bytes, and no root of a file.
- *
- * @param cid For which {@link isCid} holds.
- */
+/** Checks whether a valid CID refers to raw bytes rather than a file root. */
 export function isRawCid(cid: string): boolean {
   return parseCid(cid)?.code === RAW_CODEC;
 }
 
-/**
- * Tells whether bytes are the block of a CID.
- *
- * @param cid From anywhere.
- * @param bytes From anywhere.
- * @returns False for malformed CIDs and for blocks above 1 MiB, too.
- */
+/** Checks whether untrusted bytes match a CID. False for a malformed CID, or a block over 1 MiB. */
 export function verifyBlock(cid: string, bytes: Uint8Array): boolean {
   const parsed = parseCid(cid);
   return parsed !== undefined && bytes.length <= MAX_BLOCK_BYTES && equalBytes(parsed.multihash.digest, sha256(bytes));
 }
 
 /**
- * As {@link verifyBlock}, off the caller's thread where the platform has WebCrypto: a browser has none on plain http.
- *
- * @param cid From anywhere.
- * @param bytes From anywhere; not to be changed meanwhile.
+ * Like {@link verifyBlock}, but hashes off the calling thread if WebCrypto is available. Browsers don't offer it over
+ * plain HTTP. Don't modify `bytes` until it resolves.
  */
 export async function verifyBlockAsync(cid: string, bytes: Uint8Array): Promise<boolean> {
   const { subtle } = globalThis.crypto as Partial<Crypto>;
@@ -90,20 +68,12 @@ export async function verifyBlockAsync(cid: string, bytes: Uint8Array): Promise<
   return equalBytes(parsed.multihash.digest, new Uint8Array(found));
 }
 
-/**
- * CID of the root of a package, from the hash in its request.
- *
- * @param packageHash SHA-256 digest of the root block.
- */
+/** Returns the root CID for a request's `packageHash`. */
 export function cidOfPackage(packageHash: Hex): string {
   return CID.createV1(DAG_PB_CODEC, digest.create(SHA2_256, key32(packageHash, "The package hash"))).toString();
 }
 
-/**
- * SHA-256 digest inside a CID.
- *
- * @param cid Parsed CID.
- */
+/** Extracts the SHA-256 digest from a parsed CID. */
 export function digestOf(cid: CID): Hex {
   return hex(cid.multihash.digest);
 }

@@ -12,7 +12,7 @@ for (const [where, builtin] of [
   ["in Node", process.getBuiltinModule],
   ["in a browser", () => undefined],
 ] as const) {
-  test(`hash and cipher give the bytes of @noble's, and refuse what was changed or cut: ${where}`, (t) => {
+  test(`hash and cipher match @noble, and reject modified or truncated input: ${where}`, (t) => {
     t.mock.method(process, "getBuiltinModule", builtin);
     const property = fc.property(bytes(32), bytes(12), anyBytes, anyBytes, fc.nat(), (key, nonce, aad, text, n) => {
       assert.deepEqual(sha256(text), portableSha256(text));

@@ -7,30 +7,21 @@ export const KEY_BYTES = 32;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/**
- * UTF-8 bytes of a text.
- *
- * @param text Well-formed text; lone surrogates become U+FFFD.
- */
+/** Encodes text as UTF-8. Lone surrogates become U+FFFD. */
 export function utf8(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
 /**
- * Text of UTF-8 bytes.
+ * Decodes UTF-8.
  *
- * @param bytes Bytes from anywhere.
- * @throws TypeError when they are no UTF-8.
+ * @throws TypeError if the bytes aren't valid UTF-8.
  */
 export function fromUtf8(bytes: Uint8Array): string {
   return decoder.decode(bytes);
 }
 
-/**
- * Joins byte strings.
- *
- * @param parts In order.
- */
+/** Concatenates byte arrays. */
 export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
   const joined = new Uint8Array(parts.reduce((length, part) => length + part.length, 0));
   let offset = 0;
@@ -41,22 +32,12 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
   return joined;
 }
 
-/**
- * Compares byte strings that are no secret.
- *
- * @param a One.
- * @param b Other.
- */
+/** Compares byte arrays. It isn't constant-time, so don't use it for secrets. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && a.every((byte, index) => byte === b[index]);
 }
 
-/**
- * An unsigned integer as big-endian bytes.
- *
- * @param value At least 0 and within `length` bytes.
- * @param length Number of bytes.
- */
+/** Encodes an unsigned integer as `length` big-endian bytes. The value must fit. */
 export function bigEndian(value: number | bigint, length: number): Uint8Array {
   const bytes = new Uint8Array(length);
   let rest = BigInt(value);
@@ -71,8 +52,7 @@ export function bigEndian(value: number | bigint, length: number): Uint8Array {
 /**
  * Checks that a key, hash or salt has 32 bytes.
  *
- * @param value Bytes or hex.
- * @param name What it is, for the message; the value itself is never shown.
+ * @param name Names the value in the error, which never shows the value itself.
  * @throws FatalError `INVALID_KEY`.
  */
 export function key32(value: Uint8Array | Hex, name: string): Uint8Array {
@@ -83,11 +63,7 @@ export function key32(value: Uint8Array | Hex, name: string): Uint8Array {
   return bytes;
 }
 
-/**
- * Bytes as lower-case hex with `0x` in front.
- *
- * @param bytes Any bytes.
- */
+/** Encodes bytes as lowercase hex with a `0x` prefix. */
 export function hex(bytes: Uint8Array): Hex {
   return bytesToHex(bytes);
 }

@@ -4,7 +4,7 @@ import { assertCode } from "@quorate/testkit";
 import fc from "fast-check";
 import { canonicalJson, readJson } from "./canonical-json.ts";
 
-test("numbers, strings and order are those of RFC 8785, section 3.2.2 and 3.2.3", () => {
+test("matches the numbers, strings and key order of RFC 8785, sections 3.2.2 and 3.2.3", () => {
   const value = {
     numbers: [JSON.parse("333333333.33333329"), 1e30, 4.5, 2e-3, 0.000000000000000000000000001],
     string: '\u20ac$\u000f\nA\'B"\\\\"/',
@@ -16,7 +16,7 @@ test("numbers, strings and order are those of RFC 8785, section 3.2.2 and 3.2.3"
   );
 });
 
-test("members are sorted by UTF-16 code units", () => {
+test("sorts keys by UTF-16 code units", () => {
   const members = ["\u20ac", "\r", "\ufb33", "1", "\ud83d\ude00", "\u0080", "\u00f6"];
   const sorted = JSON.parse(canonicalJson(Object.fromEntries(members.map((name, index) => [name, index]))));
   const order = ["\r", "1", "\u0080", "\u00f6", "\u20ac", "\ud83d\ude00", "\ufb33"];
@@ -29,11 +29,11 @@ test("members are sorted by UTF-16 code units", () => {
   assert.equal(Object.keys(sorted).length, 7);
 });
 
-test("members without a value are left out, minus zero is zero", () => {
+test("omits undefined properties, and writes -0 as 0", () => {
   assert.equal(canonicalJson({ b: undefined, a: -0 }), '{"a":0}');
 });
 
-test("what is no JSON is refused", async () => {
+test("rejects non-JSON values", async () => {
   const cyclic: unknown[] = [];
   cyclic.push(cyclic);
   for (const value of [
@@ -51,7 +51,7 @@ test("what is no JSON is refused", async () => {
   }
 });
 
-test("equal values give equal text, and the text gives the value back", () => {
+test("serializes equal values identically, and round-trips", () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = canonicalJson(value);
@@ -62,7 +62,7 @@ test("equal values give equal text, and the text gives the value back", () => {
   );
 });
 
-test("JSON of others is read to a depth that no message has", () => {
+test("limits the nesting depth of untrusted JSON", () => {
   const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
   assert.equal(JSON.stringify(readJson(nested(64))), nested(64));
   assert.deepEqual(readJson(new TextEncoder().encode('\ufeff{"a":"é"}')), { a: "é" });

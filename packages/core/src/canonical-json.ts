@@ -1,27 +1,25 @@
 import { FatalError } from "./errors.ts";
 
-/** Deepest nesting that is written or read: several times that of any message. */
+/** Maximum nesting depth, several times that of any message. */
 const MAX_DEPTH = 64;
 
 /**
- * Serializes a value so that equal values give equal bytes: members sorted by UTF-16 code units, no white space,
- * numbers and strings as ECMAScript writes them. Members that are `undefined` are left out, as `JSON.stringify` does.
+ * Serializes a value as canonical JSON (RFC 8785): keys sorted by UTF-16 code units, no whitespace, and ECMAScript's
+ * number and string formats. Like `JSON.stringify`, it omits `undefined` properties.
  *
- * @param value Null, boolean, finite number, well-formed string, array or plain object of these.
+ * @param value Null, a boolean, a finite number, a well-formed string, or an array or plain object of these.
  * @throws FatalError `NOT_CANONICAL_JSON` for anything else.
- * @see RFC 8785
  */
 export function canonicalJson(value: unknown): string {
   return serialize(value, 0);
 }
 
 /**
- * Reads JSON of others. What is nested deeper than any message is refused: `JSON.stringify` and whatever else walks
- * through it would run out of stack.
+ * Parses untrusted JSON. It rejects deep nesting, which would overflow the stack in `JSON.stringify` and other
+ * recursive code.
  *
- * @param source Text, or its bytes in UTF-8.
- * @throws SyntaxError when it is no JSON or nested too deep, TypeError when the bytes are no UTF-8; for the caller to
- *   put into words.
+ * @param source Text or UTF-8 bytes.
+ * @throws SyntaxError for invalid or too deeply nested JSON, TypeError for invalid UTF-8.
  */
 export function readJson(source: Uint8Array | string): unknown {
   const text = typeof source === "string" ? source : new TextDecoder("utf-8", { fatal: true }).decode(source);

@@ -1,18 +1,13 @@
-/** Where time is read from. */
+/** A source of the current time. */
 export type Clock = {
   /** Milliseconds since the Unix epoch. */
   now(): number;
 };
 
-/** The clock of the machine. */
+/** The system clock. */
 export const systemClock: Clock = { now: () => Date.now() };
 
-/**
- * Reads a clock in the unit of the chain.
- *
- * @param clock Clock to read.
- * @returns Whole Unix seconds, rounded down.
- */
+/** Reads a clock in whole Unix seconds, rounded down. */
 export function unixSeconds(clock: Clock): number {
   return Math.floor(clock.now() / 1000);
 }

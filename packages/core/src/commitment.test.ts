@@ -27,7 +27,7 @@ test("a commitment is bound to job, provider, outcome, result, salt, chain and m
   assert.equal(new Set(commitments).size, commitments.length);
 });
 
-test("the chain of commitments depends on job, order and place, and begins with the job id", () => {
+test("the commitment chain depends on job, order and place, and starts at the job ID", () => {
   const one = { place: 0, commitment: testHash(1) };
   const two = { place: 1, commitment: testHash(2) };
   assert.equal(chainCommitments(testHash(9), []), testHash(9));
@@ -39,6 +39,6 @@ test("the chain of commitments depends on job, order and place, and begins with 
   assert.notEqual(chainCommitments(testHash(9), [one]), chainCommitments(testHash(8), [one]));
 });
 
-test("an opening repeats the vote", () => {
+test("an opening contains the vote", () => {
   assert.deepEqual(openingOf(5, vote), { place: 5, outcome: 1, resultHash: testHash(3), salt: testHash(4) });
 });

@@ -17,60 +17,48 @@ import {
 } from "./typed-data.ts";
 import { typedDigest } from "./typed-digest.ts";
 
-/** A vote of one provider in one job, with the salt that hides it. */
+/** One provider's vote in a job, with the salt that hides it. */
 export type Vote = {
   readonly jobId: Hex;
   readonly provider: Offer["provider"];
   readonly outcome: number;
   readonly resultHash: Hex;
-  /** 32 bytes, durable before anything is signed. */
+  /** 32 bytes. Persist it before signing anything. */
   readonly salt: Hex;
 };
 
-/** What a provider signs so that anybody may carry its commitment. */
+/** What a provider signs so that anyone can submit its commitment. */
 export type SignedCommitment = {
   readonly jobId: Hex;
-  /** `hashTerms` of the job: the commitment counts in this panel only. */
+  /** The job's `hashTerms`, which binds the commitment to this panel. */
   readonly termsHash: Hex;
   readonly provider: Offer["provider"];
   readonly commitment: Hex;
 };
 
 /**
- * Commitment of a vote: its EIP-712 digest. Bound to the provider, so that a copied one cannot be opened by the copier.
- *
- * @param vote Vote and salt.
- * @param domain Market that counts it.
+ * Computes a vote's commitment, its EIP-712 digest. It's bound to the provider, so a provider that copies it can't
+ * reveal it.
  */
 export function commitmentOf(vote: Vote, domain: MarketDomain): Hex {
   return typedDigest("Commitment", commitmentTypes.Commitment, vote, domain);
 }
 
-/**
- * Digest that a provider or its agent signs for `commitBySig`.
- *
- * @param message Job, its terms, provider, commitment.
- * @param domain Market that counts it.
- */
+/** Computes the digest that a provider or its agent signs for `commitBySig`. */
 export function signedCommitmentDigest(message: SignedCommitment, domain: MarketDomain): Hex {
   return typedDigest("SignedCommitment", signedCommitmentTypes.SignedCommitment, message, domain);
 }
 
-/** The commitments of a job that its seats, and shadows that take part, vote by together. */
+/** The commitments of a job's seats and participating shadows, voted on as one set. */
 export type CommitmentSet = {
   readonly jobId: Hex;
-  /** `hashTerms` of the job: the set counts in this panel only. */
+  /** The job's `hashTerms`, which binds the set to this panel. */
   readonly termsHash: Hex;
-  /** By place; {@link ZERO_HASH} for places that take no part. */
+  /** Indexed by place, with {@link ZERO_HASH} for places outside the set. */
   readonly commitments: readonly Hex[];
 };
 
-/**
- * Digest that every member of a set, or its agent, signs for `revealSet`.
- *
- * @param set Job, its terms, and commitments by place.
- * @param domain Market that counts it.
- */
+/** Computes the digest that each member of a set, or its agent, signs for `revealSet`. */
 export function commitmentSetDigest(set: CommitmentSet, domain: MarketDomain): Hex {
   return hashTypedData({
     domain: typedDomain(domain),
@@ -87,32 +75,22 @@ export type SetSignature = {
   readonly vs: Hex;
 };
 
-/**
- * Packs a signature over a set as `revealSet` takes it.
- *
- * @param signature 65 bytes.
- */
+/** Packs a 65-byte signature into the compact form that `revealSet` takes. */
 export function packSetSignature(signature: Hex): SetSignature {
   const { r, yParityAndS } = signatureToCompactSignature(parseSignature(signature));
   return { r, vs: yParityAndS };
 }
 
-/**
- * Digest that a provider or its agent signs to offer.
- *
- * @param offer Offer with its job id.
- * @param domain Market that it is for.
- */
+/** Computes the digest that a provider or its agent signs to make an offer. */
 export function offerDigest(offer: Offer, domain: MarketDomain): Hex {
   return typedDigest("Offer", offerTypes.Offer, offer, domain);
 }
 
 /**
- * Folds commitments into the word that the contract stores: `keccak256(abi.encode(previous, place, commitment))`, from
- * the job id on.
+ * Folds commitments into the hash chain that the contract stores: `keccak256(abi.encode(previous, place, commitment))`,
+ * starting from the job ID.
  *
- * @param commitments In the order in which they landed.
- * @returns The job id for an empty list.
+ * @param commitments In on-chain order.
  */
 export function chainCommitments(jobId: Hex, commitments: readonly PlacedCommitment[]): Hex {
   return commitments.reduce<Hex>(
@@ -128,10 +106,9 @@ export function chainCommitments(jobId: Hex, commitments: readonly PlacedCommitm
 }
 
 /**
- * The opening of a vote at its place.
+ * Builds the opening that reveals a committed vote.
  *
- * @param place Index of the place.
- * @param vote Vote that was committed.
+ * @param place The provider's index in the panel.
  */
 export function openingOf(place: number, vote: Vote): Opening {
   return { place, outcome: vote.outcome, resultHash: vote.resultHash, salt: vote.salt };

@@ -14,7 +14,7 @@ const contentHash = contentHashOf(key, encodePackage(pkg));
 const program = pkg.files.get(pkg.manifest.program) as Uint8Array;
 const shown = showParts(key, pkg, [pkg.manifest.program]);
 
-test("a program is shown with its manifest, and the names, lengths and number of the other files stay secret", () => {
+test("discloses a program and manifest without the names, sizes or number of other files", () => {
   const { manifest, files } = openParts(contentHash, shown);
   assert.deepEqual(manifest, pkg.manifest);
   assert.deepEqual([...files], [[pkg.manifest.program, program]]);
@@ -23,7 +23,7 @@ test("a program is shown with its manifest, and the names, lengths and number of
   assert.doesNotMatch(JSON.stringify(shown), /list|rules/);
 });
 
-test("a shown program is tied to the content hash by its SHA-256", () => {
+test("binds a disclosed program to the content hash by its SHA-256", () => {
   const part = shown.parts.find(({ name }) => name === pkg.manifest.program);
   assert.ok(part !== undefined);
   const digest = createHash("sha256").update(program).digest();
@@ -32,7 +32,7 @@ test("a shown program is tied to the content hash by its SHA-256", () => {
   assert.equal(shown.hashes[part.index], leaf);
 });
 
-test("another program, manifest, name, place or list of hashes is refused", async () => {
+test("rejects a different program, manifest, name, index or hash list", async () => {
   const [manifest, file] = shown.parts;
   assert.ok(manifest !== undefined && file !== undefined);
   const forged: ShownParts[] = [
@@ -80,14 +80,14 @@ test("rejects unsafe and repeated names even when the content hash matches", asy
   }
 });
 
-test("a package of an earlier engine is hashed whole, and shown whole or not at all", async () => {
+test("hashes and discloses a package for an older engine only as a whole", async () => {
   const earlier = buildPackage({ engine: { name: "quickjs", version: "0.32.0+1" } });
   const plaintext = encodePackage(earlier);
   assert.equal(contentHashOf(key, plaintext), keccak256(concatBytes(key, plaintext)));
   await assertCode(() => showParts(key, earlier, []), "PACKAGE_IN_ONE_PIECE");
 });
 
-test("the program of a package that only names its interpreter is the script", () => {
+test("treats the script as the program when a package only references its interpreter", () => {
   const shared = { "python.wasm": { cid: "bafkreihdwdcefgh4dqkjv67uzcmw7ojee6xedzdetojuzjevtenxquvyku", bytes: 9 } };
   const script = buildPackage({ engine, program: "python.wasm", args: ["-O", "main.js", "list.csv"], shared });
   assert.equal(programFileOf(script), "main.js");

@@ -8,18 +8,18 @@ import { FatalError, isQuorateError } from "./errors.ts";
 import { parseManifest } from "./manifest.ts";
 import { checkFileNames, decodePackage, ownFiles, type Package } from "./package.ts";
 
-/** Versions of engines whose packages are hashed in one piece: earlier hosts know no other way. */
+/** Engine versions whose packages are hashed in one piece, which is all that older hosts support. */
 const LEGACY_HASH_ENGINES: readonly string[] = ["1.0.0", "0.32.0+1"];
 
 const LABEL = new Uint8Array(KEY_BYTES);
 LABEL.set(utf8("quorate/package-parts/v1"));
 
-/** Fewest hashes under a content hash: how many files a small package has stays secret. */
+/** Minimum number of part hashes, which hides how many files a small package has. */
 const MIN_PARTS = 8;
 
-/** A part of a package, with what ties it to the content hash. */
+/** A disclosed part of a package, with the salt that binds it to the content hash. */
 export type ShownPart = {
-  /** Its place among the hashes; 0 is the manifest. */
+  /** Its index among the hashes. The manifest is 0. */
   readonly index: number;
   readonly salt: Hex;
   /** Name of the file; empty for the manifest. */
@@ -27,38 +27,37 @@ export type ShownPart = {
   readonly bytes: Uint8Array;
 };
 
-/** Some files of a package with its manifest, to be checked without the others. */
+/** A package's manifest and some of its files, verifiable without the others. */
 export type ShownParts = {
-  /** Of all parts, whether they are shown or not. */
+  /** The hashes of all parts, disclosed or not. */
   readonly hashes: readonly Hex[];
   readonly parts: readonly ShownPart[];
 };
 
 /**
- * Hash that binds the plaintext of a package to its key: over a salted hash of each part, so that one can be shown
- * without the others. It is `keccak256(contentKey ‖ package)` for engines of earlier versions, and for bytes that are
- * no package. ChaCha20-Poly1305 alone does not bind: a ciphertext can be made that opens differently under two keys.
+ * Computes the hash that binds a package's plaintext to its key. It covers a salted hash of each part, so that parts
+ * can be disclosed separately. For older engines, and for bytes that aren't a package, it's
+ * `keccak256(contentKey ‖ package)`. ChaCha20-Poly1305 isn't key-committing: one ciphertext can decrypt differently
+ * under two keys.
  *
  * @param contentKey From `derivePackageKeys`.
- * @param plaintext Encoded package.
+ * @param plaintext The encoded package.
  */
 export function contentHashOf(contentKey: Uint8Array, plaintext: Uint8Array): Hex {
   return hashContent(contentKey, plaintext, tryDecodePackage(plaintext));
 }
 
 /**
- * Holds a package against the content hash of a request, and decodes it.
+ * Verifies an encoded package against a request's content hash, and decodes it.
  *
  * @param contentKey From `derivePackageKeys`.
- * @param plaintext Encoded package.
- * @param contentHash From the request.
- * @returns Undefined when the request names another content.
+ * @returns Undefined if the hash doesn't match.
  * @throws FatalError `PACKAGE_MALFORMED`.
  */
 export function openContent(contentKey: Uint8Array, plaintext: Uint8Array, contentHash: Hex): Package | undefined {
   const pkg = tryDecodePackage(plaintext);
   if (hashContent(contentKey, plaintext, pkg) !== contentHash.toLowerCase()) return undefined;
-  // What could not be decoded says why.
+  // If decoding failed before, this throws the reason.
   return pkg ?? decodePackage(plaintext);
 }
 
@@ -70,12 +69,10 @@ function hashContent(contentKey: Uint8Array, plaintext: Uint8Array, pkg: Package
 }
 
 /**
- * Shows files of a package, and its manifest. The others stay secret, also how long they are and what they are called.
+ * Discloses a package's manifest and the named files. The other files stay secret, including their names and sizes.
  *
  * @param contentKey From `derivePackageKeys`.
- * @param pkg The whole package.
- * @param names Files to show.
- * @throws FatalError `PACKAGE_IN_ONE_PIECE` when its engine is of an earlier version.
+ * @throws FatalError `PACKAGE_IN_ONE_PIECE` if the package is for an older engine.
  */
 export function showParts(contentKey: Uint8Array, pkg: Package, names: readonly string[]): ShownParts {
   if (usesLegacyHash(pkg)) {
@@ -93,13 +90,11 @@ export function showParts(contentKey: Uint8Array, pkg: Package, names: readonly 
 }
 
 /**
- * Reads parts of a package from anywhere.
+ * Verifies untrusted output of {@link showParts} against a request's content hash.
  *
- * @param contentHash From the request.
- * @param shown From {@link showParts}.
- * @returns The package, with the files that are shown.
- * @throws FatalError `PACKAGE_MISMATCH` when a part is none of this package, or the manifest is missing;
- *   `PACKAGE_MALFORMED` when names are unsafe or repeated. A matching hash doesn't rule that out: the requester chose
+ * @returns The package with only the disclosed files.
+ * @throws FatalError `PACKAGE_MISMATCH` if a part doesn't belong to the package or the manifest is missing;
+ *   `PACKAGE_MALFORMED` for unsafe or repeated names. A matching hash doesn't rule those out, since the requester chose
  *   it.
  */
 export function openParts(contentHash: Hex, { hashes, parts }: ShownParts): Package {
@@ -138,7 +133,7 @@ function listParts(pkg: Package): [string, Uint8Array][] {
   return [["", utf8(canonicalJson(pkg.manifest))], ...files];
 }
 
-/** Filled up to a power of two with hashes that nobody can tell from others. */
+/** Padded to a power of two with indistinguishable dummy hashes. */
 function hashParts(contentKey: Uint8Array, pkg: Package): Hex[] {
   const hashes = listParts(pkg).map(([name, bytes], index) => hashPart(derivePartSalt(contentKey, index), name, bytes));
   const count = Math.max(MIN_PARTS, 2 ** Math.ceil(Math.log2(hashes.length)));
@@ -151,30 +146,21 @@ function hashPart(salt: Uint8Array | Hex, name: string, bytes: Uint8Array): Hex 
 }
 
 /**
- * The file that people mean by the program of a package: the script, where an interpreter runs it that the package only
- * names.
+ * Returns the file that users think of as the program: the script, if the package only references an interpreter.
  *
- * @param pkg Without the files that it shares, as certificates show it.
+ * @param pkg Without its shared files, as in a certificate.
  */
 export function programFileOf({ manifest, files }: Package): string {
   const { program, args } = manifest;
   return files.has(program) ? program : (args.find((arg) => files.has(arg)) ?? program);
 }
 
-/**
- * What `sha256sum` prints of a program's file: it is known by that.
- *
- * @param pkg Package with its program.
- * @returns 64 hex digits.
- */
+/** Returns the SHA-256 that identifies a package's program, as `sha256sum` prints it. */
 export function programHashOf(pkg: Package): string {
   return hex(sha256(pkg.files.get(programFileOf(pkg)) ?? new Uint8Array())).slice(2);
 }
 
-/**
- * The label stands where the content key stands in front of a package that is hashed whole: neither passes for the
- * other.
- */
+/** The label takes the place of the content key in the legacy hash, so that neither form can pass for the other. */
 function combineHashes(hashes: readonly Hex[]): Hex {
   return keccak256(concatBytes(LABEL, ...hashes.map((hash) => key32(hash, "A hash"))));
 }

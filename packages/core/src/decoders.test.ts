@@ -13,7 +13,7 @@ import { dayReadings } from "./typed-days.ts";
 const encrypted = encryptPackage(new Uint8Array(2_500_000), new Uint8Array(32).fill(3));
 const [root] = encrypted.blocks as [(typeof encrypted.blocks)[number]];
 
-/** Samples with a few bytes replaced, left out or put in. */
+/** Samples with a few bytes replaced, deleted or inserted. */
 function damaged(sample: Uint8Array): fc.Arbitrary<Uint8Array> {
   const damage = fc.record({ at: fc.nat(sample.length), cut: fc.nat(3), bytes: fc.uint8Array({ maxLength: 3 }) });
   return fc
@@ -27,7 +27,7 @@ function damaged(sample: Uint8Array): fc.Arbitrary<Uint8Array> {
     );
 }
 
-/** One content has one encoding: whatever is read is written in the same bytes. */
+/** Asserts that the encoding is canonical: whatever decodes must encode to the same bytes. */
 function assertOneEncoding<T>(
   sample: Uint8Array,
   { read, write, code, seed }: { read(bytes: Uint8Array): T; write(value: T): Uint8Array; code: string; seed: number },
@@ -48,7 +48,7 @@ function assertOneEncoding<T>(
   );
 }
 
-test("a package, a failure and a padded content have one encoding each", () => {
+test("packages, failures and padding have canonical encodings", () => {
   const sample = encodePackage(buildPackage());
   assertOneEncoding(sample, { read: decodePackage, write: encodePackage, code: "PACKAGE_MALFORMED", seed: 1 });
   const failure = encodeFailure({ cause: 1, exitCode: 7 });
@@ -58,13 +58,13 @@ test("a package, a failure and a padded content have one encoding each", () => {
   assertOneEncoding(pad(new Uint8Array(20), 64), { read, write, code: "PADDING_MALFORMED", seed: 3 });
 });
 
-test("the root of a package has one encoding, under whatever hash it comes", () => {
+test("a package root has a canonical encoding, whatever its hash", () => {
   const rootOf = (bytes: Uint8Array): unknown => readPackageRoot(digestOf(cidOf(DAG_PB_CODEC, bytes)), bytes);
   const known = JSON.stringify(rootOf(root.bytes));
   fc.assert(
     fc.property(damaged(root.bytes), (bytes) => {
       try {
-        // Another leaf is another root.
+        // A different leaf makes a different, valid root.
         if (!Buffer.from(bytes).equals(root.bytes)) assert.notEqual(JSON.stringify(rootOf(bytes)), known);
       } catch (error) {
         assert.ok(isQuorateError(error, "PACKAGE_MALFORMED"), error as Error);
@@ -74,12 +74,12 @@ test("the root of a package has one encoding, under whatever hash it comes", () 
   );
 });
 
-test("a CID has one spelling", () => {
+test("a CID has one canonical form", () => {
   const character = fc.constantFrom(..."abcdefghijklmnopqrstuvwxyz234567A=1");
   fc.assert(
     fc.property(fc.nat(root.cid.length - 1), character, (at, other) => {
       const cid = root.cid.slice(0, at) + other + root.cid.slice(at + 1);
-      // Any digest is one, but two letters hold bits of something else.
+      // Any digest is valid, but two characters also hold other bits.
       const isDigest = at > 7 && at < root.cid.length - 1 && /[a-z2-7]/.test(other);
       if (isDigest || cid === root.cid) assert.ok(isCid(cid));
       else if (at < 7 || !/[a-z2-7]/.test(other)) assert.ok(!isCid(cid));
@@ -88,7 +88,7 @@ test("a CID has one spelling", () => {
   );
 });
 
-test("a typed date means days of the calendar, each of which means itself", () => {
+test("every interpretation of a date input is a real, unambiguous date", () => {
   const part = fc.oneof(fc.nat(40), fc.integer({ min: 1_900, max: 2_100 })).map(String);
   const mark = fc.constantFrom(".", "-", "/", "", " ", "\u200e-");
   const typed = fc.tuple(part, mark, part, mark, part).map((parts) => parts.join(""));

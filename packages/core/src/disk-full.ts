@@ -1,14 +1,7 @@
-/**
- * SQLite's numbers for a full disk: nothing can be written; not even the index of its log can grow, which readers need
- * as well.
- */
+/** SQLite's codes for a full disk: a write failed, or the WAL index, which readers need too, can't grow. */
 const SQLITE_FULL: readonly unknown[] = [13, 4_874];
 
-/**
- * Whether an error says that nothing more can be written: a full disk or quota, told by the system or by SQLite.
- *
- * @param error Anything thrown.
- */
+/** Checks whether a system or SQLite error means that the disk or quota is full. */
 export function isDiskFull(error: unknown): boolean {
   const { code, errcode, cause } = (error ?? {}) as { code?: unknown; errcode?: unknown; cause?: unknown };
   return (

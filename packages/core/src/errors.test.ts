@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FatalError, isQuorateError, QuorateError, RetryableError } from "./errors.ts";
 
-test("an error carries code, cause, page and details, and the name of its class", () => {
+test("an error has its code, cause, docs path, details and class name", () => {
   const cause = new Error("below");
   const error = new FatalError("BROKEN", "It broke.", { cause, docsPath: "a.md", details: { seat: 2 } });
   assert.equal(error.code, "BROKEN");
@@ -12,11 +12,11 @@ test("an error carries code, cause, page and details, and the name of its class"
   assert.deepEqual(error.details, { seat: 2 });
 });
 
-test("an error without a cause has none", () => {
+test("an error has no cause unless one is given", () => {
   assert.equal("cause" in new RetryableError("LATER", "Later."), false);
 });
 
-test("isQuorateError tells kind and code", () => {
+test("isQuorateError checks the class and code", () => {
   assert.equal(isQuorateError(new QuorateError("A", "a")), true);
   assert.equal(isQuorateError(new RetryableError("A", "a"), "A"), true);
   assert.equal(isQuorateError(new RetryableError("A", "a"), "B"), false);

@@ -1,13 +1,13 @@
-/** Plain values that explain an error to programs. Never holds a secret. */
+/** Machine-readable error details. Never contains a secret. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean>>;
 
 /** Optional parts of a {@link QuorateError}. */
 export type QuorateErrorOptions = {
-  /** What was thrown below. */
+  /** The underlying error. */
   readonly cause?: unknown;
-  /** Page under `docs/` that helps, for example `protocol/lifecycle.md#actions`. */
+  /** A helpful page under `docs/`, such as `protocol/lifecycle.md#actions`. */
   readonly docsPath?: string | undefined;
-  /** Values for programs; never a secret. */
+  /** Machine-readable details, without secrets. */
   readonly details?: ErrorDetails | undefined;
 };
 
@@ -26,20 +26,20 @@ function shareAcrossCopies(type: { readonly prototype: Error }, name: string): v
 }
 
 /**
- * Root of all errors of the project.
+ * The base class of all Quorate errors.
  *
- * The code is stable and meant for programs; the message says what happened, why, and what to do.
+ * The code is stable and meant for programs. The message says what happened, why, and what to do.
  */
 export class QuorateError extends Error {
   static {
     shareAcrossCopies(QuorateError, "QuorateError");
   }
 
-  /** Stable code in SCREAMING_SNAKE. */
+  /** A stable code in SCREAMING_SNAKE_CASE. */
   readonly code: string;
-  /** Page under `docs/` that helps. */
+  /** A helpful page under `docs/`. */
   readonly docsPath: string | undefined;
-  /** Values for programs. */
+  /** Machine-readable details. */
   readonly details: ErrorDetails | undefined;
 
   constructor(code: string, message: string, options: QuorateErrorOptions = {}) {
@@ -58,19 +58,14 @@ export class RetryableError extends QuorateError {
   }
 }
 
-/** Trying again cannot help: malformed input, a broken rule. */
+/** An error that a retry can't fix, such as malformed input or a broken rule. */
 export class FatalError extends QuorateError {
   static {
     shareAcrossCopies(FatalError, "FatalError");
   }
 }
 
-/**
- * Tells whether a value is a {@link QuorateError}, with a given code if one is named.
- *
- * @param value Anything, for example what a `catch` received.
- * @param code Code to compare with; any code when absent.
- */
+/** Checks whether a value is a {@link QuorateError}, optionally with a specific code. */
 export function isQuorateError(value: unknown, code?: string): value is QuorateError {
   return value instanceof QuorateError && (code === undefined || value.code === code);
 }

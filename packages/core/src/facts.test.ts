@@ -27,7 +27,7 @@ const declined = (place: number, timestamp: number): JobEvent => ({
 const fold = (...events: JobEvent[]): JobFacts =>
   events.reduce<JobFacts | undefined>(foldJobEvent, undefined) as JobFacts;
 
-test("a history folds into facts, with its times", () => {
+test("folds events into facts with their timestamps", () => {
   const facts = fold(
     opened,
     committed(1, 110),
@@ -58,7 +58,7 @@ test("a history folds into facts, with its times", () => {
   assert.equal(facts.terms.places.length, 5);
 });
 
-test("the last commitment is of any place, or the decline of a shadow; the last decline of a seat or spare", () => {
+test("lastCommitAt counts any commitment and a shadow's decline, and lastDeclineAt a seat's or spare's", () => {
   const timesOf = (event: JobEvent): readonly number[] => {
     const { lastCommitAt, lastDeclineAt } = fold(opened, event);
     return [lastCommitAt, lastDeclineAt];
@@ -68,7 +68,7 @@ test("the last commitment is of any place, or the decline of a shadow; the last 
   assert.deepEqual(timesOf(declined(3, 120)), [0, 120]);
 });
 
-test("a set comes to what was committed: two commitments that differ are none, and who declined has no vote", () => {
+test("a set voids conflicting commitments, and gives a place that declined no vote", () => {
   const place = (place: number, commitment: Hex): JobEvent => ({
     eventName: "CommitmentPlaced",
     args: { jobId, place, commitment },
@@ -114,14 +114,14 @@ const settled: JobEvent = {
   timestamp: 999,
 };
 
-test("settlement closes the history", async () => {
+test("settlement ends the history", async () => {
   const facts = fold(opened, settled);
   assert.equal(facts.settled?.status, JobStatus.Inconclusive);
   assert.equal(facts.settled?.settledAt, 999);
   await assertCode(() => foldJobEvent(facts, committed(0, 1_000)), "JOB_EVENT_OUT_OF_ORDER");
 });
 
-test("the fold changes nothing that it was given", () => {
+test("doesn't mutate its input", () => {
   const before = fold(opened);
   const copy = structuredClone(before);
   foldJobEvent(before, committed(0, 101));

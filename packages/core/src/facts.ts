@@ -8,7 +8,7 @@ import { roleOfPlace, termsOf } from "./terms.ts";
 type EventOf<Name extends string, Args> = {
   readonly eventName: Name;
   readonly args: Args;
-  /** Timestamp of the block that carries the event, unix s. */
+  /** The block's timestamp, in Unix seconds. */
   readonly timestamp: number;
 };
 
@@ -81,22 +81,16 @@ const names: Readonly<Record<JobEvent["eventName"], true>> = {
   CallbackCalled: true,
 };
 
-/**
- * Tells whether an event of the market is one that {@link foldJobEvent} takes.
- *
- * @param name Name of the event.
- */
+/** Checks whether {@link foldJobEvent} handles a market event. */
 export function isJobEventName(name: string): name is JobEvent["eventName"] {
   return Object.hasOwn(names, name);
 }
 
 /**
- * Folds one event of a job into its facts. Events come in the order of the chain, each once.
+ * Applies one event to a job's facts, without mutating them. Pass each event once, in chain order.
  *
- * @param facts Facts so far; `undefined` before `JobOpened`.
- * @param event Next event of this job.
- * @returns New facts; the given ones stay as they are.
- * @throws FatalError `JOB_EVENT_OUT_OF_ORDER` when the event cannot follow: the history has a gap or repeats itself.
+ * @param facts Undefined before `JobOpened`.
+ * @throws FatalError `JOB_EVENT_OUT_OF_ORDER` if the history has a gap or a repeat.
  */
 export function foldJobEvent(facts: JobFacts | undefined, event: JobEvent): JobFacts {
   if (event.eventName === "JobOpened") {
@@ -128,11 +122,9 @@ export function foldJobEvent(facts: JobFacts | undefined, event: JobEvent): JobF
 }
 
 /**
- * The commitment that a place can open.
+ * Returns the commitment that a place can reveal.
  *
- * @param facts Facts of the job.
- * @param place Index of the place.
- * @returns Undefined if there is none, or if it signed a set with another one than it had committed to: two are none.
+ * @returns Undefined if it has none, or if it signed a set with a different commitment, which voids both.
  */
 export function commitmentAt({ commitments }: Pick<JobFacts, "commitments">, place: number): Hex | undefined {
   const found = new Set(commitments.flatMap((placed) => (placed.place === place ? [placed.commitment] : [])));
@@ -187,7 +179,7 @@ function foldOpenJob(
         bySet: true,
         commitments: [...facts.commitments, ...commitments],
         committed: [...facts.committed, ...members.filter((place) => !facts.committed.includes(place))],
-        // One that has not committed is a spare again.
+        // If it hasn't committed, it's a spare again.
         promotions: facts.promotions.filter(({ spare }) => facts.committed.includes(spare)),
         lastCommitAt: status === JobStatus.Committing ? timestamp : revealAt,
       };

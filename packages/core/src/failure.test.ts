@@ -4,7 +4,7 @@ import { assertCode } from "@quorate/testkit";
 import { decodeFailure, encodeFailure } from "./failure.ts";
 import { FailureCause, nameOf } from "./job.ts";
 
-test("a failure has five bytes and is read back", () => {
+test("a failure round-trips through five bytes", () => {
   assert.deepEqual(
     encodeFailure({ cause: FailureCause.NonZeroExit, exitCode: 0x01020304 }),
     Uint8Array.of(1, 1, 2, 3, 4),
@@ -19,7 +19,7 @@ test("a failure has five bytes and is read back", () => {
   }
 });
 
-test("only one encoding of a failure exists", async () => {
+test("a failure has one canonical encoding", async () => {
   for (const bytes of [[], [1, 0, 0, 0, 0], [2, 0, 0, 0, 1], [0, 0, 0, 0, 0], [7, 0, 0, 0, 0], [2, 0, 0, 0, 0, 0]]) {
     await assertCode(() => decodeFailure(Uint8Array.from(bytes)), "FAILURE_MALFORMED");
   }
@@ -27,7 +27,7 @@ test("only one encoding of a failure exists", async () => {
   await assertCode(() => encodeFailure({ cause: FailureCause.NonZeroExit, exitCode: -1 }), "FAILURE_MALFORMED");
 });
 
-test("values have names", () => {
+test("nameOf returns a constant's name", () => {
   assert.equal(nameOf(FailureCause, 2), "Trap");
   assert.equal(nameOf(FailureCause, 99), "99");
 });

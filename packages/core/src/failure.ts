@@ -8,7 +8,7 @@ export type Failure = {
   readonly exitCode: number;
 };
 
-/** Bytes of an encoded failure. */
+/** Size of an encoded failure. */
 export const FAILURE_BYTES = 5;
 
 const causes: readonly number[] = Object.values(FailureCause);
@@ -24,10 +24,10 @@ function isFailure({ cause, exitCode }: { cause: number; exitCode: number }): bo
 }
 
 /**
- * Result bytes of an outcome `Failed`: cause (1) ‖ exit code (4, big-endian). Never text, which could differ.
+ * Encodes the result of a `Failed` outcome: cause (1 byte) ‖ exit code (4 bytes, big-endian). It has no text, which
+ * could differ between providers.
  *
- * @param failure Cause and exit code.
- * @throws FatalError `FAILURE_MALFORMED` for a cause or an exit code that does not exist.
+ * @throws FatalError `FAILURE_MALFORMED` for an invalid cause or exit code.
  */
 export function encodeFailure(failure: Failure): Uint8Array {
   if (!isFailure(failure)) return malformed();
@@ -38,9 +38,8 @@ export function encodeFailure(failure: Failure): Uint8Array {
 }
 
 /**
- * Reads the result bytes of an outcome `Failed`.
+ * Decodes the untrusted result of a `Failed` outcome.
  *
- * @param bytes From anywhere.
  * @throws FatalError `FAILURE_MALFORMED`.
  */
 export function decodeFailure(bytes: Uint8Array): Failure {

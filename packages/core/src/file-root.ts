@@ -5,31 +5,24 @@ import { MAX_BLOCK_BYTES, RAW_CODEC, verifyBlock } from "./block.ts";
 import { equalBytes } from "./bytes.ts";
 import { FatalError } from "./errors.ts";
 
-/**
- * Most leaves of a file: 128 MiB and its tags. Below the 174 links of a node that IPFS makes, so that one root holds
- * them all.
- */
+/** Maximum leaves per file: 128 MiB plus tags. That's below IPFS's 174 links per node, so one root holds them all. */
 export const MAX_LEAVES = 129;
-/** Largest root block that is read, bytes. */
+/** Maximum size of a root block. */
 const MAX_ROOT_BYTES = 16_384;
 
-/** What the root of a file says, bounds checked. */
+/** The validated contents of a file's root block. */
 export type FileRoot = {
   /** CIDs of the leaves in order. */
   readonly leaves: readonly string[];
-  /** Bytes of each leaf. */
+  /** Each leaf's size in bytes. */
   readonly sizes: readonly number[];
-  /** Bytes of all leaves. */
+  /** The total size of all leaves. */
   readonly totalBytes: number;
 };
 
 type Link = { readonly cid: CID; readonly size: number };
 
-/**
- * Root of a file whose leaves are raw blocks, as IPFS makes it (UnixFS in dag-pb), without names or times.
- *
- * @param links Leaves in order.
- */
+/** Encodes the root of a file with raw leaves as IPFS does (UnixFS in dag-pb), without names or timestamps. */
 export function encodeFileRoot(links: readonly Link[]): Uint8Array {
   const file = new UnixFS({ type: "file", blockSizes: links.map(({ size }) => BigInt(size)) });
   return encodeNode(
@@ -41,13 +34,10 @@ export function encodeFileRoot(links: readonly Link[]): Uint8Array {
 }
 
 /**
- * Reads the root of a file from anywhere. Fetch its leaves only after this.
+ * Parses and verifies an untrusted root block. Call it before fetching the leaves.
  *
- * @param cid CID of the root.
- * @param bytes Root block.
- * @param minLastLeafBytes Fewest bytes of the last leaf.
- * @throws FatalError `PACKAGE_MISMATCH` when the bytes are not this block, `PACKAGE_MALFORMED` when it is no root that
- * {@link encodeFileRoot} makes.
+ * @throws FatalError `PACKAGE_MISMATCH` if the bytes don't match the CID, `PACKAGE_MALFORMED` if {@link encodeFileRoot}
+ *   couldn't have produced them.
  */
 export function readFileRoot(cid: string, bytes: Uint8Array, minLastLeafBytes: number): FileRoot {
   if (bytes.length > MAX_ROOT_BYTES) return malformed(`its root is larger than ${MAX_ROOT_BYTES} bytes`);
@@ -62,7 +52,7 @@ export function readFileRoot(cid: string, bytes: Uint8Array, minLastLeafBytes: n
     if (!isSized) malformed(`leaf ${index} has ${size} bytes`);
     if (!verifiableLeaf(cid)) malformed(`leaf ${index} isn't a raw SHA-256 block`);
   });
-  // One root has one encoding: names, times or unknown members could carry marks.
+  // Require the canonical encoding. Names, timestamps or unknown fields could carry a watermark.
   if (!equalBytes(encodeFileRoot(links), bytes)) return malformed("its root is not in canonical form");
   return {
     leaves: links.map(({ cid }) => cid.toString()),

@@ -1,23 +1,23 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path, { basename, dirname, join } from "node:path";
 
-/** Tells whether a path is a folder, or a link to one. */
+/** Checks whether a path is a directory, or a symlink to one. */
 export function isFolder(name: string): boolean {
   return existsSync(name) && statSync(name).isDirectory();
 }
 
 /**
- * Tells whether a path has `*` or `?` in it, and isn't the name of a file. Quotes keep such a pattern from the shell.
+ * Checks whether a path is a glob: it contains `*` or `?`, and no file has that name. A quoted glob reaches us
+ * unexpanded.
  */
 export function isPattern(name: string): boolean {
   return /[*?]/.test(name) && !existsSync(name);
 }
 
 /**
- * Finds what a pattern names, as a shell does.
+ * Expands a glob like a shell. `*` and `?` may appear in any segment, and `**` matches any number of directories.
  *
- * @param pattern - `*` and `?` may stand in any part of the path, and `**` for any number of folders.
- * @returns Files and folders in the order of their names, without hidden ones.
+ * @returns Files and directories sorted by name, without hidden ones.
  */
 export function matching(pattern: string): readonly string[] {
   if (!isPattern(pattern)) return existsSync(pattern) ? [pattern] : [];
@@ -36,10 +36,8 @@ export function matching(pattern: string): readonly string[] {
 }
 
 /**
- * Lists the files of a folder and of those in it.
- *
- * @param folder - Links to other folders are listed, not followed.
- * @returns Their paths, without hidden files and Python's caches.
+ * Lists a directory's files recursively, without hidden files and Python caches. Symlinks to directories are listed,
+ * not followed.
  */
 export function filesIn(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
@@ -48,11 +46,7 @@ export function filesIn(folder: string): readonly string[] {
     .sort();
 }
 
-/**
- * Writes a relative local path as a name in a package, with `/` between folders.
- *
- * @param local - May have backslashes on Windows.
- */
+/** Converts a relative local path to a file name in a package, with `/` as the separator. */
 export function toPackageName(local: string): string {
   return local.replaceAll(path.sep, "/");
 }

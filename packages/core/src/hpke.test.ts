@@ -32,7 +32,7 @@ const rfc = {
   ct: "0x1c5250d8034ec2b784ba2cfd69dbdb8af406cfe3ff938e131f0def8c8b60b4db21993c62ce81883d2dd1b51a28",
 } as const;
 
-test("sealing gives the bytes of RFC 9180 A.2.1", async () => {
+test("sealing matches the test vector of RFC 9180 A.2.1", async () => {
   const ephemeral = {
     privateKey: await hpkeKem.deserializePrivateKey(new Uint8Array(hexToBytes(rfc.skEm)).buffer),
     publicKey: await hpkeKem.deserializePublicKey(new Uint8Array(hexToBytes(rfc.enc)).buffer),
@@ -47,7 +47,7 @@ test("sealing gives the bytes of RFC 9180 A.2.1", async () => {
   assert.equal(hex(sealed), `${rfc.enc}${rfc.ct.slice(2)}`);
 });
 
-test("opening reads the bytes of RFC 9180 A.2.1", async () => {
+test("opening matches the test vector of RFC 9180 A.2.1", async () => {
   const [skRm, enc, info, aad, ct] = [rfc.skRm, rfc.enc, rfc.info, rfc.aad, rfc.ct].map((text) => hexToBytes(text));
   assert.equal(
     hex(await hpkeOpen(skRm as Uint8Array, enc as Uint8Array, info as Uint8Array, aad as Uint8Array, ct as Uint8Array)),
@@ -56,14 +56,14 @@ test("opening reads the bytes of RFC 9180 A.2.1", async () => {
   assert.equal(encryptionPublicKey(rfc.skRm), rfc.pkRm);
 });
 
-test("Node's curve gives the public keys that browsers compute, also for secrets that aren't clamped", () => {
+test("Node and browsers derive the same public keys, also from unclamped secrets", () => {
   for (const byte of [0x00, 0x07, 0x80, 0xff, 0x5a]) {
     const secret = new Uint8Array(32).fill(byte);
     assert.equal(encryptionPublicKey(hex(secret)), hex(x25519.getPublicKey(secret)));
   }
 });
 
-test("Node's curve and that of browsers open what the other sealed", async () => {
+test("Node and browsers can open each other's sealed messages", async () => {
   const kem = new DhkemX25519HkdfSha256();
   assert.ok(!(hpkeKem instanceof DhkemX25519HkdfSha256), "this Node uses its own");
   const browser = new CipherSuite({ kem, kdf: new HkdfSha256(), aead: new Chacha20Poly1305() });
@@ -122,7 +122,7 @@ test("a sealed message opens for no other job, provider, chain, market, purpose 
   }
 });
 
-test("results and offers of different lengths look alike", async () => {
+test("results and offers of different lengths are padded to the same size", async () => {
   for (const purpose of ["result", "offer"] as const) {
     const [one, other] = await Promise.all(
       ["true", "a longer answer"].map((text) =>
@@ -135,8 +135,7 @@ test("results and offers of different lengths look alike", async () => {
   }
 });
 
-// Points of small order on Curve25519 and their non-canonical spellings (RFC 7748, section 7; the list used by
-// libsodium).
+// Low-order points on Curve25519 and their non-canonical encodings (RFC 7748, section 7; libsodium's list).
 const lowOrder = [
   "0000000000000000000000000000000000000000000000000000000000000000",
   "0100000000000000000000000000000000000000000000000000000000000000",
@@ -148,7 +147,7 @@ const lowOrder = [
   "0000000000000000000000000000000000000000000000000000000000000080",
 ] as const;
 for (const point of lowOrder) {
-  test(`the low-order key ${point.slice(0, 8)}…${point.slice(-4)} is refused on both sides`, async () => {
+  test(`rejects the low-order key ${point.slice(0, 8)}…${point.slice(-4)} on both sides`, async () => {
     const recipient = `0x${point}` as const;
     await assertCode(() => checkEncryptionKey(recipient), "ZERO_SHARED_SECRET");
     await assertCode(sealTo({ recipient, purpose: "offer", aad, plaintext: packageKey }), "ZERO_SHARED_SECRET");
@@ -158,7 +157,7 @@ for (const point of lowOrder) {
   });
 }
 
-test("keys of another length are refused by name", async () => {
+test("rejects keys of the wrong length", async () => {
   await assertCode(() => checkEncryptionKey("0x12"), "INVALID_KEY");
   await assertCode(
     openSealed({ privateKey: "0x12", purpose: "offer", aad, sealed: new Uint8Array(64).fill(9) }),

@@ -25,11 +25,11 @@ export type SealContext = {
   readonly market: Address;
 };
 
-/** Bytes of the encapsulated key in front of a ciphertext. */
+/** Size of the encapsulated key that precedes a ciphertext. */
 const ENC_BYTES = 32;
 const TAG_BYTES = 16;
 
-/** Bytes of a key wrap: encapsulated key, 32 bytes of key, tag. */
+/** Size of a wrapped key: the encapsulated key, 32 key bytes and the tag. */
 export const KEY_WRAP_BYTES = 80;
 
 const PRIME = 2n ** 255n - 19n;
@@ -46,7 +46,7 @@ const LOW_ORDER: ReadonlySet<bigint> = new Set([
 /** Node's own X25519 is faster. Before version 24 it warns of being experimental, and not every browser has one. */
 const hasPlatformCurve = Number.parseInt(globalThis.process?.versions?.node ?? "", 10) >= 24;
 
-/** What stands before the 32 bytes of a private key in PKCS #8: RFC 8410, section 7. */
+/** The PKCS #8 prefix of a 32-byte private key (RFC 8410, section 7). */
 const PKCS8_X25519 = /* @__PURE__ */ hexToBytes("0x302e020100300506032b656e04220420");
 
 /**
@@ -62,17 +62,13 @@ const suite = new CipherSuite({
   aead: new Chacha20Poly1305(),
 });
 
-/** Makes X25519 keys from the platform's randomness. */
+/** Generates a random X25519 key pair. */
 export function generateEncryptionKeyPair(): EncryptionKeyPair {
   const privateKey = hex(x25519.utils.randomSecretKey());
   return { privateKey, publicKey: encryptionPublicKey(privateKey) };
 }
 
-/**
- * Public key of an X25519 private key.
- *
- * @param privateKey 32 bytes.
- */
+/** Derives the public key of an X25519 private key. */
 export function encryptionPublicKey(privateKey: Hex): Hex {
   const scalar = key32(privateKey, "The private key");
   const platform = hasPlatformCurve ? globalThis.process.getBuiltinModule?.("node:crypto") : undefined;
@@ -87,11 +83,9 @@ export function encryptionPublicKey(privateKey: Hex): Hex {
 }
 
 /**
- * Refuses public keys of low order: every shared secret with them is zero, so anybody could open what is sealed.
+ * Rejects low-order X25519 public keys. Their shared secret is always zero, so anyone could decrypt the message.
  *
- * @param publicKey X25519 key of somebody else, 32 bytes.
- * @throws FatalError `ZERO_SHARED_SECRET`, or `INVALID_KEY` when it is no 32 bytes.
- * @see RFC 9180, section 7.1.4; RFC 7748, section 6.1
+ * @throws FatalError `ZERO_SHARED_SECRET`, or `INVALID_KEY` if the key isn't 32 bytes.
  */
 export function checkEncryptionKey(publicKey: Hex | Uint8Array): void {
   const littleEndian = key32(publicKey, "The encryption key");
@@ -105,11 +99,7 @@ export function checkEncryptionKey(publicKey: Hex | Uint8Array): void {
   );
 }
 
-/**
- * Associated data of a sealed message: `jobId ‖ provider (20) ‖ chain id (32) ‖ market (20)`.
- *
- * @param context Job, provider, market.
- */
+/** Associated data of a sealed message: `jobId ‖ provider (20) ‖ chain ID (32) ‖ market (20)`. */
 export function sealAad({ jobId, provider, chainId, market }: SealContext): Uint8Array {
   return concatBytes(key32(jobId, "The job id"), address20(provider), bigEndian(chainId, 32), address20(market));
 }
@@ -120,15 +110,13 @@ export type QuerySealContext = {
   readonly market: Address;
   readonly provider: Address;
   readonly dataset: Hex;
-  /** Zero when a subject speaks with the provider. */
+  /** Zero for messages between a subject and the data provider. */
   readonly asker: Address;
 };
 
 /**
- * Associated data of a sealed message of a query: `chain id (32) ‖ market (20) ‖ provider (20) ‖ dataset (32) ‖ asker
+ * Associated data of a sealed message of a query: `chain ID (32) ‖ market (20) ‖ provider (20) ‖ dataset (32) ‖ asker
  * (20)`.
- *
- * @param context Market, provider, dataset, asker.
  */
 export function queryAad({ chainId, market, provider, dataset, asker }: QuerySealContext): Uint8Array {
   return concatBytes(
@@ -149,7 +137,7 @@ function address20(address: Address): Uint8Array {
 
 /** A message to seal. */
 export type SealParameters = {
-  /** X25519 key of the one who shall read it. */
+  /** The recipient's X25519 public key. */
   readonly recipient: Hex;
   readonly purpose: SealPurpose;
   /** From {@link sealAad} or {@link queryAad}. */
@@ -158,11 +146,11 @@ export type SealParameters = {
 };
 
 /**
- * Seals a message to a key: HPKE base mode (RFC 9180), `enc (32) ‖ ciphertext`. Everything but a key wrap, whose length
- * is fixed, is padded to size classes first, so that the length of a result or the digits of a price do not show.
+ * Encrypts a message to a public key with HPKE base mode (RFC 9180), as `enc (32) ‖ ciphertext`. Everything except a
+ * wrapped key, whose length is fixed, is first padded to a size class. That hides a result's length and a price's
+ * digits.
  *
- * @param parameters Recipient, purpose, associated data, plaintext.
- * @throws FatalError `ZERO_SHARED_SECRET` for a key of low order; `INVALID_KEY`.
+ * @throws FatalError `ZERO_SHARED_SECRET` for a low-order key; `INVALID_KEY`.
  */
 export async function sealTo({ recipient, purpose, aad, plaintext }: SealParameters): Promise<Uint8Array> {
   checkEncryptionKey(recipient);
@@ -176,16 +164,15 @@ export type OpenSealedParameters = {
   readonly purpose: SealPurpose;
   /** From {@link sealAad} or {@link queryAad}. */
   readonly aad: Uint8Array;
-  /** From anybody. */
+  /** Untrusted input. */
   readonly sealed: Uint8Array;
 };
 
 /**
- * Opens a message that was sealed to a key.
+ * Decrypts a message from {@link sealTo}.
  *
- * @param parameters Key, purpose, associated data, sealed bytes.
- * @throws FatalError `ZERO_SHARED_SECRET` for an encapsulated key of low order; `SEAL_DOES_NOT_OPEN` when it is
- * malformed, altered, for another key, or bound to something else.
+ * @throws FatalError `ZERO_SHARED_SECRET` for a low-order encapsulated key; `SEAL_DOES_NOT_OPEN` if the message is
+ *   malformed, modified, for another key, or bound to another context.
  */
 export async function openSealed({ privateKey, purpose, aad, sealed }: OpenSealedParameters): Promise<Uint8Array> {
   if (sealed.length < ENC_BYTES + TAG_BYTES) throw decryptionFailed(purpose);
@@ -223,7 +210,7 @@ function decryptionFailed(purpose: SealPurpose, cause?: unknown): FatalError {
 }
 
 /**
- * HPKE base mode with free `info`; exported for the test vectors of RFC 9180.
+ * HPKE base mode with an arbitrary `info`. Exported for the RFC 9180 test vectors.
  *
  * @internal
  */
@@ -245,7 +232,7 @@ export async function hpkeSeal(
 }
 
 /**
- * Opens HPKE base mode with free `info`; exported for the test vectors of RFC 9180.
+ * Decrypts HPKE base mode with an arbitrary `info`. Exported for the RFC 9180 test vectors.
  *
  * @internal
  */
@@ -261,7 +248,7 @@ export async function hpkeOpen(
   return new Uint8Array(await recipient.open(buffer(ciphertext), buffer(aad)));
 }
 
-/** A copy in an ArrayBuffer of its own: the library reads whole buffers. */
+/** Copies into a new ArrayBuffer, because the library reads whole buffers. */
 function buffer(bytes: Uint8Array): ArrayBuffer {
   return new Uint8Array(bytes).buffer;
 }

@@ -1,33 +1,33 @@
 import type { Address, Hex } from "viem";
 import type { JobStatus, PlacedCommitment, PlaceResult, Request, Terms } from "./job.ts";
 
-/** Everything that decides status and money of an open job. */
+/** Everything that determines an open job's status and payouts. */
 export type JobFacts = {
   readonly jobId: Hex;
   readonly request: Request;
   readonly terms: Terms;
   /** By place. */
   readonly keyWraps: readonly Hex[];
-  /** Unix s. */
+  /** Unix seconds. */
   readonly openedAt: number;
   /**
-   * In the order of landing, those of a set in the order of places; the list that `reveal` brings. A place that
-   * committed before a set has two: {@link commitmentAt} tells which one counts.
+   * The list that `reveal` takes: in on-chain order, and within a set by place. A place that committed before a set has
+   * two entries, and {@link commitmentAt} says which one counts.
    */
   readonly commitments: readonly PlacedCommitment[];
-  /** Places with a commitment, in the order of landing; of a set also those that declined. */
+  /** Places that committed, in on-chain order. For a set, it includes those that declined. */
   readonly committed: readonly number[];
-  /** Places that declined, in the order of declining. */
+  /** Places that declined, in on-chain order. */
   readonly declined: readonly number[];
   /** In the order of promotion. */
   readonly promotions: readonly Promotion[];
-  /** Latest commitment, or decline of a shadow, unix s; zero before the first. */
+  /** Time of the latest commitment or shadow's decline, in Unix seconds. Zero before the first. */
   readonly lastCommitAt: number;
-  /** Latest decline of a seat or spare, unix s; zero before the first. */
+  /** Time of the latest decline by a seat or spare, in Unix seconds. Zero before the first. */
   readonly lastDeclineAt: number;
-  /** In the order of opening. */
+  /** In on-chain order. */
   readonly openings: readonly RevealedOpening[];
-  /** A signed set was placed: nobody commits and no spare is promoted any more. */
+  /** A signed set was submitted, so there are no more commitments or promotions. */
   readonly bySet: boolean;
   /** Absent while the job is open. */
   readonly settled?: SettledFacts;
@@ -39,11 +39,11 @@ export type Promotion = {
   readonly spare: number;
   /** Seat that it took. */
   readonly seat: number;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly promotedAt: number;
 };
 
-/** An opening as the contract classed it. */
+/** An opening as the contract classified it. */
 export type RevealedOpening = {
   readonly place: number;
   readonly outcome: number;
@@ -57,7 +57,7 @@ export type SettledFacts = {
   readonly outcome: number;
   /** Accepted result hash, zero if there is none. */
   readonly resultHash: Hex;
-  /** Account whose call settled. */
+  /** The account that settled the job. */
   readonly carrier: Address;
   /** Returned to the requester, base units. */
   readonly refunded: bigint;
@@ -65,8 +65,8 @@ export type SettledFacts = {
   readonly burnt: bigint;
   /** By place. */
   readonly results: readonly PlaceResult[];
-  /** Unix s. */
+  /** Unix seconds. */
   readonly settledAt: number;
-  /** Whether the callback of the request succeeded when it was last called; absent if there is none. */
+  /** Whether the request's callback succeeded on its last call. Absent if there is no callback. */
   readonly callbackSucceeded?: boolean;
 };

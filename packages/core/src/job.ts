@@ -10,13 +10,13 @@ export const ZERO_HASH: Hex = `0x${"00".repeat(32)}`;
 /** 20 zero bytes. */
 export const ZERO_ADDRESS: Address = `0x${"00".repeat(20)}`;
 
-/** Most places of one job: seats, spares and shadows together. */
+/** Maximum places per job: seats, spares and shadows together. */
 export const MAX_PLACES = 16;
 
-/** Most gas that a request may promise its callback. */
+/** Maximum gas for a request's callback. */
 export const MAX_CALLBACK_GAS = 1_000_000;
 
-/** Answer that a vote gives. */
+/** The kinds of outcome that a provider can vote for. */
 export const Outcome = { Ok: 1, Failed: 2, Report: 3 } as const;
 /** Value of {@link Outcome}. */
 export type Outcome = (typeof Outcome)[keyof typeof Outcome];
@@ -31,7 +31,7 @@ export const Flag = { AcceptProbation: 1, SetVotes: 2 } as const;
 /** Value of {@link Flag}. */
 export type Flag = (typeof Flag)[keyof typeof Flag];
 
-/** Where a job stands, in the order of the contract's enum. */
+/** A job's status, in the order of the contract's enum. */
 export const JobStatus = {
   None: 0,
   Committing: 1,
@@ -43,7 +43,7 @@ export const JobStatus = {
 /** Value of {@link JobStatus}. */
 export type JobStatus = (typeof JobStatus)[keyof typeof JobStatus];
 
-/** How a place came out of its job, in the order of the contract's enum. */
+/** A provider's verdict in a job, in the order of the contract's enum. */
 export const Verdict = {
   None: 0,
   Aligned: 1,
@@ -77,27 +77,27 @@ export const OfferFault = {
 /** Value of {@link OfferFault}. */
 export type OfferFault = (typeof OfferFault)[keyof typeof OfferFault];
 
-/** Why a provider that computed nothing reports. For diagnosis only: all reports are one vote. */
+/** Why a provider couldn't run a job. For diagnosis only: all reports count as the same vote. */
 export const ReportCode = {
-  /** No copy of the package was to be had in time. */
+  /** The package couldn't be fetched in time. */
   PackageUnavailable: 1,
-  /** The package does not open under the key, or its content hash differs. */
+  /** The package doesn't decrypt with the key, or its content hash differs. */
   PackageMismatch: 2,
-  /** The package asks more than the requirements that were offered for. */
+  /** The package needs more than the requirements that the offer was based on. */
   RequirementsExceeded: 3,
-  /** The run took longer than its wall time. */
+  /** The run exceeded its time limit. */
   WallTime: 4,
   /** The host failed. */
   HostFailure: 5,
   /** The engine that the requirements name is not installed. */
   EngineUnavailable: 6,
-  /** The run is not certain to give the same bytes everywhere. */
+  /** The run may not be deterministic. */
   OutputUndeterminable: 7,
 } as const;
 /** Value of {@link ReportCode}. */
 export type ReportCode = (typeof ReportCode)[keyof typeof ReportCode];
 
-/** Deterministic reason of an outcome `Failed`. */
+/** The deterministic cause of a `Failed` outcome. */
 export const FailureCause = {
   NonZeroExit: 1,
   Trap: 2,
@@ -109,39 +109,39 @@ export const FailureCause = {
 /** Value of {@link FailureCause}. */
 export type FailureCause = (typeof FailureCause)[keyof typeof FailureCause];
 
-/** What a requester asks for. Its EIP-712 digest is the job id; {@link requestTypes} says what each member is. */
+/** A job request. Its EIP-712 digest is the job ID, and {@link requestTypes} documents its fields. */
 export type Request = StructOf<typeof requestTypes.Request>;
 
-/** What a provider signs for one job; {@link offerTypes} says what each member is. */
+/** What a provider signs for one job. {@link offerTypes} documents its fields. */
 export type Offer = StructOf<typeof offerTypes.Offer>;
 
 /** An offer as `open` receives it. */
 export type SignedOffer = Omit<Offer, "jobId"> & {
-  /** By the provider, by its agent, or ERC-1271. */
+  /** Signed by the provider or its agent, or verified through ERC-1271. */
   readonly signature: Hex;
   /** Package key sealed to `encryptionKey`; `0x` before the requester sealed it. */
   readonly keyWrap: Hex;
 };
 
-/** What `open` fixed and every later call repeats; the contract stores only its hash. */
+/** The terms that `open` fixes and every later call repeats. The contract stores only their hash. */
 export type Terms = StructOf<typeof termsMembers>;
 
 /** One place of the panel: seats first, then spares, then shadows. */
 export type Place = Terms["places"][number];
 
-/** A commitment as it landed. */
+/** A commitment as recorded on chain. */
 export type PlacedCommitment = {
   readonly place: number;
   readonly commitment: Hex;
 };
 
-/** A commitment that somebody carries for a provider. */
+/** A commitment that someone submits on a provider's behalf. */
 export type CarriedCommitment = PlacedCommitment & {
   /** ECDSA over SignedCommitment by the provider or its agent. */
   readonly signature: Hex;
 };
 
-/** What opens a commitment. `outcome` is a number: outsiders may open to anything. */
+/** Reveals a commitment. `outcome` is a plain number, since a third party may reveal any value. */
 export type Opening = {
   readonly place: number;
   readonly outcome: number;
@@ -149,10 +149,10 @@ export type Opening = {
   readonly salt: Hex;
 };
 
-/** How one place came out. */
+/** One place's verdict and payment. */
 export type PlaceResult = {
   readonly verdict: Verdict;
-  /** Compensation without the returned bond, base units. */
+  /** Payment in base units, not counting the returned bond. */
   readonly paid: bigint;
 };
 
@@ -163,11 +163,8 @@ export type BadOffer = {
 };
 
 /**
- * Name of a value in one of the constant objects of this module, for people: `nameOf(Verdict, 1)` is `Aligned`.
- *
- * @param constants Constant object, for example {@link Verdict}.
- * @param value Number of one of its members.
- * @returns The number as text when it has no name.
+ * Returns a value's name in a constant object: `nameOf(Verdict, 1)` is `Aligned`. An unknown value is returned as a
+ * string.
  */
 export function nameOf(constants: Readonly<Record<string, number>>, value: number): string {
   return Object.keys(constants).find((name) => constants[name] === value) ?? String(value);

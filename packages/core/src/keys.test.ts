@@ -31,7 +31,7 @@ test("derived keys equal OpenSSL's HKDF-SHA256 with the documented salts and inf
   assert.equal(saltOfProvider(hex(secret), provider), hex(new Uint8Array(hkdfSync("sha256", secret, none, info, 32))));
 });
 
-test("hashes are over key and content", () => {
+test("hashes cover both key and content", () => {
   assert.equal(resultHashOf(secret, utf8("42")), keccak256(concatBytes(secret, utf8("42"))));
   assert.notEqual(
     resultHashOf(deriveResultKey(secret, testHash(1)), utf8("1")),
@@ -39,7 +39,7 @@ test("hashes are over key and content", () => {
   );
 });
 
-test("offer keys differ by job and number and are found again", () => {
+test("offer keys are deterministic, and differ by job and index", () => {
   const pair = deriveOfferKeyPair(secret, jobId);
   assert.deepEqual(pair, deriveOfferKeyPair(secret, jobId, 0));
   assert.equal(encryptionPublicKey(pair.privateKey), pair.publicKey);
@@ -52,7 +52,7 @@ test("package keys are random and have 32 bytes", () => {
   assert.notDeepEqual(generatePackageKey(), generatePackageKey());
 });
 
-test("a secret of another length is refused, and its value is not shown", async () => {
+test("rejects a secret of the wrong length without showing it", async () => {
   const error = await assertCode(() => derivePackageKeys(new Uint8Array([222, 173])), "INVALID_KEY");
   assert.doesNotMatch(error.message, /222|de ?ad/i);
 });

@@ -12,15 +12,13 @@ export type PackageKeys = {
   readonly leafKey: Uint8Array;
 };
 
-/** Makes a package key, 32 random bytes. One package, one key: a key never encrypts twice. */
+/** Generates a random 32-byte package key. Never use it for a second package. */
 export function generatePackageKey(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(KEY_BYTES));
 }
 
 /**
  * Derives content key and leaf key (HKDF-SHA256 without salt, infos `quorate/content-key/v1`, `quorate/leaf-key/v1`).
- *
- * @param packageKey 32 bytes.
  */
 export function derivePackageKeys(packageKey: Uint8Array): PackageKeys {
   const key = key32(packageKey, "The package key");
@@ -30,28 +28,24 @@ export function derivePackageKeys(packageKey: Uint8Array): PackageKeys {
   };
 }
 
-/**
- * Derives the result key of a job (HKDF-SHA256, salt = job id, info `quorate/result-key/v1`).
- *
- * @param packageKey 32 bytes.
- */
+/** Derives the result key of a job (HKDF-SHA256, salt = job ID, info `quorate/result-key/v1`). */
 export function deriveResultKey(packageKey: Uint8Array, jobId: Hex): Uint8Array {
   return derive(key32(packageKey, "The package key"), key32(jobId, "The job id"), "quorate/result-key/v1");
 }
 
 /**
- * Hash of a result that only holders of the package key can guess: `keccak256(resultKey ‖ result)`.
+ * Computes `keccak256(resultKey ‖ result)`. Without the package key, nobody can test guesses against it.
  *
  * @param resultKey From {@link deriveResultKey}.
- * @param result Bytes of the result: output, or the encoded failure.
+ * @param result The output, or the encoded failure.
  */
 export function resultHashOf(resultKey: Uint8Array, result: Uint8Array): Hex {
   return keccak256(concatBytes(key32(resultKey, "The result key"), result));
 }
 
 /**
- * Derives what the salts of an agent's votes in a job follow from, so that they can be found again after a loss
- * (HKDF-SHA256, salt = job id, info `quorate/salt/v1`). Earlier versions took it for the salt itself.
+ * Derives the seed of an agent's vote salts for a job, so that they can be recovered after data loss (HKDF-SHA256, salt
+ * = job ID, info `quorate/salt/v1`). Earlier versions used it as the salt itself.
  *
  * @param agentSecret 32 bytes that only the agent knows.
  */
@@ -61,10 +55,9 @@ export function deriveSalt(agentSecret: Uint8Array, jobId: Hex): Hex {
 
 /**
  * Derives the salt of a provider's vote (HKDF-SHA256 without salt, info `quorate/vote-salt/v1` ‖ provider). One agent
- * may vote for two providers: the first vote that is opened must not open the other one.
+ * may vote for two providers, and revealing one vote must not expose the other.
  *
  * @param jobSalt From {@link deriveSalt}.
- * @param provider Account that votes.
  */
 export function saltOfProvider(jobSalt: Hex, provider: Hex): Hex {
   const info = concatBytes(utf8("quorate/vote-salt/v1"), hexToBytes(provider));
@@ -72,7 +65,7 @@ export function saltOfProvider(jobSalt: Hex, provider: Hex): Hex {
 }
 
 /**
- * Derives the key pair of an offer (HKDF-SHA256, salt = job id, info `quorate/offer-key/v1 ‖ index`).
+ * Derives the key pair of an offer (HKDF-SHA256, salt = job ID, info `quorate/offer-key/v1 ‖ index`).
  *
  * An agent that wants forward secrecy gives a secret that it deletes after settlement, not the one of its salts.
  *

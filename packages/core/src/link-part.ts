@@ -2,46 +2,35 @@ import { deflateSync, inflateSync } from "fflate";
 import { fromUtf8, utf8 } from "./bytes.ts";
 import { canonicalJson, readJson } from "./canonical-json.ts";
 
-/**
- * Packs JSON so that it fits into the fragment of an address: base64url of its canonical form.
- *
- * @param json Plain JSON.
- */
+/** Encodes JSON for a URL fragment, as base64url of its canonical form. */
 export function toLinkPart(json: unknown): string {
   return toBase64Url(utf8(canonicalJson(json)));
 }
 
 /**
- * Packs JSON more tightly, for a QR code: a point, then base64url of its deflated form.
+ * Encodes JSON compactly for a QR code: a dot, then base64url of the deflated JSON.
  *
- * @param json Plain JSON.
  * @param dictionary Text that such JSON usually contains. Readers need the same one.
  */
 export function toDenseLinkPart(json: unknown, dictionary?: Uint8Array): string {
   return `.${toBase64Url(deflateSync(utf8(canonicalJson(json)), { level: 9, ...(dictionary && { dictionary }) }))}`;
 }
 
-/**
- * Bytes as text for addresses.
- *
- * @param bytes Any.
- * @returns Base64url without padding.
- */
+/** Encodes bytes as unpadded base64url. */
 export function toBase64Url(bytes: Uint8Array): string {
   let binary = "";
   for (const byte of bytes) binary += String.fromCharCode(byte);
   return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
-/** Most that a part may unfold to, bytes: the rest is cut off. */
+/** Inflated data beyond this size is truncated. */
 const MAX_INFLATED_BYTES = 4 * 1_048_576;
 
 /**
- * Reads what {@link toLinkPart} or {@link toDenseLinkPart} packed.
+ * Decodes untrusted output of {@link toLinkPart} or {@link toDenseLinkPart}.
  *
- * @param part From an address that anybody may have written.
- * @param dictionary That it was packed with, if any.
- * @throws Error when it is no packed JSON.
+ * @param dictionary The one that it was encoded with, if any.
+ * @throws Error if it isn't encoded JSON.
  */
 export function fromLinkPart(part: string, dictionary?: Uint8Array): unknown {
   const isDense = part.startsWith(".");

@@ -1,7 +1,7 @@
-/** Values attached to an event of the log. */
+/** The structured fields of a log event. */
 export type LogFields = Record<string, unknown>;
 
-/** Where events of a running program go. Implementations redact secrets. */
+/** A structured logger. Implementations redact secrets. */
 export type Logger = {
   /** Detail for a developer. */
   debug(event: string, fields?: LogFields): void;
@@ -9,13 +9,13 @@ export type Logger = {
   info(event: string, fields?: LogFields): void;
   /** Something unexpected was handled. */
   warn(event: string, fields?: LogFields): void;
-  /** Something failed and a person should look. */
+  /** Something failed and needs attention. */
   error(event: string, fields?: LogFields): void;
   /** A logger that adds these fields to every event. */
   child(fields: LogFields): Logger;
 };
 
-/** A logger that says nothing. */
+/** A logger that discards everything. */
 export const silentLogger: Logger = {
   debug: () => {},
   info: () => {},

@@ -12,7 +12,7 @@ import {
   requirementsOf,
 } from "./manifest.ts";
 
-test("a manifest is read as it was written", () => {
+test("a manifest round-trips", () => {
   const manifest = buildManifest({ args: ["-v", "ü"], env: { LANG: "C" }, stdin: "data/in.csv" });
   assert.deepEqual(parseManifest(JSON.parse(JSON.stringify(manifest))), manifest);
 });
@@ -33,7 +33,7 @@ const bad: readonly [string, object][] = [
   ["no program", { program: undefined }],
 ];
 for (const [name, changes] of bad) {
-  test(`a manifest with ${name} is refused`, async () => {
+  test(`rejects a manifest with ${name}`, async () => {
     await assertCode(() => parseManifest({ ...buildManifest(), ...changes }), "MANIFEST_MALFORMED");
   });
 }
@@ -51,11 +51,11 @@ test("the requirements hash is over canonical JSON", () => {
   assert.equal(hashRequirements({ limits, version, engine }), keccak256(utf8(text)));
 });
 
-test("malformed requirements are refused by name", async () => {
+test("rejects malformed requirements", async () => {
   await assertCode(() => parseRequirements({ version: 1 }), "REQUIREMENTS_MALFORMED");
 });
 
-test("fuel follows from the time: 100 billion units a minute, which is what providers allow for ten", () => {
+test("derives fuel from the time limit, at 100 billion units a minute", () => {
   assert.deepEqual([60_000, 600_000, 1].map(fuelFor), [10 ** 11, 10 ** 12, 1_666_667]);
 });
 

@@ -5,7 +5,7 @@ import { utf8 } from "./bytes.ts";
 import { canonicalJson } from "./canonical-json.ts";
 import { FatalError } from "./errors.ts";
 
-/** Engines by name, with the endings of their programs: WASI preview 1 command modules, and JavaScript in QuickJS. */
+/** Engines and their programs' file extensions: WASI preview 1 command modules, and JavaScript in QuickJS. */
 const programs = { "wasi-p1": [".wasm"], quickjs: [".js", ".mjs"] } as const;
 const engineNames = Object.keys(programs) as (keyof typeof programs)[];
 
@@ -16,12 +16,7 @@ export type Engine = {
   readonly version: string;
 };
 
-/**
- * Name of the engine that runs a program.
- *
- * @param file Name of the program's file.
- * @returns Undefined when none does.
- */
+/** Returns the engine that runs a file, by its extension. Undefined if none does. */
 export function engineOf(file: string): Engine["name"] | undefined {
   const name = file.toLowerCase();
   return engineNames.find((engine) => programs[engine].some((ending) => name.endsWith(ending)));
@@ -39,52 +34,43 @@ export type RunLimits = {
   readonly wallTimeMs: number;
 };
 
-/**
- * Fuel that suits a run of so long: a computer that does little else uses it up in about that time. Who asks for more
- * time means more work.
- *
- * @param wallTimeMs Milliseconds, as in {@link RunLimits}.
- * @returns 100 billion units for each minute.
- */
+/** Returns the fuel for a time limit: 100 billion units a minute, about what an idle computer uses in that time. */
 export function fuelFor(wallTimeMs: number): number {
   return Math.ceil((wallTimeMs * 100_000_000) / 60);
 }
 
-/**
- * A public file that a package names in place of carrying it, such as an interpreter: whoever runs the package may keep
- * it.
- */
+/** A public file, such as an interpreter, that a package references instead of including. Providers may cache it. */
 export type SharedFile = {
-  /** Of the one raw block that it is, or of the root over its blocks. */
+  /** The CID of its only raw block, or of its root. */
   readonly cid: string;
-  /** Length. */
+  /** Size in bytes. */
   readonly bytes: number;
 };
 
-/** One run of a program among several, each with a memory and an outcome of its own. */
+/** One of several runs of a program, each with its own memory and outcome. */
 export type Task = {
-  /** Arguments after those of the manifest. */
+  /** Appended to the manifest's arguments. */
   readonly args: readonly string[];
-  /** Name of the file that is standard input, in place of the manifest's. */
+  /** The file to use as standard input, instead of the manifest's. */
   readonly stdin?: string;
 };
 
-/** First entry of a package: how its program is run. */
+/** A package's first entry, which says how to run its program. */
 export type Manifest = {
   readonly version: 1;
   readonly engine: Engine;
-  /** Name of the file that is the program. */
+  /** The program's file name. */
   readonly program: string;
   /** Arguments after the program's name. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Name of the file that is standard input; empty input when absent. */
+  /** The file to use as standard input. Default: empty input. */
   readonly stdin?: string;
-  /** Files that don't travel in the package, by name. */
+  /** Files that the package references instead of including, by name. */
   readonly shared?: Readonly<Record<string, SharedFile>>;
   /**
-   * Runs the program once for each; the result is an archive of theirs. The limits are those of all together: each gets
-   * its share.
+   * Runs the program once per task, and returns an archive of the results. The limits are totals, divided among the
+   * tasks.
    */
   readonly tasks?: readonly Task[];
   readonly limits: RunLimits;
@@ -97,36 +83,30 @@ export type Requirements = {
   readonly limits: RunLimits;
 };
 
-/** Most tasks of a manifest. */
+/** Maximum tasks per manifest. */
 export const MAX_TASKS = 1_000;
-/** Longest file name, bytes. */
+/** Maximum length of a file name, in bytes. */
 export const MAX_FILE_NAME = 255;
-/** Most memory that a manifest may ask: the address space of 32-bit wasm. */
+/** Maximum memory limit: the address space of 32-bit WebAssembly. */
 export const MAX_MEMORY_BYTES: number = 2 ** 32;
-/** Most output that a manifest may ask, bytes. */
+/** Maximum output limit. */
 export const MAX_OUTPUT_BYTES: number = 2 ** 26;
-/** Most bytes of all shared files of a manifest together: as many as a package may have. */
+/** Maximum total size of a manifest's shared files, the same as for a package. */
 export const MAX_SHARED_BYTES: number = 2 ** 27;
-/** Longest wall time that a manifest may ask: seven days. */
+/** Maximum time limit: seven days. */
 export const MAX_WALL_TIME_MS = 604_800_000;
 
 const NAME_SEGMENT = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 /**
- * Tells whether a file name is safe on every system: relative, ASCII, no empty, hidden or parent segments.
- *
- * @param name Segments joined by `/`.
+ * Checks whether a `/`-separated file name is safe on every system: relative, ASCII, and without empty, hidden or
+ * parent segments.
  */
 export function isSafeFileName(name: string): boolean {
   return name.length > 0 && name.length <= MAX_FILE_NAME && name.split("/").every((part) => NAME_SEGMENT.test(part));
 }
 
-/**
- * Names for files in a package, near to those that people gave them.
- *
- * @param names Of files, without folders.
- * @returns In the same order, each once.
- */
+/** Converts base names into safe, unique file names that stay close to the originals, in the same order. */
 export function safeFileNames(names: readonly string[]): readonly string[] {
   const safe = names.map((name) =>
     name
@@ -166,14 +146,14 @@ const sharedSchema = z
     `names files of more than ${MAX_SHARED_BYTES} bytes`,
   );
 
-/** Schema of {@link Requirements}; unknown members are refused. */
+/** Schema of {@link Requirements}. It rejects unknown fields. */
 export const requirementsSchema: z.ZodType<Requirements> = z.strictObject({
   version: z.literal(1),
   engine: engineSchema,
   limits: limitsSchema,
 });
 
-/** Schema of {@link Manifest}; unknown members are refused. */
+/** Schema of {@link Manifest}. It rejects unknown fields. */
 export const manifestSchema: z.ZodType<Manifest> = z
   .strictObject({
     version: z.literal(1),
@@ -196,20 +176,18 @@ export const manifestSchema: z.ZodType<Manifest> = z
   .readonly();
 
 /**
- * Parses a manifest from outside.
+ * Parses an untrusted manifest.
  *
- * @param value JSON value.
- * @throws FatalError `MANIFEST_MALFORMED` naming the members that are wrong.
+ * @throws FatalError `MANIFEST_MALFORMED`, naming the invalid fields.
  */
 export function parseManifest(value: unknown): Manifest {
   return parse(manifestSchema, value, "MANIFEST_MALFORMED", "manifest");
 }
 
 /**
- * Parses requirements from outside.
+ * Parses untrusted requirements.
  *
- * @param value JSON value.
- * @throws FatalError `REQUIREMENTS_MALFORMED` naming the members that are wrong.
+ * @throws FatalError `REQUIREMENTS_MALFORMED`, naming the invalid fields.
  */
 export function parseRequirements(value: unknown): Requirements {
   return parse(requirementsSchema, value, "REQUIREMENTS_MALFORMED", "requirements");
@@ -222,20 +200,12 @@ function parse<T>(schema: z.ZodType<T>, value: unknown, code: string, what: stri
   throw new FatalError(code, `The ${what} cannot be read: ${issues}.`, { cause: parsed.error });
 }
 
-/**
- * Requirements that a manifest stands for.
- *
- * @param manifest Manifest of a package.
- */
+/** Extracts the public requirements from a manifest. */
 export function requirementsOf({ version, engine, limits }: Manifest): Requirements {
   return { version, engine, limits };
 }
 
-/**
- * `requirementsHash` of a request: `keccak256` of the canonical JSON.
- *
- * @param requirements Requirements document.
- */
+/** Computes a request's `requirementsHash`: `keccak256` of the canonical JSON. */
 export function hashRequirements(requirements: Requirements): Hex {
   return keccak256(utf8(canonicalJson(requirements)));
 }

@@ -1,13 +1,11 @@
-/** Runs tasks one after the other, in the order they came. */
+/** Runs tasks one at a time, in FIFO order. */
 export class Mutex {
   #tail: Promise<unknown> = Promise.resolve();
 
   /**
-   * Runs `task` once all earlier tasks have ended, however they ended.
+   * Runs `task` once all earlier tasks have settled.
    *
-   * @param task - what to run alone
-   * @param signal - ends the wait: `task` is not run then; a task that runs goes on
-   * @returns what the task returns
+   * @param signal Cancels the task while it's queued. A running task isn't interrupted.
    */
   run<T>(task: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     let stopWaiting = (): void => {};

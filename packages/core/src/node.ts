@@ -1,4 +1,4 @@
-// What needs Node's modules. The main entry runs in browsers too.
+// Exports that need Node's modules. The main entry runs in browsers too.
 export {
   type AtomicWriteOptions,
   replaceFileSync,

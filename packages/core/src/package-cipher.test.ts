@@ -40,7 +40,7 @@ const fetched = (blocks: readonly Block[] = encrypted.blocks, packageHash = encr
 });
 
 test("the root is the CID that ipfs add gives for the ciphertext", () => {
-  // Witness: ipfs-unixfs-importer 17, cidVersion 1, rawLeaves, fixed chunks of 1 MiB, 174 links a node.
+  // Reference: ipfs-unixfs-importer 17, cidVersion 1, rawLeaves, fixed 1 MiB chunks, 174 links per node.
   assert.equal(encrypted.cid, "bafybeiarbgosmdkwz4s6bpwukgtiqbug6kqj22vlf32r2lue4rs56cpwvm");
   assert.equal(cidOfPackage(encrypted.root), encrypted.cid);
 });
@@ -64,7 +64,7 @@ test("the size of a package is known before it is encrypted", () => {
   }
 });
 
-test("packages of a size class look alike", () => {
+test("packages in one size class have the same encrypted size", () => {
   const sizes = [10, 4_000].map((length) =>
     encryptPackage(new Uint8Array(length), key).blocks.map(({ bytes }) => bytes.length),
   );
@@ -80,11 +80,11 @@ test("a package decrypts to what was encrypted", () => {
   assert.deepEqual(decryptPackage(fetched(), key), plaintext);
 });
 
-test("another key opens nothing", async () => {
+test("a different key can't decrypt", async () => {
   await assertCode(() => decryptPackage(fetched(), new Uint8Array(32)), "PACKAGE_MISMATCH");
 });
 
-test("leaves that are missing, moved or altered are refused", async () => {
+test("rejects missing, reordered or modified leaves", async () => {
   const [root, a, b, c] = encrypted.blocks as [Block, Block, Block, Block];
   const altered = { ...c, bytes: c.bytes.slice() };
   altered.bytes[0] = (altered.bytes[0] as number) ^ 1;
@@ -100,7 +100,7 @@ test("leaves that are missing, moved or altered are refused", async () => {
 
 type Link = { cid: CID; size: number };
 const toLink = (bytes: Uint8Array): Link => ({ cid: cidOf(RAW_CODEC, bytes), size: bytes.length });
-/** A root as a hostile requester would make it. */
+/** Builds a root as a malicious requester would. */
 function forgeRoot(
   links: readonly Link[],
   data: Uint8Array = unixfs(links),
@@ -117,7 +117,7 @@ function unixfs(links: readonly Link[]): Uint8Array {
   return new UnixFS({ type: "file", blockSizes: links.map(({ size }) => BigInt(size)) }).marshal();
 }
 
-test("a root that cuts, moves or repeats leaves names blocks that do not open", async () => {
+test("decryption fails for a root that drops, reorders or repeats leaves", async () => {
   const [, a, b, c] = encrypted.blocks.map(({ bytes }) => bytes) as [Uint8Array, Uint8Array, Uint8Array, Uint8Array];
   for (const leaves of [
     [a, b],
@@ -145,19 +145,19 @@ const hostile: readonly [string, { bytes: Uint8Array; hash: `0x${string}` }][] =
   ["inline data", forgeRoot([small], new UnixFS({ type: "file", data: utf8("x"), blockSizes: [64n] }).marshal())],
 ];
 for (const [name, { bytes, hash }] of hostile) {
-  test(`a root with ${name} is refused before anything is fetched`, async () => {
+  test(`rejects a root with ${name} before fetching anything`, async () => {
     await assertCode(() => readPackageRoot(hash, bytes), "PACKAGE_MALFORMED");
   });
 }
 
-test("a root that is no dag-pb is refused", async () => {
+test("rejects a root that isn't dag-pb", async () => {
   const junk = utf8("junk");
   await assertCode(() => readPackageRoot(digestOf(cidOf(DAG_PB_CODEC, junk)), junk), "PACKAGE_MALFORMED");
   await assertCode(() => readPackageRoot(testHash(1), junk), "PACKAGE_MISMATCH");
   await assertCode(() => readPackageRoot(testHash(1), new Uint8Array(16_385)), "PACKAGE_MALFORMED");
 });
 
-test("openPackage holds the content against its hash, so that one ciphertext has one content", async () => {
+test("openPackage verifies the content hash, so one ciphertext has one plaintext", async () => {
   const pkg = buildPackage();
   const encoded = encodePackage(pkg);
   const { root, blocks } = encryptPackage(encoded, key);
@@ -166,7 +166,7 @@ test("openPackage holds the content against its hash, so that one ciphertext has
   await assertCode(() => openPackage({ ...fetched(blocks, root), contentHash: testHash(1) }, key), "PACKAGE_MISMATCH");
 });
 
-test("a package that is padded by hand is refused", async () => {
+test("rejects non-canonical padding", async () => {
   const { root, blocks } = encryptPackage(utf8("no package"), key);
   const contentHash = contentHashOf(derivePackageKeys(key).contentKey, utf8("no package"));
   await assertCode(() => openPackage({ ...fetched(blocks, root), contentHash }, key), "PACKAGE_MALFORMED");
@@ -201,7 +201,7 @@ test("blocks are verified against canonical CIDs only, with WebCrypto and withou
   }
 });
 
-test("bytes are cut into blocks and joined again", () => {
+test("splits bytes into blocks and joins them again", () => {
   const bytes = new Uint8Array(MAX_BLOCK_BYTES * 2 + 5).fill(3);
   const blocks = blocksOf(bytes);
   assert.deepEqual(

@@ -21,7 +21,7 @@ import { LENGTH_BYTES, pad, sizeClass, unpad } from "./padding.ts";
 const TAG_BYTES = 16;
 /** Plaintext of a full leaf: with its tag the leaf has exactly 1 MiB. */
 const LEAF_PLAINTEXT_BYTES = MAX_BLOCK_BYTES - TAG_BYTES;
-/** Smallest padded package, bytes. */
+/** Minimum size of a padded package, in bytes. */
 export const MIN_PACKAGE_CLASS = 4_096;
 const LEAF_LABEL = utf8("quorate/leaf/v1");
 
@@ -35,19 +35,20 @@ export type EncryptedPackage = {
   readonly blocks: readonly Block[];
 };
 
-/** What the root of a package says, bounds checked. */
+/** The validated contents of a package's root block. */
 export type PackageRoot = FileRoot;
 
 /**
- * Encrypts an encoded package into content-addressed blocks: padded to a size class, cut into leaves, each sealed with
- * ChaCha20-Poly1305 under the leaf key, nonce = index, associated data = index and number of leaves, so that a leaf
- * dropped, moved or repeated does not open. The root is a UnixFS file over raw leaves: the CID that
- * `ipfs add --cid-version=1 --raw-leaves --chunker=size-1048576` gives for the ciphertext of two leaves or more.
+ * Encrypts an encoded package into content-addressed blocks. It's padded to a size class and split into leaves, each
+ * encrypted with ChaCha20-Poly1305 under the leaf key. The nonce is the leaf's index, and the associated data are the
+ * index and leaf count, so a dropped, moved or repeated leaf fails to decrypt. The root is a UnixFS file over raw
+ * leaves. For two or more leaves, it has the CID that `ipfs add --cid-version=1 --raw-leaves --chunker=size-1048576`
+ * gives for the ciphertext.
  *
- * Warning: a package key encrypts one package. A second package under the same key shows the difference of both.
+ * Warning: never reuse a package key. Two packages under one key reveal how they differ.
  *
  * @param plaintext From `encodePackage`.
- * @param packageKey 32 bytes from `generatePackageKey`.
+ * @param packageKey From `generatePackageKey`.
  * @throws FatalError `PACKAGE_TOO_LARGE`.
  */
 export function encryptPackage(plaintext: Uint8Array, packageKey: Uint8Array): EncryptedPackage {
@@ -77,24 +78,17 @@ export function encryptPackage(plaintext: Uint8Array, packageKey: Uint8Array): E
   };
 }
 
-/**
- * Size of an encrypted package, as providers price it: that of its leaves.
- *
- * @param pkg Manifest and files.
- * @returns Bytes.
- */
+/** Returns the size in bytes that providers charge for: the total of the encrypted leaves. */
 export function encryptedBytes(pkg: Package): number {
   const padded = sizeClass(LENGTH_BYTES + encodePackage(pkg).length, MIN_PACKAGE_CLASS);
   return padded + TAG_BYTES * Math.ceil(padded / LEAF_PLAINTEXT_BYTES);
 }
 
 /**
- * Reads the root block of a package from anywhere. Fetch its leaves only after this.
+ * Parses and verifies a package's untrusted root block. Call it before fetching the leaves.
  *
- * @param packageHash From the request.
- * @param bytes Root block.
- * @throws FatalError `PACKAGE_MISMATCH` when the bytes are not this block, `PACKAGE_MALFORMED` when it is no root that
- * `encryptPackage` makes.
+ * @throws FatalError `PACKAGE_MISMATCH` if the bytes don't match the hash, `PACKAGE_MALFORMED` if `encryptPackage`
+ *   couldn't have produced them.
  */
 export function readPackageRoot(packageHash: Hex, bytes: Uint8Array): PackageRoot {
   return readFileRoot(cidOfPackage(packageHash), bytes, TAG_BYTES + 1);
@@ -111,13 +105,11 @@ export type FetchedPackage = {
 };
 
 /**
- * Decrypts a package from blocks of anywhere.
+ * Decrypts a package from untrusted blocks.
  *
- * @param fetched Package hash, root block, leaves.
- * @param packageKey 32 bytes.
- * @returns Encoded package; compare its content hash before use, or call {@link openPackage}.
- * @throws FatalError `PACKAGE_MISMATCH` when blocks do not match their CIDs or do not open under the key,
- * `PACKAGE_MALFORMED` when root or padding are malformed.
+ * @returns The encoded package. Verify its content hash before use, or call {@link openPackage} instead.
+ * @throws FatalError `PACKAGE_MISMATCH` if blocks don't match their CIDs or don't decrypt, `PACKAGE_MALFORMED` for a
+ *   malformed root or padding.
  */
 export function decryptPackage({ packageHash, root, leaves }: FetchedPackage, packageKey: Uint8Array): Uint8Array {
   const read = readPackageRoot(packageHash, root);
@@ -147,11 +139,9 @@ function decryptLeaves({ sizes }: PackageRoot, leaves: readonly Uint8Array[], pa
 }
 
 /**
- * Decrypts a package, holds it against its content hash, and decodes it. The content hash says more than the CIDs of
- * the leaves, which whoever fetched them has compared: they aren't hashed again.
+ * Decrypts a package, verifies its content hash, and decodes it. It doesn't rehash the leaves: the fetcher has checked
+ * their CIDs, and the content hash is the stronger check.
  *
- * @param fetched Package hash, content hash, root block, leaves.
- * @param packageKey 32 bytes.
  * @throws FatalError `PACKAGE_MISMATCH`, `PACKAGE_MALFORMED`.
  */
 export function openPackage(fetched: FetchedPackage & { readonly contentHash: Hex }, packageKey: Uint8Array): Package {

@@ -7,7 +7,7 @@ import { canonicalJson } from "./canonical-json.ts";
 import { isQuorateError } from "./errors.ts";
 import { decodePackage, encodePackage, MAX_PACKAGE_BYTES } from "./package.ts";
 
-test("a package is read as it was written", () => {
+test("a package round-trips", () => {
   const pkg = buildPackage({ stdin: "data/in.csv" }, { "data/in.csv": utf8("a,b"), "data/empty": new Uint8Array(0) });
   assert.deepEqual(decodePackage(encodePackage(pkg)).manifest, pkg.manifest);
   assert.deepEqual(
@@ -33,12 +33,12 @@ const wrong: readonly [string, Parameters<typeof buildPackage>][] = [
   ["with a name that is file and folder", [{}, { a: new Uint8Array(), "a/b": new Uint8Array() }]],
 ];
 for (const [name, parameters] of wrong) {
-  test(`a package ${name} is not made`, async () => {
+  test(`refuses to encode a package ${name}`, async () => {
     await assertCode(() => encodePackage(buildPackage(...parameters)), "PACKAGE_MALFORMED");
   });
 }
 
-/** Encodes without any check, as a hostile requester would. */
+/** Encodes without validation, as a malicious requester would. */
 function raw(manifest: string, files: readonly [string, Uint8Array][], tail = new Uint8Array(0)): Uint8Array {
   return concatBytes(
     utf8("QRTPKG\x01\n"),
@@ -57,7 +57,7 @@ function raw(manifest: string, files: readonly [string, Uint8Array][], tail = ne
 const manifest = canonicalJson(buildManifest());
 const program: [string, Uint8Array] = ["main.js", utf8("1")];
 
-test("the hand-made encoding is the one that is accepted", () => {
+test("accepts a valid hand-built encoding", () => {
   assert.equal(decodePackage(raw(manifest, [program])).files.size, 1);
 });
 
@@ -83,12 +83,12 @@ const hostile: readonly [string, Uint8Array][] = [
   ["no program", raw(manifest, [["a", utf8("")]])],
 ];
 for (const [name, bytes] of hostile) {
-  test(`a package with ${name} is refused`, async () => {
+  test(`rejects a package with ${name}`, async () => {
     await assertCode(() => decodePackage(bytes), "PACKAGE_MALFORMED");
   });
 }
 
-test("a package above the limit is neither made nor read", async () => {
+test("neither encodes nor decodes an oversized package", async () => {
   await assertCode(
     () => encodePackage(buildPackage({}, { big: new Uint8Array(MAX_PACKAGE_BYTES) })),
     "PACKAGE_TOO_LARGE",
@@ -96,7 +96,7 @@ test("a package above the limit is neither made nor read", async () => {
   await assertCode(() => decodePackage(new Uint8Array(MAX_PACKAGE_BYTES + 1)), "PACKAGE_MALFORMED");
 });
 
-test("mutated packages are refused by name or read back to the same bytes", () => {
+test("a mutated package is rejected with a coded error, or round-trips to the same bytes", () => {
   const good = encodePackage(buildPackage({ args: ["x"] }, { "data/a": utf8("abc") }));
   fc.assert(
     fc.property(fc.nat(good.length - 1), fc.nat(255), fc.nat(3), (index, byte, cut) => {

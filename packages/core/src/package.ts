@@ -3,21 +3,18 @@ import { canonicalJson, readJson } from "./canonical-json.ts";
 import { FatalError } from "./errors.ts";
 import { isSafeFileName, type Manifest, parseManifest } from "./manifest.ts";
 
-/** Function and data that travel together. */
+/** A program and its data. */
 export type Package = {
   readonly manifest: Manifest;
-  /**
-   * By name. `manifest.program` is one of them; all others are its data. Those that the manifest shares are missing
-   * until `completePackage` has added them.
-   */
+  /** Files by name: `manifest.program` and its data. Shared files are missing until `completePackage` adds them. */
   readonly files: ReadonlyMap<string, Uint8Array>;
 };
 
-/** Largest encoded package: with its length it fills the largest size class, 128 MiB. */
+/** Maximum size of an encoded package. With its length prefix, it fills the largest size class, 128 MiB. */
 export const MAX_PACKAGE_BYTES: number = 2 ** 27 - 8;
-/** Most files of a package. */
+/** Maximum files per package. */
 export const MAX_FILES = 1_024;
-/** Longest encoded manifest, bytes. */
+/** Maximum size of an encoded manifest. */
 export const MAX_MANIFEST_BYTES = 65_536;
 
 const MAGIC = utf8("QRTPKG\x01\n");
@@ -25,12 +22,11 @@ const MAGIC = utf8("QRTPKG\x01\n");
 /**
  * Encodes a package; equal packages give equal bytes.
  *
- * `magic (8) ‖ manifest length (4) ‖ manifest (canonical JSON) ‖ file count (4) ‖ files`, each file
- * `name length (2) ‖ name ‖ size (4) ‖ bytes`, sorted by name, integers big-endian.
+ * `magic (8) ‖ manifest length (4) ‖ manifest (canonical JSON) ‖ file count (4) ‖ files`, each file `name length (2) ‖
+ * name ‖ size (4) ‖ bytes`, sorted by name, integers big-endian.
  *
- * @param pkg Manifest and files.
  * @throws FatalError `MANIFEST_MALFORMED`; `PACKAGE_MALFORMED` when program, standard input or names are wrong;
- * `PACKAGE_TOO_LARGE`.
+ *   `PACKAGE_TOO_LARGE`.
  */
 export function encodePackage(pkg: Package): Uint8Array {
   const manifest = utf8(canonicalJson(parseManifest(pkg.manifest)));
@@ -47,10 +43,8 @@ export function encodePackage(pkg: Package): Uint8Array {
 }
 
 /**
- * Decodes a package from anywhere. Only what {@link encodePackage} gives is accepted, so that one package has one
- * encoding.
+ * Decodes an untrusted package. It accepts only the canonical encoding that {@link encodePackage} produces.
  *
- * @param bytes Encoded package.
  * @throws FatalError `PACKAGE_MALFORMED`.
  */
 export function decodePackage(bytes: Uint8Array): Package {
@@ -73,11 +67,7 @@ export function decodePackage(bytes: Uint8Array): Package {
   return { manifest, files };
 }
 
-/**
- * Names of the files that travel in a package, in their order: the others are shared.
- *
- * @param pkg Manifest and files.
- */
+/** Lists the files that a package includes, in order, without its shared files. */
 export function ownFiles({ manifest, files }: Package): string[] {
   const shared = manifest.shared ?? {};
   return [...files.keys()].filter((name) => !Object.hasOwn(shared, name)).sort(byCodeUnit);
@@ -125,10 +115,9 @@ function decodeName(bytes: Uint8Array): string {
 }
 
 /**
- * Checks that a package's file names, with those that its manifest shares, are distinct and safe to write below a
- * folder.
+ * Checks that a package's file names, including shared ones, are unique and safe to write inside a directory.
  *
- * @param own Names of the files that travel in the package, or of some of them.
+ * @param own The names of all or some of the included files.
  * @returns All the names.
  * @throws FatalError `PACKAGE_MALFORMED`.
  */

@@ -12,7 +12,7 @@ test("size classes are eighths of powers of two", () => {
   assert.equal(sizeClass(2 ** 27, 4_096), 2 ** 27);
 });
 
-test("a class is never below its size nor more than an eighth above, and classes do not fall", () => {
+test("size classes are monotonic, and at most an eighth above the size", () => {
   fc.assert(
     fc.property(fc.integer({ min: 1_025, max: 2 ** 30 }), (size) => {
       const padded = sizeClass(size, 1_024);
@@ -24,14 +24,14 @@ test("a class is never below its size nor more than an eighth above, and classes
   );
 });
 
-test("padding is undone", () => {
+test("unpad reverses pad", () => {
   for (const length of [0, 1, 1_015, 1_016, 1_017, 5_000]) {
     const content = new Uint8Array(length).fill(9);
     assert.deepEqual(unpad(pad(content, 1_024), 1_024), content);
   }
 });
 
-test("every other padding is refused", async () => {
+test("rejects non-canonical padding", async () => {
   const good = pad(new Uint8Array(10), 1_024);
   const marked = good.slice();
   marked[1_023] = 1;

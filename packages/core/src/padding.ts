@@ -1,18 +1,17 @@
 import { FatalError } from "./errors.ts";
 
-/** Bytes before a padded content that hold its length. */
+/** Size of the length prefix. */
 export const LENGTH_BYTES = 8;
 
-/** Smallest padded size of a sealed message, bytes. */
+/** Minimum padded size of a sealed message. */
 export const MIN_MESSAGE_BYTES = 1_024;
 
 /**
- * Size class of a content: the next multiple of an eighth of the power of two below it, so that an observer learns the
- * size to within 12.5 %, and nothing below `least`.
+ * Rounds a size up to a multiple of an eighth of the power of two below it. An observer learns the size only to within
+ * 12.5%, and nothing below `minSize`.
  *
- * @param size Bytes to hide, length prefix included.
- * @param minSize Smallest class, a power of two, at least 8.
- * @returns Bytes.
+ * @param size In bytes, including the length prefix.
+ * @param minSize A power of two, at least 8.
  */
 export function sizeClass(size: number, minSize: number): number {
   if (size <= minSize) return minSize;
@@ -23,10 +22,10 @@ export function sizeClass(size: number, minSize: number): number {
 }
 
 /**
- * Hides the length of a content: its length in 8 bytes, the content, zeros up to the size class.
+ * Hides a content's length: an 8-byte length prefix, the content, then zeros up to the size class.
  *
- * @param content Any bytes below 2^31.
- * @param minSize Smallest class, a power of two.
+ * @param content Fewer than 2^31 bytes.
+ * @param minSize A power of two.
  */
 export function pad(content: Uint8Array, minSize: number): Uint8Array {
   const size = LENGTH_BYTES + content.length;
@@ -37,10 +36,8 @@ export function pad(content: Uint8Array, minSize: number): Uint8Array {
 }
 
 /**
- * Undoes {@link pad}. Refuses every encoding but the one that `pad` gives, so that no party can hide a mark in it.
+ * Reverses {@link pad}. It accepts only the canonical padding, so that nobody can hide a watermark in it.
  *
- * @param padded Padded bytes from anywhere.
- * @param minSize Smallest class that was used.
  * @throws FatalError `PADDING_MALFORMED`.
  */
 export function unpad(padded: Uint8Array, minSize: number): Uint8Array {

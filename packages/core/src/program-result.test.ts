@@ -4,7 +4,7 @@ import { readArchive } from "./archive.ts";
 import { utf8 } from "./bytes.ts";
 import { readProgramResult } from "./program-result.ts";
 
-/** `tar --format=ustar` of a file `a` that holds `1`, but for what the sandbox leaves out: owner, time, mode. */
+/** `tar --format=ustar` of a file `a` containing `1`, without the owner, time and mode, which the sandbox omits. */
 function archive(name: string, { at = 0, byte = 0 } = {}): Uint8Array {
   const bytes = new Uint8Array(2_048);
   bytes.set(utf8(name));
@@ -18,7 +18,7 @@ function archive(name: string, { at = 0, byte = 0 } = {}): Uint8Array {
   return bytes;
 }
 
-test("files are told from output by their archive, which has one form", () => {
+test("recognizes output files by their canonical archive", () => {
   const { output, files } = readProgramResult(archive("files/a"));
   assert.deepEqual([output, [...files]], [new Uint8Array(0), [["a", utf8("1")]]]);
   const others = [

@@ -1,6 +1,6 @@
 import { readArchive } from "./archive.ts";
 
-/** What a program gave back. */
+/** A program's output and files. */
 export type ProgramResult = {
   /** Everything it wrote to standard output. */
   readonly output: Uint8Array;
@@ -8,15 +8,13 @@ export type ProgramResult = {
   readonly files: ReadonlyMap<string, Uint8Array>;
 };
 
-/** Below it lie the files of an archive; beside it stands the output, if there is any. */
+/** The archive's directory for written files. Any standard output is next to it. */
 const FILES = "files/";
 
 /**
- * Tells output and files of a program's result apart. A program that writes files gives an archive; of any other the
- * result is its output.
- *
- * @param result Bytes of the result, from anywhere. Names of files are safe to write below a folder: relative, and no
- *   part is hidden, `..` or empty.
+ * Splits an untrusted result into output and files. A program that writes files returns an archive. Otherwise, the
+ * result is its output. The file names are safe to write inside a directory: relative, without hidden, `..` or empty
+ * segments.
  */
 export function readProgramResult(result: Uint8Array): ProgramResult {
   const [first, ...others] = readArchive(result) ?? [];
@@ -34,7 +32,7 @@ export function readProgramResult(result: Uint8Array): ProgramResult {
     : { output: result, files: new Map() };
 }
 
-/** Whether a name stays within the folder where it is written, on every system. */
+/** Whether a name stays inside the target directory on every system. */
 function isSafe(name: string): boolean {
   return name.split("/").every((part) => /^[^.\p{Cc}\\][^\p{Cc}\\]*$/u.test(part));
 }

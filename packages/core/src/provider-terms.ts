@@ -66,18 +66,18 @@ export type ProviderTerms = {
   };
 };
 
-/** What a job asks of each provider. */
+/** What a job requires of each provider. */
 export type AskedTerms = Pick<Request, "token" | "calloutBps" | "commitWindow" | "revealWindow" | "spares"> & {
-  /** Base units; without it no price is too high. */
+  /** In base units. If omitted, any price is accepted. */
   readonly priceCeiling?: bigint | undefined;
-  /** Base units; without it none is too low or too high. */
+  /** In base units. If omitted, the bond isn't checked. */
   readonly bond?: bigint | undefined;
   readonly requirements: Requirements;
   /** Size of the encrypted package, when it is known. */
   readonly packageBytes?: number | undefined;
 };
 
-/** A figure of a job that can be changed to fit a provider's terms. */
+/** A job parameter that can be changed to fit a provider's terms. */
 export type TermsFigure =
   | keyof ProviderTerms["limits"]
   | keyof Pick<AskedTerms, "calloutBps" | "commitWindow" | "revealWindow" | "bond" | "priceCeiling">;
@@ -86,27 +86,25 @@ export type TermsFigure =
 export type TermsObjection = {
   /** Stable code. */
   readonly code: string;
-  /** With its figures, in the words of a log. */
+  /** A log message with the relevant numbers. */
   readonly message: string;
-  /** What would have to change; absent when no figure of the job helps. */
+  /** The parameter to change. Absent if no change would help. */
   readonly figure?: TermsFigure;
-  /** What the job has of it. */
+  /** The job's value. */
   readonly found?: number | bigint;
-  /** The least that is taken of it; absent when there's too much. */
+  /** The minimum that the provider accepts. Absent if the value is too high. */
   readonly least?: number | bigint;
-  /** The most that is taken of it; absent when there's too little. */
+  /** The maximum that the provider accepts. Absent if the value is too low. */
   readonly most?: number | bigint;
 };
 
 const MEBIBYTE = 1_048_576n;
 
 /**
- * Price of one place: base plus every resource that the requirements allow, each rounded up.
+ * Computes a provider's price in base units: the base price plus each resource that the requirements allow, each
+ * rounded up.
  *
- * @param prices Prices of the token, base units.
- * @param requirements What the job may use.
  * @param packageBytes Size of the encrypted package.
- * @returns Base units.
  */
 export function priceOf(prices: Prices, requirements: Requirements, packageBytes: number): bigint {
   const { fuel, memoryBytes, outputBytes, wallTimeMs } = requirements.limits;
@@ -125,22 +123,19 @@ function divideRoundingUp(dividend: bigint, divisor: bigint): bigint {
 }
 
 /**
- * Longest time that a bond can stay locked when everybody is as slow as the rules allow: each promotion starts at the
- * last moment at which it is possible.
+ * Computes how long a bond can stay locked in the worst case, when every promotion happens at the last possible moment.
  *
- * @returns Seconds from `open` until anybody may settle.
+ * @returns Seconds from `open` until anyone may settle.
  */
 export function longestLock(request: Pick<Request, "commitWindow" | "revealWindow" | "spares">): number {
   return Math.ceil(1.5 * request.commitWindow * (1 + request.spares)) + request.revealWindow;
 }
 
 /**
- * Holds a job against a provider's terms, as its agent does before it looks at anything else.
+ * Checks a job against a provider's terms, as its agent does first.
  *
- * @param terms What the provider takes.
- * @param asked What the job asks.
- * @param format Writes an amount of the job's token; in base units unless told.
- * @returns The price of a place, unless the token is not taken, and everything that speaks against the job.
+ * @param format Formats an amount of the job's token. Default: base units.
+ * @returns The price, if the token is accepted, and all objections.
  */
 export function evaluateProviderTerms(
   terms: ProviderTerms,
@@ -212,7 +207,7 @@ function checkWindows({ windows }: ProviderTerms, asked: AskedTerms, against: Ad
       found: commitWindow,
       most: Math.max(1, Math.floor((longest - revealWindow) / (1.5 * (1 + spares)))),
     });
-  // Half of the window is left for fetching the package and bringing the commitment to the chain.
+  // Leave half of the window for fetching the package and submitting the commitment.
   const wallSeconds = asked.requirements.limits.wallTimeMs / 1000;
   if (wallSeconds > commitWindow / 2)
     against("RUN_TOO_LONG", `a run may take ${wallSeconds} s, half of the commit window is ${commitWindow / 2} s`, {

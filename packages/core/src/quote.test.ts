@@ -21,7 +21,7 @@ const quote: Quote = {
   expiry: 1_800_000_000,
 };
 
-test("ethers computes the digests of quotes, one-time keys and sealed questions that viem computes", () => {
+test("ethers and viem agree on the digests of quotes, one-time keys and sealed questions", () => {
   const domain = typedDomain(testDomain);
   const mutable = <T>(types: T): Record<string, { name: string; type: string }[]> =>
     types as Record<string, { name: string; type: string }[]>;

@@ -5,7 +5,7 @@ import { MAX_AMOUNT } from "./amounts.ts";
 import { type Request, ZERO_ADDRESS, ZERO_HASH } from "./job.ts";
 import { checkRequest, getMinQuorum, jobIdOf } from "./request.ts";
 
-test("a valid request is accepted", () => {
+test("accepts a valid request", () => {
   checkRequest(buildRequest());
   checkRequest(buildRequest({ seats: 2, quorum: 2 }));
   checkRequest(buildRequest({ seats: 7, quorum: 4, spares: 8, shadows: 1, calloutBps: 5_000, standbyBps: 10_000 }));
@@ -38,12 +38,12 @@ const refused: readonly [string, Partial<Request>, string][] = [
   ["a negative nonce", { nonce: -1n }, "NONCE"],
 ];
 for (const [name, changes, code] of refused) {
-  test(`a request with ${name} is refused`, async () => {
+  test(`rejects a request with ${name}`, async () => {
     await assertCode(() => checkRequest(buildRequest(changes)), `INVALID_REQUEST_${code}`);
   });
 }
 
-test("windows of a test market may be shorter", () => {
+test("allows shorter windows on a test market", () => {
   checkRequest(buildRequest({ commitWindow: 10, revealWindow: 10 }), { minWindow: 10, maxWindow: 60 });
 });
 
@@ -68,6 +68,6 @@ test("every field and the market change the job id", () => {
   assert.equal(new Set(ids).size, 22 + 3);
 });
 
-test("the least quorum is a strict majority", () => {
+test("the minimum quorum is a strict majority", () => {
   assert.deepEqual([2, 3, 4, 5, 6, 7].map(getMinQuorum), [2, 2, 3, 3, 4, 4]);
 });

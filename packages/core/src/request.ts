@@ -5,7 +5,7 @@ import { Flag, MAX_CALLBACK_GAS, MAX_PLACES, type Request, ZERO_ADDRESS, ZERO_HA
 import { type MarketDomain, requestTypes } from "./typed-data.ts";
 import { typedDigest } from "./typed-digest.ts";
 
-/** Windows that a market accepts, constants of its constructor. Seconds. */
+/** The window lengths that a market accepts, in seconds, as set in its constructor. */
 export type WindowLimits = {
   readonly minWindow: number;
   readonly maxWindow: number;
@@ -14,20 +14,16 @@ export type WindowLimits = {
 /** Windows of a market on a real chain: 5 minutes to 7 days. */
 export const defaultWindowLimits: WindowLimits = { minWindow: 300, maxWindow: 604_800 };
 
-/** Largest call-out fee: half of the price. Ten thousandths. */
+/** Maximum no-result fee in basis points: half the price. */
 export const MAX_CALLOUT_BPS = 5_000;
 
-/** Largest standby fee: the price. Ten thousandths. */
+/** Maximum standby fee in basis points: the full price. */
 export const MAX_STANDBY_BPS = 10_000;
 
-/** What a spare that only waits gets unless the requester says otherwise. Ten thousandths of its price. */
+/** Default fee for an unused spare, in basis points of its price. */
 export const DEFAULT_STANDBY_BPS = 500;
 
-/**
- * What whoever settles a job gets unless the requester says otherwise: 5 % of the highest price.
- *
- * @param priceCeiling Base units.
- */
+/** Returns the default settlement fee: 5% of the maximum price, in base units. */
 export function defaultCarrierFee(priceCeiling: bigint): bigint {
   return priceCeiling / 20n;
 }
@@ -35,20 +31,12 @@ export function defaultCarrierFee(priceCeiling: bigint): bigint {
 /** All flags that exist. */
 const KNOWN_FLAGS: number = Flag.AcceptProbation | Flag.SetVotes;
 
-/**
- * Job id of a request: its EIP-712 digest.
- *
- * @param domain Market that would open it.
- */
+/** Computes a request's job ID, which is its EIP-712 digest. */
 export function jobIdOf(request: Request, domain: MarketDomain): Hex {
   return typedDigest("Request", requestTypes.Request, request, domain);
 }
 
-/**
- * Least quorum that decides among `seats`: a strict majority.
- *
- * @param seats n.
- */
+/** Returns the minimum quorum for a number of seats: a strict majority. */
 export function getMinQuorum(seats: number): number {
   return Math.floor(seats / 2) + 1;
 }
@@ -62,10 +50,9 @@ function isUnsigned(value: number, bits: number): boolean {
 }
 
 /**
- * Refuses everything in a request that `open` would refuse whatever the offers and the time are.
+ * Rejects a request that `open` would reject regardless of offers and time.
  *
- * @param limits Windows of the market.
- * @throws FatalError `INVALID_REQUEST_*` naming the first field that is wrong.
+ * @throws FatalError `INVALID_REQUEST_*`, naming the first invalid field.
  */
 export function checkRequest(request: Request, limits: WindowLimits = defaultWindowLimits): void {
   checkParties(request);

@@ -4,16 +4,16 @@ import { concatBytes, fromUtf8, utf8 } from "./bytes.ts";
 import { toBase64Url } from "./link-part.ts";
 
 const SALT_BYTES = 16;
-/** Cost of scrypt: a fraction of a second, and 64 MB, for each guess. */
+/** scrypt's cost per guess: a fraction of a second, and 64 MB. */
 const COST = { N: 2 ** 16, r: 8, p: 1, dkLen: 32 };
-/** Notes are filled up with spaces to multiples of this, so that their length tells little. */
+/** Notes are padded with spaces to a multiple of this size, to hide their length. */
 const NOTE_BYTES = 64;
 
 /**
- * Encrypts a note for whoever knows something already: others have to guess it, and each guess takes a while.
+ * Encrypts a note with a passphrase, using scrypt to slow down guessing.
  *
- * @param note Text without spaces at its end.
- * @param known What readers know, written in one way.
+ * @param note Text without trailing spaces.
+ * @param known The passphrase: something that readers already know, in a normalized form.
  * @returns Base64url.
  */
 export async function sealNote(note: string, known: string): Promise<string> {
@@ -21,18 +21,12 @@ export async function sealNote(note: string, known: string): Promise<string> {
   const text = utf8(note);
   const padded = new Uint8Array(Math.ceil(text.length / NOTE_BYTES) * NOTE_BYTES).fill(32);
   padded.set(text);
-  // The key is made for this salt alone.
+  // The key is unique to this salt.
   const sealed = chacha20poly1305(await deriveKey(known, salt), new Uint8Array(12)).encrypt(padded);
   return toBase64Url(concatBytes(salt, sealed));
 }
 
-/**
- * Opens a note of {@link sealNote}.
- *
- * @param sealed From anywhere.
- * @param known What the reader knows.
- * @returns Undefined when it's damaged, or for others.
- */
+/** Decrypts an untrusted note from {@link sealNote}. Undefined if it's corrupt or the passphrase is wrong. */
 export async function openNote(sealed: string, known: string): Promise<string | undefined> {
   try {
     const bytes = Uint8Array.from(atob(sealed.replaceAll("-", "+").replaceAll("_", "/")), (byte) => byte.charCodeAt(0));

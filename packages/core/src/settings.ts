@@ -7,7 +7,7 @@ export const addressSetting: z.ZodType<Address, string> = z
   .regex(/^0x[0-9a-fA-F]{40}$/, "an address is 0x and 40 hex digits")
   .transform((text) => text as Address);
 
-/** A hash in a settings file; lower case afterwards. */
+/** A hash in a settings file, normalized to lowercase. */
 export const hashSetting: z.ZodType<Hex, string> = z
   .string()
   .regex(/^0x[0-9a-fA-F]{64}$/, "a hash is 0x and 64 hex digits")
@@ -19,7 +19,7 @@ export const urlSetting: z.ZodType<string, string> = z.url({
   error: "a URL begins with http:// or https://",
 });
 
-/** The founding providers in a settings file. Each name has to fit a provider's policy, and to show as it is. */
+/** The founding providers in a settings file. Each name must be valid in a provider's policy, and safe to display. */
 export const foundingProvidersSetting: z.ZodType<readonly { readonly provider: Address; readonly name: string }[]> = z
   .array(
     z.strictObject({
@@ -38,7 +38,7 @@ export const foundingProvidersSetting: z.ZodType<readonly { readonly provider: A
     "a provider is listed twice",
   );
 
-/** What a node takes. Whatever is absent is found out. */
+/** An RPC endpoint's limits. Omitted ones are discovered automatically. */
 export type NodeLimits = {
   /** Maximum calls in one batch request. 1 turns batching off. */
   readonly batch?: number | undefined;
@@ -48,7 +48,7 @@ export type NodeLimits = {
   readonly logRange?: number | undefined;
 };
 
-/** What a node takes, in a settings file. */
+/** An RPC endpoint's limits in a settings file. */
 export const nodeLimitsSetting: z.ZodType<NodeLimits> = z.strictObject({
   batch: z.int().min(1).max(1_000).optional(),
   perSecond: z.number().positive().max(1e6).optional(),

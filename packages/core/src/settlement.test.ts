@@ -37,7 +37,7 @@ function job(answers: readonly Answer[], changes: Partial<Request> = {}, shadows
 const verdicts = (facts: SettlementFacts) => settlementOf(facts).results.map(({ verdict }) => verdict);
 const paid = (facts: SettlementFacts) => settlementOf(facts).results.map((result) => result.paid);
 
-test("M1 M5: an aligned majority is paid its prices, the other computed answer is a fault", () => {
+test("M1 M5: an aligned majority is paid, and a different computed result is a fault", () => {
   const facts = job(["A", "A", "B"]);
   const settled = settlementOf(facts);
   assert.deepEqual(verdicts(facts), [Verdict.Aligned, Verdict.Aligned, Verdict.Fault]);
@@ -48,12 +48,12 @@ test("M1 M5: an aligned majority is paid its prices, the other computed answer i
   assert.equal(settled.burnt, 0n);
 });
 
-test("M1: failed is an answer of its own, though the hash is the same", () => {
+test("M1: a failure is a separate result, even with the same hash", () => {
   assert.deepEqual(verdicts(job(["A", "failed", "failed"])), [Verdict.Fault, Verdict.Aligned, Verdict.Aligned]);
   assert.equal(settlementOf(job(["A", "failed", "failed"])).outcome, Outcome.Failed);
 });
 
-test("M2 M3: accepted reports are called out, so is a computed answer against them; nobody is convicted", () => {
+test("M2 M3: accepted reports and a dissenting result earn the no-result fee, and nobody is at fault", () => {
   const facts = job(["report", "A", "report"]);
   const settled = settlementOf(facts);
   assert.deepEqual(verdicts(facts), [Verdict.Reported, Verdict.Overruled, Verdict.Reported]);
@@ -94,20 +94,20 @@ test("M6: without a bond dissent is no fault", () => {
   assert.deepEqual(settlementOf(facts).quarantined, []);
 });
 
-test("M7: three different answers decide nothing and are called out", () => {
+test("M7: three different results are inconclusive and earn the no-result fee", () => {
   const facts = job(["A", "B", "failed"]);
   assert.deepEqual(verdicts(facts), Array(3).fill(Verdict.Undecided));
   assert.deepEqual(paid(facts), [90_000n, 90_100n, 90_200n]);
 });
 
-test("M8: a malformed opening is no vote and is not paid, even among accepted reports", () => {
+test("M8: a malformed opening is neither counted nor paid, even among accepted reports", () => {
   const facts = job(["report", "report", "malformed"]);
   assert.deepEqual(verdicts(facts), Array(3).fill(Verdict.Reported));
   assert.equal(paid(facts)[2], 0n);
   assert.equal(verdicts(job(["A", "report", "malformed"]))[1], Verdict.Reported);
 });
 
-test("M9 M10: a seat that declined keeps its bond, a late one loses it, burnt whole", () => {
+test("M9 M10: a seat that declined keeps its bond, and a late seat's is burned in full", () => {
   const facts = job(["A", "A", "declined", "hidden", "none"], { seats: 5, quorum: 3 });
   const settled = settlementOf(facts);
   assert.deepEqual(verdicts(facts).slice(2), [Verdict.Declined, Verdict.Late, Verdict.Late]);
@@ -115,7 +115,7 @@ test("M9 M10: a seat that declined keeps its bond, a late one loses it, burnt wh
   assert.equal(settled.burnt, 1_000_000n);
 });
 
-test("M10: when nobody opened anything lateness is marked and every bond is returned", () => {
+test("M10: if nobody reveals, all are marked late and every bond is returned", () => {
   const settled = settlementOf(job(["hidden", "none", "hidden"]));
   assert.deepEqual(
     settled.results.map(({ verdict }) => verdict),
@@ -125,7 +125,7 @@ test("M10: when nobody opened anything lateness is marked and every bond is retu
   assert.equal(settled.burnt, 0n);
 });
 
-test("M10: a malformed opening is an opening: the others are late", () => {
+test("M10: a malformed opening counts as a reveal, so the others are late", () => {
   assert.equal(settlementOf(job(["malformed", "none", "none"])).burnt, 1_000_000n);
 });
 
@@ -144,7 +144,7 @@ test("a promoted spare earns its own price; the former occupant stays late", () 
   assert.equal(paid(facts)[3], 903_000n);
 });
 
-test("a shadow weighs nothing but follows the same rows", () => {
+test("a shadow has no voting weight but follows the same rules", () => {
   const silent = job(["A", "B", "none", "A"], { shadows: 1 }, 1);
   assert.equal(settlementOf(silent).status, JobStatus.Inconclusive);
   const wrong = job(["A", "A", "A", "B"], { shadows: 1 }, 1);
@@ -153,13 +153,13 @@ test("a shadow weighs nothing but follows the same rows", () => {
   assert.deepEqual(settlementOf(hidden).forfeited, [3]);
 });
 
-test("one right key and garbage for the others convicts nobody", () => {
+test("one valid key and garbage keys for the others puts nobody at fault", () => {
   const settled = settlementOf(job(["A", "report", "report", "report", "report"], { seats: 5, quorum: 3 }));
   assert.deepEqual(settled.quarantined, []);
   assert.equal(settled.results[0]?.verdict, Verdict.Overruled);
 });
 
-test("openings are classed by outcome and hash together", () => {
+test("classifies openings by outcome and hash together", () => {
   assert.equal(classOfOpening({ outcome: 1, resultHash: ZERO_HASH }), "malformed");
   assert.equal(classOfOpening({ outcome: 3, resultHash: A }), "malformed");
   assert.equal(classOfOpening({ outcome: 0, resultHash: ZERO_HASH }), "malformed");
@@ -205,7 +205,7 @@ const anyJob = fc
       ),
   );
 
-test("escrow is paid out to the unit, and faults need a majority that computed", () => {
+test("pays out the escrow exactly, and a fault requires a majority with a computed result", () => {
   fc.assert(
     fc.property(anyJob, (facts) => {
       const settled = settlementOf(facts);

@@ -5,7 +5,7 @@ import type { RevealedOpening } from "./job-facts.ts";
 import { panelOf, type StatusFacts } from "./status.ts";
 import { escrowOf, roleOfPlace } from "./terms.ts";
 
-/** Facts that decide money and verdicts. */
+/** The facts that determine payouts and verdicts. */
 export type SettlementFacts = Pick<StatusFacts, "openedAt" | "committed" | "declined" | "promotions"> & {
   readonly terms: Terms;
   readonly openings: readonly RevealedOpening[];
@@ -23,24 +23,23 @@ export type Settlement = {
   readonly results: readonly PlaceResult[];
   /** Places whose bond goes to quarantine. */
   readonly quarantined: readonly number[];
-  /** Places whose bond is burnt for lateness; empty when nobody opened anything. */
+  /** Places whose bond is burned for lateness. Empty if nobody revealed. */
   readonly forfeited: readonly number[];
-  /** Credited to the requester: what is not paid of the escrow. Base units. */
+  /** The unspent escrow, credited to the requester, in base units. */
   readonly refunded: bigint;
-  /** Late bonds: no account gains by the penalty of another. Base units. */
+  /** Late providers' bonds, in base units. They're burned so that nobody profits from another's penalty. */
   readonly burnt: bigint;
-  /** Credited to the account whose call settles. Base units. */
+  /** The settlement fee, credited to the account that settles, in base units. */
   readonly carrierFee: bigint;
 };
 
-/** Class of an opening: two computed answers are compared, reports are one vote, the rest is no vote. */
+/**
+ * An opening's class. Computed results are compared, all reports count as the same vote, and anything else isn't a
+ * vote.
+ */
 export type OpeningClass = "ok" | "failed" | "report" | "malformed";
 
-/**
- * Class of an opening.
- *
- * @param opening Outcome and result hash as they were revealed.
- */
+/** Classifies an opening by its outcome and result hash. */
 export function classOfOpening({ outcome, resultHash }: Pick<RevealedOpening, "outcome" | "resultHash">): OpeningClass {
   const isZero = resultHash === ZERO_HASH;
   if (outcome === Outcome.Ok && !isZero) return "ok";
@@ -56,12 +55,7 @@ export type VoteCount = {
   readonly votes: number;
 };
 
-/**
- * Counts the openings of weighted seats; equal answers are one entry, malformed openings none.
- *
- * @param facts Facts of the job.
- * @returns Most votes first.
- */
+/** Tallies the openings of weighted seats, most votes first. Malformed openings aren't counted. */
 export function tallyVotes(
   facts: Pick<SettlementFacts, "openedAt" | "promotions" | "terms" | "openings">,
 ): VoteCount[] {
@@ -78,18 +72,15 @@ export function tallyVotes(
 }
 
 /**
- * Verdicts and money of a job, by the rows M1–M12 of docs/protocol/lifecycle.md. Says how the job would settle with the
- * facts as they are; whether it may settle is {@link statusAt}'s business.
- *
- * @param facts Facts of the job.
+ * Computes a job's verdicts and payouts from its current facts, by rules M1–M12 of docs/protocol/lifecycle.md.
+ * {@link statusAt} says whether it may be settled yet.
  */
 export function settlementOf(facts: SettlementFacts): Settlement {
   const { terms } = facts;
   const tally = tallyVotes(facts);
   const leading = tally[0];
   const accepted = leading !== undefined && leading.votes >= terms.quorum ? leading : undefined;
-  // More than half of all seats gave this computed answer: the only one that another computed answer can be held
-  // against.
+  // Only a computed result from more than half of all seats can put a dissenter at fault.
   const majority = tally.find(({ outcome, votes }) => outcome !== Outcome.Report && 2 * votes > terms.seats);
 
   const verdicts = terms.places.map((_, place) => getVerdict(place, facts, accepted, majority));
@@ -152,7 +143,7 @@ function compensation(
     case Verdict.Undecided:
       return shareOf(price, terms.calloutBps);
     case Verdict.Reported: {
-      // Only a report that agrees with accepted reports is called out; a malformed opening never is.
+      // Only a report that agrees with accepted reports earns the no-result fee. A malformed opening never does.
       const opening = openings.find((candidate) => candidate.place === place);
       const agrees = opening !== undefined && accepted !== undefined && isSameAnswer(opening, accepted);
       return agrees ? shareOf(price, terms.calloutBps) : 0n;

@@ -6,7 +6,7 @@ import { contentHashOf } from "./content-hash.ts";
 import { decodePackage, encodePackage } from "./package.ts";
 import { completePackage, readSharedFile, shareFile } from "./shared-file.ts";
 
-/** Gives the blocks of a file, and counts. */
+/** Serves a file's blocks, and counts the reads. */
 function store(blocks: ReturnType<typeof shareFile>["blocks"]) {
   const byCid = new Map(blocks.map(({ cid, bytes }) => [cid, bytes]));
   const asked: string[] = [];
@@ -21,7 +21,7 @@ function store(blocks: ReturnType<typeof shareFile>["blocks"]) {
 
 const large = new Uint8Array(2_500_000).map((_, index) => index % 251);
 
-test("a file is named as IPFS names it, and read by that name", async () => {
+test("a shared file has its IPFS CID, and can be read by it", async () => {
   assert.deepEqual(shareFile(utf8("hello world")).shared, {
     cid: "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e",
     bytes: 11,
@@ -32,7 +32,7 @@ test("a file is named as IPFS names it, and read by that name", async () => {
   }
 });
 
-test("a file that is longer than it says is refused before its blocks are fetched", async () => {
+test("rejects a file that exceeds its declared size before fetching its blocks", async () => {
   const { shared, blocks } = shareFile(large);
   const { asked, getBlock } = store(blocks);
   await assertCode(readSharedFile({ ...shared, bytes: 1_000 }, getBlock), "PACKAGE_MISMATCH");
@@ -41,7 +41,7 @@ test("a file that is longer than it says is refused before its blocks are fetche
   await assertCode(readSharedFile({ ...small.shared, bytes: 4 }, store(small.blocks).getBlock), "PACKAGE_MISMATCH");
 });
 
-test("a package names what it shares, and is bound to it without carrying it", async () => {
+test("a package is bound to its shared files without including them", async () => {
   const { shared, blocks } = shareFile(large);
   const whole = buildPackage({ shared: { "python.wasm": shared }, program: "python.wasm" }, { "python.wasm": large });
   const encoded = encodePackage(whole);
@@ -57,7 +57,7 @@ test("a package names what it shares, and is bound to it without carrying it", a
   assert.notEqual(contentHashOf(key, encodePackage(other)), contentHashOf(key, encoded));
 });
 
-test("names and sizes of shared files are bounded as those of others", async () => {
+test("shared files have the same name and size limits as others", async () => {
   const { shared } = shareFile(utf8("x"));
   const wrong = [
     {},

@@ -5,14 +5,13 @@ import { encodeFileRoot, readFileRoot } from "./file-root.ts";
 import type { SharedFile } from "./manifest.ts";
 import type { Package } from "./package.ts";
 
-/** Gets a block from anywhere. Bytes that don't hash to the CID are refused later. */
+/** Fetches a block from an untrusted source. Bytes that don't match the CID are rejected later. */
 export type BlockReader = (cid: string) => Promise<Uint8Array>;
 
 /**
- * Names a file, so that packages can name it too. Its blocks are public, and the same ones that IPFS makes.
+ * Splits a file into public, IPFS-compatible blocks, so that packages can reference it.
  *
- * @param bytes Content.
- * @returns The name, and the blocks that relays have to have.
+ * @returns The reference, and the blocks to upload to relays.
  */
 export function shareFile(bytes: Uint8Array): { readonly shared: SharedFile; readonly blocks: readonly Block[] } {
   const leaves = blocksOf(bytes);
@@ -26,11 +25,10 @@ export function shareFile(bytes: Uint8Array): { readonly shared: SharedFile; rea
 }
 
 /**
- * Gets a shared file.
+ * Fetches a shared file.
  *
- * @param file From a manifest.
- * @param getBlock Gives blocks that were held against their CIDs, as the relay client does.
- * @throws FatalError `PACKAGE_MISMATCH` when it has another length than the manifest says, `PACKAGE_MALFORMED`.
+ * @param getBlock Must verify blocks against their CIDs, as the relay client does.
+ * @throws FatalError `PACKAGE_MISMATCH` if the size differs from the manifest's, `PACKAGE_MALFORMED`.
  */
 export async function readSharedFile({ cid, bytes: length }: SharedFile, getBlock: BlockReader): Promise<Uint8Array> {
   const mismatch = (found: number): FatalError =>
@@ -41,7 +39,7 @@ export async function readSharedFile({ cid, bytes: length }: SharedFile, getBloc
     return block;
   }
   const { leaves, totalBytes } = readFileRoot(cid, block, 1);
-  // Looked at before anything large is fetched.
+  // Check this before fetching anything large.
   if (totalBytes !== length) throw mismatch(totalBytes);
   const parts: Uint8Array[] = [];
   for (const leaf of leaves) parts.push(await getBlock(leaf));
@@ -51,10 +49,9 @@ export async function readSharedFile({ cid, bytes: length }: SharedFile, getBloc
 }
 
 /**
- * Adds the shared files that a package names.
+ * Adds the shared files that a decoded package references.
  *
- * @param pkg As `decodePackage` gives it.
- * @param read Gets one of them, for example by {@link readSharedFile}.
+ * @param read Fetches one file, for example with {@link readSharedFile}.
  */
 export async function completePackage(pkg: Package, read: (file: SharedFile) => Promise<Uint8Array>): Promise<Package> {
   const files = new Map(pkg.files);

@@ -1,8 +1,4 @@
-/**
- * Quotes a text so that this system's shell takes it as one argument.
- *
- * @param text - Any text.
- */
+/** Quotes text as a single argument for this system's shell. */
 export function shellWord(text: string): string {
   // Browsers have no `process`.
   if ((globalThis as { process?: { platform?: string } }).process?.platform === "win32") return quoteForWindows(text);

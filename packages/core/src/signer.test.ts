@@ -7,7 +7,7 @@ import { recoverSigner } from "./signer.ts";
 const ORDER = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
 const word = (value: bigint | number): Hex => numberToHex(value, { size: 32 });
 
-test("a signature tells its signer, whether v counts from 0 or from 27", async () => {
+test("recovers the signer whether v is based on 0 or 27", async () => {
   for (let seed = 1; seed <= 8; seed += 1) {
     const account = privateKeyToAccount(keccak256(word(seed)));
     const hash = keccak256(word(seed + 100));
@@ -18,7 +18,7 @@ test("a signature tells its signer, whether v counts from 0 or from 27", async (
   }
 });
 
-test("Node and browsers agree on odd signatures, so that no message counts for one party alone", async () => {
+test("Node and browsers agree on unusual signatures, so no message is valid for only one party", async () => {
   const signature = await privateKeyToAccount(word(7)).sign({ hash: word(9) });
   const [r, s] = [BigInt(slice(signature, 0, 32)), BigInt(slice(signature, 32, 64))];
   const edges = [0n, 1n, 5n, ORDER - 1n, ORDER, 2n ** 256n - 1n];

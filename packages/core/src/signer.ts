@@ -22,13 +22,7 @@ function fastRecover(): Promise<Recover | undefined> {
 /** `r ‖ s ‖ v`, with a `v` of 0, 1, 27 or 28. */
 const SIGNATURE = /^0x[0-9a-f]{128}(0[01]|1[bc])$/i;
 
-/**
- * The account whose key made a signature.
- *
- * @param digest 32 bytes.
- * @param signature From anybody.
- * @returns Undefined if it isn't an ECDSA signature of 65 bytes.
- */
+/** Recovers the account that signed a 32-byte digest. Undefined unless the signature is valid 65-byte ECDSA. */
 export async function recoverSigner(digest: Hex, signature: Hex): Promise<Address | undefined> {
   if (!SIGNATURE.test(signature)) return undefined;
   const recover = await fastRecover();
@@ -39,7 +33,7 @@ export async function recoverSigner(digest: Hex, signature: Hex): Promise<Addres
     const key = recover(hexToBytes(digest), bytes.subarray(0, 64), parity, false);
     return key === null ? undefined : publicKeyToAddress(bytesToHex(key));
   } catch {
-    // Both throw for an r or s that no key can have made.
+    // Both throw for an invalid r or s.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-// SQLite's lock of a file, and the errors of locks. Node 20 has no `node:sqlite`, so nothing here imports it.
+// File locking through SQLite, and lock errors. Node 20 has no `node:sqlite`, so nothing here imports it.
 import { dirname } from "node:path";
 import { FatalError, QuorateError } from "./errors.ts";
 
@@ -51,7 +51,7 @@ export function alreadyRunning(path: string, cause?: unknown): FatalError {
   );
 }
 
-/** What SQLite says about a file, for people. */
+/** Turns a SQLite error about a file into a readable one. */
 export function explainSqliteError(path: string, cause: unknown): unknown {
   if (cause instanceof QuorateError) return cause;
   const { message } = cause as Error;

@@ -7,20 +7,20 @@ const NOW = 1_800_000_000;
 const probed: Standing = { probation: 1, probationSince: NOW, lastFaultAt: NOW, alignedInRow: 0 };
 const record = (verdict: Verdict, openedAt: number, now = NOW + 1_000) => ({ verdict, openedAt, now });
 
-test("T5: a first fault begins a probation and its entry gets the bond", () => {
+test("T5: a first fault starts a probation and quarantines the bond", () => {
   const { standing, rule, entry, burns } = standingAfter(unknownStanding, record(Verdict.Fault, NOW - 5, NOW));
   assert.deepEqual(standing, probed);
   assert.deepEqual([rule, entry, burns], ["T5", 1, undefined]);
   assert.equal(onProbation(standing, NOW), true);
 });
 
-test("T6: a fault in a job opened at or before its beginning adds to the entry and burns nothing", () => {
+test("T6: a fault in a job opened by the probation's start adds to the entry and burns nothing", () => {
   const { standing, rule, entry, burns } = standingAfter({ ...probed, alignedInRow: 2 }, record(Verdict.Fault, NOW));
   assert.deepEqual([rule, entry, burns], ["T6", 1, undefined]);
   assert.deepEqual(standing, { ...probed, alignedInRow: 2, lastFaultAt: NOW + 1_000 });
 });
 
-test("T7: a fault in a job opened during a probation burns of its entry and begins it again", () => {
+test("T7: a fault in a job opened during probation burns from the entry and restarts the probation", () => {
   const { standing, rule, entry, burns } = standingAfter(probed, record(Verdict.Fault, NOW + 1));
   assert.deepEqual([rule, entry, burns], ["T7", 1, true]);
   assert.deepEqual(standing, { probation: 1, probationSince: NOW + 1_000, lastFaultAt: NOW + 1_000, alignedInRow: 0 });
@@ -40,13 +40,13 @@ test("T1: alignments in jobs opened at or before the beginning do not count", ()
   assert.deepEqual(standingAfter(probed, record(Verdict.Aligned, NOW)).standing, probed);
 });
 
-test("T2: lateness in a job opened after the beginning breaks the row, an older one does not", () => {
+test("T2: lateness resets the streak only in a job opened after the probation's start", () => {
   const row = { ...probed, alignedInRow: 2 };
   assert.equal(standingAfter(row, record(Verdict.Late, NOW + 1)).standing.alignedInRow, 0);
   assert.equal(standingAfter(row, record(Verdict.Late, NOW)).standing.alignedInRow, 2);
 });
 
-test("T3 T4: other verdicts change no probation", () => {
+test("T3 T4: other verdicts don't affect probation", () => {
   for (const verdict of [Verdict.Reported, Verdict.Undecided, Verdict.Declined]) {
     assert.deepEqual(standingAfter(probed, record(verdict, NOW + 1)), { standing: probed, rule: "T3" });
   }
@@ -60,7 +60,7 @@ test("180 days without a fault end a probation, to the second", () => {
   assert.equal(onProbation(probed, NOW + PROBATION_SECONDS), false);
 });
 
-test("a fault after a probation that ended begins a new number and burns nothing", () => {
+test("a fault after a finished probation starts a new one and burns nothing", () => {
   const { rule, entry, burns } = standingAfter({ ...probed, probationSince: 0 }, record(Verdict.Fault, NOW + 1));
   assert.deepEqual([rule, entry, burns], ["T5", 2, undefined]);
 });

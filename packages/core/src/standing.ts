@@ -1,32 +1,27 @@
 import { Verdict } from "./job.ts";
 
-/** Alignments in a row, in jobs opened after it began, that end a probation. */
+/** Consecutive aligned results that end a probation, in jobs opened after it started. */
 export const PROBATION_ALIGNMENTS = 3;
 
 /** Seconds without a fault that end a probation: 180 days. */
 export const PROBATION_SECONDS: number = 180 * 86_400;
 
-/** What the contract knows of a provider. */
+/** A provider's track record in the contract. */
 export type Standing = {
-  /** Number of the present or last probation; zero before the first. */
+  /** Number of the current or last probation. Zero before the first. */
   readonly probation: number;
-  /** Unix s; zero when there was none, or the last one was ended by alignments. */
+  /** In Unix seconds. Zero if there was no probation, or aligned results ended the last one. */
   readonly probationSince: number;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly lastFaultAt: number;
-  /** Alignments in a row during the probation; the third ends it. */
+  /** Consecutive aligned results during the probation. The third ends it. */
   readonly alignedInRow: number;
 };
 
-/** Standing of a provider that nobody has seen. */
+/** The standing of a new provider. */
 export const unknownStanding: Standing = { probation: 0, probationSince: 0, lastFaultAt: 0, alignedInRow: 0 };
 
-/**
- * Tells whether a provider is on probation.
- *
- * @param standing Standing on chain.
- * @param now Unix s.
- */
+/** Checks whether a provider is on probation at `now`, in Unix seconds. */
 export function onProbation(standing: Standing, now: number): boolean {
   return standing.probationSince !== 0 && now < standing.lastFaultAt + PROBATION_SECONDS;
 }
@@ -34,9 +29,9 @@ export function onProbation(standing: Standing, now: number): boolean {
 /** A verdict that is about to be recorded. */
 export type VerdictRecord = {
   readonly verdict: Verdict;
-  /** When the job was opened, unix s. */
+  /** When the job was opened, Unix seconds. */
   readonly openedAt: number;
-  /** When it settles, unix s. */
+  /** When it settles, Unix seconds. */
   readonly now: number;
 };
 
@@ -47,18 +42,16 @@ export type StandingChange = {
   readonly rule: "T1" | "T2" | "T3" | "T4" | "T5" | "T6" | "T7";
   /** Number of the quarantine entry that gets the bond; absent without a fault. */
   readonly entry?: number;
-  /** Whether as much as the bond is burnt, at once, of what the entry held in the job's token; absent if nothing is. */
+  /**
+   * Whether the bond's amount is burned immediately from the entry's balance in the job's token. Absent if nothing is
+   * burned.
+   */
   readonly burns?: true;
-  /** @deprecated Never there: later faults of a probation burn at once, see `burns`. */
+  /** @deprecated Never set. Later faults in a probation burn immediately: see `burns`. */
   readonly condemned?: number;
 };
 
-/**
- * Standing after a verdict, by the rows T1–T7 of docs/protocol/lifecycle.md.
- *
- * @param standing Standing before.
- * @param record Verdict, when its job was opened, when it settles.
- */
+/** Applies a verdict to a standing, by rules T1–T7 of docs/protocol/lifecycle.md. */
 export function standingAfter(standing: Standing, { verdict, openedAt, now }: VerdictRecord): StandingChange {
   const probed = onProbation(standing, now);
   const isLater = openedAt > standing.probationSince;

@@ -55,7 +55,7 @@ test("R2: when every seat has decided revealing begins with the last of commitme
   assert.equal(statusAt(declinedLast, OPENED + 5).revealAt, OPENED + 5);
 });
 
-test("R2: a spare that declined is not left", () => {
+test("R2: a spare that declined is no longer available", () => {
   const gone = facts({ declined: [3], lastDeclineAt: OPENED + 5 }, 1);
   assert.deepEqual(statusAt(gone, OPENED + 5).sparesLeft, []);
   assert.equal(statusAt(gone, OPENED + 5).revealAt, OPENED + 600);

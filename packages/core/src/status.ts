@@ -11,16 +11,16 @@ export type StatusFacts = Pick<
   readonly settled?: Pick<NonNullable<JobFacts["settled"]>, "status">;
 };
 
-/** Status of a job at a moment, with everything a party needs to decide what to do next. */
+/** A job's status at a point in time, with everything a party needs to choose its next action. */
 export type StatusView = {
   readonly status: JobStatus;
-  /** R: from here on openings count and nothing returns to Committing. Unix s. */
+  /** R, in Unix seconds. From then on, openings count and the job can't return to Committing. */
   readonly revealAt: number;
-  /** `R + revealWindow`, or `R` where nobody has committed: from here on anybody settles. Unix s. */
+  /** `R + revealWindow`, or `R` if nobody committed, in Unix seconds. From then on, anyone can settle. */
   readonly revealDeadline: number;
-  /** Place index of the present occupant, by seat. */
+  /** Each seat's current occupant, as a place index. */
   readonly occupants: readonly number[];
-  /** Commit deadline of the present occupant, by seat. Unix s. */
+  /** Each seat's commit deadline, in Unix seconds. */
   readonly deadlines: readonly number[];
   /** Seats whose occupant declined or is late, lowest first. */
   readonly vacant: readonly number[];
@@ -29,13 +29,13 @@ export type StatusView = {
 };
 
 /**
- * Status of a job, by the rules S0–S4 and R0–R4 of docs/protocol/lifecycle.md.
+ * Computes a job's status by rules S0–S4 and R0–R4 of docs/protocol/lifecycle.md.
  *
- * Equals the contract's `statusOf`; of a settled job the contract keeps no times, this still tells them.
- * R is computed from facts alone: as long as no new fact lands, the status only moves forward with the clock.
+ * It matches the contract's `statusOf`, but also reports a settled job's times, which the contract discards. Without
+ * new facts, the status only moves forward with the clock.
  *
- * @param facts Facts of the job; `undefined` gives `None`.
- * @param now Timestamp of the block, unix s.
+ * @param facts Undefined gives `None`.
+ * @param now The block's timestamp, in Unix seconds.
  */
 export function statusAt(facts: StatusFacts | undefined, now: number): StatusView {
   if (facts === undefined) {
@@ -68,11 +68,7 @@ export function statusAt(facts: StatusFacts | undefined, now: number): StatusVie
   };
 }
 
-/**
- * Present occupant and its commit deadline, by seat.
- *
- * @param facts Facts of the job.
- */
+/** Returns each seat's current occupant and commit deadline. */
 export function panelOf(facts: Pick<StatusFacts, "openedAt" | "promotions" | "terms">): {
   readonly occupants: readonly number[];
   readonly deadlines: readonly number[];
@@ -87,20 +83,14 @@ export function panelOf(facts: Pick<StatusFacts, "openedAt" | "promotions" | "te
   return { occupants, deadlines };
 }
 
-/**
- * Unix s before which a promotion must land, while seats are vacant and spares are left.
- *
- * @param facts Facts of the job.
- */
+/** Returns the deadline in Unix seconds for promoting a spare, while seats are vacant and spares remain. */
 export function promotionDeadline(facts: Pick<StatusFacts, "openedAt" | "promotions" | "terms">): number {
   return Math.max(...panelOf(facts).deadlines) + Math.floor(facts.terms.commitWindow / 2);
 }
 
 /**
- * Unix s before which a place may decline: a quarter of its window, from `openedAt`, or from its promotion.
- *
- * @param facts Facts of the job.
- * @param place Index of the place.
+ * Returns the deadline in Unix seconds for a place to decline: a quarter of its window after `openedAt` or its
+ * promotion.
  */
 export function declineDeadline(facts: Pick<StatusFacts, "openedAt" | "promotions" | "terms">, place: number): number {
   const promotion = facts.promotions.find(({ spare }) => spare === place);
@@ -138,20 +128,14 @@ function revealStart(
 }
 
 /**
- * End of the first quarter of the commit window, unix s: until then every place may decline, and nobody ends the time
- * of a shadow.
- *
- * @param facts Facts of the job.
+ * Returns the end of the commit window's first quarter, in Unix seconds. Until then, any place may decline, and nobody
+ * can cut a shadow's time short.
  */
 export function firstQuarter({ openedAt, terms }: Pick<StatusFacts, "openedAt" | "terms">): number {
   return openedAt + Math.floor(terms.commitWindow / 4);
 }
 
-/**
- * Places of shadows that have neither committed nor declined.
- *
- * @param facts Facts of the job.
- */
+/** Lists the shadows that have neither committed nor declined. */
 export function undecidedShadows({
   committed,
   declined,
@@ -162,11 +146,10 @@ export function undecidedShadows({
 }
 
 /**
- * Whether a shadow that has neither committed nor declined can still commit on chain. Where votes may come by a set it
- * has the first quarter of the window: later somebody may have seen openings.
+ * Checks whether an undecided shadow can still commit on chain. With set votes it has only the first quarter of the
+ * window, since openings may be visible after that.
  *
- * @param facts Facts of the job.
- * @param now Timestamp of the block, unix s.
+ * @param now The block's timestamp, in Unix seconds.
  */
 export function mayShadowCommit(facts: StatusFacts & { readonly terms: Pick<Terms, "flags"> }, now: number): boolean {
   if ((facts.terms.flags & Flag.SetVotes) !== 0 && now >= firstQuarter(facts)) return false;
@@ -178,11 +161,7 @@ function openStatus(now: number, revealAt: number, revealDeadline: number): JobS
   return now < revealDeadline ? JobStatus.Revealing : JobStatus.Settleable;
 }
 
-/**
- * Tells whether a status is final.
- *
- * @param status Status of a job.
- */
+/** Checks whether a job status is final. */
 export function isSettled(status: JobStatus): boolean {
   return status === JobStatus.Accepted || status === JobStatus.Inconclusive;
 }

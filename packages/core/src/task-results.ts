@@ -3,16 +3,14 @@ import { fromUtf8 } from "./bytes.ts";
 import { FatalError } from "./errors.ts";
 import type { FailureCause } from "./job.ts";
 
-/** What became of one task of a package. */
+/** The result of one task. */
 export type TaskResult =
   | { readonly kind: "ok"; readonly output: Uint8Array }
   | { readonly kind: "failed"; readonly cause: keyof typeof FailureCause; readonly exitCode: number };
 
 /**
- * Reads the result of a package that has tasks: a tar archive with a file for each.
+ * Reads the result of a package with tasks, a tar archive with one file per task, and returns them in order.
  *
- * @param archive Result of the job.
- * @returns In the order of the tasks.
  * @throws FatalError `RESULT_MALFORMED` for anything else.
  */
 export function readTaskResults(archive: Uint8Array): TaskResult[] {

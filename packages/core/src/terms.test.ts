@@ -16,14 +16,14 @@ test("amounts are uint96", () => {
   assert.deepEqual([0n, MAX_AMOUNT, MAX_AMOUNT + 1n, -1n].map(isAmount), [true, true, false, false]);
 });
 
-test("escrow covers each seat at the highest price of seats and spares, shadows, standby and carrier", () => {
+test("escrow covers each seat at the highest seat or spare price, plus shadows, standby and settlement fees", () => {
   const request = buildRequest({ seats: 2, quorum: 2, spares: 2, shadows: 1, standbyBps: 333, carrierFee: 7n });
   const terms = termsOf(request, 2, [place(1, 100n), place(2, 90n), place(3, 101n), place(4, 31n), place(5, 1_000n)]);
   // 2 × 101 + 1000 + ⌊101 × 0.0333⌋ + ⌊31 × 0.0333⌋ + 7
   assert.equal(escrowOf(terms), 202n + 1_000n + 3n + 1n + 7n);
 });
 
-test("terms carry the spares opened, not the maximum of the request", () => {
+test("terms hold the actual number of spares, not the request's maximum", () => {
   const terms = termsOf(buildRequest({ spares: 5 }), 1, []);
   assert.equal(terms.spares, 1);
 });

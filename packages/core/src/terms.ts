@@ -4,45 +4,33 @@ import type { Place, Request, Terms } from "./job.ts";
 import { termsMembers } from "./typed-data.ts";
 
 /**
- * Terms that `open` fixes for a request and its panel.
+ * Builds the terms that `open` fixes for a request and its panel.
  *
- * @param spares Number of spares opened.
- * @param places Seats, spares, shadows.
+ * @param spares The actual number of spares.
+ * @param places Seats, then spares, then shadows.
  */
 export function termsOf(request: Request, spares: number, places: readonly Place[]): Terms {
   const own = { ...request, spares, places: places.map(({ provider, price }) => ({ provider, price })) };
   return Object.fromEntries(termsMembers.map(({ name }) => [name, own[name]])) as unknown as Terms;
 }
 
-/**
- * Hash under which the contract stores terms: `keccak256(abi.encode(terms))`.
- *
- * @param terms Terms of an open job.
- */
+/** Computes the hash that the contract stores: `keccak256(abi.encode(terms))`. */
 export function hashTerms(terms: Terms): Hex {
   return keccak256(encodeAbiParameters([{ type: "tuple", components: termsMembers }], [terms]));
 }
 
-/** What a place is for. */
+/** A place's role in the panel. */
 export type PlaceRole = "seat" | "spare" | "shadow";
 
-/**
- * Role of a place by its index.
- *
- * @param terms Terms of the job.
- * @param place Index of the place.
- */
+/** Returns the role of the place at an index. */
 export function roleOfPlace(terms: Pick<Terms, "seats" | "spares">, place: number): PlaceRole {
   if (place < terms.seats) return "seat";
   return place < terms.seats + terms.spares ? "spare" : "shadow";
 }
 
 /**
- * What the requester escrows: `n × highest price among seats and spares + Σ prices of shadows + Σ standby fees +
- * carrier fee`. Any spare may end up in any seat, so every seat is covered at the highest price.
- *
- * @param terms Terms of the job.
- * @returns Base units.
+ * Computes the requester's escrow in base units: `n × highest seat or spare price + Σ shadow prices + Σ standby fees +
+ * settlement fee`. Any spare may take any seat, so every seat is covered at the highest price.
  */
 export function escrowOf(terms: Pick<Terms, "seats" | "spares" | "places" | "standbyBps" | "carrierFee">): bigint {
   let highest = 0n;

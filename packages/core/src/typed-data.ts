@@ -1,6 +1,6 @@
 import type { Address } from "viem";
 
-/** Where signatures of the market count: one contract on one chain. */
+/** The contract and chain that a signature is valid for. */
 export type MarketDomain = {
   /** EIP-155 chain ID. */
   readonly chainId: number;
@@ -16,12 +16,7 @@ export type TypedDomain = {
   verifyingContract: Address;
 };
 
-/**
- * EIP-712 domain of a market.
- *
- * @param domain Chain and contract.
- * @returns Domain for viem's and ethers' typed data functions.
- */
+/** Builds a market's EIP-712 domain for viem or ethers. */
 export function typedDomain(domain: MarketDomain): TypedDomain {
   return { name: "Quorate", version: "1", chainId: domain.chainId, verifyingContract: domain.market };
 }
@@ -29,32 +24,32 @@ export function typedDomain(domain: MarketDomain): TypedDomain {
 /** EIP-712 types of a request, in the order of the Solidity struct. */
 export const requestTypes = {
   Request: [
-    { name: "requester", type: "address" }, // pays and opens
-    { name: "token", type: "address" }, // ERC-20 of every amount of the job
+    { name: "requester", type: "address" }, // opens the job and pays
+    { name: "token", type: "address" }, // ERC-20 token for all amounts
     { name: "packageHash", type: "bytes32" }, // SHA-256 digest inside the root CID of the package
     { name: "contentHash", type: "bytes32" }, // `keccak256(contentKey ‖ package)`
     { name: "requirementsHash", type: "bytes32" }, // `keccak256` of the canonical requirements document
     { name: "encryptionKey", type: "bytes32" }, // X25519: offers and results are sealed to it
-    { name: "priceCeiling", type: "uint96" }, // highest price of any place, base units
+    { name: "priceCeiling", type: "uint96" }, // maximum price per provider, base units
     { name: "bond", type: "uint96" }, // what each provider locks per place, base units
-    { name: "carrierFee", type: "uint96" }, // earned by the account whose call settles, base units
+    { name: "carrierFee", type: "uint96" }, // settlement fee, base units
     { name: "seats", type: "uint8" }, // n
-    { name: "quorum", type: "uint8" }, // q: equal openings that decide
-    { name: "spares", type: "uint8" }, // most that may be opened
-    { name: "shadows", type: "uint8" }, // most that may be opened
-    { name: "calloutBps", type: "uint16" }, // call-out fee as a share of the price, ten thousandths
-    { name: "standbyBps", type: "uint16" }, // fee of an unused spare as a share of its price, ten thousandths
+    { name: "quorum", type: "uint8" }, // q: matching reveals needed
+    { name: "spares", type: "uint8" }, // maximum
+    { name: "shadows", type: "uint8" }, // maximum
+    { name: "calloutBps", type: "uint16" }, // no-result fee, basis points of the price
+    { name: "standbyBps", type: "uint16" }, // fee for an unused spare, basis points of its price
     { name: "commitWindow", type: "uint32" }, // seconds
     { name: "revealWindow", type: "uint32" }, // seconds
     { name: "flags", type: "uint32" }, // bits of `Flag`
-    { name: "callback", type: "address" }, // contract that is told of the settlement, zero for nobody
-    { name: "callbackGas", type: "uint32" }, // gas that it gets
-    { name: "expiry", type: "uint40" }, // unix s before which `open` must come
+    { name: "callback", type: "address" }, // contract to notify on settlement, or zero
+    { name: "callbackGas", type: "uint32" }, // the callback's gas limit
+    { name: "expiry", type: "uint40" }, // deadline for `open`, Unix seconds
     { name: "nonce", type: "uint256" }, // chosen by the requester
   ],
 } as const;
 
-/** Members of a request that the market doesn't keep once the job is open. */
+/** Request fields that the market doesn't keep once the job is open. */
 const unstoredMembers = [
   "packageHash",
   "contentHash",
@@ -78,8 +73,7 @@ const placesMember = {
 type KeptMember = Exclude<(typeof requestTypes.Request)[number], { readonly name: (typeof unstoredMembers)[number] }>;
 
 /**
- * Members of the Solidity struct `Terms`: what is kept of the request, and the panel. `spares` are those that were
- * opened.
+ * Fields of the Solidity struct `Terms`: the stored part of the request, and the panel. `spares` is the actual number.
  */
 export const termsMembers: readonly (KeptMember | typeof placesMember)[] = [
   ...requestTypes.Request.filter(
@@ -93,10 +87,10 @@ export const offerTypes = {
   Offer: [
     { name: "jobId", type: "bytes32" },
     { name: "provider", type: "address" }, // locks the bond
-    { name: "price", type: "uint96" }, // compensation of an aligned answer, base units
+    { name: "price", type: "uint96" }, // payment for an aligned result, base units
     { name: "encryptionKey", type: "bytes32" }, // X25519, for this job alone
     { name: "roles", type: "uint8" }, // bits of `Role`
-    { name: "expiry", type: "uint40" }, // unix s; counts at `open` only
+    { name: "expiry", type: "uint40" }, // Unix seconds, checked only by `open`
   ],
 } as const;
 
@@ -112,8 +106,8 @@ export const commitmentTypes = {
 } as const;
 
 /**
- * EIP-712 types of a signature that lets anybody carry a commitment. `termsHash` names the panel: after a
- * reorganisation the same request can be opened with another one, where the provider promised nothing.
+ * EIP-712 types of a signature that lets anyone submit a commitment. `termsHash` binds it to the panel: after a reorg,
+ * the same request could be opened with another panel that the provider never agreed to.
  */
 export const signedCommitmentTypes = {
   SignedCommitment: [
@@ -125,8 +119,8 @@ export const signedCommitmentTypes = {
 } as const;
 
 /**
- * EIP-712 types of what every member of a set of commitments signs; `commitments` by place, zero for places that take
- * no part.
+ * EIP-712 types that each member of a commitment set signs. `commitments` is indexed by place, with zero for
+ * non-members.
  */
 export const commitmentSetTypes = {
   CommitmentSet: [
@@ -158,36 +152,36 @@ export const envelopeTypes = {
   ],
 } as const;
 
-/** EIP-712 types of a domain provider's quote, in the order of the Solidity struct. */
+/** EIP-712 types of a data provider's quote, in the order of the Solidity struct. */
 export const quoteTypes = {
   Quote: [
     { name: "asker", type: "address" }, // may ask, and pays
     { name: "provider", type: "address" },
     { name: "query", type: "uint256" }, // commitment to asker, subject, statement and answer key, below the field modulus
     { name: "dataset", type: "bytes32" },
-    { name: "root", type: "uint256" }, // of the tree that the answer is proved from
+    { name: "root", type: "uint256" }, // Merkle root that the answer is proved against
     { name: "verifier", type: "address" },
     { name: "verifierCodeHash", type: "bytes32" }, // `EXTCODEHASH` of the verifier
     { name: "token", type: "address" },
     { name: "price", type: "uint96" }, // base units
     { name: "bond", type: "uint96" }, // base units
     { name: "window", type: "uint32" }, // seconds from asking to the deadline of the answer
-    { name: "expiry", type: "uint40" }, // unix s until which the quote can be asked
+    { name: "expiry", type: "uint40" }, // when the quote expires, Unix seconds
   ],
 } as const;
 
-/** EIP-712 types of a domain provider's one-time key. */
+/** EIP-712 types of a data provider's one-time key. */
 export const questionKeyTypes = {
   QuestionKey: [
     { name: "provider", type: "address" },
     { name: "asker", type: "address" }, // zero for a subject
     { name: "dataset", type: "bytes32" },
     { name: "encryptionKey", type: "bytes32" }, // X25519
-    { name: "expiry", type: "uint40" }, // unix s
+    { name: "expiry", type: "uint40" }, // Unix seconds
   ],
 } as const;
 
-/** EIP-712 types by which an asker vouches for a sealed question. */
+/** EIP-712 types with which an asker signs a sealed question. */
 export const sealedQuestionTypes = {
   SealedQuestion: [
     { name: "asker", type: "address" },

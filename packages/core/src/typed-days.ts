@@ -1,15 +1,14 @@
 import type { Typed } from "./typed-numbers.ts";
 import { withoutSpaces } from "./typed-text.ts";
 
-/** Days that every month has, as programs write them: most dates of large files. */
+/** Fast path for ISO dates with a day that every month has, which covers most dates in large files. */
 const PLAIN = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])$/;
 
 /**
- * The days that a typed date can mean: none if the calendar has no such day, two for `01/12/1992`. With dots, the day
- * comes first wherever people write them.
+ * Lists the dates that user input can mean, as `YYYY-MM-DD`: none for an impossible date, and two for `01/12/1992`.
+ * With dots, the day always comes first.
  *
- * @param text `YYYY-MM-DD`, or a day, month and year of four digits with dots, slashes or hyphens.
- * @returns Each as `YYYY-MM-DD`.
+ * @param text `YYYY-MM-DD`, or a day, month and four-digit year separated by dots, slashes or hyphens.
  */
 export function dayReadings(text: string): readonly string[] {
   if (PLAIN.test(text)) return [text];
@@ -25,21 +24,19 @@ function days(year: string, ...monthsAndDays: readonly (readonly [string, string
   const found = monthsAndDays.map(([month, day]) => `${year}-${month.padStart(2, "0")}-${day.padStart(2, "0")}`);
   return [...new Set(found)].filter((text) => {
     const time = Date.parse(`${text}T00:00:00Z`);
-    // The parser takes 30 February for 2 March.
+    // `Date` turns February 30 into March 2.
     return !Number.isNaN(time) && new Date(time).toISOString().startsWith(text);
   });
 }
 
-/** Tells whether a typed date says no century, as `17.5.90`: that may be anybody's birth or the end of a contract. */
+/**
+ * Checks whether a date has a two-digit year, such as `17.5.90`. That could be a birth date or the end of a contract.
+ */
 export function hasShortYear(text: string): boolean {
   return text.length <= 40 && /^\d{1,2}([-./])\d{1,2}\1\d{2}$/.test(withoutSpaces(text));
 }
 
-/**
- * Reads a day that has to mean one thing.
- *
- * @returns `YYYY-MM-DD`
- */
+/** Parses an unambiguous date into `YYYY-MM-DD`. */
 export function readDay(text: string): Typed<string> {
   const [value, other] = dayReadings(text);
   if (hasShortYear(text)) return { problem: "has a two-digit year. Write it as YYYY-MM-DD." };
@@ -49,10 +46,9 @@ export function readDay(text: string): Typed<string> {
 }
 
 /**
- * The day that a clock on the wall shows where this runs: the "today" of whoever sits there.
+ * Returns the date in the local time zone, as `YYYY-MM-DD`.
  *
- * @param time Unix s.
- * @returns `YYYY-MM-DD`
+ * @param time Unix seconds.
  */
 export function localDay(time: number): string {
   const date = new Date(time * 1_000);

@@ -16,8 +16,8 @@ function arbitraryValue(type: string): fc.Arbitrary<unknown> {
   return fc.bigInt(0n, 2n ** bits - 1n).map((value) => (bits <= 48n ? Number(value) : value));
 }
 
-test("a digest is the one that viem computes, whatever the values and however many markets there are", () => {
-  // Few addresses: markets come again, on the same chain and on others.
+test("matches viem's digest for any values and any number of markets", () => {
+  // Use few addresses, so that markets repeat on the same chain and on others.
   const anyDomain = fc.record({ chainId: fc.integer({ min: 1, max: 8 }), market: fc.nat(4).map(testAddress) });
   for (const [primaryType, members] of Object.entries({ ...requestTypes, ...quoteTypes, ...envelopeTypes })) {
     const anyMessage = fc.record(Object.fromEntries(members.map(({ name, type }) => [name, arbitraryValue(type)])));
@@ -29,7 +29,7 @@ test("a digest is the one that viem computes, whatever the values and however ma
   }
 });
 
-test("a value that doesn't fit its member has no digest", () => {
+test("rejects a value that doesn't fit its type", () => {
   const envelope = {
     kind: "a",
     topic: testHash(1),
@@ -49,7 +49,7 @@ test("a value that doesn't fit its member has no digest", () => {
     assert.throws(() => digest(change), JSON.stringify(change));
 });
 
-test("two structs with the same table have digests of their own", () => {
+test("two structs with the same fields have different digests", () => {
   const members = [{ name: "amount", type: "uint96" }] as const;
   for (const primaryType of ["Pay", "Refund", "Pay"]) {
     const message = { amount: 5n };

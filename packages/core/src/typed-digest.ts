@@ -7,7 +7,7 @@ type Member = { readonly name: string; readonly type: "address" | "bytes32" | "s
 
 const typeHashes = new WeakMap<readonly Member[], { readonly name: string; readonly hash: Hex }>();
 
-/** A process rarely deals with more than the two markets of one chain, but a stranger's message may name any. */
+/** A process rarely uses more than one chain's two markets, but an untrusted message may name any. */
 const MAX_CACHED_SEPARATORS = 16;
 const separators = new Map<string, Hex>();
 
@@ -28,13 +28,8 @@ function getDomainSeparator(domain: MarketDomain): Hex {
 }
 
 /**
- * EIP-712 digest of a flat struct. Viem's `hashTypedData` gives the same, but hashes the domain and the type anew each
- * time, which is most of the work, and agents and relays need a digest for every message.
- *
- * @param name Of the struct.
- * @param members Its table.
- * @param message Its value.
- * @param domain Market that it counts in.
+ * Computes the EIP-712 digest of a flat struct. It equals viem's `hashTypedData`, but caches the domain and type
+ * hashes. Those are most of the work, and agents and relays need a digest for every message.
  */
 export function typedDigest<Members extends readonly Member[]>(
   name: string,

@@ -37,7 +37,7 @@ for (const [text, value] of [
   ["($1,234.50)", "-1234.5"],
   ["$(1,234.50)", "-1234.5"],
 ] as const) {
-  test(`"${text}" has one reading`, () => {
+  test(`"${text}" is unambiguous`, () => {
     assert.deepEqual(numberReadings(text).readings, [value]);
   });
 }
@@ -50,7 +50,7 @@ for (const [text, words] of [
   ["-1.234", "-1.2340 or -1234"],
   ["52340,50-", "-52340.5 or -5234050"],
 ] as const) {
-  test(`"${text}" has two, and each can be typed as it is shown`, () => {
+  test(`"${text}" has two interpretations, and each can be entered as shown`, () => {
     const { problem = "" } = readNumber(text);
     assert.equal(problem, `can mean ${words}. Write it one of these two ways.`);
     for (const shown of words.split(" or ")) assert.equal(numberReadings(shown).readings.length, 1, shown);
@@ -77,12 +77,12 @@ for (const text of [
   "१२",
   "9".repeat(201),
 ]) {
-  test(`"${text.slice(0, 9)}" is no number`, () => {
+  test(`"${text.slice(0, 9)}" isn't a number`, () => {
     assert.deepEqual(numberReadings(text).readings, []);
   });
 }
 
-test("whatever is written is read back, and is nothing else", () => {
+test("formatted numbers parse back unambiguously", () => {
   fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: 10n ** 24n }), fc.nat(18), (digits, scale) => {
       const text = digits.toString().padStart(scale + 1, "0");
@@ -93,7 +93,7 @@ test("whatever is written is read back, and is nothing else", () => {
   );
 });
 
-test("any text ends quickly, with two readings at most", () => {
+test("parses any text quickly, with at most two interpretations", () => {
   const character = fc.constantFrom(..."0123456789.,' -€a");
   fc.assert(
     fc.property(fc.string({ unit: character, maxLength: 200 }), (text) => {
@@ -102,7 +102,7 @@ test("any text ends quickly, with two readings at most", () => {
   );
 });
 
-test("an amount is in its token, or in the sign of its currency", () => {
+test("accepts an amount with its token's symbol or currency sign", () => {
   assert.deepEqual(readAmount("1,234.50 tUSD", dollars), { value: 1_234_500_000n });
   assert.deepEqual(readAmount("$5", dollars), { value: 5_000_000n });
   assert.match(readAmount("5 €", dollars).problem ?? "", /isn't in tUSD/);
@@ -112,7 +112,7 @@ test("an amount is in its token, or in the sign of its currency", () => {
   assert.deepEqual(readAmount("5", { symbol: "X", decimals: 0 }), { value: 5n });
 });
 
-test("units are the same with their own capitals, and money with any", () => {
+test("units are case-sensitive, except for currencies", () => {
   assert.deepEqual(
     [
       ["eur", "EUR"],

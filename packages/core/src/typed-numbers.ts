@@ -1,36 +1,35 @@
 import { MAX_AMOUNT } from "./amounts.ts";
 
 /**
- * What somebody typed, or why it can't be taken: the rest of a sentence that begins with the text or the name of its
- * field.
+ * Parsed user input, or why it's invalid. `problem` completes a sentence that starts with the input or its field's
+ * name.
  */
 export type Typed<T> =
   | { readonly value: T; readonly problem?: undefined }
   | { readonly value?: undefined; readonly problem: string };
 
-/** What a typed number can mean. */
+/** The possible interpretations of a number that a user entered. */
 export type NumberReadings = {
-  /** Decimals such as `-1234.5`. None if it isn't a number; two if people use this notation for either. */
+  /** Decimals such as `-1234.5`. Empty if it isn't a number, and two if it's ambiguous. */
   readonly readings: readonly string[];
-  /** What stands beside the digits, for example `€`. */
+  /** The unit next to the digits, such as `€`. */
   readonly unit: string;
 };
 
-/** More than anybody types. */
+/** Longer than any real input. */
 const MAX_LENGTH = 200;
 const THOUSANDS = /^[1-9]\d{0,2}(?:([., '])\d{3})(?:\1\d{3})*$/;
 const LAKHS = /^[1-9]\d?(?:,\d{2})+,\d{3}$/;
 
 /**
- * Reads a number the way people write it, in any country: `1,234.50`, `1.234,50`, `1 234,50`, `1'234.50`, `€ 12.50`.
+ * Parses a number in any country's notation: `1,234.50`, `1.234,50`, `1 234,50`, `1'234.50`, `€ 12.50`.
  *
- * @param text As typed or copied.
- * @param mark The decimal mark, where it is known.
+ * @param mark The decimal mark, if known.
  */
 export function numberReadings(text: string, mark?: "." | ","): NumberReadings {
   const nothing = { readings: [], unit: "" };
   if (text.length > MAX_LENGTH) return nothing;
-  // Calculators and spreadsheets copy marks of direction along; `_` separates thousands in programs.
+  // Calculators and spreadsheets copy directional marks too. Programs use `_` as a thousands separator.
   const plain = text
     .replace(/\p{Cf}/gu, "")
     .replace(/[\s_]+/gu, " ")
@@ -39,7 +38,7 @@ export function numberReadings(text: string, mark?: "." | ","): NumberReadings {
     // `12.-` is a price without cents.
     .replace(/(\d)[.,]--?(?!\d)/, "$1")
     .trim()
-    // Ledgers write the minus behind: `52340,50-`, or a debt in brackets: `($1,234.50)`.
+    // Ledgers use a trailing minus, `52340,50-`, or parentheses, `($1,234.50)`.
     .replace(/^([^-]*\d)-(?= |$)/, "-$1")
     .replace(/^([^\d()]{0,4})\(([^()-]+)\)$/, "-$1$2");
   const match = /^([^\d.,]*)([\d., ']*?[\d.,])(?: +([^\d., '].*)|([^\d., ']\D*))?$/u.exec(plain);
@@ -68,25 +67,20 @@ function readAs(digits: string, mark: "." | ","): string | undefined {
   return `${whole.replace(/\D/g, "").replace(/^0+(?=\d)/, "") || "0"}${kept === "" ? "" : `.${kept}`}`;
 }
 
-/** Who writes a decimal point takes the comma of `10,50` for one of thousands that slipped. */
+/** Someone who uses a decimal point would read the comma in `10,50` as a misplaced thousands separator. */
 function withMisplacedSeparator(digits: string): string | undefined {
   return /^[1-9]\d*,\d+$/.test(digits) ? digits.replace(",", "") : undefined;
 }
 
-/**
- * Writes a decimal so that it has one reading: `1.2340`, since `1.234` is 1234 to many.
- *
- * @param decimal Digits with at most one point.
- */
+/** Formats a decimal unambiguously: `1.2340`, since many people read `1.234` as 1234. */
 export function writeNumber(decimal: string): string {
   return THOUSANDS.test(decimal.replace("-", "")) ? `${decimal}0` : decimal;
 }
 
 /**
- * Reads a number that has to mean one thing.
+ * Parses an unambiguous number into a decimal such as `-1234.5`.
  *
- * @param unit What it's in. If not given, any unit may stand beside it.
- * @returns A decimal such as `-1234.5`.
+ * @param unit The expected unit. If omitted, any unit is accepted.
  */
 export function readNumber(text: string, unit?: string): Typed<string> {
   const found = numberReadings(text);
@@ -104,12 +98,7 @@ export function readNumber(text: string, unit?: string): Typed<string> {
   };
 }
 
-/**
- * Reads an amount of money.
- *
- * @param token What it's in. The symbol may stand beside it, or the sign of its currency.
- * @returns Base units.
- */
+/** Parses an amount of money into base units. The input may include the token's symbol or its currency sign. */
 export function readAmount(
   text: string,
   { symbol, decimals }: { readonly symbol: string; readonly decimals: number },
@@ -126,25 +115,22 @@ export function readAmount(
 }
 
 /**
- * Tells whether a typed unit is the one that's expected. The sign of a currency stands for its code: `$` for `USD` and
- * `tUSD`.
- *
- * @param typed Beside the number; nothing is always right.
- * @param unit Expected.
+ * Checks whether an entered unit is the expected one. No unit always matches, and a currency sign matches its code: `$`
+ * for `USD` and `tUSD`.
  */
 export function isSameUnit(typed: string, unit: string): boolean {
   if (typed === "" || typed === unit) return true;
   const signs = Array.from({ length: Math.max(0, unit.length - 2) }, (_, at) =>
     getCurrencySymbol(unit.slice(at, at + 3)),
   );
-  // Capitals matter in `mW` and `MW`, not in money.
+  // Case matters in `mW` and `MW`, but not in currencies.
   return signs.some((sign) => sign !== undefined && (sign === typed || typed.toUpperCase() === unit.toUpperCase()));
 }
 
-/** An import asks for each of its rows. */
+/** Cached, because an import looks this up for every row. */
 const currencySymbols = new Map<string, string | undefined>();
 
-/** Undefined where the letters aren't the code of a currency with a sign. */
+/** Undefined unless the code is a currency that has a symbol. */
 function getCurrencySymbol(code: string): string | undefined {
   if (!/^[A-Z]{3}$/.test(code)) return undefined;
   if (currencySymbols.has(code)) return currencySymbols.get(code);

@@ -1,22 +1,16 @@
-/**
- * Takes out what people and programs leave in an address, a code or a date when they copy it: spaces, line breaks and
- * marks that nobody sees.
- *
- * @param text As typed or copied.
- */
+/** Removes the spaces, line breaks and invisible characters that copying leaves in an address, code or date. */
 export function withoutSpaces(text: string): string {
   return text.replace(/[\s\p{Cf}]/gu, "");
 }
 
 /**
- * Text of a file that a person saved. The byte order mark of Notepad and PowerShell is left out, and UTF-16 is read.
+ * Decodes a user's text file as UTF-8 or UTF-16, and drops the byte order mark that Notepad and PowerShell add.
  *
- * @param bytes Whole file.
- * @throws TypeError that names the line when it's in another encoding: letters would be lost.
+ * @throws TypeError naming the line, if the file has another encoding.
  */
 export function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
-  // Without a mark: every other byte of what people write is zero then, and no text has a zero.
+  // Without a byte order mark, UTF-16 shows in its zero bytes, which no text contains.
   const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && second !== undefined);
   const encoding = isLittle ? "utf-16le" : isBig ? "utf-16be" : "utf-8";
@@ -46,12 +40,7 @@ function findInvalidLine(bytes: Uint8Array): number {
   }
 }
 
-/**
- * What two spellings of a name have in common: letter case, spaces and marks that nobody sees don't make another
- * organization.
- *
- * @param name As somebody typed it.
- */
+/** Normalizes a name for comparison, ignoring case, spaces and invisible characters. */
 export function nameKey(name: string): string {
   return name
     .normalize("NFKC")
@@ -62,10 +51,8 @@ export function nameKey(name: string): string {
 }
 
 /**
- * Text of others as a terminal or a log may show it: what would clear it, colour it or turn its letters round is
- * written out instead.
- *
- * @param text With line breaks and tabs, which stay.
+ * Escapes the characters in untrusted text that could clear, color or reverse a terminal or log. Line breaks and tabs
+ * are kept.
  */
 export function visibleText(text: string): string {
   return text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu, (character) =>

@@ -1,9 +1,7 @@
 /**
- * Waits.
+ * Waits for `ms` milliseconds.
  *
- * @param ms Milliseconds.
- * @param signal Ends the wait early.
- * @throws The signal's reason.
+ * @throws The signal's reason if it aborts first.
  */
 export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -23,11 +21,7 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/**
- * Waits until a signal is aborted.
- *
- * @param signal The signal; one that is aborted already ends the wait at once.
- */
+/** Resolves when a signal aborts, or immediately if it already has. */
 export function untilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve();
@@ -47,11 +41,10 @@ export class Pulse {
   }
 
   /**
-   * Waits for the next change, or returns at once when there was one since the last wait.
+   * Waits for the next change, or returns immediately if there was one since the last wait.
    *
-   * @param signal Ends the wait: returns false.
-   * @param ms Longest wait, milliseconds; without end unless given.
-   * @returns Whether something changed.
+   * @param ms Timeout. Default: none.
+   * @returns Whether something changed. False after an abort.
    */
   async wait(signal: AbortSignal, ms?: number): Promise<boolean> {
     if (!this.#fired && !signal.aborted) {
@@ -59,7 +52,7 @@ export class Pulse {
         const timer = ms === undefined ? undefined : setTimeout(() => wake(), ms);
         const wake = (): void => {
           clearTimeout(timer);
-          // A listener left behind for every wait would grow without end on a signal that lives as long as the program.
+          // Remove the listener, or a long-lived signal would leak one per wait.
           signal.removeEventListener("abort", wake);
           resolve();
         };

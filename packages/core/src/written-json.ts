@@ -8,20 +8,19 @@ type SyntaxProblem = {
   readonly message: string;
 };
 
-/** A file of another kind has thousands. */
+/** A file that isn't JSON would have thousands. */
 const MAX_PROBLEMS = 20;
 
 /**
- * Reads JSON that a person wrote: comments and trailing commas are taken.
+ * Parses hand-written JSON, which may have comments and trailing commas.
  *
- * @param text Content of a file.
- * @throws SyntaxError whose message names the line and what is wrong there, without a full stop.
+ * @throws SyntaxError naming the line and the problem, without a final period.
  */
 export function readWrittenJson(text: string): unknown {
   try {
     return readJson(text);
   } catch {
-    // Looked at again by a parser that takes more and says where it stops.
+    // Retry with a lenient parser that reports positions.
   }
   try {
     const { tree, problems } = parseWrittenJson(text);
@@ -30,7 +29,7 @@ export function readWrittenJson(text: string): unknown {
     const value = readJsonValue(tree as Node, "", (path, node) => {
       throw new SyntaxError(`Line ${locateOffset(text, node.offset).line}: ${path} appears twice`);
     });
-    // Nested no deeper than messages.
+    // Apply the same depth limit as for messages.
     return readJson(JSON.stringify(value));
   } catch (error) {
     if (error instanceof RangeError) throw new SyntaxError("The file is nested too deep");
@@ -39,11 +38,8 @@ export function readWrittenJson(text: string): unknown {
 }
 
 /**
- * Line of a member in JSON that a person wrote.
- *
- * @param text Content of a file that {@link readWrittenJson} took.
- * @param path Names and numbers that lead to the member; where it's missing, the line of what lacks it.
- * @returns From 1.
+ * Finds a field's line, starting at 1, in text that {@link readWrittenJson} accepted. For a missing field, it returns
+ * its parent's line.
  */
 export function lineOfMember(text: string, path: readonly PropertyKey[]): number {
   return locateOffset(text, findJsonMember(parseTree(text, [], { allowTrailingComma: true }), path)?.offset ?? 0).line;
@@ -55,7 +51,7 @@ export function locateOffset(text: string, offset: number): { readonly line: num
   return { line: before.length, column: (before.at(-1) as string).length + 1 };
 }
 
-/** A missing field has no place: the object that lacks it has. */
+/** Finds a field's node, or its parent's if the field is missing. */
 export function findJsonMember(tree: Node | undefined, path: readonly PropertyKey[]): Node | undefined {
   const parts = path.map((part) => (typeof part === "number" ? part : String(part)));
   let node: Node | undefined;
@@ -64,7 +60,7 @@ export function findJsonMember(tree: Node | undefined, path: readonly PropertyKe
   return node;
 }
 
-/** In the words of somebody who never heard of a parser. */
+/** Plain-language messages for the parser's errors. */
 const syntaxMessages: Readonly<Record<string, string>> = {
   InvalidSymbol: "this word isn't JSON: put text and names in double quotes",
   InvalidNumberFormat: "this isn't a number",

@@ -52,20 +52,12 @@ export const programs: readonly Program[] = descriptions.map((description) => {
 /** The newest version of each program: what lists show. */
 export const newestPrograms: readonly Program[] = programs.filter((program) => findProgram(program.name) === program);
 
-/**
- * Finds a program by its name.
- *
- * @param text - `draw` for the newest version, `draw@1.0` for that one.
- */
+/** Finds a ready program by name: `draw` for the newest version, or `draw@1.0` for a specific one. */
 export function findProgram(text: string): Program | undefined {
   return programs.findLast(({ name, version }) => text === name || text === `${name}@${version}`);
 }
 
-/**
- * Finds a program by its file.
- *
- * @param sha256 - Of the file, in hex; `0x` may stand before it.
- */
+/** Finds a ready program by its file's SHA-256 in hex, with or without `0x`. */
 export function programOfHash(sha256: string): Program | undefined {
   const hash = sha256.toLowerCase().replace(/^0x/, "");
   return programs.find((program) => program.sha256 === hash);

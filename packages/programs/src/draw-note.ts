@@ -1,7 +1,7 @@
-/** Blocks from the one that fixes a list to the one that decides. */
+/** Blocks between the one that commits to a list and the one that decides the draw. */
 export const DRAW_LATER = 3n;
 
-/** What a draw depends on beside its number: fixed before anybody can know that. */
+/** Everything that a draw depends on besides its seed. It's committed to before anyone can know the seed. */
 export type FixedDraw = {
   /** SHA-256 of the list, in hex. */
   readonly list: string;
@@ -12,9 +12,7 @@ export type FixedDraw = {
 };
 
 /**
- * What goes on chain before a draw. It also says which block will decide, so nobody can choose among blocks.
- *
- * @param draw - What is fixed.
+ * Builds the on-chain commitment for a draw. It also fixes the deciding block, so that nobody can choose among blocks.
  */
 export function drawNote({ list, program, settings }: FixedDraw): string {
   return [
@@ -26,31 +24,22 @@ export function drawNote({ list, program, settings }: FixedDraw): string {
   ].join("\n");
 }
 
-/** Where the number of a draw comes from. */
+/** Where a draw's seed comes from. */
 export type DrawSource = {
-  /** Chain of note and block. */
+  /** The chain of the commitment and the block. */
   readonly chainId: number;
-  /** Whose hash decides. */
+  /** The block whose hash is the seed. */
   readonly block: bigint;
-  /** Transaction that fixed the list, 0x-prefixed. */
+  /** Hash of the transaction that committed to the list, with `0x`. */
   readonly note: `0x${string}`;
 };
 
-/**
- * Says where the number of a draw comes from, for people and for whoever checks it.
- *
- * @param source - Block and transaction.
- */
+/** Describes the source of a draw's seed, for both readers and verifiers. */
 export function drawSource({ chainId, block, note }: DrawSource): string {
   return `block ${block} of chain ${chainId}, ${DRAW_LATER} after the one where transaction ${note} fixed the list`;
 }
 
-/**
- * Reads what {@link drawSource} says.
- *
- * @param text - As a program gets it.
- * @returns Undefined for numbers from elsewhere.
- */
+/** Parses the text of {@link drawSource}. Undefined for a seed from another source. */
 export function readDrawSource(text: string): DrawSource | undefined {
   const [, block, chain, note] =
     /^block (\d{1,15}) of chain (\d{1,15}), \d+ after the one where transaction (0x[0-9a-f]{64}) fixed the list$/.exec(

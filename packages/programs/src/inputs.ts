@@ -2,24 +2,18 @@ import { part } from "./generated/is-blt.ts";
 import type { ProgramDescription } from "./program.ts";
 
 /**
- * Recognizes a file that a program reads in place of a table, by its name or content. Such a file has to reach the
- * program unchanged and under the same extension.
+ * Recognizes a non-table format that a program reads, by extension or content. Such a file must reach the program
+ * unchanged and with the same extension.
  *
- * @param program - That gets the file.
- * @param fileName - Only its extension counts.
- * @param bytes - The whole file.
- * @returns Undefined for a file that has to be read as a table.
+ * @returns Undefined for a file that must be read as a table.
  */
 export function nativeFormat({ formats }: ProgramDescription, fileName: string, bytes: Uint8Array): "blt" | undefined {
   return formats?.includes("blt") && part.isBlt(fileName, new TextDecoder().decode(bytes)) ? "blt" : undefined;
 }
 
 /**
- * The files that settings name beside the main table, such as `previous=may.csv`. The package has to hold each under
- * that name.
- *
- * @param program - That gets them.
- * @param settings - Values by the name of their option.
+ * Lists the files that settings name besides the main table, such as `previous=may.csv`. The package must contain each
+ * under that name.
  */
 export function extraFiles(
   { options }: ProgramDescription,
@@ -32,11 +26,8 @@ export function extraFiles(
 }
 
 /**
- * The settings that tell a program that a line that looks like a total is data. Without them, programs refuse such a
- * line from version 1.1 on.
- *
- * @param program - That gets the table.
- * @returns No settings for a program that counts every line anyway.
+ * Returns the settings that make a program treat a line that looks like a total as data. From version 1.1 on, programs
+ * otherwise reject such a line. Empty for a program that counts every line anyway.
  */
 export function totalLineAsData({ options }: ProgramDescription): Readonly<Record<string, string>> {
   return options.some(({ name }) => name === "total-line") ? { "total-line": "data" } : {};

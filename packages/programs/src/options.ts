@@ -4,12 +4,10 @@ import { parseSeedSource } from "./seed-source.ts";
 import { getSettingName } from "./setting-aliases.ts";
 
 /**
- * Says what is wrong with the settings of a program, before it runs.
+ * Validates a program's settings before it runs.
  *
- * @param program - That gets them.
- * @param settings - Values by the name of their option.
- * @param written - How people give an option, by its name.
- * @returns A sentence for people; undefined when it can run.
+ * @param written Formats an option's name the way users enter it.
+ * @returns An error message, or undefined if the settings are valid.
  */
 export function settingsProblem(
   program: ProgramDescription,
@@ -25,31 +23,20 @@ export function settingsProblem(
   return missing && `${name} needs ${written(show(missing.name))}. ${missing.about}`;
 }
 
-/**
- * The arguments by which a program gets its settings.
- *
- * @param settings - Values by the name of their option; empty ones are left out.
- */
+/** Converts settings into a program's `name=value` arguments, omitting empty ones. */
 export function argumentsOf(settings: Readonly<Record<string, string>>): readonly string[] {
   return Object.entries(settings).flatMap(([name, value]) => (value === "" ? [] : [`${name}=${value}`]));
 }
 
-/**
- * The settings that arguments of a program stand for.
- *
- * @param args - Each `name=value`; others are left out.
- */
+/** Parses a program's `name=value` arguments into settings, ignoring other arguments. */
 export function settingsOf(args: readonly string[]): Readonly<Record<string, string>> {
   const pairs = args.filter((arg) => arg.includes("="));
   return Object.fromEntries(pairs.map((arg) => [arg.slice(0, arg.indexOf("=")), arg.slice(arg.indexOf("=") + 1)]));
 }
 
 /**
- * Where a typed seed is said to come from. Nothing checks that.
- *
- * @param program - That drew.
- * @param args - It was given.
- * @returns Undefined for a seed that checkers can verify, and for programs that draw nothing.
+ * Returns the claimed source of a manually entered seed, which nothing verifies. Undefined for a verifiable seed, and
+ * for programs without a seed.
  */
 export function getUnverifiedSeedSource({ options }: ProgramDescription, args: readonly string[]): string | undefined {
   const name = options.find(({ comesLater }) => comesLater === "source")?.name;
@@ -57,15 +44,12 @@ export function getUnverifiedSeedSource({ options }: ProgramDescription, args: r
   return source === undefined || isCheckable(source) ? undefined : source;
 }
 
-/** How a result begins to say where a typed seed comes from. */
+/** The prefix that marks a seed's source as manually entered. */
 export const TYPED_SEED = "typed by the organizer, not checked: ";
 
 /**
- * Calls a typed seed that, in the setting that the result repeats as the seed's source.
- *
- * @param program - Only `draw` from 1.1 on is affected: what published programs print for the same settings never
- *   changes.
- * @param settings - Values by the name of their option.
+ * Marks a manually entered seed in the setting that the result shows as the seed's source. It affects only `draw` from
+ * 1.1 on, since a published program's output for the same settings never changes.
  */
 export function markTypedSeed(
   { name, version }: Pick<ProgramDescription, "name" | "version">,

@@ -1,10 +1,10 @@
 /** A column of the table that a program reads. */
 export type ProgramColumn = {
-  /** As its first line has it, in small letters. */
+  /** Its heading, in lowercase. */
   readonly name: string;
-  /** What stands in it. */
+  /** A description of its contents. */
   readonly about: string;
-  /** The table may lack it. */
+  /** The table may omit it. */
   readonly isOptional?: true;
   /**
    * What its cells hold. Ready programs always say it; a program that somebody published may not.
@@ -21,14 +21,14 @@ export type ProgramColumn = {
   readonly seriesUpTo?: number;
 };
 
-/** A setting of a program, which gets it as the argument `name=value`. */
+/** A program's setting, passed as the argument `name=value`. */
 export type ProgramOption = {
   readonly name: string;
-  /** What it decides, and how it is written. */
+  /** What it controls, and its format. */
   readonly about: string;
-  /** What holds when it is left out. Without one it has to be given. */
+  /** The default. Without one, the setting is required. */
   readonly otherwise?: string;
-  /** Nobody may know it before the table is fixed: a number of 64 hex digits, or the words for where it comes from. */
+  /** It must stay unknown until the table is fixed: a seed of 64 hex digits, or the description of its source. */
   readonly comesLater?: "number" | "source";
   /**
    * Set where the value has to do with the input.
@@ -40,20 +40,20 @@ export type ProgramOption = {
   readonly holds?: "number" | "columns" | "file";
 };
 
-/** What people are told of a program before they use it. */
+/** A program's user-facing description. */
 export type ProgramDescription = {
-  /** Small letters and dashes. */
+  /** Lowercase letters and hyphens. */
   readonly name: string;
-  /** Two numbers with a point between them. */
+  /** `major.minor`. */
   readonly version: string;
   readonly title: string;
-  /** A paragraph for people who don't write programs. */
+  /** A paragraph for non-programmers. */
   readonly about: string;
   readonly columns: readonly ProgramColumn[];
   readonly options: readonly ProgramOption[];
-  /** File formats that it reads in place of a table. Such a file has to reach it unchanged: see `nativeFormat`. */
+  /** File formats that it reads instead of a table. Such a file must reach it unchanged: see `nativeFormat`. */
   readonly formats?: readonly "blt"[];
-  /** A table that it takes, with settings. */
+  /** An example table with settings. */
   readonly example: {
     readonly file: string;
     readonly text: string;
@@ -63,7 +63,7 @@ export type ProgramDescription = {
 
 /** A ready program. A published version never changes. */
 export type Program = ProgramDescription & {
-  /** Of its file, in hex: what `sha256sum` prints. */
+  /** Its file's SHA-256 in hex, as `sha256sum` prints it. */
   readonly sha256: string;
   /** Loads its file, which is JavaScript for the engine `quickjs`. */
   readonly source: () => Promise<string>;

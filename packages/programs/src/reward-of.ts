@@ -1,29 +1,28 @@
-/** What a list of rewards says of one account, as the contract's `claim` takes it. */
+/** One account's entry in a rewards list, as the contract's `claim` takes it. */
 export type Reward = {
   readonly account: `0x${string}`;
-  /** All that it ever earned, base units. Zero if it isn't in the list. */
+  /** The account's cumulative earnings in base units. Zero if it isn't in the list. */
   readonly amount: bigint;
   readonly proof: readonly `0x${string}`[];
-  /** The same for everybody: what the contract has to have. */
+  /** The Merkle root, which must match the contract's. */
   readonly root: `0x${string}`;
 };
 
 /**
- * Finds one's amount and proof in the list that the program `reward-root` was given. It runs this very program, so root
- * and proof fit.
+ * Finds an account's amount and Merkle proof in the input of `reward-root`. It runs that same program, so the root and
+ * proof match.
  *
- * @param list - Text of the table.
- * @param account - Address of who claims.
- * @param args - Settings that the job had: `args` of its manifest.
- * @throws Error naming the line, if the program refuses the list.
+ * @param list The table's text.
+ * @param args The `args` of the job's manifest.
+ * @throws Error naming the line, if the program rejects the list.
  */
 export async function rewardOf(list: string, account: string, args: readonly string[] = []): Promise<Reward> {
-  // The previous list doesn't change the root, and isn't at hand.
+  // The previous list doesn't affect the root, and isn't available here.
   const settings = [...args.filter((arg) => !/^(previous|for)=/.test(arg)), `for=${account}`];
   try {
     return runOn(await import("./generated/run-reward-root-1.1.ts"), list, settings);
   } catch (refusal) {
-    // People can still claim by a root of version 1.0, which took lists that are refused today.
+    // Roots from version 1.0 are still claimable, and it accepted lists that are now rejected.
     const first = await import("./generated/run-reward-root-1.0.ts");
     try {
       return runOn(first, list, settings);

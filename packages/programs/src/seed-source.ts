@@ -1,20 +1,16 @@
-/** Beacons by the name that results call them. */
+/** Randomness beacons, by their name in results. */
 export type BeaconName = "drand quicknet" | "the test beacon";
 
-/** What a commitment is filed under: a name that was announced, or 16 hex digits for a draw without one. */
+/** Identifies a commitment: an announced name, or 16 hex digits for an unnamed draw. */
 export type DrawId = { readonly name: string } | { readonly unnamed: string };
 
-/** Where the seed of a draw with a commitment is said to come from. Checkers hold all of it against the commitment. */
+/** The claimed source of a committed draw's seed. Verifiers check all of it against the commitment. */
 export type SeedSource = { readonly id: DrawId } & (
   | { readonly beacon: BeaconName; readonly round: number; readonly signature: string }
   | { readonly block: bigint }
 );
 
-/**
- * Writes a source as the program gets it and its result shows it.
- *
- * @param source - Its name has no double quotes.
- */
+/** Formats a seed source as the program receives and shows it. The draw's name must not contain double quotes. */
 export function formatSeedSource(source: SeedSource): string {
   const draw = "name" in source.id ? `draw "${source.id.name}"` : `unnamed draw ${source.id.unnamed}`;
   return "block" in source
@@ -28,12 +24,7 @@ const BY_BEACON = new RegExp(
   `^round (?<round>[1-9]\\d{0,14}) of (?<beacon>drand quicknet|the test beacon), ${DRAW}, signature (?<signature>[0-9a-f]{96})$`,
 );
 
-/**
- * Reads what {@link formatSeedSource} writes.
- *
- * @param text - As a program gets it.
- * @returns Undefined for any other text.
- */
+/** Parses the output of {@link formatSeedSource}. Undefined for any other text. */
 export function parseSeedSource(text: string): SeedSource | undefined {
   const groups = (BY_BLOCK.exec(text) ?? BY_BEACON.exec(text))?.groups;
   if (groups === undefined) return undefined;

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-test("the main entry bundles for browsers: nothing of Node, snarkjs or circomlibjs is in it", async () => {
+test("the main entry bundles for browsers, without Node, snarkjs or circomlibjs", async () => {
   const result = await build({
     entryPoints: [fileURLToPath(new URL("./index.ts", import.meta.url))],
     bundle: true,

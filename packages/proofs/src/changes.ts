@@ -8,13 +8,7 @@ import {
 } from "@quorate/receipt-check/questions";
 import { NO_END, type RecordData, valuesOf } from "./record.ts";
 
-/**
- * What became another one in a record, in words for the person that it is about.
- *
- * @param before The record as it was.
- * @param now The record with the same beginning.
- * @returns Nothing for the same record.
- */
+/** Describes for the subject what changed between two records with the same start. Empty if nothing did. */
 export function recordChanges(before: RecordData, now: RecordData): readonly string[] {
   const fields: readonly AttributeDefinition[] = now.kind === "attribute" ? [now.attribute] : now.scorecard.fields;
   const [old, values] = [valuesOf(before), valuesOf(now)];
@@ -45,11 +39,11 @@ const parts: Readonly<Record<IdentityField, string>> = {
 };
 
 /**
- * What became another one in somebody's papers, in words for that person.
+ * Describes for the subject what changed in their identity document.
  *
- * @param before Papers as they were; undefined where nobody kept them.
- * @param now As the provider writes them; undefined where it saw none.
- * @param person Number that the records hold now.
+ * @param before The earlier details, if they were kept.
+ * @param now The data provider's current details, if it has any.
+ * @param person The identity hash that the records hold now.
  */
 export function describeIdentityChanges(
   before: IdentityDocument | undefined,

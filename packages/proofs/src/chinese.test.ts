@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { compareIdentities } from "@quorate/receipt-check/questions";
 import { romanizeChinese } from "./chinese.ts";
 
-test("a Chinese name is the one in the passport", () => {
+test("romanizes a Chinese name as passports do", () => {
   const papers = { birthDate: "1990-05-17", documentNumber: "E12345678" };
   const isSame = (one: string, other: string): boolean =>
     compareIdentities({ ...papers, name: one }, { ...papers, name: other }, { romanize: romanizeChinese }).length === 0;

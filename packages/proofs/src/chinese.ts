@@ -1,4 +1,4 @@
-/** Characters of GB 2312 by their reading in Hanyu Pinyin, as passports of China write it: with "yu" for "ü". */
+/** GB 2312 characters by their Hanyu Pinyin reading, with "yu" for "ü" as in Chinese passports. */
 const READINGS: string = [
   "a啊阿吖嗄锕ai埃挨哎唉哀皑癌蔼矮艾碍爱隘捱嗳嗌嫒瑷暧砹锿霭an鞍氨安俺按暗岸胺案谙埯揞犴庵桉铵鹌黯ang肮昂盎ao凹敖熬翱袄傲奥懊澳嚣坳艹拗嗷岙廒遨媪骜獒聱螯鏊鳌鏖ba芭捌扒叭吧笆八疤巴拔跋靶把坝霸罢爸茇菝岜灞钯粑鲅魃",
   "bai白柏百摆佰败拜稗捭呗掰ban斑班搬扳般颁板版扮拌伴瓣半办绊阪坂钣瘢癍舨bang邦帮梆榜膀绑棒磅蚌镑傍谤蒡浜bao苞胞包褒剥薄雹保堡饱宝抱报暴豹鲍爆勹葆孢煲鸨褓龅bei杯碑悲卑北辈背贝钡倍狈备惫焙被孛陂邶蓓悖碚鹎褙鐾",
@@ -75,7 +75,7 @@ const READINGS: string = [
   "谆准肫窀zhuo捉拙卓桌琢茁酌啄灼浊倬诼擢浞涿濯禚斫镯zi兹咨资姿滋淄孜紫籽滓子自渍字谘茈嵫姊孳缁梓辎赀恣眦锱秭耔笫粢趑觜訾龇鲻髭zong鬃棕踪宗综总纵偬腙粽zou邹走奏揍诹陬鄹驺鲰zu租足卒族祖诅阻组俎菹镞zuan钻纂",
   "攥缵躜zui咀嘴醉最罪蕞zun尊遵撙樽鳟zuo昨左佐做作坐座阼唑嘬怍胙祚",
 ].join("");
-/** Characters that are read in another way as a family name. */
+/** Characters that are read differently in a family name. */
 const FAMILY_NAMES =
   "薄bo查zha仇qiu单shan都du繁po盖ge解xie句gou乐yue牟mou能nai朴piao区ou员yun曾zeng召shao折she郗xi啜chuai缪miao翟zhai覃qin尉yu";
 

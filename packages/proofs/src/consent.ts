@@ -5,11 +5,11 @@ import * as z from "zod";
 import { type BlindQuestion, consentMessage, type Question, queryOfQuestion } from "./query.ts";
 import { type SubjectSignature, verifySignature } from "./subject.ts";
 
-/** A subject's yes to one question about one record. */
+/** A subject's consent to one question about one record. */
 export type Consent = {
   readonly query: bigint;
   readonly leaf: bigint;
-  /** The provider takes it until this time, unix s. */
+  /** The data provider accepts it until this time, in Unix seconds. */
   readonly notAfter: number;
   readonly signature: SubjectSignature;
 };
@@ -23,37 +23,31 @@ export const consentSchema: z.ZodType<Consent> = z.strictObject({
 });
 
 /**
- * Reads a consent.
+ * Parses a consent from untrusted JSON.
  *
- * @param json Parsed JSON from anywhere.
  * @throws FatalError `CONSENT_INVALID`.
  */
 export function parseConsent(json: unknown): Consent {
   return parseWith(consentSchema, json, "CONSENT_INVALID", "The consent is malformed");
 }
 
-/**
- * Writes a consent.
- *
- * @returns What `JSON.stringify` takes and {@link parseConsent} reads.
- */
+/** Converts a consent to the JSON value that {@link parseConsent} reads. */
 export function consentToJson(consent: Consent): unknown {
   return toJson(consent);
 }
 
-/** What {@link verifyConsent} compares. */
+/** Parameters of {@link verifyConsent}. */
 export type VerifyConsentParameters = {
   readonly consent: Consent;
   readonly question: Question | BlindQuestion;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly now: number;
 };
 
 /**
- * Checks a consent by what the question says alone, before anything that depends on a record: it is for this query, not
- * over, and signed by the key that the question names. Whether it is about the right record shows in its leaf.
+ * Verifies a consent without looking at any record: it's for this query, unexpired, and signed by the key that the
+ * question names. Its leaf shows whether it's about the right record.
  *
- * @param parameters Consent, question, time.
  * @throws FatalError `CONSENT_INVALID`, `CONSENT_EXPIRED`.
  */
 export function verifyConsent({ consent, question, now }: VerifyConsentParameters): void {

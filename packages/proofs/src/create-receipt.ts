@@ -10,10 +10,10 @@ import { isAddressEqual } from "viem";
 import { type Question, queryOfQuestion } from "./query.ts";
 import { subjectIdOf } from "./subject.ts";
 
-/** What a receipt is made of. */
+/** Parameters of {@link createReceipt}. */
 export type CreateReceiptParameters = {
   readonly question: Question;
-  /** The quote that was asked. */
+  /** The quote that was paid for. */
   readonly quote: Quote;
   /** From the chain. */
   readonly cipher: bigint;
@@ -25,10 +25,9 @@ export type CreateReceiptParameters = {
 };
 
 /**
- * Makes a receipt of an answered question. Whoever gets it can open the answer.
+ * Creates the receipt for an answered question. Anyone who has it can read the answer.
  *
- * @param parameters Opening, quote, and what the chain shows.
- * @throws FatalError `RECEIPT_QUERY` when they do not belong together; `ANSWER_UNREADABLE`.
+ * @throws FatalError `RECEIPT_QUERY` if the parameters don't belong together; `ANSWER_UNREADABLE`.
  */
 export function createReceipt({ question, quote, ...answered }: CreateReceiptParameters): Receipt {
   const { chainId, market, provider, asker, verifier, nonce, person, statement, k } = question;
@@ -38,7 +37,7 @@ export function createReceipt({ question, quote, ...answered }: CreateReceiptPar
       docsPath: "protocol/queries.md#receipt",
     });
   }
-  // Whoever is shown the receipt verifies its proof.
+  // The receipt's reader verifies its proof.
   openCipher(answered.cipher, k, query, { isProven: true });
   return {
     version: 1,

@@ -5,7 +5,7 @@ import { assertCode } from "@quorate/testkit";
 import { keccak256, toBytes } from "viem";
 import { CARD, DATASET, INCOME } from "./testing/fixture.ts";
 
-test("another meaning is another number, the order of members is not", () => {
+test("an attribute's ID depends on its meaning, not on key order", () => {
   const numbers = [
     attributeOf(INCOME),
     attributeOf({ ...INCOME, name: "Yearly income" }),
@@ -20,7 +20,7 @@ test("another meaning is another number, the order of members is not", () => {
   assert.ok(numbers.every((number) => number >> 248n === 0n));
 });
 
-test("an attribute's number is the hash of its canonical JSON", () => {
+test("an attribute's ID is the hash of its canonical JSON", () => {
   const json =
     '{"description":"Gross income of the last calendar year","name":"yearly income","scale":2,"signed":false,"unit":"EUR"}';
   assert.equal(attributeOf(INCOME), BigInt(keccak256(toBytes(json))) >> 8n);
@@ -39,7 +39,7 @@ test("a schema has 152 bits and changes with each field and their order", () => 
   assert.ok(schemas.every((schema) => schema > 0n && schema >> 152n === 0n));
 });
 
-test("a definition reads back and keeps its hash", () => {
+test("a definition round-trips with the same hash", () => {
   const read = parseDatasetDefinition(JSON.parse(JSON.stringify(DATASET)));
   assert.deepEqual(read, DATASET);
   assert.equal(definitionHash(read), definitionHash(DATASET));
@@ -65,7 +65,7 @@ for (const [name, definition] of [
   ["control characters", { ...DATASET, attributes: [{ ...INCOME, unit: "E\u202eUR" }] }],
   ["no object", null],
 ] as const) {
-  test(`a definition with ${name} is refused`, async () => {
+  test(`rejects a definition with ${name}`, async () => {
     await assertCode(() => parseDatasetDefinition(definition), "DATASET_INVALID");
   });
 }

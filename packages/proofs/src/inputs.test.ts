@@ -23,7 +23,7 @@ import {
 const fits = buildProofParameters();
 const other = subjectFromSecret(new Uint8Array(32), PROVIDER);
 
-test("what fits has inputs, and signals that open to the answer", () => {
+test("builds inputs for a valid question, with signals that decrypt to the answer", () => {
   for (const [value, expected] of [
     ["99999.99", false],
     ["100000", true],
@@ -37,7 +37,7 @@ test("what fits has inputs, and signals that open to the answer", () => {
   assert.notEqual(buildInputs({ ...fits, i: 1 }).signals[1], buildInputs({ ...fits, i: 2 }).signals[1]);
 });
 
-describe("what does not fit is refused by the name of its rule", () => {
+describe("invalid parameters are rejected with their rule's code", () => {
   const about = (asOf: number): BuildInputsParameters =>
     buildProofParameters(undefined, { ...income({ relation: "at-least", value: "1" }), asOf });
   const ended = Date.parse("2026-03-01T12:00:00Z") / 1000;
@@ -128,7 +128,7 @@ describe("what does not fit is refused by the name of its rule", () => {
     });
   }
 
-  test("inputs of any depth are compared with the modulus", async () => {
+  test("checks inputs at any depth against the field modulus", async () => {
     assertFieldElements({ a: [[0n], [FIELD_MODULUS - 1n]] });
     const error = await assertCode(() => assertFieldElements({ a: 1n, b: [[0n], [FIELD_MODULUS]] }), "FIELD_OVERFLOW");
     assert.match(error.message, /Input b/);
@@ -143,7 +143,7 @@ describe("records", () => {
     values: [1n, 2n, 3n, 0n, 0n, 0n, 0n, 0n],
     ...TERMS,
   };
-  test("read back from JSON", () => {
+  test("round-trip through JSON", () => {
     for (const record of [buildIncomeRecord("5"), card]) {
       assert.deepEqual(parseRecord(JSON.parse(JSON.stringify(toJson(record)))), record);
     }
@@ -183,7 +183,7 @@ describe("records", () => {
 });
 
 describe("consents", () => {
-  test("read back from JSON and verify; malformed ones are refused", async () => {
+  test("round-trip through JSON and verify, and malformed ones are rejected", async () => {
     const read = parseConsent(JSON.parse(JSON.stringify(consentToJson(fits.consent))));
     assert.deepEqual(read, fits.consent);
     verifyConsent({ consent: read, question: fits.question, now: NOW });
@@ -196,7 +196,7 @@ describe("consents", () => {
     }
   });
 
-  test("a consent to one threshold, asker or key is none to another", async () => {
+  test("are invalid for another threshold, asker or key", async () => {
     const { question, consent } = fits;
     for (const change of [
       { statement: income({ relation: "at-least", value: "90000" }) },
@@ -217,7 +217,7 @@ describe("consents", () => {
     await assertCode(() => verifyConsent({ consent: { ...consent, leaf: 1n }, question, now: NOW }), "CONSENT_INVALID");
   });
 
-  test("the last second of a consent counts", () => {
+  test("are valid through their last second", () => {
     assert.doesNotThrow(() => buildInputs({ ...fits, now: NOW + 60 }));
   });
 });

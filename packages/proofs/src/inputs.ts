@@ -18,31 +18,31 @@ import { leafOf, type RecordData, topicOf, valuesOf } from "./record.ts";
 import { type PublicKey, subjectIdOf } from "./subject.ts";
 import { checkPath, pathRoot, TREE_DEPTH, type TreePath } from "./tree.ts";
 
-/** Inputs of a circuit by the names of its signals. */
+/** A circuit's inputs by signal name. */
 export type CircuitInputs = Readonly<Record<string, CircuitInput>>;
 
-/** What a proof is made from. */
+/** Parameters of {@link buildInputs}. */
 export type BuildInputsParameters = {
   readonly question: Question;
   readonly record: RecordData;
   /** The subject's key, as the provider has it on record. */
   readonly subjectKey: PublicKey;
-  /** The record's person, as the provider has it on record. */
+  /** The identity hash that the data provider has on record. */
   readonly person: bigint;
   /** The subject's nullifier key, as the provider has it on record. */
   readonly nk: bigint;
   readonly consent: Consent;
-  /** Of the record's leaf. */
+  /** The Merkle proof of the record's leaf. */
   readonly path: TreePath;
-  /** The root that the question was asked for; the path must lead to it. */
+  /** The Merkle root that the question was quoted for. The path must lead to it. */
   readonly root: bigint;
-  /** Number of the use of the record, from 0. */
+  /** Which use of the record this is, from 0. */
   readonly i: number;
-  /** Unix s, against which the consent's end is checked. */
+  /** The current time in Unix seconds, for checking the consent's expiry. */
   readonly now: number;
 };
 
-/** A statement that can be proved. */
+/** The circuit, inputs and expected signals for a proof. */
 export type BuiltInputs = {
   readonly circuit: Circuit;
   readonly inputs: CircuitInputs;
@@ -51,9 +51,8 @@ export type BuiltInputs = {
 };
 
 /**
- * Builds the inputs of a proof, and refuses by the name of its rule whatever the circuit would refuse without one.
+ * Builds a proof's inputs. Whatever the circuit would reject without explanation throws a coded error here.
  *
- * @param parameters Question, record, consent, place in the tree.
  * @throws FatalError `CONSENT_INVALID`, `CONSENT_EXPIRED`, `CONSENT_OTHER_RECORD`, `SUBJECT_MISMATCH`,
  *   `PERSON_MISMATCH`, `RECORD_MISMATCH`, `RECORD_ENDED`, `RECORD_NOT_YET_VALID`, `RECORD_INVALID`,
  *   `VALUE_OUT_OF_RANGE`, `BUDGET_SPENT`, `PATH_INVALID`, `ROOT_MISMATCH`, `FIELD_OVERFLOW`, and what `queryOfQuestion`
@@ -118,7 +117,7 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
 }
 
 /**
- * Refuses a statement that a record has no proof for, whatever its values are.
+ * Rejects a statement that can't be proved from a record, whatever its values.
  *
  * @throws FatalError `RECORD_MISMATCH`, `RECORD_ENDED`, `RECORD_NOT_YET_VALID`, `RECORD_INVALID`, `VALUE_OUT_OF_RANGE`.
  */
@@ -142,9 +141,8 @@ export function checkProvable(record: RecordData, statement: Statement): void {
 }
 
 /**
- * Refuses inputs that a witness calculator would reduce.
+ * Rejects inputs that a witness calculator would silently reduce modulo the field.
  *
- * @param inputs By name.
  * @throws FatalError `FIELD_OVERFLOW`.
  */
 export function assertFieldElements(inputs: CircuitInputs): void {
@@ -159,7 +157,7 @@ function getRequestedTopic({ asOf }: Statement): string {
   return `and the statement is about ${dateOf(asOf)}.`;
 }
 
-/** Names a topic so that two which look alike can be told apart. */
+/** Describes a topic so that similar ones can be told apart. */
 function describeTopic(topic: RecordData | Statement): string {
   if (topic.kind === "scorecard") return `"${topic.scorecard.name}" (schema ${topicNumber(topic)})`;
   const { name, unit, scale, signed } = topic.attribute;

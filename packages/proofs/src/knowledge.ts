@@ -10,21 +10,20 @@ import {
   VALUE_LIMIT,
 } from "@quorate/receipt-check/questions";
 
-/** Encoded values from `low` to `high`, both included. */
+/** Encoded values from `low` to `high`, inclusive. */
 export type Interval = { readonly low: bigint; readonly high: bigint };
 
-/** An answer that somebody has, or may have. */
+/** An answer that someone has or may have. */
 export type KnownAnswer = { readonly statement: AttributeStatement; readonly answer: boolean };
 
-/** Everything that 64 bits can hold. */
+/** The full 64-bit range. */
 export const ALL_VALUES: readonly Interval[] = [{ low: 0n, high: VALUE_LIMIT - 1n }];
 
 /**
- * Values that remain when answers about one attribute of one record are put together.
+ * Computes the values that remain possible, given several answers about one attribute of one record.
  *
- * @param answers About the same attribute.
- * @param from Values that were possible before; all unless given.
- * @returns Disjoint intervals, lowest first; none when the answers contradict each other.
+ * @param from The values that were possible before. Default: all.
+ * @returns Disjoint intervals in ascending order. Empty if the answers contradict each other.
  */
 export function remainingValues(
   answers: readonly KnownAnswer[],
@@ -39,7 +38,7 @@ export function remainingValues(
   }, from);
 }
 
-/** Attributes that an answer depends on, by number. */
+/** Lists the IDs of the attributes that an answer depends on. */
 export function listAttributes(statement: Statement): ReadonlySet<bigint> {
   if (statement.kind === "attribute") return new Set([attributeOf(statement.attribute)]);
   const encoded = encodeStatement(statement);
@@ -50,10 +49,10 @@ export function listAttributes(statement: Statement): ReadonlySet<bigint> {
 }
 
 /**
- * Values of an attribute with which a statement has a certain answer, if the answer depends on nothing else: scorecards
- * can ask about one figure as plainly as a statement about the attribute does.
+ * Finds the values of an attribute that give a statement a certain answer. A scorecard can test a single attribute just
+ * as an attribute statement can.
  *
- * @returns Disjoint intervals, lowest first; undefined when the answer depends on another attribute.
+ * @returns Disjoint intervals in ascending order. Undefined if the answer also depends on another attribute.
  */
 export function findMatchingValues(
   statement: Statement,
@@ -67,7 +66,7 @@ export function findMatchingValues(
   const encoded = encodeStatement(statement);
   if (encoded.circuit !== "scorecard") return undefined;
   const at = statement.scorecard.fields.findIndex((field) => attributeOf(field) === number);
-  // A clause changes once over all values: c · v >= b from ⌈b / c⌉ on, or for a negative c up to ⌊b / c⌋.
+  // A clause flips once: c · v >= b holds from ⌈b / c⌉ up, or for a negative c up to ⌊b / c⌋.
   const changes = encoded.clauses.flatMap(({ coefficients, bound }) => {
     const coefficient = coefficients[at] ?? 0n;
     if (coefficient === 0n) return [];
@@ -88,21 +87,12 @@ export function findMatchingValues(
   return found;
 }
 
-/**
- * Values that lie in both.
- *
- * @param some Disjoint intervals.
- * @param others Disjoint intervals.
- */
+/** Intersects two lists of disjoint intervals. */
 export function intersectIntervals(some: readonly Interval[], others: readonly Interval[]): readonly Interval[] {
   return others.flatMap(({ low, high }) => intersect(some, low, high));
 }
 
-/**
- * How many values intervals hold.
- *
- * @param intervals Disjoint.
- */
+/** Counts the values in disjoint intervals. */
 export function countValues(intervals: readonly Interval[]): bigint {
   return intervals.reduce((sum, { low, high }) => sum + high - low + 1n, 0n);
 }

@@ -55,7 +55,7 @@ const receipt = {
   proof: Array(8).fill("1"),
 };
 
-describe("what comes as JSON is read as it was written, or refused by its code", () => {
+describe("JSON input round-trips, or is rejected with a coded error", () => {
   it("a statement", () => {
     const samples = [AT_LEAST, income({ relation: "between", low: "1", high: "2.50 EUR" }), scorecard];
     assertParser({ samples, parse: parseStatement, codes: ["STATEMENT_INVALID", "VALUE_INVALID"], seed: 1 });
@@ -66,11 +66,11 @@ describe("what comes as JSON is read as it was written, or refused by its code",
     assertParser({ samples: [buildIncomeRecord("5"), card], parse: parseRecord, codes: ["RECORD_INVALID"], seed: 2 });
   });
 
-  it("the definition of a dataset", () => {
+  it("a dataset definition", () => {
     assertParser({ samples: [DATASET], parse: parseDatasetDefinition, codes: ["DATASET_INVALID"], seed: 3 });
   });
 
-  it("a consent, and the request for one", () => {
+  it("a consent and a consent request", () => {
     assertParser({
       samples: [buildProofParameters().consent],
       parse: parseConsent,
@@ -101,7 +101,7 @@ describe("what comes as JSON is read as it was written, or refused by its code",
       parse: (json) => parseVerificationKey(json) && json,
       codes: ["VERIFICATION_KEY_INVALID"],
       seed: 7,
-      // Each that is read costs a pairing.
+      // Each successful parse costs a pairing.
       runs: 40,
     });
   });

@@ -17,7 +17,7 @@ import { ASKER, buildProofParameters, income, PERSON, PROVIDER } from "./testing
 
 const { question } = buildProofParameters();
 
-test("each part of a question changes its query, and the answer key works by its hash alone", () => {
+test("every field of a question changes its query, which needs only the answer key's hash", () => {
   const query = queryOfQuestion(question);
   const { k, ...rest } = question;
   assert.equal(queryOfQuestion({ ...rest, keyHash: keyHashOf(k) }), query);
@@ -41,7 +41,7 @@ test("each part of a question changes its query, and the answer key works by its
   assert.ok(contextOf(question) >> 248n === 0n);
 });
 
-test("numbers with too many bits, and keys that are none, are refused", async () => {
+test("rejects oversized numbers and invalid keys", async () => {
   for (const change of [{ nonce: 1n << 128n }, { nonce: -1n }, { subjectNonce: 1n << 248n }, { k: 1n << 248n }]) {
     await assertCode(() => queryOfQuestion({ ...question, ...change }), "RANDOM_OUT_OF_RANGE");
   }
@@ -49,7 +49,7 @@ test("numbers with too many bits, and keys that are none, are refused", async ()
   await assertCode(() => queryOfQuestion({ ...question, subjectKey: [0n, 1n] }), "SUBJECT_KEY_INVALID");
 });
 
-test("an answer opens with its key and query alone", async () => {
+test("an answer decrypts only with its key and query", async () => {
   const query = queryOfQuestion(question);
   for (const answer of [true, false]) {
     const cipher = cipherOf(answer, question.k, query);
@@ -60,7 +60,7 @@ test("an answer opens with its key and query alone", async () => {
   }
 });
 
-test("nobody without the key makes another answer of a cipher: one more or less opens to nothing", async () => {
+test("a ciphertext is non-malleable: adding or subtracting one makes it unreadable", async () => {
   for (const query of [queryOfQuestion(question), 0n, FIELD_MODULUS - 1n]) {
     for (const answer of [true, false]) {
       for (const step of [1n, FIELD_MODULUS - 1n]) {
@@ -72,7 +72,7 @@ test("nobody without the key makes another answer of a cipher: one more or less 
   }
 });
 
-test("a cipher of the first release, to which the answer was added, opens once its proof is verified", async () => {
+test("a malleable ciphertext from the first release decrypts once its proof is verified", async () => {
   const query = queryOfQuestion(question);
   const pad = hash(question.k, query);
   await assertCode(() => openCipher(pad + 1n, question.k, query), "ANSWER_UNREADABLE");
@@ -81,7 +81,7 @@ test("a cipher of the first release, to which the answer was added, opens once i
   await assertCode(() => open(pad + 2n), "ANSWER_UNREADABLE");
 });
 
-test("random numbers are fresh and have their bits", () => {
+test("random values are fresh and have the right size", () => {
   for (const [make, bits] of [
     [generateAnswerKey, 248n],
     [generateNonce, 128n],
@@ -94,7 +94,7 @@ test("random numbers are fresh and have their bits", () => {
   }
 });
 
-test("each use, record and topic has a nullifier of its own", () => {
+test("each use, record and topic has its own nullifier", () => {
   const parts = { nk: 5n, nullifierTopic: 6n, validFrom: 7, i: 0 };
   const all = [
     parts,
@@ -106,6 +106,6 @@ test("each use, record and topic has a nullifier of its own", () => {
   assert.equal(new Set(all.map(nullifierOf)).size, all.length);
 });
 
-test("the tag of consents follows from its domain", () => {
+test("the consent tag is derived from its domain string", () => {
   assert.equal(BigInt(keccak256(toBytes("quorate/consent/v1"))) >> 8n, CONSENT_TAG);
 });

@@ -14,35 +14,34 @@ import {
 } from "@quorate/receipt-check/questions";
 import { isPublicKey, type PublicKey, subjectIdOf } from "./subject.ts";
 
-/** Domain of consents: the first 31 bytes of `keccak256("quorate/consent/v1")`. */
+/** The domain separator of consents: the first 31 bytes of `keccak256("quorate/consent/v1")`. */
 export const CONSENT_TAG = 208876146933108880334822937997292221358453683056084102763631729319135506915n;
 
-/** All that a query commits to, but for the answer key. */
+/** Everything that a query commits to, except the answer key. */
 export type OpeningWithoutKey = QueryContext & {
   readonly subjectKey: PublicKey;
   /** 248 random bits. */
   readonly subjectNonce: bigint;
-  /** From `personOf`; 0 for a record of nobody's papers. */
+  /** From `personOf`, or 0 for a record without an identity document. */
   readonly person: bigint;
   readonly statement: Statement;
 };
 
-/** All that a query commits to: the opening of a question. */
+/** Everything that a query commits to. */
 export type Question = OpeningWithoutKey & {
   /** Answer key, 248 random bits, fresh for each question. */
   readonly k: bigint;
 };
 
-/** What a subject sees of a question: all but the answer key. */
+/** A question as its subject sees it, without the answer key. */
 export type BlindQuestion = OpeningWithoutKey & {
   /** Poseidon1 of the answer key. */
   readonly keyHash: bigint;
 };
 
 /**
- * The query of a question.
+ * Computes a question's query commitment, from either the answer key or its hash.
  *
- * @param question Opening, with the answer key or with its hash.
  * @throws FatalError `SUBJECT_KEY_INVALID`, `FIELD_OVERFLOW`, `RANDOM_OUT_OF_RANGE`, and what `encodeStatement` throws.
  */
 export function queryOfQuestion(question: Question | BlindQuestion): bigint {
@@ -64,17 +63,17 @@ export function queryOfQuestion(question: Question | BlindQuestion): bigint {
   });
 }
 
-/** Makes an answer key: 31 random bytes, for one question. */
+/** Generates a 31-byte answer key. Use it for one question only. */
 export function generateAnswerKey(): bigint {
   return randomBits(SECRET_BITS);
 }
 
-/** Makes the nonce of a question: 16 random bytes. */
+/** Generates a question's 16-byte nonce. */
 export function generateNonce(): bigint {
   return randomBits(NONCE_BITS);
 }
 
-/** Makes the nonce that blinds the subject of a question: 31 random bytes. */
+/** Generates the 31-byte nonce that blinds a question's subject. */
 export function generateSubjectNonce(): bigint {
   return randomBits(SECRET_BITS);
 }
@@ -89,23 +88,19 @@ export function consentMessage(query: bigint, leaf: bigint): bigint {
   return hash(CONSENT_TAG, query, leaf);
 }
 
-/** What a nullifier is made of. */
+/** The inputs of a nullifier. */
 export type NullifierParts = {
-  /** Of the subject. */
+  /** The subject's nullifier key. */
   readonly nk: bigint;
   /** Attribute, or schema of a scorecard. */
   readonly nullifierTopic: bigint;
-  /** Of the record, unix s. */
+  /** The record's start, in Unix seconds. */
   readonly validFrom: number;
-  /** Number of the use, from 0, below the budget. */
+  /** Which use of the record this is: from 0, and below the budget. */
   readonly i: number;
 };
 
-/**
- * Nullifier of one use of a record.
- *
- * @param parts Subject's key, record, number of the use.
- */
+/** Computes the nullifier for one use of a record. */
 export function nullifierOf({ nk, nullifierTopic, validFrom, i }: NullifierParts): bigint {
   return hash(nk, nullifierTopic, BigInt(validFrom), BigInt(i));
 }

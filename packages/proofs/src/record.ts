@@ -14,20 +14,17 @@ import {
 } from "@quorate/receipt-check/questions";
 import * as z from "zod";
 
-/** When a record counts, and how many answers it may give. */
+/** A record's validity period and answer budget. */
 export type RecordMeta = {
-  /** Unix s, first second; also names the period that the budget is for. */
+  /** The first valid second, in Unix time. It also identifies the budget's period. */
   readonly validFrom: number;
-  /** Unix s, last second. */
+  /** The last valid second, in Unix time. */
   readonly validUntil: number;
-  /** Answers, 1 to 65,535. */
+  /** Maximum number of answers, from 1 to 65,535. */
   readonly budget: number;
 };
 
-/**
- * Last second of a record that has no end, such as the pay of somebody who is still employed. Payroll systems write the
- * same day.
- */
+/** `validUntil` for an open-ended record, such as a current employee's salary. Payroll systems use the same date. */
 export const NO_END: number = Date.UTC(10_000, 0, 1) / 1_000 - 1;
 
 /** One value of one subject. */
@@ -37,7 +34,7 @@ export type AttributeRecord = RecordMeta & {
   /** Encoded. */
   readonly value: bigint;
 };
-/** The values of a scorecard of one subject. */
+/** One subject's values for a scorecard. */
 export type ScorecardRecord = RecordMeta & {
   readonly kind: "scorecard";
   readonly scorecard: ScorecardDefinition;
@@ -47,7 +44,7 @@ export type ScorecardRecord = RecordMeta & {
 /** A record without its subject. */
 export type RecordData = AttributeRecord | ScorecardRecord;
 
-/** Whose leaf it is. */
+/** The subject that a leaf belongs to. */
 export type LeafOwner = {
   /** From `subjectIdOf`. */
   readonly subjectId: bigint;
@@ -69,9 +66,8 @@ export const recordSchema: z.ZodType<RecordData> = z.discriminatedUnion("kind", 
 ]);
 
 /**
- * Reads a record.
+ * Parses a record from untrusted JSON.
  *
- * @param json Parsed JSON from anywhere.
  * @throws FatalError `RECORD_INVALID`.
  */
 export function parseRecord(json: unknown): RecordData {
@@ -81,7 +77,7 @@ export function parseRecord(json: unknown): RecordData {
 }
 
 /**
- * Refuses a record that no circuit can prove anything about.
+ * Rejects a record that no circuit can prove anything about.
  *
  * @throws FatalError `VALUE_OUT_OF_RANGE`, `RECORD_INVALID`.
  */
@@ -106,29 +102,24 @@ export function checkRecord(record: RecordData): void {
   }
 }
 
-/**
- * Encoded values of a record.
- *
- * @returns One of an attribute, eight of a scorecard.
- */
+/** Returns a record's encoded values: one for an attribute, eight for a scorecard. */
 export function valuesOf(record: RecordData): readonly bigint[] {
   return record.kind === "attribute" ? [record.value] : record.values;
 }
 
-/** Number of what a record is about: the attribute, or the schema of the scorecard. */
+/** Returns the ID of a record's attribute or scorecard schema. */
 export function topicOf(record: RecordData): bigint {
   return record.kind === "attribute" ? attributeOf(record.attribute) : schemaOf(record.scorecard);
 }
 
-/** Name of what a record is about. */
+/** Returns the name of a record's attribute or scorecard. */
 export function titleOf(record: RecordData): string {
   return record.kind === "attribute" ? record.attribute.name : record.scorecard.name;
 }
 
 /**
- * Leaf of a record in the tree.
+ * Computes a record's Merkle leaf.
  *
- * @param owner Its subject.
  * @throws FatalError `VALUE_OUT_OF_RANGE`, `RECORD_INVALID`, `FIELD_OVERFLOW`.
  */
 export function leafOf(record: RecordData, { subjectId, nk }: LeafOwner): bigint {

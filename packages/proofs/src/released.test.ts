@@ -1,4 +1,4 @@
-// What the first release handed out is read for good: its receipts stand in test/vectors/released.json.
+// Receipts from the first release must stay readable. They're in test/vectors/released.json.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -34,7 +34,7 @@ const acceptedFor = (receipt: (typeof shown)[number]["receipt"]): VerifyReceiptP
   now: receipt.statement.asOf,
 });
 
-test("receipts of the first release verify under the keys of their verifiers, true and false, of both circuits", async () => {
+test("first-release receipts verify under their verifiers' keys, for both answers and both circuits", async () => {
   const kinds = shown.map(({ answer, receipt }) => `${receipt.circuit} ${answer}`);
   assert.deepEqual(kinds, ["sealed-answer true", "sealed-answer false", "scorecard true", "scorecard false"]);
   for (const { answer, receipt } of shown) {
@@ -43,14 +43,14 @@ test("receipts of the first release verify under the keys of their verifiers, tr
   }
 });
 
-test("a receipt of the first release with the other answer written into it is refused by its proof", async () => {
+test("a first-release receipt with a flipped answer fails its proof", async () => {
   for (const { answer, receipt } of shown) {
     const changed = { ...receipt, cipher: receipt.cipher + (answer ? -1n : 1n) };
     await assertCode(verifyReceipt(changed, acceptedFor(receipt)), "RECEIPT_PROOF");
   }
 });
 
-test("proofs of the first release do not pass under the keys of this one, and no receipt chooses its key", async () => {
+test("first-release proofs fail under the current keys, and a receipt can't choose its key", async () => {
   for (const { receipt } of shown) {
     const { circuit, proof, cipher, nullifier, root } = receipt;
     const signals = [cipher, nullifier, root, queryOfReceipt(receipt)] as const;

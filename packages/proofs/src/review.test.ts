@@ -63,7 +63,7 @@ const codes = (parameters: ReviewParameters): readonly string[] =>
   reviewConsent(parameters).warnings.map(({ code }) => code);
 
 describe("a review", () => {
-  test("says in plain words what is asked, by whom, and what it tells", () => {
+  test("explains what is asked, by whom, and what it reveals", () => {
     const { words, answer, warnings } = reviewConsent(request({ askerName: "First Bank" }));
     assert.deepEqual(words, {
       statement: "yearly income is at least 100\u202f000 EUR on 2026-11-22",
@@ -80,7 +80,7 @@ describe("a review", () => {
     assert.deepEqual(warnings, []);
   });
 
-  test("puts earlier answers together into what remains", () => {
+  test("combines earlier answers into the remaining range", () => {
     const earlier = asked({ relation: "at-least", value: "100000" }, { relation: "at-most", value: "150000" });
     const { statement } = { statement: income({ relation: "at-least", value: "125000" }) };
     const { words } = reviewConsent({ ...buildReviewParameters(undefined, statement), earlier });
@@ -117,12 +117,12 @@ describe("a review", () => {
       same.words.together,
       /^With 1 earlier consent of yours to 1 asker, .* is at least 120\u202f000 EUR\. After/,
     );
-    // Nobody else knows that it did not change.
+    // Nobody else knows that it's unchanged.
     assert.deepEqual(same.warnings, []);
     for (const other of [togetherWith(buildIncomeRecord("130000", before)), togetherWith()]) {
       assert.match(other.words.together, /^1 earlier consent about it isn't counted here: .* After it: /);
     }
-    // The provider corrected it since.
+    // The data provider has corrected it since.
     const corrected = asked({ relation: "at-least", value: "120000" }).map((question) => ({
       ...question,
       record: buildIncomeRecord("130000"),
@@ -131,7 +131,7 @@ describe("a review", () => {
     assert.match(words.together, /^1 earlier consent about it isn't counted here: .* After it: /);
   });
 
-  test("counts what scorecards told about the same figure, to the cent", () => {
+  test("counts what scorecards revealed about the same attribute, to the cent", () => {
     const [least, most] = [aboutIncome("1", "120000"), aboutIncome("-1", "-120000")];
     const given = (statement: Statement): AnsweredQuestion => ({ statement, validFrom: TERMS.validFrom, asker: ASKER });
     const second = reviewConsent({ ...buildReviewParameters(card, most), earlier: [given(least)] });
@@ -155,7 +155,7 @@ describe("a review", () => {
     assert.match(unseen.words.together, /^2 earlier consents about it aren't counted here/);
   });
 
-  test("says that questions which mix a figure with others are not counted", () => {
+  test("says that questions about several attributes aren't counted", () => {
     const mixed: Statement = {
       ...aboutIncome("1", "100000"),
       clauses: [{ coefficients: { [INCOME.name]: "0.36", debt: "-1" }, atLeast: "0", weight: 1 }],
@@ -190,7 +190,7 @@ describe("a review", () => {
     assert.match(words.record, /^yearly income 1 EUR, debt 0.05 EUR, score 710; /);
   });
 
-  test("is signed for what it computed itself, and nothing else is signed", async () => {
+  test("can be signed only if it was computed here", async () => {
     const review = reviewConsent(fits);
     const consent = signConsent(review, subject, NOW + 60);
     assert.equal(consent.query, queryOfQuestion(fits.request));
@@ -202,7 +202,7 @@ describe("a review", () => {
     await assertCode(() => signConsent(review, other, NOW + 60), "CONSENT_NOT_REVIEWED");
   });
 
-  test("a request reads back from JSON, and malformed ones are refused", async () => {
+  test("a request round-trips through JSON, and malformed ones are rejected", async () => {
     const json = JSON.parse(JSON.stringify(consentRequestToJson(fits.request))) as object;
     assert.deepEqual(parseConsentRequest(json), fits.request);
     for (const change of [
@@ -334,7 +334,7 @@ describe("a review refuses", () => {
     });
   }
 
-  test("a dataset of another provider under the same definition", async () => {
+  test("another provider's dataset with the same definition", async () => {
     const dataset = datasetIdOf(MARKET, definitionHash(DATASET));
     await assertCode(() => reviewConsent(request({ dataset })), "CONSENT_REFUSED_DATASET");
   });
@@ -353,7 +353,7 @@ describe("a review warns", () => {
     assert.deepEqual(codes({ ...fits, record: { ...fits.record, stored: inTime } }), []);
   });
 
-  test("when the answer would tell the exact value", () => {
+  test("when the answer would reveal the exact value", () => {
     const parameters = buildReviewParameters(undefined, income({ relation: "equal", value: "120000" }));
     assert.deepEqual(codes(parameters), ["EXACT_RELATION", "REVEALS_VALUE"]);
     const around = asked({ relation: "at-least", value: "120000" });
@@ -366,7 +366,7 @@ describe("a review warns", () => {
     assert.deepEqual(codes({ ...fits, earlier: twice }), ["BUDGET_TIGHT", "TELLS_NOTHING_NEW"]);
   });
 
-  test("of data that was replaced since, and of a question about the past", () => {
+  test("of superseded data, and of a question about the past", () => {
     const old = { publishedAt: 1, supersededAt: 2, revoked: false, askable: true };
     assert.deepEqual(codes({ ...fits, chainFacts: { ...fits.chainFacts, root: old } }), ["ROOT_SUPERSEDED"]);
     const definition = { ...DATASET, history: true };
@@ -383,9 +383,9 @@ describe("a review warns", () => {
   });
 });
 
-describe("what answers tell together", () => {
+describe("what answers reveal together", () => {
   const known = (rest: object, answer: boolean) => ({ statement: income(rest) as AttributeStatement, answer });
-  test("is what satisfies all of them", () => {
+  test("is the set of values that satisfies all of them", () => {
     const cents = (euros: number): bigint => BigInt(euros) * 100n;
     const left = remainingValues([
       known({ relation: "between", low: "10", high: "20" }, true),
@@ -401,7 +401,7 @@ describe("what answers tell together", () => {
     assert.equal(countValues(left), cents(4) + cents(3) - 1n + cents(1));
   });
 
-  test("of scorecards about one figure is what the same answer leaves, to the last unit", () => {
+  test("is exactly the same for single-attribute scorecards as for attribute statements", () => {
     const random = seededRandom(20_261_218);
     const below = (limit: number): number => random.integer(0, limit - 1);
     for (let round = 0; round < 30; round++) {
@@ -428,7 +428,7 @@ describe("what answers tell together", () => {
     }
   });
 
-  test("is nothing when answers contradict each other, and everything without answers", () => {
+  test("is empty for contradictory answers, and the full range without answers", () => {
     const least = { relation: "at-least", value: "10" };
     assert.deepEqual(remainingValues([known(least, true), known(least, false)]), []);
     assert.equal(countValues(remainingValues([])), 1n << 64n);

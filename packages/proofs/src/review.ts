@@ -30,12 +30,12 @@ import { leafOf, NO_END, type RecordData, recordSchema, titleOf, topicOf, values
 import { type PublicKey, type Subject, subjectIdOf } from "./subject.ts";
 import { pathRoot, TREE_DEPTH, type TreePath } from "./tree.ts";
 
-/** What an asker hands to a subject, as a file or a link, to ask for its consent. */
+/** An asker's request for a subject's consent, sent as a file or link. */
 export type ConsentRequest = BlindQuestion & {
   readonly version: 1;
   readonly dataset: Hex;
   readonly definition: DatasetDefinition;
-  /** What the asker calls itself; nobody has checked it. */
+  /** The asker's self-declared name, which is unverified. */
   readonly askerName?: string | undefined;
   readonly root: bigint;
   /** The provider's one-time key that the consent is sealed to. */
@@ -48,29 +48,29 @@ export type OwnRecord = {
   readonly record: RecordData;
   readonly person: bigint;
   readonly path: TreePath;
-  /** The nullifier key that the provider says it put into the leaf, if it says one. */
+  /** The nullifier key that the data provider claims to have put in the leaf, if it says. */
   readonly nk?: bigint | undefined;
-  /** What the subject's client kept of records before: all that it saw of this provider. */
+  /** All earlier records from this data provider that the subject's client has stored. */
   readonly stored: readonly RecordData[];
 };
 
-/** What the subject's client read from the chain, and compared, before a review. */
+/** What the subject's client read from the chain before a review. */
 export type ChainFacts = {
   readonly root: {
-    /** Unix s; 0 if it was never published. */
+    /** Unix seconds; 0 if it was never published. */
     readonly publishedAt: number;
-    /** Unix s; 0 while it is current. */
+    /** Unix seconds; 0 while it is current. */
     readonly supersededAt: number;
     readonly revoked: boolean;
     readonly askable: boolean;
   };
-  /** `EXTCODEHASH` of the verifier of the request. */
+  /** The `EXTCODEHASH` of the request's verifier. */
   readonly verifierCodeHash: Hex;
-  /** Whether the one-time key is signed by the provider or an agent of it that is in force. */
+  /** Whether the data provider or one of its active agents signed the one-time key. */
   readonly keySignerOk: boolean;
 };
 
-/** What {@link reviewConsent} looks at. */
+/** Parameters of {@link reviewConsent}. */
 export type ReviewParameters = {
   readonly request: ConsentRequest;
   readonly subject: Subject;
@@ -81,11 +81,11 @@ export type ReviewParameters = {
   readonly knownVerifiers: KnownVerifiers;
   /** The market that the subject knows. */
   readonly domain: MarketDomain;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly now: number;
 };
 
-/** Kinds of warnings; none of them forbids a consent. */
+/** The kinds of warning. None of them blocks a consent. */
 export type WarningCode =
   | "FIRST_SEEN"
   | "RENEWED_EARLY"
@@ -99,11 +99,11 @@ export type WarningCode =
 /** Something that the subject should think about. */
 export type ConsentWarning = { readonly code: WarningCode; readonly text: string };
 
-/** What a subject reads before it consents. Made by {@link reviewConsent} only. */
+/** What a subject reads before consenting. Only {@link reviewConsent} creates one. */
 export type ConsentReview = {
   readonly query: bigint;
   readonly leaf: bigint;
-  /** Key that has to sign. */
+  /** The key that must sign. */
   readonly publicKey: PublicKey;
   /** What the answer will be. */
   readonly answer: boolean;
@@ -120,9 +120,9 @@ export type ConsentReview = {
     readonly record: string;
     /** What the asker learns. */
     readonly learns: string;
-    /** What earlier answers and this one tell together. */
+    /** What this answer reveals together with earlier ones. */
     readonly together: string;
-    /** That the asker can show it to anybody. */
+    /** A reminder that the asker can show the answer to anyone. */
     readonly forever: string;
   };
   readonly warnings: readonly ConsentWarning[];
@@ -136,7 +136,7 @@ const requestSchema: z.ZodType<ConsentRequest> = z.strictObject({
   definition: datasetDefinitionSchema,
   provider: address,
   asker: address,
-  // It is shown to a person, maybe on a terminal.
+  // It's displayed to a person, possibly in a terminal.
   askerName: z
     .string()
     .max(200)
@@ -184,32 +184,26 @@ export const ownRecordSchema: z.ZodType<Omit<OwnRecord, "stored">> = z.strictObj
 });
 
 /**
- * Reads a consent request.
+ * Parses a consent request from untrusted JSON.
  *
- * @param json Parsed JSON from anywhere.
  * @throws FatalError `CONSENT_REQUEST_INVALID`.
  */
 export function parseConsentRequest(json: unknown): ConsentRequest {
   return parseWith(requestSchema, json, "CONSENT_REQUEST_INVALID", "The consent request is malformed");
 }
 
-/**
- * Writes a consent request.
- *
- * @returns What `JSON.stringify` takes and {@link parseConsentRequest} reads.
- */
+/** Converts a consent request to the JSON value that {@link parseConsentRequest} reads. */
 export function consentRequestToJson(request: ConsentRequest): unknown {
   return toJson(request);
 }
 
-/** Reviews that were made here; nothing else is signed. */
+/** Reviews created in this process. Only these can be signed. */
 const reviews = new WeakSet<ConsentReview>();
 
 /**
- * Checks all that a subject is asked to sign against what it has itself, and puts it into plain words. It refuses what
- * it cannot recompute.
+ * Checks a consent request against the subject's own data, and explains it in plain language. It rejects anything that
+ * it can't recompute.
  *
- * @param parameters Request, own keys and record, earlier consents, facts from the chain.
  * @throws FatalError `CONSENT_REFUSED_MARKET`, `_DATASET`, `_KEY`, `_SUBJECT`, `_VERIFIER`, `_ROOT`, `_STATEMENT`,
  *   `_PERSON`, `_RECORD`, `_RECORD_CHANGED`, `_NULLIFIER_KEY`, `_PATH`: each names what does not fit.
  */
@@ -261,9 +255,8 @@ export function reviewConsent(parameters: ReviewParameters): ConsentReview {
  * Signs a consent.
  *
  * @param review From {@link reviewConsent}, in this process.
- * @param subject Whose record it is.
- * @param notAfter Unix s; the provider takes the consent until then.
- * @throws FatalError `CONSENT_NOT_REVIEWED` for anything that was not reviewed here, or by another subject.
+ * @param notAfter The consent's expiry, in Unix seconds.
+ * @throws FatalError `CONSENT_NOT_REVIEWED` if the review wasn't created here, or is for another subject.
  */
 export function signConsent(review: ConsentReview, subject: Subject, notAfter: number): Consent {
   if (!reviews.has(review) || !samePoint(review.publicKey, subject.publicKey)) {
@@ -273,7 +266,7 @@ export function signConsent(review: ConsentReview, subject: Subject, notAfter: n
   return { query, leaf, notAfter, signature: subject.sign(consentMessage(query, leaf)) };
 }
 
-/** Market, dataset, one-time key, subject, verifier, root. */
+/** Checks the market, dataset, one-time key, subject, verifier and root. */
 function checkContext({ request, subject, chainFacts, knownVerifiers, domain, now }: ReviewParameters): void {
   if (request.chainId !== domain.chainId || !sameAddress(request.market, domain.market)) {
     refuse("MARKET", `it is for market ${request.market} on chain ${request.chainId}, which you do not use`);
@@ -312,7 +305,7 @@ function checkContext({ request, subject, chainFacts, knownVerifiers, domain, no
   if (!root.askable) refuse("ROOT", "its data is too old to ask about");
 }
 
-/** Own record against what was stored, and against the tree. */
+/** Checks the subject's record against the stored copies and the Merkle root. */
 function checkRecord({ request, subject, record: own }: ReviewParameters): bigint {
   const { record, person, path, nk, stored } = own;
   if (person !== request.person) refuse("PERSON", "its ID details don't match your record");
@@ -401,7 +394,7 @@ function isAbout(statement: Statement, record: RecordData, validFrom: number): b
   return validFrom === record.validFrom && encodeStatement(statement).nullifierTopic === topicOf(record);
 }
 
-/** Runs a check of another part; what it throws becomes the refusal's cause. */
+/** Runs a check, and turns its error into the cause of a refusal. */
 function orRefuse<T>(check: () => T, refusal: (why: string, cause: unknown) => never): T {
   try {
     return check();

@@ -1,7 +1,7 @@
 import * as questions from "@quorate/receipt-check/questions";
 import * as z from "zod";
 
-// Programs compose these with the methods of zod; the small package has the schemas without them.
+// These schemas have zod's methods, so that programs can compose them. The ones in `@quorate/receipt-check` don't.
 
 /** Schema of an attribute in a dataset's definition. */
 export const attributeDefinitionSchema: z.ZodType<questions.AttributeDefinition> = z

@@ -37,7 +37,7 @@ describe("statements about an attribute", () => {
     [{ relation: "between", low: "0.01", high: "100000" }, 1n, bound, false],
     [{ relation: "outside", low: "0.01", high: "100000" }, 1n, bound, true],
   ] as const) {
-    test(`"${rest.relation}" is the range of its row in the table`, () => {
+    test(`"${rest.relation}" encodes to the documented range`, () => {
       const encoded = encodeStatement(income(rest));
       assert.ok(encoded.circuit === "sealed-answer");
       assert.deepEqual([encoded.lo, encoded.hi, encoded.negate], [lo, hi, negate]);
@@ -47,7 +47,7 @@ describe("statements about an attribute", () => {
     });
   }
 
-  test("holds exactly by its words, for any value and bound", () => {
+  test("evaluate as worded, for any value and bound", () => {
     const decimal = fc
       .bigInt({ min: 0n, max: 1_000n })
       .map((cents) => [cents, `${cents / 100n}.${`${cents % 100n}`.padStart(2, "0")}`] as const);
@@ -102,13 +102,13 @@ describe("scorecards", () => {
           1,
           { scorecard: { ...CARD, fields: fieldsOf } },
         );
-        // Values as digits of their scale; unsigned ones without their sign.
+        // Values as scaled integers. Unsigned fields drop the sign.
         const digits = fields.map(({ value, signed }) => BigInt(signed ? value : Math.abs(value)));
         const values = Array.from(
           { length: 8 },
           (_, n) => (digits[n] ?? 0n) + (fields[n]?.signed === true ? 1n << 63n : 0n),
         );
-        // In millionths of millionths: exact for up to 6 + 3 places.
+        // In units of 10^-12, which is exact for up to 6 + 3 decimal places.
         const sum = fields.reduce((total, { coefficient, scale }, n) => {
           return total + cents(coefficient) * (digits[n] ?? 0n) * 10n ** BigInt(6 - scale);
         }, 0n);
@@ -118,7 +118,7 @@ describe("scorecards", () => {
     );
   });
 
-  test("a bound between two whole sums is the upper one, also below zero", () => {
+  test("a fractional bound rounds up, also below zero", () => {
     const whole = { ...INCOME, unit: "", scale: 0, signed: true };
     const over = { scorecard: { ...CARD, fields: [{ ...whole, name: "n" }] } };
     for (const [coefficient, atLeast, reached] of [
@@ -134,7 +134,7 @@ describe("scorecards", () => {
     }
   });
 
-  test("the same clause in other words is the same program", () => {
+  test("equivalent clauses encode to the same program", () => {
     const topic = encodeStatement(card([DEBT, SCORE], 2)).topic;
     const other: Clause = { coefficients: { debt: "-100.0", "yearly income": "36" }, atLeast: "-0.0", weight: 1 };
     assert.equal(encodeStatement(card([other, SCORE], 2)).topic, topic);
@@ -143,7 +143,7 @@ describe("scorecards", () => {
     assert.notEqual(encodeStatement(card([DEBT, { ...SCORE, atLeast: "701" }], 2)).topic, topic);
   });
 
-  test("weights may be negative, and the schema is what a use counts for", () => {
+  test("weights may be negative, and uses are counted per schema", () => {
     const statement = card([DEBT, { ...SCORE, weight: -2 }], 1);
     const value = (text: string): bigint => encodeValue(text, INCOME);
     const rest = [0n, 0n, 0n, 0n, 0n];
@@ -156,7 +156,7 @@ describe("scorecards", () => {
   });
 });
 
-describe("statements that are refused", () => {
+describe("invalid statements", () => {
   for (const [name, statement, code] of [
     ["an unknown relation", { ...AT_LEAST, relation: "about" }, "STATEMENT_INVALID"],
     ["unknown members", { ...AT_LEAST, note: "x" }, "STATEMENT_INVALID"],
@@ -197,12 +197,12 @@ describe("statements that are refused", () => {
     ["a clause that never holds", card([{ ...SCORE, atLeast: `${1n << 64n}` }], 1)],
     ["points that cancel", card([{ ...SCORE, weight: 0 }], 0)],
   ] as const) {
-    test(`says nothing: ${name}`, async () => {
+    test(`is vacuous: ${name}`, async () => {
       await assertCode(() => checkStatement(statement, now), "STATEMENT_VACUOUS");
     });
   }
 
-  test("a statement is about the last day, unless the dataset has history; never about days to come", async () => {
+  test("a statement must be about the last day unless the dataset has history, and never about the future", async () => {
     const at = (asOf: number): Statement => ({ ...AT_LEAST, asOf });
     for (const asOf of [NOW - 86_400, NOW, NOW + 86_400]) checkStatement(at(asOf), now);
     await assertCode(() => checkStatement(at(NOW - 86_401), now), "STATEMENT_STALE");
@@ -213,7 +213,7 @@ describe("statements that are refused", () => {
   });
 });
 
-describe("statements in words", () => {
+describe("describes statements in words", () => {
   for (const [statement, words] of [
     [AT_LEAST, "yearly income is at least 100\u202f000 EUR on 2026-11-22"],
     [

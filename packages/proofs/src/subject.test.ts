@@ -20,7 +20,7 @@ const ORDER = 273603035897990940278080071815715938607681397215856725920021566094
 const message = 123_456_789n;
 
 describe("a subject's key", () => {
-  test("signs what verifies under it, and under no other key or message", () => {
+  test("makes signatures that verify only for this key and message", () => {
     const signature = subject.sign(message);
     assert.equal(verifySignature(subject.publicKey, message, signature), true);
     assert.equal(verifySignature(subject.publicKey, message + 1n, signature), false);
@@ -32,7 +32,7 @@ describe("a subject's key", () => {
     }
   });
 
-  test("scalars that would hang or repeat are refused at once", () => {
+  test("rejects scalars that would hang or be malleable", () => {
     const signature = subject.sign(message);
     for (const S of [-1n, -(1n << 300n), signature.S + ORDER, ORDER, 1n << 4096n]) {
       assert.equal(verifySignature(subject.publicKey, message, { ...signature, S }), false);
@@ -41,7 +41,7 @@ describe("a subject's key", () => {
     assert.equal(verifySignature(subject.publicKey, -1n, signature), false);
   });
 
-  test("points off the curve, and keys of small order, verify nothing", () => {
+  test("rejects off-curve points and low-order keys", () => {
     const signature = subject.sign(message);
     const [Ax, Ay] = subject.publicKey;
     const minusOne = FIELD_MODULUS - 1n;
@@ -62,7 +62,7 @@ describe("a subject's key", () => {
     assert.equal(isPublicKey(subject.publicKey), true);
   });
 
-  test("differs by provider, and so does the nullifier key; both are found again", () => {
+  test("is deterministic and differs by provider, as does the nullifier key", () => {
     const secret = new Uint8Array(32).fill(9);
     const here = subjectFromSecret(secret, PROVIDER);
     const there = subjectFromSecret(secret, ASKER);
@@ -74,7 +74,7 @@ describe("a subject's key", () => {
     assert.deepEqual(again.sign(message), here.sign(message));
   });
 
-  test("can be followed by further ones, each with a nullifier key of its own, and the first stays what it was", async () => {
+  test("can derive additional keys, each with its own nullifier key, without changing the first", async () => {
     const secret = new Uint8Array(32).fill(9);
     const keys = [0, 1, 2].map((number) => subjectFromSecret(deriveAdditionalSubjectSecret(secret, number), PROVIDER));
     assert.equal(keys[0]?.nk, subjectFromSecret(secret, PROVIDER).nk);
@@ -97,7 +97,7 @@ describe("a secret from a wallet", () => {
   const account = privateKeyToAccount(`0x${"11".repeat(32)}`);
   const wallet = account as TypedDataSigner;
 
-  test("is the same each time, whatever form v has, and another one for each provider", async () => {
+  test("is the same for any form of v, and differs by provider", async () => {
     const secret = await deriveSubjectSecret(wallet, PROVIDER);
     assert.equal(secret.length, 32);
     assert.deepEqual(await deriveSubjectSecret(wallet, PROVIDER), secret);
@@ -129,7 +129,7 @@ describe("a secret from a wallet", () => {
     assert.match(shown.purpose, /Quorate/);
   });
 
-  test("of a wallet that signs at random, or no ECDSA, is refused", async () => {
+  test("is rejected if the wallet's signatures are randomized or aren't ECDSA", async () => {
     let n = 0;
     const random: TypedDataSigner = {
       signTypedData: async () => `0x${`${++n}`.padStart(130, "0")}`,

@@ -21,17 +21,13 @@ export type SubjectSignature = {
 export type Subject = {
   readonly provider: Address;
   readonly publicKey: PublicKey;
-  /** Nullifier key, 250 bits: whoever has it can link uses to the subject. The provider has it. */
+  /** The 250-bit nullifier key. Anyone who has it, including the data provider, can link uses to the subject. */
   readonly nk: bigint;
-  /**
-   * Signs a field element. Never give it one that you did not compute.
-   *
-   * @param message Field element.
-   */
+  /** Signs a field element. Only sign values that you computed yourself. */
   sign(message: bigint): SubjectSignature;
 };
 
-/** What can sign typed data: a viem account, or a wallet client with an account. */
+/** A signer of typed data, such as a viem account or a wallet client with an account. */
 export type TypedDataSigner = {
   signTypedData(parameters: {
     readonly domain: typeof subjectKeyDomain;
@@ -47,23 +43,18 @@ export const SUBJECT_KEY_PURPOSE = "Make my key for questions about me at this p
 const { Point } = babyjubjub;
 const { ORDER: subgroupOrder } = Point.Fn;
 
-/**
- * Makes the secret of a subject from random bytes, for a key file.
- *
- * @returns 32 bytes.
- */
+/** Generates a random 32-byte subject secret, for a key file. */
 export function generateSubjectSecret(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(32));
 }
 
 /**
- * Derives the secret of a subject from a wallet: HKDF-SHA256 of an EIP-712 signature. The message is signed twice,
- * because a wallet that signs at random would make a key that nobody finds again.
+ * Derives a 32-byte subject secret from a wallet, as HKDF-SHA256 of an EIP-712 signature. It signs twice, because
+ * randomized signatures would give an unrecoverable key.
  *
- * @param wallet Of the subject, an EOA.
- * @param provider Domain provider: another provider, another key.
- * @returns 32 bytes.
- * @throws FatalError `WALLET_NOT_DETERMINISTIC`, also for signatures of contracts.
+ * @param wallet The subject's externally owned account.
+ * @param provider Each data provider gets a different key.
+ * @throws FatalError `WALLET_NOT_DETERMINISTIC`, also for contract signatures.
  */
 export async function deriveSubjectSecret(wallet: TypedDataSigner, provider: Address): Promise<Uint8Array> {
   const parameters = {
@@ -87,13 +78,12 @@ export async function deriveSubjectSecret(wallet: TypedDataSigner, provider: Add
 }
 
 /**
- * Derives a further secret of a subject, for a person who has records under several references at one provider: there a
- * key belongs to one reference, and a wallet gives one secret.
+ * Derives another 32-byte secret for a person who has several references at one data provider. Each reference needs its
+ * own key, but a wallet gives only one secret.
  *
- * @param secret 32 bytes, from {@link deriveSubjectSecret} or a key file.
- * @param number From 0, which is the secret itself.
- * @returns 32 bytes.
- * @throws FatalError `INVALID_KEY` when the secret is no 32 bytes.
+ * @param secret From {@link deriveSubjectSecret} or a key file.
+ * @param number From 0, which returns the secret itself.
+ * @throws FatalError `INVALID_KEY` if the secret isn't 32 bytes.
  */
 export function deriveAdditionalSubjectSecret(secret: Uint8Array, number: number): Uint8Array {
   const key = key32(secret, "The subject's secret");
@@ -102,11 +92,10 @@ export function deriveAdditionalSubjectSecret(secret: Uint8Array, number: number
 }
 
 /**
- * Derives a subject's keys for a provider from its secret.
+ * Derives a subject's keys for a data provider.
  *
- * @param secret 32 bytes, from {@link deriveSubjectSecret} or a key file.
- * @param provider Domain provider.
- * @throws FatalError `INVALID_KEY` when the secret is no 32 bytes.
+ * @param secret From {@link deriveSubjectSecret} or a key file.
+ * @throws FatalError `INVALID_KEY` if the secret isn't 32 bytes.
  */
 export function subjectFromSecret(secret: Uint8Array, provider: Address): Subject {
   const key = key32(secret, "The subject's secret");
@@ -116,12 +105,7 @@ export function subjectFromSecret(secret: Uint8Array, provider: Address): Subjec
   return { provider: getAddress(provider), nk, ...eddsaKey(seed) };
 }
 
-/**
- * An EdDSA-Poseidon key pair from a seed, byte for byte that of circomlib's reference.
- *
- * @param seed 32 bytes.
- * @see https://github.com/iden3/circomlibjs, `src/eddsa.js`
- */
+/** Derives an EdDSA-Poseidon key pair from a 32-byte seed, exactly as circomlibjs does. */
 export function eddsaKey(seed: Uint8Array): Pick<Subject, "publicKey" | "sign"> {
   const digest = blake512(seed);
   const head = digest.slice(0, 32);
@@ -143,18 +127,13 @@ export function eddsaKey(seed: Uint8Array): Pick<Subject, "publicKey" | "sign"> 
 }
 
 /**
- * Verifies an EdDSA-Poseidon signature as the circuits do: also that both points lie on the curve, that the key is not
- * of small order, and that `S` is below the order of the subgroup.
- *
- * @param publicKey From anybody.
- * @param message Field element.
- * @param signature From anybody.
- * @returns Whether it is valid; never throws for numbers.
+ * Verifies an EdDSA-Poseidon signature as the circuits do. It also checks that both points are on the curve, that the
+ * key isn't low-order, and that `S` is below the subgroup's order. It never throws for untrusted numbers.
  */
 export function verifySignature(publicKey: PublicKey, message: bigint, signature: SubjectSignature): boolean {
   const { R8x, R8y, S } = signature;
   const [Ax, Ay] = publicKey;
-  // First of all: a negative or huge scalar must not reach the arithmetic.
+  // Check this first: a negative or huge scalar must not reach the arithmetic.
   if (S < 0n || S >= subgroupOrder || message < 0n || message >= FIELD_MODULUS) return false;
   const key = toPoint(Ax, Ay);
   const nonce = toPoint(R8x, R8y);
@@ -165,21 +144,16 @@ export function verifySignature(publicKey: PublicKey, message: bigint, signature
   return left.equals(right);
 }
 
-/**
- * Whether a public key can be used: a point of the curve that is not of small order.
- *
- * @param publicKey From anybody.
- */
+/** Checks that an untrusted public key is on the curve and isn't low-order. */
 export function isPublicKey([Ax, Ay]: PublicKey): boolean {
   const point = toPoint(Ax, Ay);
   return point !== undefined && !point.clearCofactor().is0();
 }
 
 /**
- * Id of a subject: its key with its person.
+ * Computes a subject's ID from their public key and identity hash.
  *
- * @param publicKey Of the subject, for this provider.
- * @param person From `personOf`; 0 where no papers were checked.
+ * @param person From `personOf`, or 0 if no identity document was checked.
  * @throws FatalError `FIELD_OVERFLOW`.
  */
 export function subjectIdOf([Ax, Ay]: PublicKey, person: bigint): bigint {

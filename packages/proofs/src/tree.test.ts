@@ -5,7 +5,7 @@ import { assertCode } from "@quorate/testkit";
 import fc from "fast-check";
 import { createTree, loadTree, pathRoot } from "./tree.ts";
 
-/** The root by the definition, over all places. */
+/** Computes the root naively, over all slots. */
 function rootByDefinition(leaves: readonly bigint[], depth: number): bigint {
   let nodes = Array.from({ length: 8 ** depth }, (_, n) => leaves[n] ?? 0n);
   while (nodes.length > 1)
@@ -13,8 +13,8 @@ function rootByDefinition(leaves: readonly bigint[], depth: number): bigint {
   return nodes[0] ?? 0n;
 }
 
-describe("the tree of records", () => {
-  test("has the root of the definition after any changes, and paths that lead to it", () => {
+describe("the Merkle tree of records", () => {
+  test("has the correct root and paths after any changes", () => {
     const change = fc.record({ place: fc.nat(70), leaf: fc.bigInt({ min: 0n, max: 1n << 40n }), look: fc.boolean() });
     fc.assert(
       fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
@@ -41,13 +41,13 @@ describe("the tree of records", () => {
     );
   });
 
-  test("an empty tree of 7 levels has the root over nothing", () => {
+  test("has the empty root for 7 levels when it's empty", () => {
     let node = 0n;
     for (let level = 0; level < 7; level++) node = hash(...Array.from({ length: 8 }, () => node));
     assert.equal(createTree().root, node);
   });
 
-  test("a path is refused for another leaf, place or sibling", () => {
+  test("rejects a path with another leaf, index or sibling", () => {
     const tree = createTree();
     for (let n = 1n; n <= 9n; n++) tree.insert(n);
     const path = tree.path(8);
@@ -59,7 +59,7 @@ describe("the tree of records", () => {
     assert.notEqual(pathRoot(9n, { ...path, siblings }), tree.root);
   });
 
-  test("what is no path is refused by name", async () => {
+  test("rejects a malformed path with a coded error", async () => {
     const path = createTree({ depth: 2 });
     path.insert(1n);
     const { index, siblings } = path.path(0);
@@ -73,7 +73,7 @@ describe("the tree of records", () => {
     await assertCode(() => pathRoot(FIELD_MODULUS, { index, siblings }), "FIELD_OVERFLOW");
   });
 
-  test("a clone goes its own way", () => {
+  test("can be cloned independently", () => {
     const tree = createTree({ depth: 2 });
     tree.insert(1n);
     const old = tree.clone();
@@ -86,7 +86,7 @@ describe("the tree of records", () => {
     assert.equal(tree.get(1), 3n);
   });
 
-  test("empty places between leaves change no root, and hold what is put there", async () => {
+  test("keeps its root when it grows by empty slots, which can be filled later", async () => {
     const [grown, filled] = [createTree({ depth: 3 }), createTree({ depth: 3 })];
     grown.insert(1n);
     grown.grow(100);
@@ -103,7 +103,7 @@ describe("the tree of records", () => {
     await assertCode(() => grown.grow(513), "TREE_FULL");
   });
 
-  test("a full tree takes no more, and places that are none are refused", async () => {
+  test("rejects inserts when full, and invalid indices", async () => {
     const tree = createTree({ depth: 1 });
     for (let n = 1n; n <= 8n; n++) tree.insert(n);
     await assertCode(() => tree.insert(9n), "TREE_FULL");
@@ -117,7 +117,7 @@ describe("the tree of records", () => {
     assert.throws(() => createTree().insert(0n), RangeError);
   });
 
-  test("is read back from its bytes, and refused when any part of them changed", async () => {
+  test("round-trips through bytes, and detects any corruption", async () => {
     const tree = createTree({ depth: 3 });
     for (let n = 1n; n <= 70n; n++) tree.insert((FIELD_MODULUS - 1n) / n);
     tree.set(3, 0n);

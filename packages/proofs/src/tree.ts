@@ -2,68 +2,46 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { concatBytes, equalBytes, FatalError, utf8 } from "@quorate/core";
 import { assertField, FIELD_MODULUS, hash } from "@quorate/receipt-check/questions";
 
-/** Children of a node. */
+/** Children per node. */
 export const TREE_ARITY = 8;
 /** Levels above the leaves: 8^7 = 2,097,152 leaves. */
 export const TREE_DEPTH = 7;
 
-/** Way from a leaf to the root. */
+/** A Merkle proof from a leaf to the root. */
 export type TreePath = {
-  /** Place of the path's own child at each level, 0 to 7, lowest level first: digits of the leaf's index. */
+  /** The child index from 0 to 7 at each level, lowest level first. These are the base-8 digits of the leaf's index. */
   readonly index: readonly number[];
   /** The other seven children at each level, in their order. */
   readonly siblings: readonly (readonly bigint[])[];
 };
 
-/** Settings of {@link createTree}. */
+/** Options of {@link createTree}. */
 export type TreeOptions = {
   /** Levels above the leaves, 1 to 10; the circuits have 7. */
   readonly depth?: number;
 };
 
 /**
- * Tree of records: arity 8, Poseidon8 nodes, empty places are 0. Changes are kept until the root or a path is read, and
- * then every node above them is hashed once, however many changes there were.
+ * An 8-ary Poseidon Merkle tree of records, with 0 in empty slots. Hashing is deferred until the root or a path is
+ * read, so each affected node is hashed once.
  */
 export type RecordTree = {
   readonly depth: number;
-  /** Places that were ever taken; the next leaf goes there. */
+  /** The number of allocated slots, which is also the next leaf's index. */
   readonly size: number;
   /** Root over all changes so far. */
   readonly root: bigint;
-  /**
-   * Appends a leaf.
-   *
-   * @param leaf Field element, not 0.
-   * @returns Its index.
-   */
+  /** Appends a nonzero leaf, and returns its index. */
   insert(leaf: bigint): number;
-  /**
-   * Takes further places, which stay empty until something is put there.
-   *
-   * @param size Places that are taken then; nothing happens when there are as many.
-   */
+  /** Allocates empty slots until there are at least `size`. */
   grow(size: number): void;
-  /**
-   * Puts another leaf into a place, or empties it with 0.
-   *
-   * @param index Below `size`.
-   * @param leaf Field element.
-   */
+  /** Replaces the leaf at an index below `size`. 0 empties the slot. */
   set(index: number, leaf: bigint): void;
-  /**
-   * Leaf of a place, 0 if it is empty.
-   *
-   * @param index Below `size`.
-   */
+  /** Returns the leaf at an index below `size`, or 0 if the slot is empty. */
   get(index: number): bigint;
-  /**
-   * Way from a place to the root.
-   *
-   * @param index Below `size`.
-   */
+  /** Returns the Merkle proof for an index below `size`. */
   path(index: number): TreePath;
-  /** A tree of its own with the same leaves; hashes nothing again. */
+  /** Returns an independent copy without rehashing. */
   clone(): RecordTree;
   /** All nodes as bytes, for {@link loadTree}. */
   serialize(): Uint8Array;
@@ -76,7 +54,7 @@ const MAGIC = utf8("QTREE\u0001");
 const NODE_BYTES = 32;
 const CHECKSUM_BYTES = 32;
 
-/** Nodes over nothing but empty places, by level. */
+/** The root of an empty subtree at each level. */
 const emptyNodes: bigint[] = [0n];
 function emptyNode(level: number): bigint {
   for (let next = emptyNodes.length; next <= level; next++) {
@@ -85,20 +63,15 @@ function emptyNode(level: number): bigint {
   return emptyNodes[level] ?? 0n;
 }
 
-/**
- * Makes an empty tree.
- *
- * @param options Depth.
- */
+/** Creates an empty tree. */
 export function createTree({ depth = TREE_DEPTH }: TreeOptions = {}): RecordTree {
   if (!Number.isInteger(depth) || depth < 1 || depth > 10) throw new RangeError("a tree has 1 to 10 levels");
   return buildTree(Array.from({ length: depth + 1 }, () => []));
 }
 
 /**
- * Reads a tree that was written by `serialize`.
+ * Loads a tree from the output of `serialize`.
  *
- * @param bytes From a disk.
  * @throws FatalError `TREE_DAMAGED`.
  */
 export function loadTree(bytes: Uint8Array): RecordTree {
@@ -129,11 +102,9 @@ export function loadTree(bytes: Uint8Array): RecordTree {
 }
 
 /**
- * Root that a leaf and its path lead to.
+ * Computes the root from a leaf and its untrusted Merkle proof.
  *
- * @param leaf Field element.
- * @param path Its way, from anybody.
- * @throws FatalError `PATH_INVALID` for what is no path, `FIELD_OVERFLOW`.
+ * @throws FatalError `PATH_INVALID`, `FIELD_OVERFLOW`.
  */
 export function pathRoot(leaf: bigint, { index, siblings }: TreePath): bigint {
   checkPath({ index, siblings });
@@ -141,9 +112,8 @@ export function pathRoot(leaf: bigint, { index, siblings }: TreePath): bigint {
 }
 
 /**
- * Refuses what is no path.
+ * Rejects a malformed Merkle proof.
  *
- * @param path From anybody.
  * @throws FatalError `PATH_INVALID`, `FIELD_OVERFLOW`.
  */
 export function checkPath({ index, siblings }: TreePath): void {
@@ -158,7 +128,7 @@ export function checkPath({ index, siblings }: TreePath): void {
   for (const others of siblings) for (const sibling of others) assertField(sibling, "A sibling in the path");
 }
 
-/** Nodes of each level over a number of leaves. */
+/** Counts the nodes on each level for a number of leaves. */
 function nodeCounts(size: number, depth: number): number[] {
   const counts = [size];
   for (let level = 0; level < depth; level++) counts.push(Math.ceil((counts[level] ?? 0) / TREE_ARITY));
@@ -169,7 +139,7 @@ function buildTree(levels: Levels): RecordTree {
   const depth = levels.length - 1;
   const leaves = levels[0] as bigint[];
   const capacity = TREE_ARITY ** depth;
-  /** Places of the leaves that changed since the nodes above were hashed. */
+  /** Indices of the leaves that changed since the last hashing. */
   const dirty = new Set<number>();
 
   const children = (level: number, parent: number): bigint[] => {
@@ -214,7 +184,7 @@ function buildTree(levels: Levels): RecordTree {
     },
     grow: (size) => {
       requireRoom(size);
-      // Nodes over nothing but empty places are known: there is nothing to hash.
+      // Empty subtrees have known roots, so they need no hashing.
       for (const [level, count] of nodeCounts(size, depth).entries()) {
         const nodes = levels[level] as bigint[];
         while (nodes.length < count) nodes.push(emptyNode(level));

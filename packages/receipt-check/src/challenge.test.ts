@@ -33,7 +33,7 @@ test("a challenge for a link isn't signed by hand, and any other phrase is", asy
   for (const text of [drawChallenge("Harbor Mortgage"), "desk 7, 12:00"]) checkChallengeDestination(text);
 });
 
-test("a challenge of an earlier release returns to a plain page of exactly its host", async () => {
+test("a challenge from an earlier release returns only to a plain page on its exact host", async () => {
   const text = drawChallenge(party, 1_790_000_000);
   for (const page of ["/", "/proof", "/flats/7/proof.html", "/proof?visit=a1-b2&lang=de"])
     checkChallengeDestination(text, `https://harbor.example${page}`);

@@ -7,7 +7,7 @@ import { belongsTo, checkReturnAddress, isLoopback } from "./return-address.ts";
 export type ChallengeOptions = {
   /** The `back` of `receiptLink`. The web app sends the signature to exactly this address, and to no other. */
   readonly back?: string | undefined;
-  /** Unix s; the machine's clock unless given. */
+  /** The current time in Unix seconds. Default: the system clock. */
   readonly now?: number | undefined;
 };
 
@@ -17,11 +17,11 @@ const RETURNING = ", returning to ";
 const FORMAT = /^For (.+?)(?:, returning to (\S+))?, (\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z), [0-9a-f]{32}$/u;
 
 /**
- * Draws the phrase that an asker signs to show that a receipt is their own. Keep it until the signature comes, and
- * accept it once.
+ * Generates the phrase that an asker signs to show that a receipt is their own. Keep it until the signature arrives,
+ * and accept it once.
  *
- * @param party Your name, as askers know it. For a link, the domain of your site.
- * @param options For a link, give its return address. A number is the time in Unix s.
+ * @param party Your name, as askers know it. For a link, your site's domain.
+ * @param options For a link, give its return address. A number is the time in Unix seconds.
  * @throws FatalError `CHALLENGE_INVALID` for a name that isn't one line of text, or a time in other units;
  *   `RETURN_ADDRESS_INVALID`.
  */
@@ -47,20 +47,12 @@ export function parseChallenge(text: string): Challenge | undefined {
   return party === undefined || drawnAt === undefined ? undefined : { party, back, drawnAt };
 }
 
-/**
- * Whom a phrase of {@link drawChallenge} is for; undefined for any other text.
- *
- * @param text From anyone who wants it signed.
- */
+/** Returns the party that an untrusted {@link drawChallenge} phrase is for. Undefined for any other text. */
 export function partyOfChallenge(text: string): string | undefined {
   return parseChallenge(text)?.party;
 }
 
-/**
- * The return address that a phrase of {@link drawChallenge} is bound to; undefined if it names none.
- *
- * @param text From anyone who wants it signed.
- */
+/** Returns the return address that an untrusted {@link drawChallenge} phrase is bound to, if any. */
 export function getChallengeAddress(text: string): string | undefined {
   return parseChallenge(text)?.back;
 }

@@ -1,18 +1,18 @@
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 
-/** What an element for pages checks, and how it shows what it found. */
+/** Defines what a custom element checks and how it renders the result. */
 export type CheckElementParts<Options, Checked> = {
-  /** In the names of its events: `quorate-<name>-checked`, `quorate-<name>-problem`. */
+  /** Used in its event names: `quorate-<name>-checked` and `quorate-<name>-problem`. */
   readonly name: string;
-  /** Property and attribute that it is given, and the word for it. */
+  /** The name of its input property and attribute, also used in messages. */
   readonly thing: string;
   readonly check: (given: unknown, options: Options) => Promise<Checked>;
   readonly show: (checked: Checked) => readonly Node[];
 };
 
 /**
- * What an element takes in JSX, for the types of React: `Own` are its properties, `Events` what it fires. React 19 sets
- * and listens; React 18 gives the element by `ref`.
+ * An element's JSX props for React: `Own` are its properties, and `Events` the events it fires. React 19 sets both
+ * directly. In React 18, use a `ref`.
  */
 export type CheckElementProps<
   Element extends HTMLElement,
@@ -21,15 +21,15 @@ export type CheckElementProps<
 > = Readonly<Partial<Pick<Element, Own | "id" | "className" | "hidden" | "lang" | "slot" | "title">>> & {
   readonly [E in Events as `on${E}`]?: ((event: HTMLElementEventMap[E]) => void) | undefined;
 } & {
-  /** Address of what it checks, in place of a file. */
+  /** The URL to load the input from, instead of a file. */
   readonly src?: string | undefined;
-  /** Custom properties among them, as `--quorate-ink`. */
+  /** Includes custom properties such as `--quorate-ink`. */
   readonly style?: Readonly<Record<string, string | number | undefined>> | undefined;
   readonly key?: string | number | bigint | null | undefined;
   readonly ref?: ((element: Element | null) => unknown) | { readonly current: Element | null } | null | undefined;
 };
 
-/** Light or dark as the page says by its `color-scheme`. */
+/** Follows the page's `color-scheme`. */
 const styleText = `
 :host {
   display: block;
@@ -69,21 +69,19 @@ details > * + * { margin-top: .75rem; }
 `;
 
 /**
- * The class of an element that is given something, or asks for a file, checks it, and says in words what was found.
- * Free of frameworks, styles stay within it. Made on demand: modules of elements are imported in Node as well.
- *
- * @param parts What it checks.
+ * Creates a custom element class that takes an input or asks for a file, checks it, and shows the result. It needs no
+ * framework, and its styles are encapsulated. The class is created on demand because Node imports these modules too.
  */
 export function makeCheckElement<Options extends object, Checked>(
   parts: CheckElementParts<Options, Checked>,
 ): CustomElementConstructor {
   const { name, thing } = parts;
   const Class = class extends HTMLElement {
-    /** Frameworks that know no properties of elements write them as text. */
+    /** Frameworks without property support set these as attributes. */
     static readonly observedAttributes: readonly string[] = ["options", "src", thing];
     checker: (given: unknown, options: Options) => Promise<Checked> = parts.check;
     #options: Options | undefined;
-    /** A copy: pages change their settings in place, and set the same object again. */
+    /** A copy, because pages may mutate their options and set the same object again. */
     #optionsChecked: unknown;
     #given: unknown;
     #checked: Checked | undefined;
@@ -96,7 +94,7 @@ export function makeCheckElement<Options extends object, Checked>(
     constructor() {
       super();
       const root = this.attachShadow({ mode: "open" });
-      // A sheet of its own: pages whose policy forbids inline styles can embed it.
+      // A constructed style sheet works even if the page's CSP forbids inline styles.
       const sheet = new CSSStyleSheet();
       sheet.replaceSync(styleText);
       root.adoptedStyleSheets = [sheet];
@@ -111,7 +109,7 @@ export function makeCheckElement<Options extends object, Checked>(
     }
 
     connectedCallback(): void {
-      // What a page set before this script had loaded hides the accessors of the class.
+      // Properties set before this script loaded shadow the class's accessors.
       const own = this as unknown as Record<string, unknown>;
       for (const name of ["options", thing]) {
         if (!Object.hasOwn(this, name)) continue;
@@ -126,7 +124,7 @@ export function makeCheckElement<Options extends object, Checked>(
     }
 
     set options(options: Options | undefined) {
-      // A page that is drawn again hands over new objects with the old values.
+      // A re-render passes new objects with the same values.
       const isSame = isDeepEqual(options, this.#optionsChecked);
       this.#options = options;
       this.#optionsChecked = copy(options);
@@ -175,7 +173,7 @@ export function makeCheckElement<Options extends object, Checked>(
         const response = await fetch(address);
         if (!response.ok) throw new Error(`status ${response.status}`);
         const text = await response.text();
-        // Many hosts answer with a page, and say that all is well, for a file that they don't have.
+        // Many hosts respond to a missing file with an HTML page and status 200.
         if (text.trimStart().startsWith("<")) throw new Error("a web page");
         if (address === this.getAttribute("src")) this.given = text;
       } catch (cause) {
@@ -184,7 +182,7 @@ export function makeCheckElement<Options extends object, Checked>(
       }
     }
 
-    /** Says why nothing can be checked. */
+    /** Shows why nothing can be checked. */
     #reportProblem(error: unknown): void {
       this.#run += 1;
       this.#checked = undefined;
@@ -237,7 +235,7 @@ export function makeCheckElement<Options extends object, Checked>(
   return Class;
 }
 
-/** Copies plain objects and arrays, as far as {@link isDeepEqual} looks into them. */
+/** Copies plain objects and arrays, as deeply as {@link isDeepEqual} compares them. */
 function copy(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(copy);
   if (typeof value !== "object" || value === null || "request" in value) return value;
@@ -245,26 +243,18 @@ function copy(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, copy(member)]));
 }
 
-/**
- * Whether two settings or things to check have the same values. Functions do not count, objects with a life are
- * compared as themselves.
- */
+/** Compares options or inputs by value. Functions are ignored, and stateful objects are compared by identity. */
 function isDeepEqual(a: unknown, b: unknown): boolean {
   if (a === b || (typeof a === "function" && typeof b === "function")) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (Array.isArray(a) !== Array.isArray(b)) return false;
-  // A client of a chain has functions and connections in it.
+  // A chain client contains functions and connections.
   if ("request" in a || "request" in b) return false;
   const read = (from: object, key: string): unknown => (from as Readonly<Record<string, unknown>>)[key];
   return [...new Set([...Object.keys(a), ...Object.keys(b)])].every((key) => isDeepEqual(read(a, key), read(b, key)));
 }
 
-/**
- * Makes an element of a page.
- *
- * @param tag Its name.
- * @param properties Text, classes and the like.
- */
+/** Creates a DOM element with the given properties. */
 export function element<Tag extends keyof HTMLElementTagNameMap>(
   tag: Tag,
   properties: Partial<HTMLElementTagNameMap[Tag]> = {},

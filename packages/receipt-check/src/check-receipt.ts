@@ -24,26 +24,29 @@ import { refusalWords, signalWords } from "./words.ts";
 /** What a relying party accepts. */
 export type AcceptedReceipts = {
   readonly chainId: number;
-  /** The query market that is trusted. */
+  /** The trusted query market. */
   readonly market: Address;
-  /** Domain providers whose word counts. */
+  /** The trusted data providers. */
   readonly providers: readonly Address[];
-  /** Code hashes of the verifiers that are trusted, by circuit. */
+  /** Code hashes of the trusted verifiers, by circuit. */
   readonly verifiers: KnownVerifiers;
   /**
-   * What it must say, on any day. Left out, any receipt would do, and none is accepted: say `"anything"` if you read it
+   * The required statement, for any date. If omitted, no receipt is accepted. Pass `"anything"` if you'll read it
    * yourself.
    */
   readonly statement?: ExpectedStatement | "anything" | undefined;
-  /** From `personOf` over the papers that you saw. Left out, none is accepted: say `"anybody"` if it doesn't matter. */
+  /**
+   * `personOf` of the identity document that you saw. If omitted, no receipt is accepted. Pass `"anybody"` if it
+   * doesn't matter.
+   */
   readonly person?: bigint | "anybody" | undefined;
-  /** How old the day of the statement may be, seconds; 30 days unless given. */
+  /** Maximum age of the statement's date, in seconds. Default: 30 days. */
   readonly maxAgeS?: number | undefined;
-  /** Words of `drawChallenge`, with the asker's signature over `challengeMessage`. */
+  /** The phrase from `drawChallenge`, with the asker's signature of `challengeMessage`. */
   readonly challenge?: SignedChallenge | undefined;
   /**
-   * Verification keys of a ceremony, as it publishes them or from `parseVerificationKey`; those for development are
-   * known.
+   * A trusted setup's verification keys, as published or from `parseVerificationKey`. The development keys are built
+   * in.
    */
   readonly verificationKeys?: VerificationKeys | Readonly<Record<string, object>> | undefined;
 };
@@ -52,37 +55,35 @@ export type AcceptedReceipts = {
 export type CheckReceiptOptions = {
   readonly accepts: AcceptedReceipts;
   /**
-   * JSON-RPC endpoints of the chain, preferred first; with two or more, two have to say the same. Without one or a
-   * client the chain is not asked, and nothing is accepted.
+   * RPC endpoints in order of preference. If there are several, two must agree. Without an endpoint or a client, the
+   * chain isn't read and nothing is accepted.
    */
   readonly rpc?: readonly string[] | undefined;
-  /** Reads the chain, in place of `rpc`; it cannot be handed to a worker. */
+  /** A chain client to use instead of `rpc`. It can't be passed to a worker. */
   readonly client?: Client | undefined;
-  /** Told of each step once it is decided. */
+  /** Called as each step finishes. */
   readonly onStep?: ((step: CheckStep) => void) | undefined;
-  /** Unix s; the machine's clock unless given. */
+  /** The current time in Unix seconds. Default: the system clock. */
   readonly now?: number | undefined;
-  /** Ends the check when nobody waits for it any more. */
+  /** Cancels the check. */
   readonly signal?: AbortSignal | undefined;
 };
 
 /**
- * A part of a check: `here` needs no chain, `chain` reads it, `verifier` calls the contract that judges proofs,
- * `provider` is trust. `expected` comes last, when nobody said which statement or person is expected.
+ * A step of a check: `here` runs offline, `chain` reads the chain, `verifier` calls the verifier contract, and
+ * `provider` checks trust. `expected` comes last if no statement or person was specified.
  */
 export type CheckStepId = "here" | "chain" | "verifier" | "provider" | "expected";
 
-/** A part of a check that is decided. */
+/** A finished step of a check. */
 export type CheckStep = {
   readonly id: CheckStepId;
-  /**
-   * `unknown`: the chain did not answer. `skipped`: not looked at, since an earlier part refused, or without a chain.
-   */
+  /** `unknown`: the chain didn't respond. `skipped`: an earlier step failed, or there is no chain. */
   readonly state: "passed" | "refused" | "unknown" | "skipped";
-  /** Stable code of what is wrong. */
+  /** A stable error code. */
   readonly code?: string | undefined;
   readonly title: string;
-  /** What it means, in plain words. */
+  /** A plain-language explanation. */
   readonly words: string;
 };
 
@@ -94,26 +95,24 @@ export type ExplainedSignal = {
   readonly meaning: string;
 };
 
-/** A receipt that was checked. */
+/** The result of checking a receipt. */
 export type CheckedReceipt = {
   readonly verdict: CheckVerdict;
   /** Accepted, and the answer is yes: the one thing to act on. */
   readonly isYes: boolean;
-  /** Undefined when what was given is no receipt. */
+  /** Undefined if the input isn't a receipt. */
   readonly receipt?: Receipt | undefined;
-  /** What was asked, in words; undefined when it has none. */
+  /** The question in words, if it can be described. */
   readonly statement?: string | undefined;
-  /** What it says; worth something only if the verdict is `accepted`. Undefined when it is `refused` or `unknown`. */
+  /** The claimed answer. Rely on it only if the verdict is `accepted`. Undefined for `refused` and `unknown`. */
   readonly answer?: boolean | undefined;
   /** Whether the asker signed the challenge. */
   readonly askerPresent: boolean;
-  /**
-   * When the provider published the data, and when it was superseded (0 if it is current), unix s; only by the chain.
-   */
+  /** When the data was published and superseded (0 if current), in Unix seconds. Only set if the chain was read. */
   readonly root?: { readonly publishedAt: number; readonly supersededAt: number } | undefined;
   /**
-   * False when only one node was named, so that it could deceive you alone; undefined when the chain was not asked, or
-   * by a client.
+   * False if only one RPC endpoint was given, since it alone could deceive you. Undefined without a chain, or with
+   * `client`.
    */
   readonly confirmed?: boolean | undefined;
   readonly steps: readonly CheckStep[];
@@ -130,7 +129,7 @@ export type JudgedReceipt = CheckedReceipt & {
   readonly facts: ReceiptFacts;
 };
 
-/** For one answer of a node, and for all that the chain is asked. */
+/** The timeout per RPC request, and for all of them together. */
 const TIMEOUT_MS = 15_000;
 const TOTAL_TIMEOUT_MS = 60_000;
 
@@ -175,7 +174,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
   const { signal = new AbortController().signal } = options;
   const client = options.client ?? (rpc === undefined || rpc.length === 0 ? undefined : createChainClient(rpc));
   const isTrusted = accepts.providers.some((provider) => isAddressEqual(provider, receipt.provider));
-  // Trust is a part of its own: whether a proof is good does not depend on whose word counts.
+  // Trust is a separate step, since a proof's validity doesn't depend on whom you trust.
   const { maxAgeS, challenge, ...accepted } = accepts;
   const parameters: VerifyReceiptParameters = {
     ...accepted,
@@ -187,7 +186,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
   let askerPresent = false;
   let facts: ValidFacts;
   try {
-    // Accounts that are contracts can be asked for their signature on chain alone.
+    // A smart account's signature can only be verified on chain.
     const shown = await verifyReceipt(receipt, client === undefined ? { ...parameters, challenge } : parameters);
     facts = shown.facts;
     askerPresent = client === undefined && challenge !== undefined;
@@ -260,7 +259,7 @@ function addChainFacts(facts: ValidFacts, steps: readonly CheckStep[], confirmed
   return problem.state === "unknown" ? { chain: "unknown" } : { ...facts, chain: "not-asked" };
 }
 
-/** Looks at the settings first: a mistake in them is told as what it is. */
+/** Validates the options first, so that a mistake in them isn't blamed on the receipt. */
 function checkSettings(options: CheckReceiptOptions): Pick<CheckReceiptOptions, "rpc"> & {
   readonly accepts: AcceptedReceipts & { readonly verificationKeys: VerificationKeys | undefined };
   readonly now: number;
@@ -315,7 +314,7 @@ function passed(id: CheckStepId, words: string): CheckStep {
   return { id, state: "passed", title: titles[id], words };
 }
 
-/** Codes of `verifyReceipt` and of the receipt's parts; whatever else is thrown is the chain's silence. */
+/** Error codes about the receipt itself. Any other error means that the chain didn't respond. */
 const OWN_CODES = /^(RECEIPT_|STATEMENT_|VALUE_|FIELD_|RANDOM_|SUBJECT_KEY_|DATASET_INVALID|ANSWER_UNREADABLE)/;
 
 function refusal(id: CheckStepId, error: unknown): CheckStep {
@@ -417,10 +416,10 @@ function attempt<T>(compute: () => T): T | undefined {
 }
 
 /**
- * What the asker of a receipt signs (EIP-191) to show that it is its own.
+ * Returns the EIP-191 message that an asker signs to show that a receipt is their own.
  *
- * @param receipt - From {@link checkReceipt}.
- * @param text - Fresh words of the relying party.
+ * @param receipt From {@link checkReceipt}.
+ * @param text The relying party's fresh challenge.
  */
 export function challengeFor(receipt: unknown, text: string): string {
   return challengeMessage(receipt, text);

@@ -11,7 +11,7 @@ const differences = (one: string, other: string, romanize?: (text: string) => st
   return parts.join();
 };
 
-test("a name is the same in any order, script and spelling that offices use", () => {
+test("matches a name in any order, script and official spelling", () => {
   for (const [one, ...others] of [
     ["Jürgen Müller", "Müller, Jürgen", "JUERGEN MUELLER", "Jurgen Muller", "Dr. Jürgen Müller", "Mu\u0308ller Jürgen"],
     ["Ada Sample", "Ada Maria Sample", "SAMPLE ADA MARIA", "Mrs Ada Sample"],
@@ -37,7 +37,7 @@ test("a name is the same in any order, script and spelling that offices use", ()
     );
 });
 
-test("other people differ, and in which part", () => {
+test("reports the fields in which different people differ", () => {
   for (const [one, other] of [
     ["Anna Schmidt", "Maria Schmidt"],
     ["Ada Sample", "Ada"],
@@ -59,7 +59,7 @@ test("other people differ, and in which part", () => {
   ]);
 });
 
-test("a number that nobody has the papers of any more is found from other spellings, and not from other papers", () => {
+test("matches an identity hash from alternative spellings, but not from another person's document", () => {
   const written = { ...NUMBER, name: "Müller, Jürgen", documentNumber: "12.345.678" };
   for (const [name, documentNumber] of [
     ["Jürgen Müller", "12.345.678"],

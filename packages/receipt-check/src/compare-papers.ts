@@ -1,26 +1,22 @@
 import type { IdentityDocument } from "./person.ts";
 
-/** A part of somebody's papers. */
+/** A field of an identity document. */
 export type IdentityField = keyof IdentityDocument;
 
-/** Settings of {@link compareIdentities}. */
+/** Options of {@link compareIdentities}. */
 export type CompareIdentitiesOptions = {
-  /** Writes Chinese characters in Latin letters, a word for each. Without it they are compared as they are. */
+  /** Romanizes Chinese characters, one word each. Without it, they're compared as they are. */
   readonly romanize?: ((characters: string) => string) | undefined;
 };
 
 /**
- * Compares papers as officials do: the parts that differ, whichever way the others are written. Names may come in
- * another order, with or without further given names, titles, hyphens and apostrophes, and in Latin letters or their
- * own ones, as the tables of ICAO Doc 9303 write them.
+ * Compares two identity documents, ignoring differences in spelling. Names may differ in order, extra given names,
+ * titles, hyphens and apostrophes, and may be transliterated by ICAO Doc 9303.
  *
- * The same person takes all three: the same day of birth, the same number, and a name that the other one contains, with
- * two words at least unless it has only one. A twin has another number, and whoever borrows a number another name.
+ * A match needs the same birth date, the same document number, and one name that contains the other, with at least two
+ * words unless it has only one. A twin has a different number, and someone who borrows a number has a different name.
  *
- * @param one As somebody wrote them.
- * @param other As somebody else did.
- * @param options For Chinese names.
- * @returns Nothing for the same person.
+ * @returns The fields that differ. Empty for the same person.
  */
 export function compareIdentities(
   one: IdentityDocument,
@@ -35,11 +31,7 @@ export function compareIdentities(
   return parts;
 }
 
-/**
- * A document number without what is printed for the eye: dots, slashes, spaces and hyphens.
- *
- * @param text As somebody wrote it.
- */
+/** Removes dots, slashes, spaces and hyphens from a document number. */
 export function normalizeDocumentNumber(text: string): string {
   return text
     .normalize("NFKC")
@@ -63,9 +55,7 @@ function isSameName(one: string, other: string, romanize: CompareIdentitiesOptio
   return (isInB && isInA) || (isInB && a.length > 1) || (isInA && b.length > 1);
 }
 
-/**
- * Whether each word of a name stands in the other one, maybe written together with its neighbours: Xiao-Ming, Xiaoming.
- */
+/** Whether each word of a name appears in the other, possibly joined with its neighbors: Xiao-Ming, Xiaoming. */
 function containsName(words: readonly string[], others: readonly string[]): boolean {
   const known = new Set(listWordRuns(others).map(({ text }) => text));
   const found = new Set<number>();
@@ -75,7 +65,7 @@ function containsName(words: readonly string[], others: readonly string[]): bool
   return words.length > 0 && found.size === words.length;
 }
 
-/** Longest name part that is written as several words, as de la Cruz. */
+/** The most words in one name part, such as de la Cruz. */
 const MAX_JOINED_WORDS = 4;
 
 function listWordRuns(
@@ -94,18 +84,18 @@ const HAN = /\p{Script=Han}/u;
 const HAN_RUN = /\p{Script=Han}+/gu;
 const TITLES: ReadonlySet<string> = new Set(["DR", "PROF", "DIPL", "MR", "MRS", "HERR", "FRAU"]);
 
-/** Words of a name in capitals from A to Z; letters that no table has stay as they are. */
+/** Transliterates a name into words of A to Z. Letters without a mapping are kept. */
 function transliterate(name: string): readonly string[] {
   const isUkrainian = /[іїєґ]/iu.test(name);
   return (
     name
       .normalize("NFKC")
-      // "İ" in small letters is an "i" with a dot of its own.
+      // "İ" lowercases to "i" plus a combining dot.
       .toLowerCase()
       .normalize("NFD")
       .replace(/\p{M}/gu, (mark, at: number, text: string) => (KEPT.has(text.charAt(at - 1) + mark) ? mark : ""))
       .normalize("NFC")
-      // Apostrophes are left out, and hyphens part words.
+      // Drop apostrophes, and split at hyphens.
       .replace(/['’‘ʼʻ`´ʹ]/gu, "")
       .replace(/г/gu, isUkrainian ? "h" : "g")
       .replace(/[^a-z\s]/gu, (letter) => LETTERS[letter] ?? letter)
@@ -114,12 +104,12 @@ function transliterate(name: string): readonly string[] {
   );
 }
 
-/** Letters whose mark makes another letter: й, ї, ё, ў. */
+/** Letters whose diacritic makes them a different letter: й, ї, ё, ў. */
 const KEPT: ReadonlySet<string> = new Set(["й", "ї", "ё", "ў"].map((letter) => letter.normalize("NFD")));
 
 /**
- * Letters as passports write them, by the tables of ICAO Doc 9303, part 3, section 6. What has several ways there
- * becomes the shortest in {@link foldSpelling}.
+ * Passport transliterations from ICAO Doc 9303, part 3, section 6. {@link foldSpelling} reduces alternatives to the
+ * shortest.
  */
 const LETTERS: Readonly<Record<string, string>> = Object.fromEntries(
   [
@@ -139,7 +129,7 @@ const LETTERS: Readonly<Record<string, string>> = Object.fromEntries(
     .map((pair): [string, string] => [pair.charAt(0), pair.slice(2)]),
 );
 
-/** What spellings of one name have in common: Müller, Mueller, Muller; Yuliya, Iuliia. */
+/** Folds alternative spellings together: Müller, Mueller, Muller; Yuliya, Iuliia. */
 function foldSpelling(word: string): string {
   return word
     .replace(/KH/g, "H")

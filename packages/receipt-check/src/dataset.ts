@@ -3,27 +3,27 @@ import { type Hex, keccak256 } from "viem";
 import * as z from "zod/mini";
 import { parseWith } from "./internal/json.ts";
 
-/** What a number in a record means. Whoever writes the same definition means the same attribute. */
+/** Defines the meaning of a number in a record. Equal definitions denote the same attribute. */
 export type AttributeDefinition = {
   readonly name: string;
   /** For example `EUR`; empty for counts and scores. */
   readonly unit: string;
-  /** Decimal places that are kept, 0 to 18. */
+  /** Decimal places, from 0 to 18. */
   readonly scale: number;
   /** Whether values may be negative. */
   readonly signed: boolean;
   readonly description: string;
 };
 
-/** Up to eight numbers of one record, asked about together. */
+/** Up to eight attributes of one record that are queried together. */
 export type ScorecardDefinition = {
   readonly name: string;
   readonly description: string;
-  /** In the order of the values, 1 to 8, names differ. */
+  /** One to eight uniquely named fields, in the order of the values. */
   readonly fields: readonly AttributeDefinition[];
 };
 
-/** What a domain provider answers questions about. Its hash names the dataset. */
+/** What a data provider answers questions about. Its hash identifies the dataset. */
 export type DatasetDefinition = {
   readonly version: 1;
   readonly name: string;
@@ -33,12 +33,12 @@ export type DatasetDefinition = {
   readonly scorecards: readonly ScorecardDefinition[];
 };
 
-/** Values of a scorecard; fields that a definition does not have are 0. */
+/** The number of values in a scorecard. Unused ones are 0. */
 export const SCORECARD_FIELDS = 8;
-/** Bits of a schema number. */
+/** The size of a schema ID, in bits. */
 export const SCHEMA_BITS = 152n;
 
-// Two spellings of one word must not be two attributes that look alike.
+// Two Unicode forms of one word must not make two attributes that look the same.
 const words = (max: number, min = 0): z.ZodMiniString =>
   z.string().check(
     z.minLength(min),
@@ -55,7 +55,7 @@ export const attributeDefinitionSchema: z.ZodMiniType<AttributeDefinition> = z.s
   signed: z.boolean(),
   description: words(1000),
 });
-// Members stand in the order of their schema, so one text is one value.
+// Keys follow the schema's order, so equal values serialize equally.
 const differ =
   <T>(key: (item: T) => string) =>
   (items: readonly T[]): boolean =>
@@ -87,20 +87,15 @@ export const datasetDefinitionSchema: z.ZodMiniType<DatasetDefinition> = z.stric
 });
 
 /**
- * Reads the definition of a dataset.
+ * Parses a dataset definition from untrusted JSON.
  *
- * @param json Parsed JSON from anywhere.
- * @throws FatalError `DATASET_INVALID`, also for unknown members: they would change the hash and mean nothing.
+ * @throws FatalError `DATASET_INVALID`, also for unknown fields, which would change the hash without meaning anything.
  */
 export function parseDatasetDefinition(json: unknown): DatasetDefinition {
   return parseWith(datasetDefinitionSchema, json, "DATASET_INVALID", "The definition of the dataset is malformed");
 }
 
-/**
- * Number of an attribute: `keccak256(canonical JSON) >> 8`.
- *
- * @param definition Attribute.
- */
+/** Computes an attribute's ID: `keccak256(canonical JSON) >> 8`. */
 export function attributeOf(definition: AttributeDefinition): bigint {
   const known = numbers.get(definition);
   if (known !== undefined) return known;
@@ -109,25 +104,17 @@ export function attributeOf(definition: AttributeDefinition): bigint {
   return number;
 }
 
-/** An import asks for the number of one attribute with every row. */
+/** Cached, because an import needs the ID for every row. */
 const numbers = new WeakMap<AttributeDefinition, bigint>();
 
-/**
- * Number of a scorecard's schema: `keccak256(canonical JSON) >> 104`, never 0.
- *
- * @param definition Scorecard.
- */
+/** Computes a scorecard's schema ID: `keccak256(canonical JSON) >> 104`, never 0. */
 export function schemaOf({ name, description, fields }: ScorecardDefinition): bigint {
   const schema = digest({ name, description, fields: fields.map(plainAttribute) }) >> 104n;
   if (schema === 0n) throw new FatalError("DATASET_INVALID", "The schema's number is 0. Change its description.");
   return schema;
 }
 
-/**
- * Hash of a dataset's definition, from which the provider's registration follows: `keccak256(canonical JSON)`.
- *
- * @param definition Dataset.
- */
+/** Computes the hash that a dataset is registered with: `keccak256(canonical JSON)`. */
 export function definitionHash({ version, name, history, attributes, scorecards }: DatasetDefinition): Hex {
   return keccak256(
     utf8(

@@ -2,7 +2,7 @@ import type { AttributeDefinition } from "./dataset.ts";
 import { type AttributeStatement, type Clause, dateOf, type ScorecardStatement, type Statement } from "./statement.ts";
 import { decodeValue, encodeValue, formatDecimal, parseDecimal } from "./value.ts";
 
-/** Between groups of digits. A comma or a point would be a decimal mark to half of the world. */
+/** The thousands separator. Half the world would read a comma or period as a decimal mark. */
 const GAP = "\u202f";
 
 /**
@@ -15,19 +15,14 @@ export function describeStatement(statement: Statement): string {
   return `${words} on ${dateOf(statement.asOf)}`;
 }
 
-/**
- * A value with its unit, as `52 000.5 EUR`.
- *
- * @param value Encoded, below `2^64`.
- * @param definition What it is.
- */
+/** Formats an encoded value with its unit, such as `52 000.5 EUR`. */
 export function describeValue(value: bigint, definition: AttributeDefinition): string {
   return withUnit(grouped(decodeValue(value, definition)), definition);
 }
 
 function describeAttribute(statement: AttributeStatement): string {
   const { attribute } = statement;
-  // By way of the circuit's number, so that the words say what is proved.
+  // Round-trip through the circuit's encoding, so that the text says exactly what is proved.
   const show = (text: string): string => describeValue(encodeValue(text, attribute), attribute);
   switch (statement.relation) {
     case "at-least":

@@ -4,16 +4,13 @@ import { type CheckedReceipt, type CheckReceiptOptions, checkReceipt, type Judge
 import { describeSource } from "./receipt.ts";
 import { type CheckVerdict, judgeReceipt, type ReceiptFacts } from "./verdict.ts";
 
-/** Name of the element. */
+/** The custom element's tag name. */
 export const RECEIPT_ELEMENT = "quorate-receipt";
 
-/** Name of the event that an element fires when a receipt was checked; its detail is a {@link CheckedReceipt}. */
+/** The event fired after a check. Its detail is a {@link CheckedReceipt}. */
 export const RECEIPT_CHECKED_EVENT = "quorate-receipt-checked";
 
-/**
- * Name of the event that an element fires when it cannot check: its detail is the error, `ACCEPTS_INVALID` for wrong
- * settings.
- */
+/** The event fired when a check can't run. Its detail is the error, such as `ACCEPTS_INVALID` for invalid options. */
 export const RECEIPT_PROBLEM_EVENT = "quorate-receipt-problem";
 
 declare global {
@@ -40,14 +37,12 @@ declare module "react" {
   }
 }
 
-/** How an element checks: {@link checkReceipt}, or one that runs it in a worker. */
+/** The element's check function: {@link checkReceipt}, or one that runs it in a worker. */
 export type ReceiptChecker = (given: unknown, options: CheckReceiptOptions) => Promise<CheckedReceipt>;
 
 /**
- * What a verdict says, in one sentence.
+ * Describes a verdict in one sentence.
  *
- * @param verdict - Of a check.
- * @param answer - What the receipt says.
  * @deprecated Show the `sentence` that `checkReceipt` returns: it names everything that isn't known.
  */
 export function verdictSentence(verdict: CheckVerdict, answer?: boolean): string {
@@ -80,11 +75,11 @@ const markWords = { passed: "passed", refused: "refused", unknown: "not known", 
 
 /** The class of `<quorate-receipt>`; see {@link defineReceiptElement}. */
 export type ReceiptElement = HTMLElement & {
-  /** What is accepted, and where the chain is read. Setting other values checks anew. */
+  /** What to accept, and which chain to read. Changing it reruns the check. */
   options: CheckReceiptOptions | undefined;
-  /** The receipt, JSON text or parsed; without one the element asks for a file. Setting another one checks anew. */
+  /** The receipt, as text or parsed JSON. Without one, the element asks for a file. Changing it reruns the check. */
   receipt: unknown;
-  /** What checks; {@link checkReceipt} on the page's thread unless set. */
+  /** The check function. Default: {@link checkReceipt} on the main thread. */
   checker: ReceiptChecker;
   /** The last result. */
   readonly checked: CheckedReceipt | undefined;
@@ -93,10 +88,10 @@ export type ReceiptElement = HTMLElement & {
 };
 
 /**
- * Registers the element `<quorate-receipt>`, which asks for a receipt or is given one, checks it, and says in words
- * what was found. Free of frameworks, styles stay within it.
+ * Registers `<quorate-receipt>`, which takes a receipt or asks for one, checks it, and shows the result. It needs no
+ * framework, and its styles are encapsulated.
  *
- * @param registry - Where; the page's own unless given.
+ * @param registry Default: the page's `customElements`.
  * @throws FatalError `ELEMENT_UNSUPPORTED` outside of a browser.
  */
 export function defineReceiptElement(registry: CustomElementRegistry | undefined = globalThis.customElements): void {
@@ -112,7 +107,7 @@ export function defineReceiptElement(registry: CustomElementRegistry | undefined
   }
 }
 
-/** What was found, for a person. */
+/** Renders a check's result. */
 function show(checked: CheckedReceipt & Partial<JudgedReceipt>): readonly Node[] {
   const judged = judgeReceipt(checked.facts ?? inferFacts(checked), checked.statement);
   const verdict = element("div", { className: `verdict ${judged.isYes ? "yes" : judged.verdict}` });

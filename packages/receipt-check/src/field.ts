@@ -4,13 +4,13 @@ import { poseidon } from "./internal/poseidon.ts";
 
 export { FIELD_MODULUS };
 
-/** Rounds over one element only, by the number of inputs; eight full ones surround them. */
+/** Partial rounds by the number of inputs. Eight full rounds surround them. */
 const PARTIAL_ROUNDS = [56, 57, 56, 60, 60, 63, 64, 63] as const;
 const permutations: ReturnType<typeof poseidon>[] = [];
 
 /**
- * The permutation for so many inputs. Its constants are computed when it is first needed: they would be the larger part
- * of a bundle.
+ * Returns the permutation for a number of inputs. Its constants are computed on first use, since they would dominate a
+ * bundle.
  */
 function getPermutation(inputs: number): ReturnType<typeof poseidon> {
   const known = permutations[inputs];
@@ -23,12 +23,10 @@ function getPermutation(inputs: number): ReturnType<typeof poseidon> {
 }
 
 /**
- * Refuses what is no field element. A witness calculator would reduce it without a word, and a proof would speak about
- * another number.
+ * Returns a value if it's a field element. A witness calculator would silently reduce a larger one, and prove something
+ * about another number.
  *
- * @param value Number from anywhere.
- * @param name What it is, for the message; the value itself may be a secret and is never shown.
- * @returns The value.
+ * @param name Names the value in the error, which never shows the value itself.
  * @throws FatalError `FIELD_OVERFLOW`.
  */
 export function assertField(value: bigint, name: string): bigint {
@@ -41,11 +39,9 @@ export function assertField(value: bigint, name: string): bigint {
 }
 
 /**
- * Poseidon over BN254's scalar field with as many inputs as are given, as circomlib's.
+ * Hashes one to eight field elements with circomlib's Poseidon over BN254's scalar field.
  *
- * @param inputs 1 to 8 field elements.
- * @throws FatalError `FIELD_OVERFLOW` for an input that is no field element; RangeError for another number of inputs.
- * @see https://eprint.iacr.org/2019/458
+ * @throws FatalError `FIELD_OVERFLOW` for an input outside the field; RangeError for the wrong number of inputs.
  */
 export function hash(...inputs: readonly bigint[]): bigint {
   const permutation = getPermutation(inputs.length);

@@ -1,4 +1,6 @@
-/** For relying parties: a receipt is checked by a call, or by the element `<quorate-receipt>`. Free of frameworks. */
+/**
+ * For relying parties: check a receipt with a function call or the `<quorate-receipt>` element. No framework is needed.
+ */
 
 export { type ChallengeOptions, drawChallenge } from "./challenge.ts";
 export * from "./check-receipt.ts";

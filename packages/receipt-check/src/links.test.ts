@@ -9,7 +9,7 @@ const income = { name: "yearly income", unit: "EUR", scale: 2, signed: false, de
 const statement = { kind: "attribute", attribute: income, relation: "at-least", value: "100000" } as const;
 
 describe("a return address", () => {
-  test("is a page on the web, or one on this machine", () => {
+  test("may be a web page or a page on localhost", () => {
     for (const address of [
       "https://harbor.example/apply?id=7",
       "http://localhost:3000/",
@@ -21,7 +21,7 @@ describe("a return address", () => {
     assert.equal(checkReturnAddress("https://härbor.example"), "https://xn--hrbor-gra.example/");
   });
 
-  test("leads nowhere else", async () => {
+  test("can't be anything else", async () => {
     for (const address of [
       "javascript:alert(1)",
       "data:text/html,hello",
@@ -40,7 +40,7 @@ describe("a return address", () => {
     }
   });
 
-  test("belongs to the domain that the asker calls itself", async () => {
+  test("must belong to the domain that the asker uses as its name", async () => {
     for (const name of ["harbor.example", " Harbor.Example ", "Harbor Mortgage", "", "Nr. 5"]) {
       assert.equal(checkReturnAddress("https://rent.harbor.example/", name), "https://rent.harbor.example/");
     }
@@ -50,7 +50,7 @@ describe("a return address", () => {
   });
 });
 
-test("what is missing in a link is named, whoever writes it in plain JavaScript", async () => {
+test("names a link's missing fields for plain JavaScript callers", async () => {
   const make = (wish: unknown, parameters: unknown) => () => receiptLink(wish as never, parameters as never);
   await assertCode(make({ statement }, { app: "https://app.example/" }), "RETURN_ADDRESS_INVALID");
   await assertCode(make({ statement }, { app: "app", back: "https://harbor.example/" }), "RETURN_ADDRESS_INVALID");
@@ -59,7 +59,7 @@ test("what is missing in a link is named, whoever writes it in plain JavaScript"
   assert.equal(returnedReceipt(undefined as never), undefined);
 });
 
-test("a receipt is wished for by a link, and comes back with its signature", async () => {
+test("a link requests a receipt, which comes back with its signature", async () => {
   const back = "https://harbor.example/proof";
   const challenge = drawChallenge("harbor.example", 1_790_000_000);
   const { hash } = new URL(receiptLink({ statement, challenge }, { app: "https://app.example/", back }));

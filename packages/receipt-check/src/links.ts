@@ -1,5 +1,5 @@
-// A site sends people to a hosted web app by a link, and gets them back at its own address. What they carry stands in
-// the fragment, which no server sees.
+// A site links people to a hosted web app, which sends them back to the site. The data travels in the URL fragment,
+// which no server sees.
 import { FatalError, fromLinkPart, type Hex, isQuorateError, toLinkPart } from "@quorate/core";
 import * as z from "zod/mini";
 import { checkChallengeDestination } from "./challenge.ts";
@@ -14,18 +14,17 @@ const RECEIPT = "#quorate-receipt=";
 
 /** Where a link leads, and where it leads back to. */
 export type LinkParameters = {
-  /** Address of the web app, as `https://app.example/`. */
+  /** The web app's URL, such as `https://app.example/`. */
   readonly app: string;
-  /** Address of your page that the person returns to: https, or http on this machine, without a fragment. */
+  /** The URL of your page to return to: HTTPS, or HTTP on localhost, without a fragment. */
   readonly back?: string | undefined;
 };
 
 /**
- * The address of a page of the web app, with where it leads back to.
+ * Builds a link to a page of the web app, with a return address.
  *
- * @param page With what it is about, as `consent/…`.
- * @param parameters Web app and return address.
- * @param askerName What the asker calls itself, if it does.
+ * @param page The route with its payload, such as `consent/…`.
+ * @param askerName The asker's self-declared name, if any.
  * @throws FatalError `RETURN_ADDRESS_INVALID`.
  */
 export function linkTo(page: string, { app, back }: LinkParameters, askerName?: string | undefined): string {
@@ -39,9 +38,9 @@ export function linkTo(page: string, { app, back }: LinkParameters, askerName?: 
   );
 }
 
-/** What a site wants to be shown: a receipt that a person gets about themselves. */
+/** A site's request that a person get a receipt about themselves. */
 export type ReceiptRequest = {
-  /** What it has to say, on any day. */
+  /** The required statement, for any date. */
   readonly statement: ExpectedStatement;
   /**
    * From `drawChallenge` with your domain and the same `back`: the person's wallet signs it, so that nobody can show
@@ -56,11 +55,9 @@ const receiptRequestSchema = z.strictObject({
 });
 
 /**
- * The link by which a person asks about themselves, and brings the receipt to your page, where {@link returnedReceipt}
- * reads it.
+ * Builds the link that lets a person get a receipt about themselves and bring it to your page, where
+ * {@link returnedReceipt} reads it.
  *
- * @param request What you want to be shown.
- * @param parameters Web app and return address.
  * @throws FatalError `RETURN_ADDRESS_INVALID`, `WISH_INVALID`.
  */
 export function receiptLink(
@@ -75,10 +72,9 @@ export function receiptLink(
 }
 
 /**
- * Reads what a site wants to be shown.
+ * Parses a site's receipt request from untrusted JSON.
  *
- * @param json Parsed JSON from anywhere.
- * @param back Where the person returns to. The challenge has to name that address: others could pass the signature on.
+ * @param back The return address. The challenge must name it, or another site could forward the signature.
  * @throws FatalError `WISH_INVALID` naming the field.
  */
 export function parseReceiptRequest(json: unknown, back: string): ReceiptRequest {
@@ -96,9 +92,9 @@ export function parseReceiptRequest(json: unknown, back: string): ReceiptRequest
 
 /** A receipt that a person came back with; plain JSON, ready to be posted to your server. */
 export type ReturnedReceipt = {
-  /** For `checkReceipt`: nobody has checked it yet. */
+  /** Unverified. Pass it to `checkReceipt`. */
   readonly receipt: unknown;
-  /** Over the challenge, if there was one. */
+  /** The signature of the challenge, if there was one. */
   readonly signature?: Hex | undefined;
 };
 
@@ -108,10 +104,9 @@ const returnedReceiptSchema = z.strictObject({
 });
 
 /**
- * The receipt that a person came back with.
+ * Reads the receipt that a person came back with. Undefined if there is none.
  *
- * @param address Of your page, with its fragment: `location.href`.
- * @returns Undefined when the person brings none.
+ * @param address Your page's URL with its fragment: `location.href`.
  * @throws FatalError `RETURNED_RECEIPT_INVALID`.
  */
 export function returnedReceipt(address: string): ReturnedReceipt | undefined {
@@ -123,24 +118,22 @@ export function returnedReceipt(address: string): ReturnedReceipt | undefined {
 }
 
 /**
- * Where a person returns to with a receipt: the other end of {@link returnedReceipt}.
+ * Builds the return URL that {@link returnedReceipt} reads.
  *
  * @param back From {@link checkReturnAddress}.
- * @param returning The receipt as JSON, and the signature over the challenge.
  */
 export function returnWithReceipt(back: string, { receipt, signature }: ReturnedReceipt): string {
   return `${back}${RECEIPT}${toLinkPart({ receipt, ...(signature === undefined ? {} : { signature }) })}`;
 }
 
 /**
- * What somebody brought back in the fragment of an address.
+ * Reads a payload from a URL's fragment.
  *
- * @param address With its fragment.
- * @param mark That it begins with.
- * @returns Undefined when there is no such mark; a value that is undefined when nobody can read it.
+ * @param mark The fragment's expected prefix.
+ * @returns Undefined without the prefix. `value` is undefined if the payload is unreadable.
  */
 export function returned(address: string, mark: string): { readonly value: unknown } | undefined {
-  // A server may be sent anything in its place.
+  // On a server, this may be any client input.
   if (typeof address !== "string") return undefined;
   const at = address.indexOf("#");
   if (at === -1 || !address.startsWith(mark, at)) return undefined;

@@ -1,7 +1,7 @@
 import { normalizeDocumentNumber } from "./compare-papers.ts";
 import { type IdentityDocument, personOf } from "./person.ts";
 
-/** Ways to write the same letters: what one office has typed, another one reads in the machine-readable lines. */
+/** Equivalent spellings: one office types a name, and another reads it from the machine-readable zone. */
 const LETTERS: readonly ((name: string) => string)[] = [
   (name) => name,
   (name) => name.replace(/['’ʼ`´]/gu, "’"),
@@ -17,7 +17,7 @@ const LETTERS: readonly ((name: string) => string)[] = [
 ];
 const EXPANDED: Readonly<Record<string, string>> = { ä: "ae", æ: "ae", ö: "oe", ø: "oe", ü: "ue", å: "aa", ß: "ss" };
 const PLAIN: Readonly<Record<string, string>> = { æ: "ae", ø: "o", ß: "ss", ł: "l", ı: "i", đ: "d" };
-/** Words of a name that change places: more of them are no spelling, and each place costs a hash. */
+/** Limits the words that are reordered, since each permutation costs a hash. */
 const MAX_PERMUTED_WORDS = 6;
 
 /**

@@ -6,7 +6,7 @@ import { personOf } from "./person.ts";
 
 const PAPERS = { name: "Zoë van der Berg", birthDate: "1990-02-28", documentNumber: "NL-123 456" };
 
-test("a person is the same however the papers are copied, and another one for other papers", () => {
+test("an identity hash ignores formatting, and differs between documents", () => {
   const person = personOf(PAPERS);
   const json = '{"birthDate":"1990-02-28","documentNumber":"NL123456","name":"ZO\u00cb VAN DER BERG"}';
   assert.equal(person, BigInt(keccak256(toBytes(json))) >> 8n);
@@ -25,7 +25,7 @@ for (const [name, papers] of [
   ["nothing filled in", {} as typeof PAPERS],
   ["a number instead of a name", { ...PAPERS, name: 5 as unknown as string }],
 ] as const) {
-  test(`papers with ${name} are refused`, async () => {
+  test(`rejects a document with ${name}`, async () => {
     await assertCode(() => personOf(papers), "PAPERS_INVALID");
   });
 }

@@ -1,7 +1,7 @@
 import { canonicalJson, FatalError, utf8 } from "@quorate/core";
 import { keccak256 } from "viem";
 
-/** What a person's papers say. */
+/** The details on a person's identity document. */
 export type IdentityDocument = {
   readonly name: string;
   /** `YYYY-MM-DD`. */
@@ -9,37 +9,38 @@ export type IdentityDocument = {
   readonly documentNumber: string;
 };
 
-/** Longer than any paper's lines, and as much as a message to a provider holds, characters. */
+/** Longer than any real document's field, and the most that a message to a data provider allows. */
 const MAX_FIELD_LENGTH: Readonly<Record<keyof IdentityDocument, number>> = {
   name: 256,
   birthDate: 40,
   documentNumber: 64,
 };
-/** A lost letter, or one of UTF-8 that was read as Windows-1252: `Ã¶` for `ö`. */
+/**
+ * A replacement character, or UTF-8 decoded as Windows-1252: `Ã
+ * ` for `ö`.
+ */
 const MOJIBAKE = /\ufffd|[ÂÃÄÅ][\u0080-\u00bf€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]/u;
 
-/** Number of nobody: records that no papers were checked for. */
+/** The identity hash of records for which no identity document was checked. */
 export const NOBODY = 0n;
 
 /**
- * Number of a person, which asker and provider compute from the papers that they see, each by itself:
- * `keccak256(canonical JSON of the normalized papers) >> 8`.
+ * Computes a person's identity hash: `keccak256(canonical JSON of the normalized document) >> 8`. The asker and the
+ * data provider each compute it from the document they see. Case, extra spaces, and hyphens in the number don't matter.
  *
- * @param papers As written; case, spaces around and between words, and hyphens in the number do not matter.
- * @throws FatalError `PAPERS_INVALID` when a part is missing or the birth date is none.
+ * @throws FatalError `PAPERS_INVALID` for a missing field or an invalid birth date.
  */
 export function personOf(papers: IdentityDocument): bigint {
   return BigInt(keccak256(utf8(canonicalJson(normalizeIdentity(papers))))) >> 8n;
 }
 
 /**
- * Papers as {@link personOf} takes them.
+ * Normalizes an identity document as {@link personOf} does.
  *
- * @param papers As written.
- * @throws FatalError `PAPERS_INVALID` when a part is missing or the birth date is none.
+ * @throws FatalError `PAPERS_INVALID` for a missing field or an invalid birth date.
  */
 export function normalizeIdentity(papers: IdentityDocument): IdentityDocument {
-  // Forms hand over what was filled in.
+  // Form input may have any type.
   const names = ["name", "birthDate", "documentNumber"] as const;
   const parts = names.map((name) => papers?.[name]);
   if (!parts.every((part) => typeof part === "string")) refuse("lack a name, a birth date or a number");
@@ -48,7 +49,7 @@ export function normalizeIdentity(papers: IdentityDocument): IdentityDocument {
       `are too long. A name can have ${MAX_FIELD_LENGTH.name} characters, and a document number ${MAX_FIELD_LENGTH.documentNumber}`,
     );
   if (parts.some((part) => MOJIBAKE.test(part))) refuse("have letters that were garbled when a file was saved");
-  // Persian keeps letters of one word apart by a sign without width.
+  // Persian separates letters within a word with a zero-width non-joiner.
   const name = papers.name
     .replace(/(?<=\p{Script=Arabic})\u200c(?=\p{Script=Arabic})/gu, "")
     .normalize("NFC")
@@ -70,7 +71,7 @@ export function normalizeIdentity(papers: IdentityDocument): IdentityDocument {
 function isDate(text: string): boolean {
   if (!/^\d{4}-\d{2}-\d{2}$/.test(text)) return false;
   const date = new Date(`${text}T00:00:00Z`);
-  // The parser takes 30 February for 2 March.
+  // `Date` turns February 30 into March 2.
   return date.getUTCDate() === Number(text.slice(8));
 }
 

@@ -7,7 +7,7 @@ export const NONCE_BITS = 128n;
 /** Bits of answer keys and subject nonces. */
 export const SECRET_BITS = 248n;
 
-/** Who asks whom, where, and which contract judges the proof. */
+/** The parties, market and verifier contract of a query. */
 export type QueryContext = {
   readonly chainId: number;
   /** The query market. */
@@ -19,11 +19,7 @@ export type QueryContext = {
   readonly nonce: bigint;
 };
 
-/**
- * Number that binds a query to chain, market, provider, asker and verifier.
- *
- * @param context Who asks whom, where.
- */
+/** Computes the hash that binds a query to its chain, market, data provider, asker and verifier. */
 export function contextOf({ chainId, market, provider, asker, verifier, nonce }: QueryContext): bigint {
   assertBits(nonce, NONCE_BITS, "The nonce");
   const types = ["uint256", "address", "address", "address", "address", "uint256"].map((type) => ({ type }));
@@ -32,7 +28,7 @@ export function contextOf({ chainId, market, provider, asker, verifier, nonce }:
 }
 
 /**
- * Blinded name of a subject in a query.
+ * Computes a query's blinded reference to its subject.
  *
  * @param subjectId From `subjectIdOf`.
  * @param subjectNonce 248 random bits.
@@ -41,11 +37,7 @@ export function subjectRefOf(subjectId: bigint, subjectNonce: bigint): bigint {
   return hash(subjectId, assertBits(subjectNonce, SECRET_BITS, "The subject nonce"));
 }
 
-/**
- * Hash of an answer key, which a query commits to.
- *
- * @param k Answer key.
- */
+/** Hashes an answer key. A query commits to this hash. */
 export function keyHashOf(k: bigint): bigint {
   return hash(assertBits(k, SECRET_BITS, "The answer key"));
 }
@@ -57,51 +49,37 @@ export type QueryParts = {
   /** From {@link subjectRefOf}. */
   readonly subjectRef: bigint;
   readonly person: bigint;
-  /** Of the encoded statement. */
+  /** From the encoded statement. */
   readonly topic: bigint;
-  /** Of the encoded statement. */
+  /** From the encoded statement. */
   readonly params: bigint;
   /** From {@link keyHashOf}. */
   readonly keyHash: bigint;
 };
 
-/**
- * The query that the chain sees.
- *
- * @param parts Field elements.
- */
+/** Computes the query commitment that goes on chain. */
 export function queryOf({ context, subjectRef, person, topic, params, keyHash }: QueryParts): bigint {
   return hash(context, subjectRef, person, topic, params, keyHash);
 }
 
-/**
- * Seals an answer. Nobody without the key can make the cipher of the other answer.
- *
- * @param answer True or false.
- * @param k Answer key.
- * @param query The query that commits to the key.
- */
+/** Encrypts an answer. Without the answer key `k`, nobody can produce the ciphertext of the opposite answer. */
 export function cipherOf(answer: boolean, k: bigint, query: bigint): bigint {
   return hash(k, (assertField(query, "The query") + (answer ? 1n : 0n)) % FIELD_MODULUS);
 }
 
-/** What {@link openCipher} may rely on. */
+/** Options of {@link openCipher}. */
 export type OpenCipherOptions = {
   /**
-   * Whether the proof of this very cipher was verified. Then ciphers of the first release are read as well: there true
-   * was false plus one, so that anybody could change one into the other. False unless given.
+   * Whether this ciphertext's proof was verified. If so, the first release's malleable ciphertexts are accepted too:
+   * there, true was false plus one. Default: false.
    */
   readonly isProven?: boolean | undefined;
 };
 
 /**
- * Opens an answer.
+ * Decrypts an answer with the answer key `k`.
  *
- * @param cipher From the chain.
- * @param k Answer key.
- * @param query The query that commits to the key.
- * @param options Whether its proof was verified.
- * @throws FatalError `ANSWER_UNREADABLE` when the key is not of this query, or the cipher was changed.
+ * @throws FatalError `ANSWER_UNREADABLE` if the key is for another query, or the ciphertext was modified.
  */
 export function openCipher(
   cipher: bigint,
@@ -122,11 +100,9 @@ export function openCipher(
 }
 
 /**
- * Refuses a number that has too many bits.
+ * Rejects a number that has more than `bits` bits.
  *
- * @param value Number, maybe a secret.
- * @param bits Most bits.
- * @param name For the message.
+ * @param name Names the value in the error, since the value may be secret.
  * @throws FatalError `RANDOM_OUT_OF_RANGE`.
  */
 export function assertBits(value: bigint, bits: bigint, name: string): bigint {

@@ -1,7 +1,4 @@
-/**
- * What questions, answers and receipts say, in words and in numbers: `@quorate/proofs` builds on it, and has it all
- * too.
- */
+/** The data model of questions, answers and receipts. `@quorate/proofs` builds on it and re-exports it. */
 export {
   type ChallengeOptions,
   checkChallengeDestination,

@@ -18,8 +18,8 @@ const bundled = build({
   logLevel: "silent",
 });
 
-describe("what relying parties embed", () => {
-  test("weighs at most 250 kB, minified", async () => {
+describe("the bundle for relying parties", () => {
+  test("is at most 250 kB minified", async () => {
     const [file] = (await bundled).outputFiles;
     assert.ok(file !== undefined && file.contents.byteLength <= 250_000, `${file?.contents.byteLength} bytes`);
   });
@@ -49,11 +49,11 @@ describe("what relying parties embed", () => {
     assert.deepEqual([verdict, steps[0]?.code, steps.length], ["refused", "RECEIPT_INVALID", 4]);
   });
 
-  test("has no element outside of a browser, and says so", async () => {
+  test("explains that the element needs a browser", async () => {
     await assertCode(() => defineReceiptElement(), "ELEMENT_UNSUPPORTED");
   });
 
-  test("has words of its own for each code of a refusal", () => {
+  test("has a separate message for each refusal code", () => {
     const catalogue = readFileSync(new URL("../../../docs/reference/errors.md", import.meta.url), "utf8");
     const codes = new Set(catalogue.match(/RECEIPT_[A-Z]+/g));
     assert.ok(codes.size > 15);

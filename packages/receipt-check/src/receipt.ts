@@ -24,9 +24,7 @@ import { judgeReceipt, type ReceiptFacts, type ReceiptJudgment, type ValidFacts 
 import { verificationKeyFor } from "./verifiers.ts";
 import { type ProofWords, type Signals, verifyProof } from "./verify.ts";
 
-/**
- * An answer that can be shown to anybody: what was asked, the key, the proof. Nothing in it names the subject's record.
- */
+/** A shareable answer: the question, the answer key and the proof. Nothing in it identifies the subject's record. */
 export type Receipt = {
   readonly version: 1;
   readonly chainId: number;
@@ -41,7 +39,7 @@ export type Receipt = {
   readonly nonce: bigint;
   /** Blinded subject. */
   readonly subjectRef: bigint;
-  /** From `personOf`; 0 for a record of nobody's papers. */
+  /** From `personOf`, or 0 for a record without an identity document. */
   readonly person: bigint;
   readonly statement: Statement;
   /** Answer key. */
@@ -77,9 +75,8 @@ const receiptSchema: z.ZodMiniType<Receipt> = z.strictObject({
 });
 
 /**
- * Reads a receipt.
+ * Parses an untrusted receipt from text, JSON or an already parsed receipt.
  *
- * @param given From anywhere: its text, or parsed JSON; a receipt that was read already is read again.
  * @throws FatalError `RECEIPT_INVALID`.
  */
 export function parseReceipt(given: unknown): Receipt {
@@ -96,16 +93,12 @@ function toReceiptJson(text: string): unknown {
   }
 }
 
-/** JSON has no numbers like this. */
+/** Only a parsed receipt has bigints. */
 function isParsed(given: unknown): boolean {
   return typeof given === "object" && given !== null && "nonce" in given && typeof given.nonce === "bigint";
 }
 
-/**
- * Writes a receipt.
- *
- * @returns What `JSON.stringify` takes and {@link parseReceipt} reads.
- */
+/** Converts a receipt to the JSON value that {@link parseReceipt} reads. */
 export function receiptToJson(receipt: Receipt): unknown {
   return toJson(receipt);
 }
@@ -124,9 +117,9 @@ export function queryOfReceipt(receipt: Receipt): bigint {
 }
 
 /**
- * What an asker signs (EIP-191) to show that a receipt is its own, and was not copied from somebody it was shown to.
+ * Returns the EIP-191 message that an asker signs to show that a receipt is their own, not a copy.
  *
- * @param receipt As `checkReceipt` takes it: its text, or JSON.
+ * @param receipt Text or JSON.
  * @param text From `drawChallenge`.
  * @throws FatalError `RECEIPT_INVALID`.
  */
@@ -141,25 +134,23 @@ const CHALLENGE_AGE_S = 86_400;
 /** What a receipt shows. */
 export type VerifiedReceipt = {
   /**
-   * Whether it is what you expect. False when you named no `statement` or no `person`: then read both yourself before
-   * you act on it.
+   * Whether it matches your criteria. False if you gave no `statement` or `person`: then read both yourself before
+   * acting.
    */
   readonly ok: boolean;
-  /** Whether the chain confirmed it. If not, words say so. */
+  /** Whether the chain confirmed it. If not, `words` says so. */
   readonly anchored: boolean;
   /** What the receipt claims. Act on `isYes`. */
   readonly answer: boolean;
   /** In plain words. The first sentence says what isn't known. */
   readonly words: string;
   readonly statement: Statement;
-  /** 0 for a record of nobody's papers. */
+  /** 0 for a record without an identity document. */
   readonly person: bigint;
   readonly query: bigint;
-  /** Whether the asker showed that the receipt is its own. */
+  /** Whether the asker proved that the receipt is their own. */
   readonly askerPresent: boolean;
-  /**
-   * When the provider published the root, and when it was superseded (0 if it is current), unix s; only if anchored.
-   */
+  /** When the root was published and superseded (0 if current), in Unix seconds. Only set if anchored. */
   readonly root?: { readonly publishedAt: number; readonly supersededAt: number } | undefined;
 };
 
@@ -168,14 +159,12 @@ const DEFAULT_MAX_AGE_S = 30 * 86_400;
 const CLOCK_TOLERANCE_S = 86_400;
 
 /**
- * Verifies a receipt against what a relying party accepts.
+ * Verifies a receipt from {@link parseReceipt} against a relying party's criteria.
  *
- * @param receipt From {@link parseReceipt}.
- * @param parameters What is accepted, and a client for the chain.
- * @throws FatalError `ACCEPTS_INVALID` for parameters that make no sense; `RECEIPT_MARKET`, `_PROVIDER`, `_VERIFIER`,
+ * @throws FatalError `ACCEPTS_INVALID` for invalid parameters; `RECEIPT_MARKET`, `_PROVIDER`, `_VERIFIER`,
  *   `_STATEMENT`, `_VACUOUS`, `_PERSON`, `_STALE`, `_QUERY`, `_ANSWER`, `_PROOF`, `_CHALLENGE`, and from the chain
- *   `_UNANSWERED`, `_CIPHER`, `_NULLIFIER`, `_DATASET`, `_ROOT`, `_CODE`: each says what does not fit.
- *   `NODE_OF_OTHER_CHAIN`; errors of the client come as they are.
+ *   `_UNANSWERED`, `_CIPHER`, `_NULLIFIER`, `_DATASET`, `_ROOT`, `_CODE`; `NODE_OF_OTHER_CHAIN`. The client's errors
+ *   are passed through.
  */
 export async function verifyReceipt(
   receipt: Receipt,
@@ -229,7 +218,7 @@ function listFacts(
   };
 }
 
-/** What the relying party accepts, without computing anything. */
+/** Checks the relying party's criteria, without any cryptography. */
 function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number): void {
   const { statement, circuit } = receipt;
   if (receipt.chainId !== parameters.chainId || !isAddressEqual(receipt.market, parameters.market)) {
@@ -261,7 +250,7 @@ function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number
 }
 
 /**
- * Whether the answer to one statement is that to another, on the same day: who earns at least 104,250 earns at least
+ * Whether one statement's answer implies another's on the same date: earning at least 104,250 implies earning at least
  * 100,000.
  */
 function implies(asked: Statement, answer: boolean, expected: Statement): boolean {
@@ -281,7 +270,7 @@ function isSubset(one: EncodedAttributeStatement, other: EncodedAttributeStateme
 
 function openOrRefuse({ cipher, k }: Receipt, query: bigint): boolean {
   try {
-    // The proof is verified before anybody is told.
+    // The proof is verified before the answer is returned.
     return openCipher(cipher, k, query, { isProven: true });
   } catch (cause) {
     throw refused("ANSWER", "its answer can't be decrypted, because part of the question was changed", cause);

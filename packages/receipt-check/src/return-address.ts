@@ -4,13 +4,10 @@ import { FatalError } from "@quorate/core";
 export const MAX_ADDRESS_LENGTH = 2_000;
 
 /**
- * Checks an address that a person is sent back to. It is a page and nothing else: https, or http on this machine,
- * without a password or a fragment. Where the asker calls itself by a domain, as `harbor.example`, the address belongs
- * to that domain.
+ * Validates an untrusted return address. It must be HTTPS, or HTTP on localhost, without credentials or a fragment. If
+ * the asker's name is a domain, such as `harbor.example`, the address must belong to that domain.
  *
- * @param address From anywhere.
- * @param askerName What the asker calls itself, if it does.
- * @returns The address in its usual spelling: a name in foreign letters shows as `xn--…`.
+ * @returns The normalized URL. An internationalized name appears as `xn--…`.
  * @throws FatalError `RETURN_ADDRESS_INVALID`.
  */
 export function checkReturnAddress(address: string, askerName?: string | undefined): string {
@@ -31,7 +28,7 @@ export function checkReturnAddress(address: string, askerName?: string | undefin
 
 const DOMAIN = /^[^\s/\\@:?#]+\.\p{L}[^\s/\\@:?#.]*$/u;
 
-/** Whether a page is of the host, or below the domain, that a name is. */
+/** Whether a URL's host equals a name, or is a subdomain of it. */
 export function belongsTo({ host, hostname }: URL, name: string): boolean {
   if (name === host || name === hostname) return true;
   if (!DOMAIN.test(name) || !URL.canParse(`https://${name}`)) return false;

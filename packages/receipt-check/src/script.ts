@@ -1,4 +1,4 @@
-// For pages without a bundler: `scripts/pack.ts` makes one file of it, `quorate-receipt.js`.
+// For pages without a bundler. `scripts/pack.ts` builds it into `quorate-receipt.js`.
 import * as quorateReceipt from "./index.ts";
 
 quorateReceipt.defineReceiptElement();

@@ -3,10 +3,8 @@ import { normalizeDocumentNumber } from "./compare-papers.ts";
 import { type IdentityDocument, personOf } from "./person.ts";
 
 /**
- * Encrypts papers as a provider wrote them, for whoever saw them: day of birth and document number open it. With it an
- * asker who writes the name in another way still names the same person.
- *
- * @param written Papers behind the number of a record.
+ * Encrypts the data provider's spelling of an identity document, with the birth date and document number as the
+ * passphrase. An asker who spells the name differently can then still identify the same person.
  */
 export function sealIdentity(written: IdentityDocument): Promise<string> {
   const { name, birthDate, documentNumber } = written;
@@ -14,12 +12,11 @@ export function sealIdentity(written: IdentityDocument): Promise<string> {
 }
 
 /**
- * Opens papers of {@link sealIdentity}.
+ * Decrypts untrusted output of {@link sealIdentity}.
  *
- * @param sealed From the person that they are about, or from anybody.
- * @param seen Papers as the reader saw them.
- * @returns As the provider wrote them; undefined for who saw another birth date or number. The name is for
- *   `comparePapers`.
+ * @param seen The document as the reader saw it.
+ * @returns The data provider's spelling, or undefined if the birth date or number differs. Check the name with
+ *   `compareIdentities`.
  */
 export async function openIdentity(sealed: string, seen: IdentityDocument): Promise<IdentityDocument | undefined> {
   const note = await openNote(sealed, toPassphrase(seen));
@@ -29,7 +26,7 @@ export async function openIdentity(sealed: string, seen: IdentityDocument): Prom
     personOf(written);
     return written;
   } catch {
-    // Whoever sealed it wrote no papers.
+    // The sealed content isn't an identity document.
     return undefined;
   }
 }

@@ -20,35 +20,35 @@ export type Circuit = "sealed-answer" | "scorecard";
 /** All circuits. */
 export const CIRCUITS: readonly Circuit[] = ["sealed-answer", "scorecard"];
 
-/** Relations to one value. */
+/** Comparisons with one value. */
 export type Relation = "at-least" | "at-most" | "less-than" | "greater-than" | "equal" | "not-equal";
-/** Relations to two values. */
+/** Comparisons with a range. */
 export type RangeRelation = "between" | "outside";
 
 /** A statement about one attribute. Values are decimals in its unit, as `100000` or `100000 EUR`. */
 export type AttributeStatement = {
   readonly kind: "attribute";
   readonly attribute: AttributeDefinition;
-  /** The day that it is about, unix s. */
+  /** The date that it's about, in Unix seconds. */
   readonly asOf: number;
 } & (
   | { readonly relation: Relation; readonly value: string }
   | {
       readonly relation: RangeRelation;
-      /** Belongs to the range. */
+      /** Inclusive. */
       readonly low: string;
-      /** Belongs to the range. */
+      /** Inclusive. */
       readonly high: string;
     }
 );
 
 /** Points for a record whose values satisfy `Σ coefficient · value >= atLeast`. */
 export type Clause = {
-  /** By name of the field, decimals; fields that are missing count nothing. */
+  /** Decimals by field name. Omitted fields count as zero. */
   readonly coefficients: Readonly<Record<string, string>>;
   /** Decimal in the unit of the sum. */
   readonly atLeast: string;
-  /** Points, a whole number, also negative. */
+  /** An integer number of points, which may be negative. */
   readonly weight: number;
 };
 
@@ -59,14 +59,14 @@ export type ScorecardStatement = {
   /** 1 to 4. */
   readonly clauses: readonly Clause[];
   readonly cutoff: number;
-  /** The day that it is about, unix s. */
+  /** The date that it's about, in Unix seconds. */
   readonly asOf: number;
 };
 
 /** What is asked. */
 export type Statement = AttributeStatement | ScorecardStatement;
 
-/** A clause as the circuit runs it: whole numbers over encoded values. */
+/** A clause as the circuit evaluates it: integers over encoded values. */
 export type EncodedClause = {
   /** 8 of 32 bits, signed. */
   readonly coefficients: readonly bigint[];
@@ -77,16 +77,16 @@ export type EncodedClause = {
 };
 
 type Encoded = {
-  /** What a query names: the attribute, or the program. */
+  /** What the query names: the attribute's ID, or the scorecard program's. */
   readonly topic: bigint;
-  /** What a use of a record counts for: the attribute, or the schema. */
+  /** What uses of a record are counted against: the attribute or the schema. */
   readonly nullifierTopic: bigint;
   /** Rest of the statement, packed, with the circuit's form. */
   readonly params: bigint;
   readonly asOf: bigint;
 };
 
-/** An attribute statement in the numbers of its circuit: `(lo <= value <= hi) xor negate`. */
+/** An attribute statement encoded for its circuit: `(lo <= value <= hi) xor negate`. */
 export type EncodedAttributeStatement = Encoded & {
   readonly circuit: "sealed-answer";
   readonly form: 0;
@@ -94,17 +94,17 @@ export type EncodedAttributeStatement = Encoded & {
   readonly hi: bigint;
   readonly negate: boolean;
 };
-/** A scorecard statement in the numbers of its circuit. */
+/** A scorecard statement encoded for its circuit. */
 export type EncodedScorecardStatement = Encoded & {
   readonly circuit: "scorecard";
   readonly form: 1;
   readonly schema: bigint;
-  /** Four; those that a statement does not use hold and count 0. */
+  /** Always four. Unused ones are true and have weight 0. */
   readonly clauses: readonly EncodedClause[];
   /** 36 bits, signed. */
   readonly cutoff: bigint;
 };
-/** A statement in the numbers of its circuit. */
+/** A statement encoded for its circuit. */
 export type EncodedStatement = EncodedAttributeStatement | EncodedScorecardStatement;
 
 /** Clauses of the circuit. */
@@ -114,7 +114,7 @@ const BOUND_SHIFT = 1n << 99n;
 const CUTOFF_SHIFT = 1n << 35n;
 const FORM_SHIFT = 232n;
 const MAX_VALUE = VALUE_LIMIT - 1n;
-/** How far `asOf` may be away from now where there is no history, seconds. */
+/** How far `asOf` may be from now in a dataset without history, in seconds. */
 export const AS_OF_TOLERANCE_S = 86_400;
 
 const decimal = z.string().check(z.minLength(1), z.maxLength(130));
@@ -149,14 +149,13 @@ const scorecardStatement = z.strictObject({
 export const statementSchema: z.ZodMiniType<Statement> = z.union([attributeStatement, scorecardStatement]);
 
 /**
- * Reads a statement.
+ * Parses a statement from untrusted JSON.
  *
- * @param json Parsed JSON from anywhere.
- * @throws FatalError `STATEMENT_INVALID` for what has another shape or cannot be put into numbers without loss.
+ * @throws FatalError `STATEMENT_INVALID` if it's malformed or can't be encoded exactly.
  */
 export function parseStatement(json: unknown): Statement {
   const isScorecard = typeof json === "object" && json !== null && "kind" in json && json.kind === "scorecard";
-  // By its kind, so that the error names the member instead of "no variant fits".
+  // Select the schema by kind, so that the error names a field instead of saying that no variant matches.
   const schema: z.ZodMiniType<Statement> = isScorecard ? scorecardStatement : attributeStatement;
   const statement = parseWith(schema, json, "STATEMENT_INVALID", "The statement is malformed");
   encodeStatement(statement);
@@ -164,10 +163,10 @@ export function parseStatement(json: unknown): Statement {
 }
 
 /**
- * Puts a statement into the numbers of its circuit.
+ * Encodes a statement for its circuit.
  *
- * @throws FatalError `STATEMENT_INVALID` when it does not fit; `VALUE_INVALID` for a bound that loses digits, has
- *   another unit or is out of range.
+ * @throws FatalError `STATEMENT_INVALID` if it doesn't fit; `VALUE_INVALID` for a bound that loses digits, has another
+ *   unit or is out of range.
  */
 export function encodeStatement(statement: Statement): EncodedStatement {
   return statement.kind === "attribute" ? encodeAttribute(statement) : encodeScorecard(statement);
@@ -233,10 +232,10 @@ function encodeScorecard(statement: ScorecardStatement): EncodedScorecardStateme
 }
 
 /**
- * Puts a clause into whole numbers over encoded values. A value `x` of scale `s` is encoded as `v = x · 10^s + shift`,
- * so the clause is multiplied by the power of ten that makes every coefficient of a `v` whole, divided by what these
- * have in common, and the shifts of signed fields go to the bound. A sum of whole numbers reaches a bound exactly if it
- * reaches the next whole number above it: nothing is rounded.
+ * Converts a clause to integers over encoded values. A value `x` with scale `s` is encoded as `v = x · 10^s + shift`.
+ * So the clause is multiplied by the power of ten that makes every coefficient an integer, then divided by their GCD,
+ * and the shifts of signed fields move into the bound. An integer sum reaches a bound exactly if it reaches the bound's
+ * ceiling, so this is exact.
  */
 function encodeClause(clause: Clause, { fields }: ScorecardDefinition, number: number): EncodedClause {
   const label = `Clause ${number}`;
@@ -246,7 +245,7 @@ function encodeClause(clause: Clause, { fields }: ScorecardDefinition, number: n
     const text = Object.hasOwn(clause.coefficients, field.name) ? clause.coefficients[field.name] : "0";
     const coefficient = parseDecimal(text ?? "");
     if (coefficient === undefined) return invalid(`needs a plain decimal as the coefficient of "${field.name}"`, label);
-    // Of the encoded value: coefficient · 10^-scale of the field.
+    // The encoded value's coefficient: coefficient · 10^-scale.
     return { digits: coefficient.digits, scale: coefficient.scale + field.scale, field };
   });
   const bound = parseDecimal(clause.atLeast);
@@ -281,11 +280,7 @@ function hashProgram(clauses: readonly EncodedClause[], cutoff: bigint): bigint 
   );
 }
 
-/**
- * Inputs of the circuit that a statement gives, shifted as the circuit takes them.
- *
- * @param encoded From {@link encodeStatement}.
- */
+/** Returns the circuit inputs for an encoded statement, shifted as the circuit expects. */
 export function statementInputs(encoded: EncodedStatement): Readonly<Record<string, CircuitInput>> {
   if (encoded.circuit === "sealed-answer") {
     const { lo, hi, asOf, negate } = encoded;
@@ -304,12 +299,7 @@ export function statementInputs(encoded: EncodedStatement): Readonly<Record<stri
 /** An input of a circuit in the shape of its signal. */
 export type CircuitInput = bigint | readonly CircuitInput[];
 
-/**
- * Packs numbers into one, lowest first.
- *
- * @param numbers Each below `2^bits`, the last may be larger.
- * @param bits Of each.
- */
+/** Packs numbers into one, least significant first. Each must be below `2^bits`, except the last. */
 export function pack(numbers: readonly bigint[], bits: bigint): bigint {
   return numbers.reduce((sum, number, n) => sum | (number << (BigInt(n) * bits)), 0n);
 }
@@ -335,18 +325,17 @@ export function evaluateStatement(statement: Statement, values: readonly bigint[
   return score >= encoded.cutoff;
 }
 
-/** Where a statement is checked. */
+/** Parameters of {@link checkStatement}. */
 export type CheckStatementParameters = {
-  /** Unix s. */
+  /** Unix seconds. */
   readonly now: number;
-  /** Whether the dataset answers about earlier days. */
+  /** Whether the dataset answers questions about earlier dates. */
   readonly history: boolean;
 };
 
 /**
- * Refuses statements that say nothing, and those about a day that the dataset does not answer for.
+ * Rejects vacuous statements, and those about a date that the dataset doesn't cover.
  *
- * @param parameters Time and dataset.
  * @throws FatalError `STATEMENT_VACUOUS` when every record, or none, satisfies it; `STATEMENT_STALE`; what
  *   {@link encodeStatement} throws.
  */
@@ -360,7 +349,7 @@ export function checkStatement(statement: Statement, { now, history }: CheckStat
 }
 
 /**
- * Refuses statements that say nothing whatever the record holds: an empty or a full range, a cut-off that is always or
+ * Rejects statements whose answer doesn't depend on the record: an empty or full range, or a cutoff that is always or
  * never reached.
  *
  * @throws FatalError `STATEMENT_VACUOUS`.
@@ -373,7 +362,7 @@ export function checkNotVacuous(statement: Statement): void {
     if (lo === 0n && hi === MAX_VALUE) vacuous(`Its range ${negate ? "leaves out" : "holds"} every value`);
     return;
   }
-  // Each clause by itself, over all values: sums reach from the negative to the positive coefficients' part.
+  // Consider each clause alone. Its sum ranges from the total of its negative terms to that of its positive terms.
   let scores = new Set([0n]);
   for (const { coefficients, bound, weight } of encoded.clauses) {
     const most = coefficients.reduce(
@@ -393,7 +382,7 @@ export function checkNotVacuous(statement: Statement): void {
   if (!reached.some(Boolean)) vacuous("No record reaches its cut-off");
 }
 
-/** The day of a time, as `2026-03-01` (UTC). */
+/** Formats a timestamp as a UTC date, such as `2026-03-01`. */
 export function dateOf(unixS: number): string {
   return new Date(unixS * 1000).toISOString().slice(0, 10);
 }

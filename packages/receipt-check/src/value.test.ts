@@ -16,7 +16,7 @@ const INCOME: AttributeDefinition = {
 const BALANCE = { ...INCOME, name: "balance", signed: true };
 
 describe("values", () => {
-  test("decimals become whole numbers of the smallest part, with their unit or without", () => {
+  test("encode as scaled integers, with or without their unit", () => {
     assert.equal(encodeValue("52000.5", INCOME), 5_200_050n);
     assert.equal(encodeValue("52000.50 EUR", INCOME), 5_200_050n);
     assert.equal(encodeValue("1.2300", INCOME), 123n);
@@ -25,7 +25,7 @@ describe("values", () => {
     assert.equal(encodeValue("-0", INCOME), 0n);
   });
 
-  test("both ends of the range fit and what lies beyond does not", async () => {
+  test("may be at either end of the range, but not beyond", async () => {
     assert.equal(encodeValue("184467440737095516.15", INCOME), (1n << 64n) - 1n);
     assert.equal(encodeValue("-92233720368547758.08", BALANCE), 0n);
     assert.equal(encodeValue("92233720368547758.07", BALANCE), (1n << 64n) - 1n);
@@ -56,7 +56,7 @@ describe("values", () => {
     });
   }
 
-  test("every encoded value reads back", () => {
+  test("round-trip", () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }), fc.nat(18), fc.boolean(), (value, scale, signed) => {
         const definition = { ...INCOME, scale, signed };
@@ -65,7 +65,7 @@ describe("values", () => {
     );
   });
 
-  test("a number that is no value is not decoded", async () => {
+  test("can't be decoded from an out-of-range number", async () => {
     await assertCode(() => decodeValue(1n << 64n, INCOME), "VALUE_INVALID");
     await assertCode(() => decodeValue(-1n, INCOME), "VALUE_INVALID");
   });

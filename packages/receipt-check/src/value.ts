@@ -2,9 +2,9 @@ import { FatalError } from "@quorate/core";
 import type { AttributeDefinition } from "./dataset.ts";
 import { quoteName } from "./internal/json.ts";
 
-/** Values are below it. */
+/** The exclusive upper bound of encoded values. */
 export const VALUE_LIMIT: bigint = 1n << 64n;
-/** What is added to signed values, so that the circuit sees no sign. */
+/** The offset added to signed values, so that the circuit sees only unsigned ones. */
 export const SIGN_SHIFT: bigint = 1n << 63n;
 
 /** A decimal as an integer of units of `10^-scale`. */
@@ -15,10 +15,8 @@ export type Decimal = {
 };
 
 /**
- * Reads a decimal such as `-12.50`: digits, at most one point, no exponent, no separators.
- *
- * @param text From anywhere.
- * @returns The number, without the zeros at its end; undefined if it is none.
+ * Parses a decimal such as `-12.50`, without an exponent or separators, and drops trailing zeros. Undefined for invalid
+ * text.
  */
 export function parseDecimal(text: string): Decimal | undefined {
   const match = text.length <= 80 ? /^(-?)(0|[1-9][0-9]*)(?:\.([0-9]+))?$/.exec(text) : null;
@@ -30,12 +28,11 @@ export function parseDecimal(text: string): Decimal | undefined {
 }
 
 /**
- * Number of a value in the circuits: times `10^scale`, plus `2^63` if the attribute is signed.
+ * Encodes a value for the circuits: multiplied by `10^scale`, plus `2^63` if the attribute is signed. The result is
+ * below `2^64`.
  *
- * @param decimal For example `52000.50`, or with its unit `52000.50 EUR`.
- * @param definition What it is.
- * @returns Below `2^64`.
- * @throws FatalError `VALUE_INVALID` when it is no plain decimal, has another unit, would lose digits or does not fit.
+ * @param decimal Such as `52000.50` or `52000.50 EUR`.
+ * @throws FatalError `VALUE_INVALID` if it isn't a plain decimal, has another unit, would lose digits or doesn't fit.
  */
 export function encodeValue(decimal: string, definition: AttributeDefinition): bigint {
   const [number = "", ...rest] = decimal.split(" ");
@@ -65,10 +62,8 @@ export function encodeValue(decimal: string, definition: AttributeDefinition): b
 }
 
 /**
- * The decimal of an encoded value, without zeros at its end.
+ * Reverses {@link encodeValue}, without trailing zeros.
  *
- * @param value From {@link encodeValue}, below `2^64`.
- * @param definition What it is.
  * @throws FatalError `VALUE_INVALID` when it is out of range.
  */
 export function decodeValue(value: bigint, definition: AttributeDefinition): string {
@@ -79,10 +74,9 @@ export function decodeValue(value: bigint, definition: AttributeDefinition): str
 }
 
 /**
- * Writes a decimal without zeros at its end.
+ * Formats a decimal without trailing zeros.
  *
- * @param decimal Number.
- * @param separator Between groups of three digits before the point; none unless given.
+ * @param separator The thousands separator. Default: none.
  */
 export function formatDecimal({ digits, scale }: Decimal, separator = ""): string {
   const text = (digits < 0n ? -digits : digits).toString().padStart(scale + 1, "0");

@@ -3,9 +3,9 @@
 import { refusalWords } from "./words.ts";
 
 /**
- * What a check found: `accepted` by all that was asked for; `untrusted`: valid, but from a data provider that you don't
- * trust; `unspecified`: valid, but nobody said which statement or person is expected; `unanchored`: valid as far as
- * that can be told without a chain; `unknown`: the chain gave no reliable answer; `refused`.
+ * The result of a check. `accepted`: it meets all criteria. `untrusted`: valid, but from a data provider that you don't
+ * trust. `unspecified`: valid, but no statement or person was specified. `unanchored`: valid as far as can be checked
+ * offline. `unknown`: the chain gave no reliable response. `refused`: a check failed.
  */
 export type CheckVerdict = "accepted" | "untrusted" | "unspecified" | "unanchored" | "unknown" | "refused";
 

@@ -8,19 +8,19 @@ import type { VerificationPoints } from "./internal/verification-key.ts";
 import type { Circuit } from "./statement.ts";
 import { isUsableKey, verificationKeyOf } from "./verify.ts";
 
-/** Code hashes of the verifiers that are trusted, by circuit. */
+/** Code hashes of the trusted verifiers, by circuit. */
 export type KnownVerifiers = Readonly<Record<Circuit, readonly Hex[]>>;
 
 /**
- * Verification keys of a ceremony: by circuit, or by the code hash of the verifier where a circuit has several.
+ * A trusted setup's verification keys, by circuit, or by the verifier's code hash if a circuit has several.
  * {@link parseVerificationKey} reads them from the published file.
  */
 export type VerificationKeys = Readonly<Partial<Record<Circuit, VerificationPoints>>> &
   Readonly<Record<Hex, VerificationPoints>>;
 
 /**
- * Code hashes of the verifiers for development that this version reads: its own first, then that of the first release.
- * Anybody can forge proofs for them, and they stand on local chains only.
+ * Code hashes of the development verifiers: the current ones first, then the first release's. Anyone can forge proofs
+ * for them, so they're only for local chains.
  */
 export const developmentVerifiers: KnownVerifiers = {
   "sealed-answer": [codeHashes["sealed-answer"], releasedVerifiers["sealed-answer"].codeHash],
@@ -28,12 +28,10 @@ export const developmentVerifiers: KnownVerifiers = {
 };
 
 /**
- * The key that the proofs of a verifier are held against.
+ * Looks up a verifier's verification key. Undefined for an unknown verifier.
  *
- * @param circuit Circuit of the verifier.
- * @param codeHash Hash of the verifier's code, as quotes and receipts name it.
- * @param named Keys that come before those for development.
- * @returns Undefined for a verifier that neither the caller nor this version knows.
+ * @param codeHash The verifier's code hash, as in quotes and receipts.
+ * @param named Keys that take precedence over the development keys.
  */
 export function verificationKeyFor(
   circuit: Circuit,
@@ -49,11 +47,8 @@ export function verificationKeyFor(
 }
 
 /**
- * Whether a cipher under a verifier can be changed by nobody who lacks the answer key. Those of the first release are
- * worth something with their proof alone.
- *
- * @param circuit Circuit of the verifier.
- * @param codeHash Hash of the verifier's code.
+ * Checks whether a verifier's ciphertexts can't be altered without the answer key. The first release's can, so they
+ * mean nothing without their proof.
  */
 export function isNonMalleable(circuit: Circuit, codeHash: Hex): boolean {
   return codeHash.toLowerCase() !== releasedVerifiers[circuit].codeHash;
@@ -74,9 +69,9 @@ const publishedKey = z.object({
 });
 
 /**
- * Reads the keys of a file of settings.
+ * Parses the verification keys in a settings file.
  *
- * @param published Published files as JSON, by circuit or code hash of a verifier.
+ * @param published The published JSON files, by circuit or verifier code hash.
  * @throws FatalError `VERIFICATION_KEY_INVALID`.
  */
 export function parseVerificationKeys(published: Readonly<Record<string, unknown>> = {}): VerificationKeys {
@@ -84,9 +79,8 @@ export function parseVerificationKeys(published: Readonly<Record<string, unknown
 }
 
 /**
- * Reads a verification key as a ceremony publishes it: the `verification-key.json` that snarkjs exports.
+ * Parses a trusted setup's verification key: the `verification-key.json` that snarkjs exports.
  *
- * @param json Parsed JSON.
  * @throws FatalError `VERIFICATION_KEY_INVALID`.
  */
 export function parseVerificationKey(json: unknown): VerificationPoints {

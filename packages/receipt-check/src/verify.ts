@@ -6,8 +6,8 @@ import type { G1Words, G2Words, VerificationKey, VerificationPoints } from "./in
 import type { Circuit } from "./statement.ts";
 
 /**
- * A Groth16 proof as the contracts take it: `a0, a1, b00, b01, b10, b11, c0, c1`, the coordinates of B with the
- * imaginary part first. Never an id: another proof with the same signals is easily made of it.
+ * A Groth16 proof as the contracts take it: `a0, a1, b00, b01, b10, b11, c0, c1`, with B's imaginary parts first.
+ * Proofs are malleable, so never use one as an identifier.
  */
 export type ProofWords = readonly [bigint, bigint, bigint, bigint, bigint, bigint, bigint, bigint];
 
@@ -18,21 +18,17 @@ const G1 = bn254.G1.Point;
 const G2 = bn254.G2.Point;
 const { Fp, Fp12 } = bn254.fields;
 
-/** Key that proofs of a circuit verify under: the one for development that this version ships. */
+/** Returns this version's development verification key for a circuit. */
 export function verificationKeyOf(circuit: Circuit): VerificationKey {
   return verificationKeys[circuit];
 }
 
 /**
- * Verifies a proof without a chain, in browsers as well. As the contracts, it refuses signals that are no field
- * elements; stricter than these, also points at infinity, which no honest proof holds.
+ * Verifies an untrusted proof offline, in Node or a browser. Like the contracts, it rejects signals outside the field.
+ * It also rejects points at infinity, which no honest proof contains. It never throws for invalid numbers.
  *
- * @param circuit Circuit that it shall be of.
- * @param proof From anybody.
- * @param signals Public signals in the order of the contracts, from anybody.
- * @param key Verification key; unless given, the one of {@link verificationKeyOf} or that of the first release.
- * @returns Whether it is valid; never throws for numbers.
- * @see Groth, "On the Size of Pairing-Based Non-interactive Arguments", 2016
+ * @param signals The public signals, in the contracts' order.
+ * @param key Default: that of {@link verificationKeyOf}, or the first release's.
  */
 export async function verifyProof(
   circuit: Circuit,
@@ -68,11 +64,7 @@ function checkPairing(proof: ProofWords, signals: Signals, key: VerificationPoin
   return Fp12.eql(product, Fp12.ONE);
 }
 
-/**
- * Whether all points of a key lie where they have to.
- *
- * @param key From anywhere.
- */
+/** Checks that all points of an untrusted key are in their groups. */
 export function isUsableKey({ alpha, beta, gamma, delta, signals }: VerificationPoints): boolean {
   const found = [...[alpha, ...signals].map(parseG1), ...[beta, gamma, delta].map(parseG2)];
   return found.every((point) => point !== undefined);
@@ -86,7 +78,7 @@ function trustedG2([x, y]: G2Words): InstanceType<typeof G2> {
   return G2.fromAffine({ x: { c0: x[0], c1: x[1] }, y: { c0: y[0], c1: y[1] } });
 }
 
-/** Points of keys. A pairing checks each new point for its subgroup, which is a quarter of a verification. */
+/** Caches keys' points. A pairing runs a subgroup check on each new point, which is a quarter of a verification. */
 const keyPoints = new WeakMap<G2Words, InstanceType<typeof G2>>();
 
 function getCachedG2(words: G2Words): InstanceType<typeof G2> {

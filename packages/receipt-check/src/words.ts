@@ -1,4 +1,4 @@
-/** A refusal in words: what is wrong, and what it means for whoever was shown the receipt. */
+/** Explains a refusal: what's wrong, and what that means for the receipt's reader. */
 export type RefusalWords = { readonly title: string; readonly meaning: string };
 
 const refusals: Readonly<Record<string, RefusalWords>> = {
@@ -81,11 +81,7 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
   },
 };
 
-/**
- * A refusal in words.
- *
- * @param code - Of `verifyReceipt`, or `VERIFIER_SAYS_NO`.
- */
+/** Explains an error code from `verifyReceipt`, or `VERIFIER_SAYS_NO`. */
 export function refusalWords(code: string): RefusalWords {
   return (
     refusals[code] ?? {
@@ -95,7 +91,7 @@ export function refusalWords(code: string): RefusalWords {
   );
 }
 
-/** Codes that this module has words for. */
+/** The codes that this module can explain. */
 export const refusalCodes: readonly string[] = Object.keys(refusals);
 
 /** What each public signal of a proof is, in plain words. */

@@ -10,12 +10,11 @@ export const runtimes: readonly Runtime[] = described;
 export const languages: readonly Runtime[] = runtimes.filter(({ modules }) => modules === undefined);
 
 /**
- * Finds the interpreter of a program.
+ * Finds the interpreter for a script's file name, such as `analysis.py`.
  *
- * @param fileName - `analysis.py`.
- * @param files - The program and what comes with it. Scripts that name a module such as `pandas` get the larger
+ * @param files The script and its other files. A script that mentions a module such as `pandas` gets the larger
  *   interpreter that has it.
- * @returns None for programs that the sandbox runs by itself, and for others.
+ * @returns Undefined for programs that need no interpreter, and for unknown types.
  */
 export function runtimeOf(fileName: string, files: ReadonlyMap<string, Uint8Array> = new Map()): Runtime | undefined {
   const fitting = runtimes.filter((runtime) => runs(runtime, fileName));
@@ -29,11 +28,7 @@ function runs({ endings }: Runtime, fileName: string): boolean {
   return endings.some((ending) => fileName.toLowerCase().endsWith(ending));
 }
 
-/**
- * Finds an interpreter by its name.
- *
- * @param name - `python`.
- */
+/** Finds an interpreter by name, such as `python`. */
 export function findRuntime(name: string): Runtime | undefined {
   return runtimes.find((runtime) => runtime.name === name);
 }
@@ -41,10 +36,9 @@ export function findRuntime(name: string): Runtime | undefined {
 const loaded = new Map<string, Promise<LoadedRuntime>>();
 
 /**
- * Reads an interpreter's files, once.
+ * Loads and caches an interpreter's files.
  *
- * @param name - `python`.
- * @param keep - In Node, a folder for unpacked files, so that other processes load them sooner. Only this user may
+ * @param keep In Node, a cache directory for unpacked files, shared between processes. Only this user may be able to
  *   write to it.
  * @throws FatalError `RUNTIME_UNKNOWN`, `RUNTIME_DAMAGED`.
  */
@@ -56,7 +50,7 @@ export async function loadRuntime(name: string, keep?: string): Promise<LoadedRu
   }
   const loading = loaded.get(name) ?? load(runtime, keep);
   loaded.set(name, loading);
-  // A later call may find the file again.
+  // Let a later call retry.
   loading.catch(() => loaded.delete(name));
   return await loading;
 }
@@ -81,7 +75,7 @@ export async function loadFile(runtime: Runtime, name: string, file: RuntimeFile
   }
 }
 
-/** Servers say that the file is compressed, so that browsers unpack it. */
+/** Servers set `Content-Encoding`, so browsers decompress the file. */
 async function read(url: URL, file: RuntimeFile, keep: string | undefined): Promise<Uint8Array> {
   if (url.protocol === "file:") return unpackFile(url, file, keep);
   return new Uint8Array(await (await fetch(url)).arrayBuffer());

@@ -3,9 +3,7 @@ import { findPythonWarnings } from "./python-cautions.ts";
 import { findEnvironmentWarnings } from "./script-cautions.ts";
 
 /**
- * What works differently than at home, where the script's own run wouldn't tell why.
- *
- * @param pkg - Manifest and files.
+ * Warns about ways in which a script would silently behave differently in the sandbox than on its author's computer.
  */
 export function findScriptWarnings(pkg: Package): readonly string[] {
   const textOf = (ending: RegExp): string =>

@@ -2,11 +2,8 @@ import type { Package } from "@quorate/core";
 import type { LoadedRuntime } from "./runtime.ts";
 
 /**
- * Turns a package whose program is a script into one that the sandbox can run: its program is the interpreter, and the
- * script is a file beside its data.
- *
- * @param runtime - Interpreter of the script.
- * @param pkg - Manifest, for the engine that runs the interpreter, and files.
+ * Turns a package with a script into one that the sandbox can run. The interpreter becomes the program, and the script
+ * becomes one of its files.
  */
 export function interpretedBy(runtime: LoadedRuntime, { manifest, files }: Package): Package {
   const shared = Object.entries(runtime.files).map(([name, { cid, bytes }]) => [name, { cid, bytes }] as const);
@@ -16,7 +13,7 @@ export function interpretedBy(runtime: LoadedRuntime, { manifest, files }: Packa
       program: runtime.program,
       args: [...runtime.args, manifest.program, ...manifest.args],
       env: { ...runtime.env, ...manifest.env },
-      // Equal in every job, so that providers keep them.
+      // These are the same in every job, so providers can cache them.
       shared: { ...manifest.shared, ...Object.fromEntries(shared) },
     },
     files: new Map([...files, ...runtime.contents]),

@@ -4,7 +4,7 @@ import { createScriptRunner } from "./testing/scripts-of.ts";
 
 const { output, failure } = createScriptRunner("analysis.lua");
 
-test("a Lua script finds its data and modules, and goes on after errors that it catches", async () => {
+test("a Lua script finds its data and modules, and continues after caught errors", async () => {
   const script = `
 local double = require "helper"
 local total = 0
@@ -29,7 +29,7 @@ false	analysis.lua:7: attempt to perform arithmetic on a nil value
   );
 });
 
-test("an error in Lua names the author's lines", async () => {
+test("a Lua error points to the script's lines", async () => {
   assert.equal(
     await failure("local function read(t)\n  return t.x.y\nend\n\nprint(read({}))\n"),
     `lua: analysis.lua:2: attempt to index a nil value (field 'x')

@@ -2,9 +2,8 @@ import { ownFiles, type Package } from "@quorate/core";
 import { runtimeOf, runtimes } from "./catalogue.ts";
 
 /**
- * Finds what a Python script would get wrong without an error.
- *
- * @param pkg - Its program is the script, or already the interpreter.
+ * Finds what a Python script would get wrong without an error. The package's program may be the script or its
+ * interpreter.
  */
 export function findPythonWarnings(pkg: Package): string[] {
   const { program, args, env } = pkg.manifest;

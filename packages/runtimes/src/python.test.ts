@@ -4,7 +4,7 @@ import { createScriptRunner } from "./testing/scripts-of.ts";
 
 const { output, failure } = createScriptRunner("analysis.py");
 
-test("a script finds its data, its modules and its arguments where they are at home", async () => {
+test("a script finds its data, modules and arguments in the usual places", async () => {
   const script = `
 import csv, gzip, json, os, sqlite3, statistics, sys
 from decimal import Decimal
@@ -32,7 +32,7 @@ zlib __main__ ['a', 'b']
   );
 });
 
-test("what a script leaves open is written, through every layer", async () => {
+test("files that a script leaves open are flushed through every layer", async () => {
   const script = `
 import csv, gzip, sys
 table = csv.writer(open("table.csv", "w", newline=""))
@@ -48,7 +48,7 @@ print("printed")
   for (const text of ["left,open\r\n", "packed too", "PRINTED\n"]) assert.ok(result.includes(text), text);
 });
 
-test("an error names the author's lines alone", async () => {
+test("a traceback shows only the script's lines", async () => {
   assert.equal(
     await failure("import json\n\ndef read(text):\n    return json.loads(text)\n\nread('{')\n"),
     `Traceback (most recent call last):
@@ -70,7 +70,7 @@ SyntaxError: invalid syntax
   );
 });
 
-test("chance and time are equal everywhere, and chance is another one for other data", async () => {
+test("randomness and time are deterministic, and the seed depends on the data", async () => {
   const script = "import datetime, random, uuid\nprint(random.random(), uuid.uuid4(), datetime.date.today())\n";
   const [first, again, other] = [await output(script), await output(script), await output(`${script}\n`)];
   assert.equal(first, again);
@@ -78,7 +78,7 @@ test("chance and time are equal everywhere, and chance is another one for other 
   assert.match(first, / 2000-01-01\n$/);
 });
 
-test("scripts that name numpy or pandas have them, with the numbers of other machines", async () => {
+test("scripts that mention numpy or pandas get them, with the same results as native builds", async () => {
   const script = `
 import sys
 import numpy as np

@@ -4,7 +4,7 @@ import { createScriptRunner } from "./testing/scripts-of.ts";
 
 const { output, failure } = createScriptRunner("analysis.rb");
 
-test("a Ruby script finds its data, its library and its arguments where they are at home", async () => {
+test("a Ruby script finds its data, library and arguments in the usual places", async () => {
   const script = `
 require "csv"
 require_relative "helper"
@@ -23,7 +23,7 @@ more data
   );
 });
 
-test("an error in Ruby names the author's lines alone", async () => {
+test("a Ruby error shows only the script's lines", async () => {
   assert.equal(
     await failure('require "csv"\n\ndef read(text) = CSV.parse(text)\n\nputs read("a,\\"b").size\n'),
     `analysis.rb:3:in 'Object#read': Unclosed quoted field in line 1. (CSV::MalformedCSVError)

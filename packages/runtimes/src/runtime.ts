@@ -1,29 +1,29 @@
 import type { RunLimits, SharedFile } from "@quorate/core";
 
-/** A file of a runtime, as jobs name it. */
+/** A runtime's file, as jobs reference it. */
 export type RuntimeFile = SharedFile & {
-  /** Of its content, in hex. */
+  /** The content's SHA-256, in hex. */
   readonly sha256: string;
 };
 
 /** An interpreter that runs in the sandbox, as its `runtime.json` describes it. */
 export type Runtime = {
-  /** As people name it: `python`. */
+  /** Such as `python`. */
   readonly name: string;
   readonly title: string;
   readonly version: string;
-  /** Licences of what is in it, as an SPDX expression. */
+  /** The licenses of its contents, as an SPDX expression. */
   readonly license: string;
-  /** How names of its programs end: `.py`. */
+  /** Its scripts' file extensions, such as `.py`. */
   readonly endings: readonly string[];
-  /** Modules that it has beyond those of the plain interpreter: for scripts that name one of them. */
+  /** Modules that the plain interpreter lacks. A script that mentions one gets this interpreter. */
   readonly modules?: readonly string[];
-  /** Which of the files is started. */
+  /** The file to execute. */
   readonly program: string;
-  /** What the interpreter is told before the name of the program. */
+  /** The interpreter's arguments before the script's name. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** What suits most of its programs. */
+  /** Default limits that suit most scripts. */
   readonly limits: Pick<RunLimits, "memoryBytes">;
   readonly files: Readonly<Record<string, RuntimeFile>>;
   /** How earlier versions of Quorate started it. Their jobs and certificates name these files, so they never change. */

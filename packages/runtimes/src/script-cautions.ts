@@ -7,7 +7,7 @@ const FOLDER_CALL =
 /** Comes before a folder's name in `base / "data"`, `join(base, "data")` and `DATA_DIR = "data"`. */
 const FOLDER_CONTEXT = /\s\/\s*|\)\/|\b(path|File)\.join\([^"'\n]*|(dir|folder|path)\w*\s*=\s*/;
 
-/** How a script asks for the current date, by its ending. */
+/** How a script asks for the current date, by file extension. */
 const TODAY: Readonly<Record<string, RegExp>> = {
   ".py":
     /\.(today|now|utcnow)\(|\b(to_datetime|Timestamp|datetime64)\(["'](today|now)["']|\btime\.(localtime|gmtime|ctime|asctime)\(\)|\btime\.strftime\(["'][^"']*["']\)/,
@@ -24,9 +24,8 @@ function namesFolder(text: string, name: string): boolean {
 }
 
 /**
- * Finds where a script in any language relies on folders or clocks that differ from those of its author's computer.
- *
- * @param pkg - Its program is the script, or already the interpreter.
+ * Finds where a script relies on directories or clocks that differ in the sandbox. The package's program may be the
+ * script or its interpreter.
  */
 export function findEnvironmentWarnings(pkg: Package): string[] {
   const { program, args, env } = pkg.manifest;

@@ -9,7 +9,7 @@ const files = {
     '\ufeffday;site;zip;kwh\r\n2024-01-30;"a, ""b""";007;10,5\r\n2024-01-31;c;100;9\r\n\r\n2024-02-01;c;200;\r\n',
 };
 
-test("SQL finds CSV files as tables, with numbers as numbers, and gives CSV", async () => {
+test("SQL reads CSV files as tables with typed numbers, and outputs CSV", async () => {
   const script = `
 -- Sites above a level
 SELECT site, max(zip) AS zip, sum(kwh), count(kwh)

@@ -8,7 +8,7 @@ import { pathToFileURL } from "node:url";
 import { brotliCompressSync } from "node:zlib";
 import { unpackFile } from "./unpack-file.ts";
 
-test("an interpreter is unpacked once, and again when what was kept is damaged", async () => {
+test("unpacks an interpreter once, and again if the cached copy is corrupt", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate runtimes "));
   const [packed, keep] = [join(folder, "packed.br"), join(folder, "kept")];
   const content = Buffer.from("interpreter ".repeat(10));

@@ -1,11 +1,9 @@
 import type { RuntimeFile } from "./runtime.ts";
 
 /**
- * Reads a compressed file, in Node. Unpacking takes longer than reading what an earlier call left.
+ * Reads a compressed file in Node, and caches the result, since that's faster than decompressing again.
  *
- * @param url - Of the file.
- * @param file - What is in it.
- * @param keep - Folder for what was unpacked; made when missing. What can't be kept is unpacked again.
+ * @param keep The cache directory, created if needed. If it can't be written, each call decompresses.
  */
 export async function unpackFile(url: URL, { bytes, sha256 }: RuntimeFile, keep?: string): Promise<Uint8Array> {
   const { mkdir, readFile, rename, rm, writeFile } = process.getBuiltinModule("node:fs/promises");
@@ -15,7 +13,7 @@ export async function unpackFile(url: URL, { bytes, sha256 }: RuntimeFile, keep?
   const path = keep === undefined ? undefined : `${keep}/${sha256}`;
   const kept = path === undefined ? undefined : await readFile(path).catch(() => undefined);
   if (kept !== undefined && createHash("sha256").update(kept).digest("hex") === sha256) return kept;
-  // In one piece: it would come in thousands.
+  // Use one chunk instead of thousands.
   const unpacked = await promisify(brotliDecompress)(await readFile(url), { chunkSize: bytes });
   if (keep !== undefined && path !== undefined) {
     const draft = `${path}.${process.pid}.tmp`;

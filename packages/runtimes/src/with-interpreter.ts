@@ -2,11 +2,8 @@ import type { Package } from "@quorate/core";
 import { loadFile, loadRuntime, runtimes } from "./catalogue.ts";
 
 /**
- * Adds the interpreter that a package only names, as certificates and jobs do, if it's from this release or an earlier
- * one.
- *
- * @param pkg - Manifest and files.
- * @returns The package as it was, if nothing is missing or known.
+ * Adds the interpreter that a certificate's or job's package only references, if it's from this release or an earlier
+ * one. Otherwise, it returns the package unchanged.
  */
 export async function withInterpreter(pkg: Package): Promise<Package> {
   const known = runtimes.flatMap((runtime) =>

@@ -3,21 +3,19 @@ import type { ColumnChoice } from "./columns.ts";
 import { toRanges } from "./internal/line-numbers.ts";
 import type { ReadOptions, TableDoubt } from "./types.ts";
 
-/** Everything that somebody has said about a table. */
+/** All of the user's answers about a table. */
 export type Answers = Omit<ReadOptions, "name" | "expected"> & {
-  /** The table's column for each of a program's; an empty text for none. */
+  /** The table's column for each of the program's. An empty string means none. */
   readonly columns?: ColumnChoice | undefined;
 };
 
-/** A doubt about a table, or one that a consumer adds with an option of its own. */
+/** An ambiguity in a table, or one that a consumer adds with its own option. */
 export type AnyDoubt = Omit<TableDoubt, "option"> & { readonly option: string };
 
 /**
  * Adds the answer to a doubt. Read the table again with the result.
  *
- * @param answers So far.
- * @param doubt What was asked.
- * @param value Of one of its readings.
+ * @param value The value of one of the doubt's `readings`.
  */
 export function withAnswer<T extends Answers>(answers: T, doubt: AnyDoubt, value: string | number): T {
   const { option, lines = [], column = "" } = doubt;
@@ -27,12 +25,7 @@ export function withAnswer<T extends Answers>(answers: T, doubt: AnyDoubt, value
   return { ...answers, [name]: [...(answers[name] ?? []), ...lines] };
 }
 
-/**
- * The command-line option that gives an answer, such as `--skip-lines 9`.
- *
- * @param doubt What was asked.
- * @param value Of one of its readings.
- */
+/** Formats an answer as a command-line option, such as `--skip-lines 9`. */
 export function toFlag({ option, lines = [], column }: AnyDoubt, value: string | number): string {
   if (option === "lines") return `--${value}-lines ${toRanges(lines).join(",")}`;
   if (option === "column") return `--column ${shellWord(`${column}=${value}`)}`;

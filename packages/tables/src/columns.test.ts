@@ -6,7 +6,7 @@ import { readTable } from "./read-table.ts";
 const table = (text: string): ReturnType<typeof readTable> => readTable(Buffer.from(text));
 const needed = [{ name: "name" }, { name: "amount", isOptional: true }];
 
-it("a column is found by its name, else by what stands in it, and is in doubt where others fit as well", async () => {
+it("matches a column by name, then by content, and reports a doubt if others fit too", async () => {
   const sure = await table("Punkte;Schüler\n5;Mia\n");
   const choice = matchColumns(needed, sure);
   assert.deepEqual(choice, { name: "Schüler", amount: "Punkte" });

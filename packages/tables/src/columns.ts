@@ -9,21 +9,20 @@ export type NeededColumn = {
   readonly isOptional?: boolean | undefined;
 };
 
-/** What a table's columns are called, and what stands in them. */
+/** A table's column names and contents. */
 type Columns = Pick<Table, "columns"> &
   Partial<Pick<Table, "rows">> & { readonly understood: Pick<Table["understood"], "kinds"> };
 
-/** Which column of a table a program reads as which of its own, by the program's name for it. */
+/** Maps each of a program's columns to a column of the table. */
 export type ColumnChoice = Readonly<Record<string, string>>;
 
-/** What programs call columns of numbers. */
+/** Programs' names for numeric columns. */
 const NUMBERS = new Set(["amount", "value", "reading", "price", "quantity"]);
 
 /**
- * Finds the columns that a program needs in somebody's table: by their names, then by what stands in them.
+ * Matches a program's columns to a table's, by name and then by content.
  *
- * @param needed Columns of the program.
- * @param said What somebody chose.
+ * @param said The user's choices.
  * @deprecated It guesses. Use `prepareTable`, which reports a doubt instead.
  */
 export function matchColumns(needed: readonly NeededColumn[], table: Columns, said: ColumnChoice = {}): ColumnChoice {
@@ -44,14 +43,14 @@ export function matchColumns(needed: readonly NeededColumn[], table: Columns, sa
   return Object.fromEntries(choice);
 }
 
-/** Columns that no other name has taken, and that hold what a program's column holds: numbers or texts. */
+/** Lists unused columns of the right type, numeric or text. */
 function fittingColumns(name: string, table: Columns, taken: ReadonlyMap<string, string>): readonly string[] {
   return listUnusedColumns(table, taken).filter(
     (column) => (table.understood.kinds[table.columns.indexOf(column)]?.kind === "number") === NUMBERS.has(name),
   );
 }
 
-/** Lines that are looked at to guess what a column is. */
+/** Rows to sample when guessing a column's type. */
 const SAMPLE = 200;
 
 /** Of several columns that fit, money comes before counts, counts before serial numbers, and names before dates. */
@@ -74,11 +73,10 @@ function listUnusedColumns({ columns }: Columns, taken: ReadonlyMap<string, stri
 }
 
 /**
- * Columns that a program may mean as well as the one that was found for it: where nobody looks at the choice, somebody
- * has to say.
+ * Finds the program's columns that several of the table's could match, so that a user has to choose.
  *
  * @param choice From {@link matchColumns}.
- * @returns By the program's name, all that fit, the found one too; nothing for a column that has that name.
+ * @returns All candidates for each such column. A column that matches by name is omitted.
  * @deprecated Use the doubts of `prepareTable`.
  */
 export function doubtfulColumns(choice: ColumnChoice, table: Columns): Readonly<Record<string, readonly string[]>> {
@@ -95,11 +93,8 @@ export function doubtfulColumns(choice: ColumnChoice, table: Columns): Readonly<
 }
 
 /**
- * Columns that leave this machine: those that were chosen, numbered ones, and those that a setting names. The rest is
- * nobody's business.
+ * Lists the columns to send: chosen ones, numbered ones, and those that a setting names. The rest stay on this machine.
  *
- * @param choice From {@link matchColumns}, or as somebody changed it.
- * @param settings Of the program, as typed.
  * @returns Pairs of the program's name and the table's.
  */
 export function sentColumns(
@@ -117,7 +112,7 @@ export function sentColumns(
   return [...chosen, ...others.map((column) => [column, column] as const)];
 }
 
-/** Words alone, each between spaces. */
+/** Only the words, each surrounded by spaces. */
 function words(text: string): string {
   return ` ${text
     .toLowerCase()

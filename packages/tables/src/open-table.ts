@@ -6,13 +6,13 @@ import type { Bytes, Source } from "./internal/source.ts";
 import { type RawRow, TableProblem } from "./internal/split-csv.ts";
 import type { Aside, Doubt, LeftOut, ReadOptions, TableDoubt, Tally, Understood } from "./types.ts";
 
-/** A table whose columns are known, and whose rows come as they are asked for. */
+/** A table with known columns, whose rows are streamed on demand. */
 export type OpenTable = {
   readonly known: Source["known"] & { readonly headerLine: number };
   readonly evidence: Understood["evidence"];
-  /** Names of the columns by their place; empty for those without one. */
+  /** Column names in order. An unnamed column has an empty string. */
   readonly names: readonly string[];
-  /** What stands above the names of the columns. */
+  /** The text above the heading. */
   readonly titles: readonly string[];
   readonly doubts: readonly Doubt[];
   /**
@@ -22,19 +22,18 @@ export type OpenTable = {
   readonly rowDoubts: readonly TableDoubt[];
   /** Complete once the rows were read to their end. */
   readonly tally: Tally;
-  /** Lines that are no part of the table; complete once the rows were read to their end. */
+  /** Lines that aren't part of the table. Complete once all rows were read. */
   readonly leftOut: readonly LeftOut[];
-  /** The last of them that are totals and remarks, with their cells. */
+  /** The last totals and remarks among those lines, with their cells. */
   readonly asides: readonly Aside[];
-  /** The rows as they stand in the file, in pieces. */
+  /** The raw rows, in chunks. */
   rows(): AsyncGenerator<readonly RawRow[], void>;
 };
 
 /**
- * Opens a table of any size, and finds out how it's written.
+ * Opens a table of any size, and detects its format.
  *
- * @param bytes Opens the file anew each time: it's read more than once, and held only if it's a workbook.
- * @param options What is known of it.
+ * @param bytes Called more than once. Only a workbook is held in memory.
  * @throws TableProblem, also at the end of the rows if a line is in doubt. {@link inspectTable} lets you ask instead.
  */
 export async function openTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {
@@ -62,10 +61,8 @@ export function refuseRowDoubts({ doubts, rowDoubts: [doubt] }: OpenTable): void
 }
 
 /**
- * Opens a table like {@link openTable}, for a caller that settles its `rowDoubts` as well.
+ * Opens a table like {@link openTable}, for a caller that resolves its `rowDoubts` too.
  *
- * @param bytes Opens the file anew each time.
- * @param options What is known of it.
  * @throws TableProblem
  */
 export async function inspectTable(bytes: Bytes, options: ReadOptions): Promise<OpenTable> {

@@ -20,7 +20,7 @@ function sentBy({ input, doubts }: PreparedTable): string {
   return Buffer.from(bytes).toString().replaceAll("\n", "|");
 }
 
-describe("what has one reading goes through without a question", () => {
+describe("unambiguous input needs no question", () => {
   const cases: Readonly<Record<string, readonly [program: string, file: string, sent: string]>> = {
     "a title above a list": ["draw", "May raffle||name|Ada|Bela|", "name|Ada|Bela|"],
     "a title right above the heading": ["draw", "Raffle of the chess club|Name|Ada|Bela|", "name|Ada|Bela|"],
@@ -329,7 +329,7 @@ it("the report accounts for every line and column", async () => {
   );
 });
 
-it("what no option can mend is refused with its cause", async () => {
+it("input that no option can fix is rejected with its cause", async () => {
   const cases: readonly (readonly [program: string, file: string, RegExp, PrepareOptions?])[] = [
     ["draw", "Raffle of 2026||name,email|Ada,a@a.org|,b@b.org|", /line 5 has nothing in the column "name"/],
     ["draw", "name|Ada|Ben|Dev|", /line 3 should be skipped, but it looks like any other row/, { skipLines: [3] }],

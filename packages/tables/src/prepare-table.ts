@@ -15,17 +15,17 @@ import { writeTable } from "./write-table.ts";
 /** What reading a table needs to know of a ready program. */
 export type TableProgram = Pick<ProgramDescription, "name" | "columns" | "options">;
 
-/** What {@link prepareTable} needs beside the table. */
+/** Options of {@link prepareTable}. */
 export type PrepareOptions = Answers & {
-  /** Of the file, for messages. */
+  /** The file's name, for messages. */
   readonly name?: string | undefined;
-  /** Of the program, by their names. */
+  /** The program's settings, by name. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
   /** Always make a copy, so the program never gets a column that it doesn't use. */
   readonly alwaysCopy?: boolean | undefined;
 };
 
-/** A table as a ready program gets it, or what somebody has to say first. */
+/** A table ready for a program, or the doubts to resolve first. */
 export type PreparedTable = {
   /** The file's column for each of the program's, as far as that's settled. */
   readonly choice: ColumnChoice;
@@ -41,11 +41,7 @@ export type PreparedTable = {
   };
 };
 
-/**
- * What a ready program expects of its table: the option `expected` of `readCells`.
- *
- * @param program Its description.
- */
+/** Returns what a ready program expects of its table, for the `expected` option of `readCells`. */
 export function expectTable({ columns }: TableProgram, settings: Readonly<Record<string, string>> = {}): Expected {
   const isLists = columns.length > 1 && columns.every(({ holds }) => holds === "name");
   return {
@@ -149,11 +145,7 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
   };
 }
 
-/**
- * The columns that a program reads with these settings: a tender reads those that its weights name.
- *
- * @param program Its description.
- */
+/** The columns that a program reads with these settings: a tender reads those that its weights name. */
 export function neededColumns(
   { columns, options }: TableProgram,
   settings: Readonly<Record<string, string>>,

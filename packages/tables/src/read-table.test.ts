@@ -11,7 +11,7 @@ const read = (text: string | Uint8Array, options?: ReadOptions): ReturnType<type
   readTable(typeof text === "string" ? Buffer.from(text) : text, options);
 
 describe("a table", () => {
-  it("of a German payroll office is read below its title, without its total", async () => {
+  it("from German payroll is read without its title and total", async () => {
     const text =
       "Lohnjournal;;;\nMandant 12345 Werke GmbH;;;\n;;;\nNr;Name;geboren;Brutto\n00017;M\xfcller, J\xfcrgen;03.02.1975;58.200,00\n00018;Wei\xdf;17.07.1969;41.250,75\nSumme;;;99.450,75\n";
     const { columns, rows, understood, leftOut, doubts } = await read(latin1(text));
@@ -29,7 +29,7 @@ describe("a table", () => {
     assert.deepEqual(doubts, []);
   });
 
-  it("of an American one has months first, dollars, and debts in brackets", async () => {
+  it("from US payroll has months first, dollars, and negatives in parentheses", async () => {
     const { rows } = await read(
       'ID,Born,Gross\n1,05/17/1990,"$104,500.50"\n2,03/04/1985,"($1,234.56)"\n3,03/04/1985,"$(1,234.56)"\n',
     );
@@ -40,7 +40,7 @@ describe("a table", () => {
     ]);
   });
 
-  it("that can mean two things is in doubt, and an option decides", async () => {
+  it("that is ambiguous raises a doubt, which an option resolves", async () => {
     const text = "id;income;from\n17;58.200;03/04/2026\n18;41.250;05/06/2026\n";
     const { rows, doubts } = await read(text);
     assert.deepEqual(rows[0], ["17", "58.200", "03/04/2026"]);
@@ -62,7 +62,7 @@ describe("a table", () => {
     assert.deepEqual(await datesOf("01.02.2026", "05.17.2026"), ["2026-01-02", "2026-05-17"]);
   });
 
-  it("with one column of decimal commas asks what divides it", async () => {
+  it("with one column of decimal commas asks for the delimiter", async () => {
     const text = "rate\n0,05\n1\n0,10\n";
     assert.deepEqual(
       (await read(text)).doubts.map(({ readings }) => readings.map(({ meaning }) => meaning)),
@@ -84,12 +84,12 @@ describe("a table", () => {
     assert.match(message, /opens in line 2 is not closed/);
   });
 
-  it("is never made of a picture", async () => {
+  it("is never read from an image", async () => {
     for (const start of ["\x89PNG\r\n\x1a\n", "\xff\xd8\xff\xe0", "GIF89a", "RIFF\n\x01\0\0WEBP", "\0\0\0\x18ftypheic"])
       assert.match((await assertCode(read(latin1(`${start}\na\nb\n`)), "TABLE_UNREADABLE")).message, /a picture/);
   });
 
-  it("that can't be read names line and cause, and no value", async () => {
+  it("that can't be read names the line and cause, but no value", async () => {
     const error = await assertCode(read('id,name\n1,Ada "Addie" Low\n'), "TABLE_UNREADABLE");
     assert.match(error.message, /line 2 has a quote within a cell/);
     assert.doesNotMatch(error.message, /Ada/);

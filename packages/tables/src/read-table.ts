@@ -7,13 +7,11 @@ import { inspectTable, type OpenTable, refuseRowDoubts } from "./open-table.ts";
 import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
 
 /**
- * Reads a table as people, Windows and spreadsheets save it, and says how it was understood. Nothing is guessed: what
- * can mean two things is a doubt, and names the option that decides.
+ * Reads a CSV file or spreadsheet, and reports how it was interpreted. It never guesses: each ambiguity is a doubt that
+ * names the option to resolve it. Set that option and read the table again.
  *
- * @param bytes The whole file.
- * @param options What is known of it. Give an option that a doubt names, and read again.
- * @throws FatalError `TABLE_UNREADABLE` with the line and the cause. It holds no value of the table. A doubt about
- *   single lines or hidden rows is refused too: {@link readCells} and {@link interpretCells} let you ask instead.
+ * @throws FatalError `TABLE_UNREADABLE` with the line and cause, but no cell values. That includes doubts about single
+ *   lines or hidden rows. Use {@link readCells} and {@link interpretCells} to ask about those instead.
  */
 export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): Promise<Table> {
   const cells = await readCells(bytes, options);
@@ -26,21 +24,19 @@ export async function readTable(bytes: Uint8Array, options: ReadOptions = {}): P
   return { ...table, doubts: [...cells.source.doubts, ...table.doubts] };
 }
 
-/** A table whose cells are still as they stand in the file. */
+/** A table with raw, uninterpreted cells. */
 export type Cells = {
   /** The whole file. */
   readonly bytes: Uint8Array;
-  /** Each one different. */
+  /** Unique column names. */
   readonly columns: readonly string[];
   readonly rows: readonly RawRow[];
   readonly source: OpenTable;
 };
 
 /**
- * Finds a table's heading and rows, and leaves its numbers and dates alone.
+ * Finds a table's heading and rows, without interpreting its numbers and dates.
  *
- * @param bytes The whole file.
- * @param options What is known of it.
  * @throws FatalError `TABLE_UNREADABLE`
  */
 export async function readCells(bytes: Uint8Array, options: ReadOptions = {}): Promise<Cells> {
@@ -57,12 +53,7 @@ export async function readCells(bytes: Uint8Array, options: ReadOptions = {}): P
 
 const MAYBE_TEXT = /%$|^\d{1,3}([., ])\d{2,3}(\1\d{2,3})+$/;
 
-/**
- * Reads the numbers and dates of a table.
- *
- * @param cells From {@link readCells}.
- * @param options What is known of their notation.
- */
+/** Interprets the numbers and dates in cells from {@link readCells}. */
 export function interpretCells(cells: Cells, options: Pick<ReadOptions, "decimal" | "dates">): InterpretedTable {
   const table = interpretNotation(cells, options);
   return { ...table, doubts: [...cells.source.doubts, ...cells.source.rowDoubts, ...table.doubts] };
@@ -126,7 +117,7 @@ function writeDate(text: string, order: DateOrder | undefined): string {
   return dmy === undefined || mdy === undefined || dmy === mdy ? (dmy ?? mdy ?? text) : text;
 }
 
-/** Each column gets a name, and none gets that of another one. */
+/** Gives every column a unique name. */
 function uniqueNames(names: readonly string[]): readonly string[] {
   const taken = new Set(names);
   const seen = new Set<string>();

@@ -14,13 +14,7 @@ export type TableReport = Omit<Understood, "evidence" | "kinds"> &
     readonly leftOut: readonly LeftOut[];
   };
 
-/**
- * Accounts for the lines and columns of a table.
- *
- * @param cells As they stand in the file.
- * @param table The columns that count, as they were read.
- * @param used Their names in the file and in the program.
- */
+/** Accounts for the lines and columns of a table. */
 export function createReport(
   { columns, rows, source }: Cells,
   { understood: { decimal, dates } }: InterpretedTable,

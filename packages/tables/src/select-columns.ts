@@ -4,12 +4,11 @@ import { createReport, type TableReport } from "./report.ts";
 import type { InterpretedTable, ReadOptions } from "./types.ts";
 
 /**
- * Reads a table of which only some columns count, as for tasks. The others stay as they're written, and neither raise
- * nor settle a doubt.
+ * Reads a table in which only some columns matter, as for tasks. The others stay as written, and neither raise nor
+ * resolve a doubt.
  *
  * @param cells From `readCells`.
- * @param options What is known.
- * @param wanted The columns that count; all of them unless given.
+ * @param wanted Default: all columns.
  * @throws FatalError `TABLE_UNREADABLE` for a cell of a workbook that has no reliable value.
  */
 export function selectColumns(

@@ -2,21 +2,21 @@ import type { DateOrder } from "./internal/dates.ts";
 import type { DecimalMark } from "./internal/numbers.ts";
 import type { RawRow } from "./internal/split-csv.ts";
 
-/** What is known of a table before it's read. Whatever is left out is found out. */
+/** Options for reading a table. Omitted ones are detected. */
 export type ReadOptions = {
   /** Name of the file. */
   readonly name?: string | undefined;
   /** Such as `utf-8`, `windows-1252`, `macintosh`, `cp850`, `cp1141`. */
   readonly encoding?: string | undefined;
-  /** What divides the columns: one character. */
+  /** The column delimiter: one character. */
   readonly delimiter?: string | undefined;
   /** Name of a sheet. */
   readonly sheet?: string | undefined;
-  /** What marks the decimals of numbers. */
+  /** The decimal mark. */
   readonly decimal?: DecimalMark | undefined;
-  /** What comes first in dates: day or month. */
+  /** Whether the day or the month comes first in dates. */
   readonly dates?: DateOrder | undefined;
-  /** Line with the names of the columns; 0 if there is none. */
+  /** The heading's line number, or 0 if there is none. */
   readonly header?: number | undefined;
   /** Lines that are data, although they look like titles, totals or remarks. */
   readonly keepLines?: readonly number[] | undefined;
@@ -43,7 +43,7 @@ export type Expected = {
   readonly hasNoTotals?: boolean | undefined;
 };
 
-/** An option that decides how a file is written. */
+/** An option that specifies a file's format. */
 export type DecidingOption = "encoding" | "delimiter" | "sheet" | "decimal" | "dates" | "header";
 
 /** How a table was read. */
@@ -52,20 +52,20 @@ export type Understood = {
   readonly encoding?: string;
   readonly delimiter?: string;
   readonly sheet?: string;
-  /** All sheets that hold something. */
+  /** All non-empty sheets. */
   readonly sheets?: readonly string[];
   /**
    * Hidden sheets that hold something; absent if there are none. They aren't in `sheets`, and are read only if `sheet`
    * names one.
    */
   readonly hiddenSheets?: readonly string[];
-  /** Line with the names of the columns; 0 if there is none. */
+  /** The heading's line number, or 0 if there is none. */
   readonly headerLine: number;
   /** Absent if no number needs it. */
   readonly decimal?: DecimalMark;
   /** Absent if no date needs it. */
   readonly dates?: DateOrder;
-  /** Why, in words that hold no value of the table. */
+  /** The reasons, without any cell values. */
   readonly evidence: { readonly [O in DecidingOption]?: string };
   /** What each column holds, in their order. */
   readonly kinds: readonly ColumnKind[];
@@ -78,16 +78,14 @@ export type ColumnKind = {
   readonly unit?: string;
 };
 
-/**
- * Something that can mean two things, and the option that decides. Until then the cells stay as they are in the file.
- */
+/** An ambiguity, and the option that resolves it. Until then, the cells stay as they are in the file. */
 export type Doubt = {
   readonly option: DecidingOption;
-  /** What is in doubt, in words that hold no value of the table. */
+  /** Describes the ambiguity, without any cell values. */
   readonly question: string;
   readonly line?: number;
   readonly column?: string;
-  /** As it stands in the file: for whoever may see the table, not for logs. */
+  /** The raw text. Show it only to those who may see the table, and never log it. */
   readonly text?: string;
   /** Values of the option, each with what the text would mean. */
   readonly readings: readonly { readonly value: string | number; readonly meaning: string }[];
@@ -106,16 +104,16 @@ export type TableDoubt = Omit<Doubt, "option"> & {
   readonly lines?: readonly number[];
 };
 
-/** Lines that are no part of the table. */
+/** Lines that aren't part of the table. */
 export type LeftOut = {
   readonly line: number;
-  /** In words that hold no value of the table. */
+  /** The reason, without any cell values. */
   readonly why: string;
 };
 
 /** A table of text: numbers are exact decimals with a point, dates are `YYYY-MM-DD`. */
 export type Table = {
-  /** Names of the columns, each one different. */
+  /** Unique column names. */
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
   readonly understood: Understood;

@@ -9,8 +9,8 @@ const zip = (parts: Record<string, string>): Uint8Array =>
   zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(xml)])));
 
 /**
- * A workbook of Excel whose only sheet has these rows. The styles show a number plainly, as a day, with zeros, in
- * euros, in percent.
+ * An Excel workbook with one sheet. Its styles format a number plainly, as a date, with leading zeros, in euros and as
+ * a percentage.
  */
 function xlsx(
   rows: string,
@@ -30,7 +30,7 @@ const header =
   "<row><c t='inlineStr'><is><t>nr</t></is></c><c t='inlineStr'><is><t>born</t></is></c><c t='str'><v>pay</v></c></row>";
 
 describe("a workbook", () => {
-  it("of Excel gives what its cells show: days, staff numbers with zeros, exact decimals", async () => {
+  it("from Excel gives the displayed values: dates, IDs with leading zeros, exact decimals", async () => {
     const row =
       '<row r="4"><c r="A4" s="2"><v>17</v></c><c r="B4" s="1"><v>27428</v></c><c r="C4" s="3"><v>0.30000000000000004</v></c></row>';
     const { rows, understood } = await readTable(xlsx(header + row));
@@ -41,7 +41,7 @@ describe("a workbook", () => {
     );
   });
 
-  it("keeps texts as they are, in parts, and without their pronunciation", async () => {
+  it("keeps text as is, joining runs and dropping pronunciation", async () => {
     const texts = "<si><r><t>Ada </t></r><r><t xml:space='preserve'>&lt;Low&gt;</t></r><rPh><t>ADA</t></rPh></si><si/>";
     const row = '<row><c t="s"><v>0</v></c><c s="1"><v>1</v></c><c s="4"><v>0.07</v></c></row>';
     const { rows } = await readTable(xlsx(header + row, { texts }));
@@ -66,7 +66,7 @@ describe("a workbook", () => {
     );
   });
 
-  it("of LibreOffice is read the same way, with cells and rows that are written once for many", async () => {
+  it("from LibreOffice is read the same way, including repeated cells and rows", async () => {
     const cell = (attributes: string, text: string): string =>
       `<table:table-cell ${attributes}><text:p>${text}</text:p></table:table-cell>`;
     const content = `<office:document-content><table:table table:name="Pay"><table:table-row>${["nr", "born", "pay", "rate"].map((name) => cell("", name)).join("")}</table:table-row>
@@ -110,7 +110,7 @@ describe("a workbook", () => {
     assert.deepEqual(await hiddenIn(zip({ "content.xml": content })), expected);
   });
 
-  it("that is none says what it is", async () => {
+  it("that is really something else says what it is", async () => {
     const why = async (bytes: Uint8Array): Promise<string> =>
       (await assertCode(readTable(bytes), "TABLE_UNREADABLE")).message;
     assert.match(await why(zip({ "word/document.xml": "<x/>" })), /document without sheets/);

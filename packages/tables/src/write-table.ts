@@ -1,7 +1,7 @@
 /**
- * Writes a table as the plainest CSV: commas, and quotes only around cells that need them.
+ * Writes minimal CSV: commas, with quotes only where needed.
  *
- * @param lines Cells of each line, the names of the columns first.
+ * @param lines The heading, then the rows.
  */
 export function writeTable(lines: readonly (readonly string[])[]): string {
   return lines.map((cells) => `${cells.map(quoted).join(",")}\n`).join("");
@@ -12,11 +12,10 @@ function quoted(cell: string): string {
 }
 
 /**
- * Writes lines as CSV for spreadsheets, which run a text that begins like a formula: an apostrophe before it keeps it
- * text.
+ * Writes CSV for spreadsheets. Text that starts like a formula gets a leading apostrophe, to prevent formula injection.
  *
- * @param lines Cells of each line, the names of the columns first.
- * @param decimalMark Where it's a comma, spreadsheets expect semicolons between the cells.
+ * @param lines The heading, then the rows.
+ * @param decimalMark With a comma, cells are separated by semicolons, as spreadsheets expect.
  */
 export function writeForSpreadsheets(lines: readonly (readonly string[])[], decimalMark = "."): string {
   const written = (cell: string): string =>

@@ -2,10 +2,8 @@ import assert from "node:assert/strict";
 import { isQuorateError, type QuorateError } from "@quorate/core";
 
 /**
- * Asserts that something fails with a code, and returns the error for more assertions.
+ * Asserts that a promise or function fails with an error code, and returns the error for further assertions.
  *
- * @param failing A promise, or a function that throws or returns one.
- * @param code Expected code of the {@link QuorateError}.
  * @throws AssertionError when it succeeds, throws something else, or another code.
  */
 export async function assertCode(failing: Promise<unknown> | (() => unknown), code: string): Promise<QuorateError> {

@@ -16,32 +16,20 @@ import {
   ZERO_ADDRESS,
 } from "@quorate/core";
 
-/** Market that tests without a chain use. */
+/** The market for tests without a chain. */
 export const testDomain: MarketDomain = { chainId: 31337, market: testAddress(0x4d41524b4554) };
 
-/**
- * An address that a test can tell from others.
- *
- * @param index Non-negative number, becomes the low bytes.
- */
+/** Builds a recognizable address with `index` in its low bytes. */
 export function testAddress(index: number): Address {
   return `0x${index.toString(16).padStart(40, "0")}`;
 }
 
-/**
- * 32 bytes that a test can tell from others.
- *
- * @param index Non-negative number, becomes the low bytes.
- */
+/** Builds a recognizable 32-byte hash with `index` in its low bytes. */
 export function testHash(index: number): Hex {
   return `0x${index.toString(16).padStart(64, "0")}`;
 }
 
-/**
- * A valid request of three seats, quorum two.
- *
- * @param changes Fields that differ.
- */
+/** Builds a valid request with three seats and a quorum of two. */
 export function buildRequest(changes: Partial<Request> = {}): Request {
   return {
     requester: testAddress(0xa11ce),
@@ -70,11 +58,7 @@ export function buildRequest(changes: Partial<Request> = {}): Request {
   };
 }
 
-/**
- * An offer for every role.
- *
- * @param changes Fields that differ.
- */
+/** Builds an offer for every role. */
 export function buildOffer(changes: Partial<Offer> = {}): Offer {
   return {
     jobId: jobIdOf(buildRequest(), testDomain),
@@ -87,22 +71,13 @@ export function buildOffer(changes: Partial<Offer> = {}): Offer {
   };
 }
 
-/**
- * An offer as `open` receives it, with a signature of 65 zero bytes unless one is given.
- *
- * @param changes Fields that differ.
- */
+/** Builds an offer as `open` receives it. The signature defaults to 65 zero bytes. */
 export function buildSignedOffer(changes: Partial<SignedOffer> = {}): SignedOffer {
   const { jobId: _, ...offer } = buildOffer();
   return { ...offer, signature: `0x${"00".repeat(65)}`, keyWrap: `0x${"00".repeat(80)}`, ...changes };
 }
 
-/**
- * Places with distinct providers and prices.
- *
- * @param count Number of places.
- * @param price Price of the first, each further one a thousand more. Base units.
- */
+/** Builds places with distinct providers. Prices start at `price` and rise by 1,000 base units each. */
 export function buildPlaces(count: number, price = 900_000n): Place[] {
   return Array.from({ length: count }, (_, index) => ({
     provider: testAddress(0x1000 + index),
@@ -110,22 +85,13 @@ export function buildPlaces(count: number, price = 900_000n): Place[] {
   }));
 }
 
-/**
- * Terms of a job.
- *
- * @param changes Fields of the request that differ.
- * @param shadows Number of shadows opened; spares are the request's.
- */
+/** Builds a job's terms, with the request's spares and the given number of shadows. */
 export function buildTerms(changes: Partial<Request> = {}, shadows = 0): Terms {
   const request = buildRequest(changes);
   return termsOf(request, request.spares, buildPlaces(request.seats + request.spares + shadows));
 }
 
-/**
- * A manifest of a JavaScript program.
- *
- * @param changes Members that differ.
- */
+/** Builds the manifest of a JavaScript program. */
 export function buildManifest(changes: Partial<Manifest> = {}): Manifest {
   return {
     version: 1,
@@ -138,12 +104,7 @@ export function buildManifest(changes: Partial<Manifest> = {}): Manifest {
   };
 }
 
-/**
- * A package with one program.
- *
- * @param changes Members of the manifest that differ.
- * @param files Files besides `main.js`.
- */
+/** Builds a package with `main.js` and any other files. */
 export function buildPackage(
   changes: Partial<Manifest> = {},
   files: Readonly<Record<string, Uint8Array>> = {},

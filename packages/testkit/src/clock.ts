@@ -1,17 +1,17 @@
 import type { Clock } from "@quorate/core";
 
-/** A clock that moves only when told. */
+/** A manually controlled clock. */
 export type FakeClock = Clock & {
   /** Moves forward. */
   advance(milliseconds: number): void;
-  /** Moves anywhere, also back. */
+  /** Sets the time, forward or backward. */
   set(milliseconds: number): void;
 };
 
 /**
- * A clock that stands still.
+ * Creates a fake clock.
  *
- * @param startMs Milliseconds since the epoch; 2026-01-01T00:00:00Z when absent.
+ * @param startMs Default: 2026-01-01T00:00:00Z.
  */
 export function fakeClock(startMs: number = Date.UTC(2026, 0, 1)): FakeClock {
   let nowMs = startMs;

@@ -1,21 +1,20 @@
 import { setTimeout as delay } from "node:timers/promises";
 
-/** How long to wait, and how often to look. */
+/** Options of {@link until}. */
 export type UntilOptions = {
-  /** Milliseconds; 10 s when absent. */
+  /** Default: 10 seconds. */
   readonly timeoutMs?: number;
-  /** Milliseconds between looks. When absent, a twentieth of the wait so far, from 10 to 250. */
+  /** The polling interval. Default: a twentieth of the time waited so far, from 10 to 250. */
   readonly everyMs?: number;
-  /** What is waited for, for the message. */
+  /** Describes the condition in the timeout message. */
   readonly what?: string;
 };
 
 /**
- * Waits until a condition holds. The only way in which tests wait.
+ * Polls until a condition holds. Tests use this instead of sleeping.
  *
- * @param look Returns a value when the condition holds, else `undefined` or `false`.
- * @param options Deadline and interval.
- * @throws Error when the deadline passes, with the last error of `look` as its cause.
+ * @param look Returns a value once the condition holds, and otherwise `undefined` or `false`.
+ * @throws Error on timeout, with the last error of `look` as its cause.
  */
 export async function until<T>(
   look: () => T | undefined | false | Promise<T | undefined | false>,

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { after, afterEach, before, test } from "node:test";
 import { type FaultProxy, startFaultProxy } from "./fault-proxy.ts";
 
-/** What arrived at the server, which says it back. */
+/** The requests that reached the echo server. */
 const arrived: string[] = [];
 const server = createServer(async (request, response) => {
   let body = "";
@@ -34,7 +34,7 @@ async function ask(method: string): Promise<unknown> {
   return ((await (await fetch(proxy.url, { method: "POST", body })).json()) as { result: unknown }).result;
 }
 
-test("without a fault calls and other requests pass as they came", async () => {
+test("forwards requests unchanged without a fault", async () => {
   assert.deepEqual([await get("/a?b=1"), await ask("eth_call")], ["a page", "eth_call"]);
   assert.equal(arrived[0], "GET /a?b=1 ");
 });
@@ -43,7 +43,7 @@ for (const [name, request] of [
   ["a call", () => ask("eth_call")],
   ["another request", get],
 ] as const) {
-  test(`${name} is cut before or after it was done, or done twice`, async () => {
+  test(`${name} can be dropped before or after it's processed, or duplicated`, async () => {
     proxy.add({ do: "drop", times: 1 });
     await assert.rejects(request());
     assert.equal(arrived.length, 0);
@@ -59,7 +59,7 @@ for (const [name, request] of [
   });
 }
 
-test("who waits already notices that nothing gets through any more", async () => {
+test("cuts open connections when it starts dropping requests", async () => {
   proxy.add({ do: "hang", method: "eth_getLogs" });
   const waiting = assert.rejects(ask("eth_getLogs"));
   while (proxy.struck.get("hang") !== 1) await new Promise((resolve) => setImmediate(resolve));
@@ -67,7 +67,7 @@ test("who waits already notices that nothing gets through any more", async () =>
   await waiting;
 });
 
-test("a node answers by other questions, for the calls that are named", async () => {
+test("can answer selected calls from other upstream requests", async () => {
   proxy.add({
     do: "answer",
     method: /^eth_call$/,

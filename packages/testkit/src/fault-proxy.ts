@@ -6,19 +6,19 @@ import { bodyOf, postJson } from "./post-json.ts";
 /** A JSON-RPC request as the proxy sees it; any other has a method like `GET /path`. */
 export type RpcRequest = { readonly id: unknown; readonly method: string; readonly params: readonly unknown[] };
 
-/** What a node says. */
+/** A JSON-RPC response. */
 export type RpcAnswer = Readonly<Record<string, unknown>>;
 
 /**
  * What happens to a matching request:
- * - `drop`: the connection is closed, nothing reaches the node;
- * - `hang`: no answer, nothing reaches the node, until the proxy closes;
- * - `lose-reply`: the node gets it, the caller does not get the answer;
- * - `duplicate`: the node gets it twice, the caller the second answer;
- * - `delay`: answered later;
- * - `refuse`: answered with a JSON-RPC error or an HTTP status, nothing reaches the node;
- * - `rewrite`: the node's result is changed on its way back;
- * - `answer`: answered by other questions to the node.
+ * - `drop`: closes the connection without forwarding it.
+ * - `hang`: neither forwards nor responds until the proxy closes.
+ * - `lose-reply`: forwards it, but drops the response.
+ * - `duplicate`: forwards it twice, and returns the second response.
+ * - `delay`: responds late.
+ * - `refuse`: returns a JSON-RPC error or HTTP status without forwarding it.
+ * - `rewrite`: changes the result.
+ * - `answer`: builds the response from other upstream requests.
  */
 export type FaultAction =
   | { readonly do: "drop" | "hang" | "lose-reply" | "duplicate" }
@@ -30,15 +30,15 @@ export type FaultAction =
       readonly answer: (request: RpcRequest, ask: (request: RpcRequest) => Promise<RpcAnswer>) => Promise<RpcAnswer>;
     };
 
-/** A fault and when it strikes. */
+/** A fault and when it applies. */
 export type FaultRule = FaultAction & {
-  /** Methods that it strikes; all when absent. */
+  /** The affected methods. Default: all. */
   readonly method?: string | RegExp;
   /** Further condition on the request. */
   readonly when?: (request: RpcRequest) => boolean;
-  /** How often it strikes; for ever when absent. */
+  /** How many times it applies. Default: forever. */
   readonly times?: number;
-  /** Chance of each strike in [0, 1]; 1 when absent. */
+  /** Its probability per request, from 0 to 1. Default: 1. */
   readonly chance?: number;
 };
 
@@ -47,9 +47,9 @@ export type FaultProxy = {
   readonly url: string;
   /** Every request that arrived, in order. */
   readonly seen: readonly RpcRequest[];
-  /** How often each kind of fault struck. */
+  /** How often each kind of fault was applied. */
   readonly struck: ReadonlyMap<FaultAction["do"], number>;
-  /** Adds a fault; the first matching one strikes, after all delays. Returns what removes it. */
+  /** Adds a fault, and returns a function that removes it. The first matching fault applies, after all delays. */
   add(rule: FaultRule): () => void;
   /** Removes all faults. */
   heal(): void;
@@ -58,14 +58,11 @@ export type FaultProxy = {
   close(): Promise<void>;
 };
 
-/** The usual lie: logs are there, the node says there are none. */
+/** A common fault: the endpoint reports no logs although there are some. */
 export const emptyLogs: FaultRule = { do: "rewrite", method: "eth_getLogs", result: () => [] };
 
 /**
- * Starts a proxy between an actor and a server, on loopback. Batches of JSON-RPC are taken apart; each request meets
- * its own fate.
- *
- * @param options Server to forward to; generator for `chance`, uniform in [0, 1).
+ * Starts a fault-injecting proxy on loopback. JSON-RPC batches are split, so that faults apply to each call separately.
  */
 export async function startFaultProxy(options: {
   readonly target: string;
@@ -97,7 +94,7 @@ export async function startFaultProxy(options: {
     return (await response.json()) as RpcAnswer;
   }
 
-  /** The answer, `"cut"` to close the connection, or a number: the HTTP status of a refusal. */
+  /** Returns the response, `"cut"` to close the connection, or an HTTP error status. */
   async function answer(request: RpcRequest): Promise<RpcAnswer | "cut" | "hang" | number> {
     const fault = await strike(request);
     switch (fault?.do) {
@@ -132,7 +129,7 @@ export async function startFaultProxy(options: {
     }
   }
 
-  /** Passes a request on that is none of JSON-RPC. */
+  /** Forwards a request that isn't JSON-RPC. */
   async function pass(incoming: IncomingMessage, outgoing: ServerResponse, body: Buffer): Promise<void> {
     const { method = "", url = "/", headers } = incoming;
     const { host, href } = new URL(url, target);
@@ -175,7 +172,7 @@ export async function startFaultProxy(options: {
   }
 
   const server = createServer((incoming, outgoing) => {
-    // The node is gone or was killed: to the caller this is a cut connection.
+    // The upstream server is gone, which the caller sees as a closed connection.
     handle(incoming, outgoing).catch(() => outgoing.destroy());
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -187,7 +184,7 @@ export async function startFaultProxy(options: {
     add(rule) {
       const entry = { rule, left: rule.times ?? Number.POSITIVE_INFINITY };
       rules.push(entry);
-      // Streams that are open would not notice that nothing gets through any more.
+      // Open streams wouldn't otherwise notice the outage.
       const isTotal = [rule.method, rule.when, rule.times, rule.chance].every((each) => each === undefined);
       if (isTotal && (rule.do === "drop" || rule.do === "hang")) server.closeAllConnections();
       return () => {

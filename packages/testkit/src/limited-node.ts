@@ -1,33 +1,33 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** What a hosted node takes, and how it fails: what is absent is unlimited, or doesn't happen. */
+/** A hosted RPC endpoint's limits and faults. Omitted limits are unlimited, and omitted faults don't occur. */
 export type NodeRules = {
-  /** Calls of one request. */
+  /** Maximum calls per batch. */
   readonly batch?: number;
-  /** Calls of a second. */
+  /** Maximum calls per second. */
   readonly perSecond?: number;
-  /** Credits of a second, by {@link NodeRules.credits}. */
+  /** Maximum credits per second, priced by {@link NodeRules.credits}. */
   readonly creditsPerSecond?: number;
   /** Price of a call by its method; `other` for all that aren't named. */
   readonly credits?: Readonly<Record<string, number>>;
-  /** Blocks of one question for logs. */
+  /** Maximum blocks per log request. */
   readonly logRange?: number;
-  /** Logs of one answer. */
+  /** Maximum logs per response. */
   readonly mostLogs?: number;
-  /** Newest blocks that it keeps. */
+  /** How many recent blocks it keeps. */
   readonly keeps?: number;
-  /** Blocks by which half of the answers are late: there are several nodes behind the address. */
+  /** How many blocks half of the responses lag by, as behind a load balancer. */
   readonly late?: number;
-  /** Chance that it knows of no logs though there are some. */
+  /** The probability of wrongly reporting no logs. */
   readonly empty?: number;
-  /** Chance that an answer breaks off. */
+  /** The probability of a truncated response. */
   readonly cut?: number;
   /** Methods that it doesn't have. */
   readonly missing?: readonly string[];
-  /** Id of another chain, which it serves. */
+  /** Serves a different chain ID. */
   readonly chainId?: number;
-  /** How it refuses; `retryAfter` in seconds. */
+  /** Its error responses. `retryAfter` is in seconds. */
   readonly says?: Readonly<Partial<Record<"batch" | "rate" | "range" | "logs" | "pruned", Refusal>>>;
 };
 
@@ -38,15 +38,15 @@ type Refusal = {
   readonly retryAfter?: number;
 };
 
-/** A call as the node behind gets it. What it throws is its error: an object with `code` and `message`. */
+/** Calls the upstream node. It throws RPC errors as objects with `code` and `message`. */
 export type AskNode = (method: string, params: readonly unknown[]) => Promise<unknown>;
 
-/** A running node with limits, on loopback. */
+/** A running rate-limited endpoint on loopback. */
 export type LimitedNode = {
   readonly url: string;
-  /** What it counted since it was started. */
+  /** Its counters since it started. */
   readonly counts: { calls: number; credits: number; refused: number };
-  /** Other rules from now on. */
+  /** Replaces the rules. */
   change(rules: NodeRules): void;
   close(): Promise<void>;
 };
@@ -62,11 +62,10 @@ const defaultErrors = {
 } as const satisfies NodeRules["says"];
 
 /**
- * Starts a node that takes no more than its rules say, in front of one that takes everything.
+ * Starts a proxy that enforces a hosted endpoint's limits in front of an unlimited node.
  *
- * @param first - its rules to begin with
- * @param ask - the node behind
- * @param random - uniform in [0, 1)
+ * @param first The initial rules.
+ * @param random Uniform in [0, 1).
  */
 export async function startLimitedNode(
   first: NodeRules,
@@ -80,7 +79,7 @@ export async function startLimitedNode(
   const creditsOf = ({ method }: Call): number => rules.credits?.[method] ?? rules.credits?.other ?? 1;
   const refusal = (kind: keyof typeof defaultErrors): Refusal => rules.says?.[kind] ?? defaultErrors[kind];
 
-  /** Why a request as a whole is refused. */
+  /** Returns the error if a whole request exceeds a limit. */
   const checkLimits = (calls: readonly Call[]): Refusal | undefined => {
     if (calls.length > (rules.batch ?? Number.POSITIVE_INFINITY)) return refusal("batch");
     const now = performance.now();
@@ -105,7 +104,7 @@ export async function startLimitedNode(
     if (method === "eth_getBlockByNumber") {
       const number = params[0] === "latest" ? head : Number(params[0]);
       if (number < oldest) throw refusal("pruned");
-      // Also the tags of other blocks than the newest.
+      // This includes tags other than `latest`.
       return number > head
         ? null
         : await ask(method, Number.isNaN(number) ? params : [hex(number), ...params.slice(1)]);

@@ -7,13 +7,13 @@ export type LogEntry = {
   readonly fields: LogFields;
 };
 
-/** A logger that remembers. */
+/** A logger that records its events. */
 export type RecordingLogger = Logger & {
   /** In the order of logging, children included. */
   readonly entries: readonly LogEntry[];
 };
 
-/** A logger whose entries a test can look at. */
+/** Creates a logger whose entries a test can inspect. */
 export function recordingLogger(): RecordingLogger {
   const entries: LogEntry[] = [];
   const create = (base: LogFields): Logger => {

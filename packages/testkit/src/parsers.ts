@@ -2,26 +2,24 @@ import assert from "node:assert/strict";
 import { isQuorateError } from "@quorate/core";
 import { type Random, seededRandom } from "./random.ts";
 
-/** A parser of JSON and what it is held to. */
+/** A JSON parser and its expected behavior. */
 export type ParserParameters<T> = {
-  /** JSON values that it reads, one of each form at least. */
+  /** Valid JSON values, at least one of each form. */
   readonly samples: readonly unknown[];
   readonly parse: (json: unknown) => T;
-  /** JSON value of what was read; itself by default, with bigints as decimals. */
+  /** Converts a parsed value back to JSON. Default: the value itself, with bigints as decimals. */
   readonly write?: (value: T) => unknown;
-  /** Codes by which it refuses. */
+  /** The error codes that it may throw. */
   readonly codes: readonly string[];
   /** 32-bit integer. */
   readonly seed: number;
-  /** Damaged samples that are tried, 500 by default. */
+  /** How many mutated samples to try. Default: 500. */
   readonly runs?: number;
 };
 
 /**
- * Asserts that a parser reads back what was written, and that it refuses what it can't read by a code of its own. A
- * damaged sample that it reads has to be written and read alike.
- *
- * @param parameters Parser and samples.
+ * Fuzzes a parser: samples must round-trip, and a mutated sample must either round-trip or be rejected with one of its
+ * codes.
  */
 export function assertParser<T>(parameters: ParserParameters<T>): void {
   const { samples, parse, write = (value) => value, codes, seed, runs } = parameters;
@@ -38,12 +36,8 @@ export function assertParser<T>(parameters: ParserParameters<T>): void {
 }
 
 /**
- * Samples that were damaged in up to three places, by what strangers send: other types, numbers at the edge of theirs,
- * names that objects have already, long texts, nesting.
- *
- * @param samples JSON values.
- * @param seed 32-bit integer.
- * @param runs How many.
+ * Yields samples with up to three hostile mutations: wrong types, boundary numbers, prototype keys, long strings and
+ * deep nesting.
  */
 export function* damagedJson(samples: readonly unknown[], seed: number, runs = 500): Generator<unknown, void> {
   const random = seededRandom(seed);
@@ -94,7 +88,7 @@ const VALUES: readonly unknown[] = [
   JSON.parse("[".repeat(1_000) + "]".repeat(1_000)),
 ];
 
-/** Changes one member, of any level. */
+/** Mutates one property at any depth. */
 function damage(json: unknown, random: Random): unknown {
   const root = { json };
   const places: (readonly [holder: object, name: string])[] = [[root, "json"]];
@@ -117,11 +111,11 @@ function damage(json: unknown, random: Random): unknown {
   if (how === 0 && holder !== root) Reflect.deleteProperty(holder, name);
   else if (how === 1 && typeof value === "object" && value !== null) define(value, random.pick(NAMES), by);
   else define(holder, name, by);
-  // An array has no names, nor gaps: as it would arrive.
+  // Parsed arrays have no named keys or holes.
   return JSON.parse(toText(root.json));
 }
 
-/** As `JSON.parse` does, for which `__proto__` is a name like others; by a copy, since a part may come into itself. */
+/** Treats `__proto__` as an ordinary key, like `JSON.parse`. It copies the value, which may be inserted into itself. */
 function define(holder: object, name: string, value: unknown): void {
   const copy: unknown = JSON.parse(toText(value));
   Object.defineProperty(holder, name, { value: copy, enumerable: true, configurable: true, writable: true });

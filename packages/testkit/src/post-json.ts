@@ -1,8 +1,7 @@
 import { type IncomingMessage, request } from "node:http";
 
 /**
- * The whole body of a request or an answer. Node's `buffer` goes through a Blob, which takes longer than a small
- * request.
+ * Reads a whole request or response body. Node's `buffer` goes through a Blob, which takes longer than a small request.
  */
 export function bodyOf(message: IncomingMessage): Promise<Buffer<ArrayBuffer>> {
   const chunks: Buffer[] = [];
@@ -13,11 +12,8 @@ export function bodyOf(message: IncomingMessage): Promise<Buffer<ArrayBuffer>> {
 }
 
 /**
- * Stands in for `fetch` where a test itself talks to a node on loopback, at half the cost. Viem's `http` takes it as
+ * A `fetch` replacement at half the cost, for tests that post JSON to a local node. Pass it to viem's `http` as
  * `fetchFn`.
- *
- * @param url Of the node.
- * @param init Its body is JSON text.
  */
 export async function postJson(url: string | URL | Request, { body, signal }: RequestInit = {}): Promise<Response> {
   const headers = { "content-type": "application/json" };

@@ -1,4 +1,4 @@
-/** A source of repeatable randomness. */
+/** A seeded random number generator. */
 export type Random = {
   /** Number in [0, 1). */
   next(): number;
@@ -6,14 +6,13 @@ export type Random = {
   integer(from: number, to: number): number;
   /** One of the items. */
   pick<T>(items: readonly T[]): T;
-  /** Bytes. */
   bytes(length: number): Uint8Array;
 };
 
 /**
- * Repeatable randomness (mulberry32). Not for keys.
+ * Creates a seeded generator (mulberry32). Don't use it for keys.
  *
- * @param seed 32-bit integer; print it, so that a failure can be repeated.
+ * @param seed A 32-bit integer. Print it, so that a failure can be reproduced.
  */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0;

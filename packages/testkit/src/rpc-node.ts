@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 
 /**
- * Answers of a node by method. What a handler throws is its error: an object with `code` and `message`, or a broken
+ * RPC handlers by method. A handler may throw an object with `code` and `message`. Any other error simulates a broken
  * node.
  */
 export type RpcHandlers = Readonly<Record<string, (params: readonly unknown[]) => unknown>>;
@@ -16,12 +16,10 @@ export type RpcNode = {
 };
 
 /**
- * Starts a node that says whatever a test wants, the truth or a lie.
+ * Starts a scripted JSON-RPC server.
  *
- * @param handlers - Answers by method, or promises of them.
- * @param otherwise - Answers to every other method, which is refused without it.
- * @param refuse - Looks at the number of calls in a request, undefined for one that is in no list; what it returns
- *   stands in place of all answers.
+ * @param otherwise Handles all other methods, which are rejected without it.
+ * @param refuse Receives the batch size, or undefined for a single call. Its return value replaces all responses.
  */
 export async function startRpcNode(
   handlers: RpcHandlers,

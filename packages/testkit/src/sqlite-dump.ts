@@ -1,8 +1,4 @@
-/**
- * All that a SQLite file holds, with the types of its values and the order of its rows, to compare it with another.
- *
- * @param path File, which may be open elsewhere.
- */
+/** Dumps a SQLite file with its value types and row order, for comparison. The file may be open elsewhere. */
 export function dumpSqlite(path: string): unknown {
   const db = new (process.getBuiltinModule("node:sqlite").DatabaseSync)(path, { readOnly: true });
   try {

@@ -1,20 +1,20 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
-/** A way to servers on loopback that can be cut. */
+/** A TCP proxy to loopback servers that can simulate a network partition. */
 export type TcpLink = Disposable & {
   /** The first server's URL, with the link's port. */
   readonly url: string;
-  /** Nothing passes from now on, and neither end is told. */
+  /** Silently stops all traffic. */
   cut(): void;
-  /** What was held back arrives, late. */
+  /** Resumes traffic, and delivers what was held back. */
   mend(): void;
 };
 
 /**
- * Starts a link that gives each connection to the next server, as a load balancer does.
+ * Starts a round-robin TCP proxy.
  *
- * @param targets URLs of the servers, read at each connection.
+ * @param targets The servers' URLs, read on each connection.
  */
 export async function startTcpLink(targets: readonly string[]): Promise<TcpLink> {
   const sockets = new Set<Socket>();

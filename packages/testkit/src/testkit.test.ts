@@ -23,7 +23,7 @@ test("the fake clock moves only when told", () => {
   assert.equal(clock.now(), 0);
 });
 
-test("until returns what it waited for, and fails after its deadline with the last cause", async () => {
+test("until returns the awaited value, and times out with the last cause", async () => {
   let looks = 0;
   assert.equal(await until(() => (++looks > 2 ? "there" : undefined), { everyMs: 1 }), "there");
   const failing = until(() => Promise.reject(new Error("why")), { timeoutMs: 5, everyMs: 1, what: "Godot" });
@@ -33,13 +33,13 @@ test("until returns what it waited for, and fails after its deadline with the la
   );
 });
 
-test("the recording logger keeps events of children with their fields", () => {
+test("the recording logger keeps child loggers' events and fields", () => {
   const logger = recordingLogger();
   logger.child({ job: 1 }).warn("late", { seat: 2 });
   assert.deepEqual(logger.entries, [{ level: "warn", event: "late", fields: { job: 1, seat: 2 } }]);
 });
 
-test("seeded randomness repeats itself", () => {
+test("seeded randomness is repeatable", () => {
   const draw = (seed: number) => {
     const random = seededRandom(seed);
     return [random.integer(0, 1_000), random.pick(["a", "b", "c"]), ...random.bytes(3)];
@@ -48,7 +48,7 @@ test("seeded randomness repeats itself", () => {
   assert.notDeepEqual(draw(1), draw(2));
 });
 
-test("what builders build is valid", () => {
+test("builders produce valid values", () => {
   checkRequest(buildRequest());
   assert.ok(encodePackage(buildPackage()).length > 100);
 });

@@ -4,13 +4,13 @@ import * as z from "zod";
 import { address, base64, bytes32, cid, ecdsaSignature, line, uint } from "./internal/primitives.ts";
 import { struct } from "./internal/struct.ts";
 
-/** Largest sealed offer, bytes before base64. */
+/** Maximum size of a sealed offer, before base64. */
 export const MAX_SEALED_OFFER_BYTES: number = 12_288;
 
-/** Largest sealed handover, bytes before base64. */
+/** Maximum size of a sealed handover, before base64. */
 export const MAX_HANDOVER_BYTES: number = 20_480;
 
-/** Most blocks that one delivery names. */
+/** Maximum blocks per delivery. */
 export const MAX_DELIVERY_CIDS: number = 256;
 
 /** Body of kind `request`: a requester asks for offers. */

@@ -26,7 +26,7 @@ const toJson = (envelope: Envelope): Record<string, unknown> => JSON.parse(JSON.
 
 describe("envelope", () => {
   for (const kind of kinds) {
-    it(`carries a ${kind} through JSON without a change and stays valid`, async () => {
+    it(`round-trips a ${kind} through JSON and stays valid`, async () => {
       const copy = parseEnvelope(toJson(of(kind)));
       assert.deepEqual(copy, of(kind));
       assert.equal(await verifyEnvelope(copy, testDomain), true);
@@ -54,7 +54,7 @@ describe("envelope", () => {
     assert.equal(verifyTypedData(domain, types, message, signature), requester.address);
   });
 
-  it("hashes a body alike whatever the case of its hex and the order of its keys", () => {
+  it("hashes a body the same regardless of hex case and key order", () => {
     const json = toJson(of("commitment"));
     const body = json.body as Record<string, string>;
     const shouted = {
@@ -69,7 +69,7 @@ describe("envelope", () => {
     assert.equal(hashBody("commitment", parsed.body), hashBody("commitment", bodies.commitment));
   });
 
-  it("is void after a change of any of its fields", async () => {
+  it("is invalid after any field changes", async () => {
     const base = of("opening") as Envelope<"opening">;
     const changed: Record<string, Envelope> = {
       kind: { ...of("redelivery"), signature: base.signature },
@@ -87,7 +87,7 @@ describe("envelope", () => {
     assert.equal(await verifyEnvelope(base, testDomain), true);
   });
 
-  it("does not count on another chain or for another contract", async () => {
+  it("is invalid on another chain or for another contract", async () => {
     for (const kind of kinds) {
       assert.equal(await verifyEnvelope(of(kind), otherDomain), false, kind);
       assert.equal(await verifyEnvelope(of(kind), { ...testDomain, market: testAddress(5) }), false, kind);
@@ -100,7 +100,7 @@ describe("envelope", () => {
     }
   });
 
-  it("lets nobody send a request in another's name, or with other requirements", async () => {
+  it("rejects a request sent in someone else's name, or with other requirements", async () => {
     await assertCode(signEnvelope(draftOf("request"), agent, testDomain), "INVALID_MESSAGE");
     const { requirements } = bodies.request;
     const cheaper = { ...requirements, limits: { ...requirements.limits, fuel: 1 } };
@@ -181,14 +181,14 @@ describe("envelope", () => {
     }
   });
 
-  it("names the place that is wrong", async () => {
+  it("names the invalid field", async () => {
     const json = toJson(of("request")) as { body: { request: Record<string, unknown> } };
     json.body.request.seats = "three";
     const error = await assertCode(() => parseEnvelope(json), "INVALID_MESSAGE");
     assert.match(error.message, /body\.request\.seats/);
   });
 
-  it("never throws anything but INVALID_MESSAGE, whatever comes", async () => {
+  it("throws only INVALID_MESSAGE, for any input", async () => {
     await fc.assert(
       fc.asyncProperty(fc.anything({ withBigInt: true, withNullPrototype: true }), async (value) => {
         await assertCode(() => parseEnvelope(value), "INVALID_MESSAGE");
@@ -219,12 +219,12 @@ describe("freshness", () => {
     await assertCode(() => assertFresh(times, nowS + 100, 100), "MESSAGE_EXPIRED");
   });
 
-  it("allows clocks to differ by so much", async () => {
+  it("tolerates a limited clock skew", async () => {
     assertFresh(times, nowS - MAX_CLOCK_SKEW_S, 100);
     await assertCode(() => assertFresh(times, nowS - MAX_CLOCK_SKEW_S - 1, 100), "MESSAGE_FROM_FUTURE");
   });
 
-  it("bounds the life", async () => {
+  it("limits the lifetime", async () => {
     await assertCode(() => assertFresh(times, nowS, 99), "LIFETIME_TOO_LONG");
   });
 });

@@ -18,9 +18,7 @@ import { belongsToRequests } from "./internal/kinds.ts";
 import { address, bytes32, ecdsaSignature, unixTime } from "./internal/primitives.ts";
 import { MAX_CLOCK_SKEW_S } from "./limits.ts";
 
-/**
- * Topic of all requests and of the documents of announced ones; every other message goes to the topic of its job id.
- */
+/** The topic for requests and announced requests' requirements. Every other message uses its job ID as the topic. */
 export const REQUESTS_TOPIC: Hex = keccak256(stringToBytes("quorate/requests/v1"));
 
 /** A signed message on a relay. A union with the tag `kind`. */
@@ -54,7 +52,7 @@ export type TypedDataToSign = {
   readonly message: Record<string, unknown>;
 };
 
-/** Who signs: an account of viem, or anything with the same two members. */
+/** A viem account, or any object with these two members. */
 export type EnvelopeSigner = {
   readonly address: Address;
   // biome-ignore lint/suspicious/noExplicitAny: viem's accounts take a generic typed data definition, which only `any` accepts for both
@@ -89,9 +87,8 @@ export const envelopeSchema: z.ZodType<Envelope, unknown> = z.discriminatedUnion
 ]) as unknown as z.ZodType<Envelope, unknown>;
 
 /**
- * Reads an envelope from parsed JSON. Signature and binding are checked by {@link verifyEnvelope}.
+ * Parses an envelope from untrusted JSON. {@link verifyEnvelope} checks its signature and consistency.
  *
- * @param json Anything.
  * @throws FatalError `INVALID_MESSAGE`
  */
 export function parseEnvelope(json: unknown): Envelope {
@@ -99,19 +96,15 @@ export function parseEnvelope(json: unknown): Envelope {
 }
 
 /**
- * JSON value of an envelope in its one canonical spelling: lower-case hex, decimal strings for amounts.
+ * Converts an envelope to its canonical JSON value, with lowercase hex and decimal strings for amounts.
  *
- * @throws ZodError when the envelope was not built by this package and breaks its types.
+ * @throws ZodError if the envelope violates its types.
  */
 export function encodeEnvelope(envelope: Envelope): Record<string, unknown> {
   return z.encode(envelopeSchema, envelope) as Record<string, unknown>;
 }
 
-/**
- * Hash under which a body is signed: `keccak256` of the UTF-8 of its canonical JSON (RFC 8785).
- *
- * @param kind Kind of the envelope.
- */
+/** Computes a body's signed hash: `keccak256` of its canonical JSON (RFC 8785). */
 export function hashBody<K extends EnvelopeKind>(kind: K, body: EnvelopeBodies[K]): Hex {
   return keccak256(
     stringToBytes(canonicalJson(z.encode(bodySchemas[kind] as z.ZodType<EnvelopeBodies[K], unknown>, body))),
@@ -142,11 +135,8 @@ type EnvelopeTypedData = {
 };
 
 /**
- * EIP-712 digest of an envelope. Two envelopes with the same digest are one message, whatever their signatures look
- * like.
- *
- * @param envelope Envelope, signed or with its sender named.
- * @param domain Market that it belongs to.
+ * Computes an envelope's EIP-712 digest. Envelopes with the same digest are the same message, even if their signatures
+ * differ.
  */
 export function envelopeDigest(envelope: EnvelopeDraft & { sender: Address }, domain: MarketDomain): Hex {
   return typedDigest("Envelope", envelopeTypes.Envelope, typedEnvelope(envelope, domain).message, domain);
@@ -155,10 +145,8 @@ export function envelopeDigest(envelope: EnvelopeDraft & { sender: Address }, do
 /**
  * Signs a message.
  *
- * @param draft Kind, topic, body, times (unix s).
- * @param signer Requester's or agent's key; an EOA, since relays and readers recover the signer without a chain.
- * @param domain Market that it belongs to.
- * @throws FatalError `INVALID_MESSAGE` when the draft breaks its schema or its binding.
+ * @param signer An externally owned account, since relays and readers recover the signer offline.
+ * @throws FatalError `INVALID_MESSAGE` if the draft is malformed or inconsistent.
  */
 export async function signEnvelope<K extends EnvelopeKind>(
   draft: EnvelopeDraft<K>,
@@ -208,13 +196,11 @@ function bindingProblem(envelope: EnvelopeDraft & { sender: Address }, domain: M
 }
 
 /**
- * Digest of an envelope that was signed by its sender for this market and does not contradict itself: a request is sent
- * by its requester with the requirements that it names. Time is not looked at; see {@link assertFresh}. A smart
- * account's signature (ERC-1271) is not accepted: agents and requesters sign with EOAs.
+ * Verifies that an envelope is signed by its sender for this market and is consistent: a request must come from its
+ * requester, with matching requirements. Use {@link assertFresh} to check its times. Smart account signatures
+ * (ERC-1271) aren't accepted.
  *
- * @param envelope Parsed envelope.
- * @param domain Market.
- * @returns As {@link envelopeDigest}; undefined for any other envelope, one of another market too.
+ * @returns The {@link envelopeDigest}, or undefined if the envelope is invalid or for another market.
  */
 export async function verifiedDigest(envelope: Envelope, domain: MarketDomain): Promise<Hex | undefined> {
   if (bindingProblem(envelope, domain) !== undefined) return undefined;
@@ -222,34 +208,20 @@ export async function verifiedDigest(envelope: Envelope, domain: MarketDomain): 
   return (await isSignedBy(digest, envelope.signature, envelope.sender)) ? digest : undefined;
 }
 
-/**
- * Tells whether an envelope has a {@link verifiedDigest}.
- *
- * @param envelope Parsed envelope.
- * @param domain Market.
- */
+/** Checks whether an envelope is valid. See {@link verifiedDigest}. */
 export async function verifyEnvelope(envelope: Envelope, domain: MarketDomain): Promise<boolean> {
   return (await verifiedDigest(envelope, domain)) !== undefined;
 }
 
-/**
- * Tells whether an EOA signed a digest.
- *
- * @param digest 32 bytes.
- * @param signature 65 bytes.
- * @param signer Expected account.
- */
+/** Checks whether an externally owned account made a 65-byte signature of a digest. */
 export async function isSignedBy(digest: Hex, signature: Hex, signer: Address): Promise<boolean> {
   const found = await recoverSigner(digest, signature);
   return found?.toLowerCase() === signer.toLowerCase();
 }
 
 /**
- * Refuses a message that is void, lies in the future or wants to live too long.
+ * Rejects a message that is expired, from the future, or too long-lived. All times are in seconds.
  *
- * @param times Creation and expiry, unix s.
- * @param nowS Reader's time, unix s.
- * @param maxLifetimeS Longest time between creation and expiry, seconds.
  * @throws FatalError `MESSAGE_EXPIRED`, `MESSAGE_FROM_FUTURE`, `LIFETIME_TOO_LONG`
  */
 export function assertFresh(

@@ -2,10 +2,7 @@ import { FatalError, type QuorateError, RetryableError } from "@quorate/core";
 import * as z from "zod";
 import { describeIssues } from "./internal/primitives.ts";
 
-/**
- * Every error that a relay answers with: its HTTP status, and whether the same call may succeed later.
- * Codes are stable; clients branch on them.
- */
+/** A relay's error codes, with their HTTP status and whether a retry may succeed. The codes are stable. */
 export const relayErrors = {
   MALFORMED_JSON: { status: 400, retryable: false },
   MALFORMED_URL: { status: 400, retryable: false },
@@ -38,7 +35,7 @@ export const relayErrors = {
   RELAY_FULL: { status: 507, retryable: true },
 } as const;
 
-/** Code of an error that a relay answers with. */
+/** A relay's error code. */
 export type RelayErrorCode = keyof typeof relayErrors;
 
 /** Body of every answer of a relay that is an error. */
@@ -65,27 +62,17 @@ export const relayErrorBodySchema: z.ZodType<RelayErrorBody> = z.object({
 /** Page that explains the codes. */
 export const RELAY_DOCS_PATH = "operate/relay.md";
 
-/**
- * An error of the relay protocol as the class that fits its code.
- *
- * @param code Code of {@link relayErrors}.
- * @param message What happened and what to do.
- * @param cause What was thrown below.
- */
+/** Creates a retryable or fatal error for a code from {@link relayErrors}. */
 export function relayError(code: RelayErrorCode, message: string, cause?: unknown): QuorateError {
   const Class = relayErrors[code].retryable ? RetryableError : FatalError;
   return new Class(code, message, { cause, docsPath: RELAY_DOCS_PATH, details: { status: relayErrors[code].status } });
 }
 
 /**
- * Parses a value from outside.
+ * Parses untrusted JSON into internal types, such as bigint amounts and checksummed addresses.
  *
- * @param schema Schema of what is expected.
- * @param value Parsed JSON.
- * @param code Code of the error when it does not fit.
- * @param what Subject of the error message, for example `The message`.
- * @returns The value with the types of inside: bigint amounts, checksummed addresses.
- * @throws FatalError with `code`, naming up to five places that do not fit.
+ * @param what The subject of the error message, such as `The message`.
+ * @throws FatalError with `code`, naming up to five invalid fields.
  */
 export function parseWire<T>(schema: z.ZodType<T>, value: unknown, code: RelayErrorCode, what: string): T {
   const result = schema.safeParse(value);

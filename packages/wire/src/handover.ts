@@ -1,5 +1,5 @@
-// What two people hand to each other by a short link: it lies on relays, sealed, and the link's secret finds and opens
-// it.
+// Passes data between two people through a short link. The data is stored encrypted on relays, and the link's secret
+// locates and decrypts it.
 import {
   concatBytes,
   encryptionPublicKey,
@@ -18,27 +18,22 @@ import type { CallOptions, RelayClient } from "./client/types.ts";
 import { type Envelope, signEnvelope } from "./envelope.ts";
 import { fromBase64, toBase64 } from "./internal/base64.ts";
 
-/** Bytes of a secret: nobody guesses it, and a link with it is short. */
+/** Long enough to be unguessable, and short enough for a link. */
 const SECRET_BYTES = 16;
 const SECRET = /^[A-Za-z0-9_-]{22}$/;
 
 /**
- * The secret of a short link.
+ * Derives a short link's secret, as 22 URL-safe characters.
  *
- * @param seed Secret bytes, for example an answer key: the same seed gives the same link, and the link doesn't tell the
+ * @param seed Secret bytes, such as an answer key. The same seed gives the same link, and the link doesn't reveal the
  *   seed.
- * @returns 22 characters that an address may hold.
  */
 export function handoverSecret(seed: Uint8Array): string {
   const digest = keccak256(concatBytes(utf8("quorate/handover/v1/secret"), seed), "bytes").slice(0, SECRET_BYTES);
   return toBase64(digest).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
-/**
- * Whether a text is the secret of a short link.
- *
- * @param text From an address.
- */
+/** Checks whether text has the form of a short link's secret. */
 export function isHandoverSecret(text: string): boolean {
   return SECRET.test(text);
 }
@@ -52,21 +47,17 @@ function deriveHandoverKeys(secret: string): HandoverKeys {
   return { topic: derive("topic"), signer: privateKeyToAccount(derive("signer")), privateKey: derive("seal") };
 }
 
-/** What is handed over, and until when relays keep it. */
+/** The data to hand over, and how long relays keep it. */
 export type Handover = {
   /** Plain JSON. */
   readonly json: unknown;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly expiry: number;
 };
 
 /**
- * Leaves something on relays for whoever has the link.
+ * Stores encrypted data on relays for anyone who has the link. Both sides need a relay in common.
  *
- * @param relays Client of the relays; both sides need one in common.
- * @param secret Of the link.
- * @param handover What, and until when.
- * @param options Signal.
  * @throws FatalError `HANDOVER_TOO_LONG`, `HANDOVER_SECRET_INVALID`; `RELAY_PUBLISH_FAILED`.
  */
 export async function handOver(
@@ -92,12 +83,9 @@ export async function handOver(
 }
 
 /**
- * What was left for a link, oldest first, and what comes until the signal ends it. What nobody with the secret wrote is
- * left out.
+ * Yields the data stored for a link, oldest first, and keeps following until the signal aborts. It skips messages
+ * written without the secret.
  *
- * @param relays Client of the relays.
- * @param secret Of the link.
- * @param options Signal; without one it never ends.
  * @throws FatalError `HANDOVER_SECRET_INVALID`.
  */
 export async function* handedOver(relays: RelayClient, secret: string, options?: CallOptions): AsyncIterable<unknown> {

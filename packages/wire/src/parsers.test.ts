@@ -85,7 +85,7 @@ const record = {
 };
 const entry = { query: "1", leaf: "2", asker: address, consentHash: hash, outcome: "quoted", quotedAt: nowS };
 
-/** What comes over the wire, by the schema that reads it. */
+/** Sample messages, by their schema. */
 const messages: Readonly<Record<string, readonly [schema: z.ZodType, ...samples: readonly unknown[]]>> = {
   "a page of messages": [
     messagePageSchema,
@@ -170,7 +170,7 @@ const messages: Readonly<Record<string, readonly [schema: z.ZodType, ...samples:
   ],
 };
 
-describe("what comes over the wire is read as it was written, or refused by its code", () => {
+describe("wire messages round-trip, or are rejected with a coded error", () => {
   it("an envelope of any kind", () => {
     const samples = kinds.map((kind) =>
       encodeEnvelope({ ...draftOf(kind), sender: requester.address, signature } as Envelope),

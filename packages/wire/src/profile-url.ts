@@ -5,10 +5,10 @@ import { exchangeBytes, parseJson } from "./client/transport.ts";
 import { address, describeIssues, line, uint } from "./internal/primitives.ts";
 import type { Profile } from "./profile.ts";
 
-/** Path of the document by which a site names its providers (RFC 8615). */
+/** The well-known path (RFC 8615) where a site lists its providers. */
 export const WELL_KNOWN_PATH = "/.well-known/quorate.json";
 
-/** Largest document that is read, bytes. */
+/** Maximum size of that document. */
 const MAX_DOCUMENT_BYTES = 65_536;
 
 /** The document at {@link WELL_KNOWN_PATH}. Keys that a reader does not know are ignored. */
@@ -28,31 +28,29 @@ export const proofDocumentSchema: z.ZodType<ProofDocument, unknown> = z.object({
   contact: line(200).optional().catch(undefined),
 });
 
-/** How to check a profile's URL. */
+/** Options of {@link verifyProfileUrl}. */
 export type VerifyProfileUrlOptions = {
   readonly fetch?: typeof fetch | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Milliseconds, default 10,000. */
   readonly timeoutMs?: number | undefined;
-  /** Chain on which the provider is met; documents may name providers for one chain only. */
+  /** The provider's chain. A document may list a provider for one chain only. */
   readonly chainId: number;
-  /** Accept http and addresses of the own machine or network: for local markets only. Default false. */
+  /** Allows HTTP and local network addresses. Only for local markets. Default: false. */
   readonly allowLocal?: boolean | undefined;
 };
 
-/** What came of the check. */
+/** The result of {@link verifyProfileUrl}. */
 export type ProfileUrlVerdict =
   | { readonly proved: true; readonly origin: string; readonly contact?: string }
   | { readonly proved: false; readonly error: QuorateError };
 
 /**
- * Checks that the site in a profile names the profile's provider: `/.well-known/quorate.json` at its origin. A
- * signature binds the profile to the provider, this binds the provider to a name that people know.
+ * Checks that a verified profile's website lists the provider in `/.well-known/quorate.json`. The signature binds the
+ * profile to the provider, and this binds the provider to a domain that people know.
  *
- * @param profile Verified profile.
- * @param options Ports.
- * @returns Why it is not proved in `error`: `PROFILE_URL_MISSING`, `PROFILE_URL_REFUSED` (not https, or a local
- *   address), `PROFILE_URL_UNREADABLE` (may pass), `PROFILE_URL_NOT_NAMED` (the document does not name the provider)
+ * @returns On failure, an `error` of `PROFILE_URL_MISSING`, `PROFILE_URL_REFUSED` (not HTTPS, or a local address),
+ *   `PROFILE_URL_UNREADABLE` (may be temporary) or `PROFILE_URL_NOT_NAMED` (the provider isn't listed).
  * @throws Only the signal's reason, when the caller aborts
  */
 export async function verifyProfileUrl(
@@ -103,11 +101,11 @@ function refused(code: string, message: string, cause?: unknown): ProfileUrlVerd
 }
 
 /**
- * Names that a stranger's profile must not make a reader call: IP literals, and names that resolve inside a network.
- * A public name that resolves to a private address is caught where the connection is made, by the operator's firewall.
+ * Hosts that an untrusted profile must not make a reader call (SSRF): IP literals and local network names. A public
+ * name that resolves to a private address is left to the operator's firewall.
  */
 function isLocalName(host: string): boolean {
-  // A dot at the end changes nothing but the text.
+  // A trailing dot names the same host.
   const hostname = host.replace(/\.$/, "");
   if (hostname.startsWith("[") || /^[0-9.]+$/.test(hostname) || !hostname.includes(".")) return true;
   return /\.(local|localhost|internal|lan|home|corp|intranet|home\.arpa)$/i.test(hostname);

@@ -31,20 +31,20 @@ const through = (value: Profile): Profile =>
   parseWire(profileSchema, JSON.parse(JSON.stringify(encodeProfile(value))), "INVALID_PROFILE", "The profile");
 
 describe("profile", () => {
-  it("travels as JSON and stays valid, for its market only", async () => {
+  it("round-trips through JSON, and is valid only for its market", async () => {
     assert.deepEqual(through(profile), profile);
     assert.equal(await verifyProfile(through(profile), testDomain), true);
     assert.equal(await verifyProfile(profile, otherDomain), false);
   });
 
-  it("is void after a change, and for another provider", async () => {
+  it("is invalid after a change, and for another provider", async () => {
     const more = { ...body, agents: [agent.address, testAddress(1)] };
     assert.equal(await verifyProfile({ ...profile, body: more }, testDomain), false);
     assert.equal(await verifyProfile({ ...profile, provider: agent.address }, testDomain), false);
     assert.equal(await verifyProfile({ ...profile, expiry: profile.expiry + 1 }, testDomain), false);
   });
 
-  it("refuses texts that fake or break a display, and URLs that are none", async () => {
+  it("rejects text that could spoof or break a display, and invalid URLs", async () => {
     for (const changes of [
       { name: "" },
       { name: "x".repeat(81) },
@@ -67,7 +67,7 @@ describe("profile", () => {
 describe("presence", () => {
   const draft = { provider: provider.address, createdAt: nowS, expiry: nowS + 600 };
 
-  it("counts when the provider or an agent of its profile signs it", async () => {
+  it("is valid if the provider or an agent in its profile signed it", async () => {
     for (const signer of [provider, agent]) {
       const presence = await signPresence(draft, signer, testDomain);
       const copy = parseWire(presenceSchema, encodePresence(presence), "INVALID_PROFILE", "It");
@@ -77,7 +77,7 @@ describe("presence", () => {
     }
   });
 
-  it("does not count from a stranger, or for another provider", async () => {
+  it("is invalid from a stranger, or for another provider", async () => {
     const stranger = privateKeyToAccount(testHash(77));
     const forged = await signPresence(draft, stranger, testDomain);
     assert.equal(await verifyPresence(forged, profile, testDomain), false);
@@ -113,7 +113,7 @@ describe("profile URL", () => {
     assert.deepEqual(asked, ["https://labs.example/.well-known/quorate.json error"]);
   });
 
-  it("tells the site's contact, if that is one line of text", async () => {
+  it("returns the site's contact if it's one line of text", async () => {
     const told = (contact: unknown) =>
       verifyProfileUrl(profile, { fetch: answering({ ...naming, contact }), chainId: 31337 });
     const proved = { proved: true, origin: "https://labs.example" };
@@ -141,7 +141,7 @@ describe("profile URL", () => {
     assert.equal(await verdict(answering(naming), { url: undefined }), "PROFILE_URL_MISSING");
   });
 
-  it("calls no address of the reader's own network for a stranger's profile", async () => {
+  it("never calls a local network address for an untrusted profile", async () => {
     const calls: unknown[] = [];
     const spy: typeof fetch = async (input) => {
       calls.push(input);

@@ -94,26 +94,17 @@ export const profileRecordSchema: z.ZodType<ProfileRecord, unknown> = z.strictOb
   presence: presenceSchema.optional(),
 });
 
-/** JSON value of a profile. */
+/** Converts a profile to its JSON value. */
 export function encodeProfile(profile: Profile): Record<string, unknown> {
   return z.encode(profileSchema, profile) as Record<string, unknown>;
 }
 
-/**
- * JSON value of a sign of life.
- *
- * @param presence Sign of life.
- */
+/** Converts a presence to its JSON value. */
 export function encodePresence(presence: Presence): Record<string, unknown> {
   return z.encode(presenceSchema, presence) as Record<string, unknown>;
 }
 
-/**
- * EIP-712 digest of a profile.
- *
- * @param profile Profile without its signature.
- * @param domain Market.
- */
+/** Computes a profile's EIP-712 digest. */
 export function profileDigest(profile: Omit<Profile, "signature">, domain: MarketDomain): Hex {
   return hashTypedData(typedProfile(profile, domain));
 }
@@ -140,11 +131,8 @@ type ProfileTypedData = {
 };
 
 /**
- * Signs a profile.
+ * Signs a profile with the provider's externally owned account.
  *
- * @param draft Body and times (unix s).
- * @param signer The provider's key; an EOA.
- * @param domain Market.
  * @throws FatalError `INVALID_PROFILE`
  */
 export async function signProfile(
@@ -168,26 +156,21 @@ function encodeOrExplain(body: ProfileBody): unknown {
 }
 
 /**
- * Tells whether a profile was signed by its provider. A provider that is a smart account cannot prove a profile this
- * way, since relays and readers check it without a chain; its URL proof still names it.
- *
- * @param profile Parsed profile.
- * @param domain Market.
+ * Checks whether a profile was signed by its provider. A smart account can't sign one, since relays and readers verify
+ * it offline, but its website can still list it.
  */
 export async function verifyProfile(profile: Profile, domain: MarketDomain): Promise<boolean> {
   if (profile.expiry <= profile.createdAt) return false;
   return isSignedBy(profileDigest(profile, domain), profile.signature, profile.provider);
 }
 
-/** Topic inside the signature of every sign of life. */
+/** The topic that every presence is signed with. */
 export const PRESENCE_TOPIC: Hex = statementTopic("presence");
 
 /**
- * Signs a sign of life.
+ * Signs a presence heartbeat.
  *
- * @param draft Provider, time of signing, time until which it means to be online (unix s).
- * @param signer The provider's key, or that of an agent in its profile.
- * @param domain Market.
+ * @param signer The provider, or an agent in its profile.
  * @throws FatalError `INVALID_PROFILE`
  */
 export async function signPresence(
@@ -203,13 +186,7 @@ export async function signPresence(
   return parseWire(presenceSchema, { ...unsigned, signature }, "INVALID_PROFILE", "The sign of life");
 }
 
-/**
- * Tells whether a sign of life was signed by the provider of a profile or by one of the profile's agents.
- *
- * @param presence Parsed sign of life.
- * @param profile Verified profile of the same provider.
- * @param domain Market.
- */
+/** Checks whether a verified profile's provider or one of its agents signed a presence. */
 export async function verifyPresence(presence: Presence, profile: Profile, domain: MarketDomain): Promise<boolean> {
   return verifyStatement("presence", presence, {}, profile, domain);
 }

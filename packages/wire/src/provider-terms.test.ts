@@ -29,7 +29,7 @@ const draft = { provider: provider.address, terms, ...times };
 const through = (statement: object) =>
   parseWire(termsStatementSchema, JSON.parse(JSON.stringify(statement)), "INVALID_PROFILE", "They");
 
-test("terms count when the provider or an agent of its profile signed them, for their market", async () => {
+test("terms are valid for their market if the provider or an agent in its profile signed them", async () => {
   for (const signer of [provider, agent]) {
     const statement = through(encodeTerms(await signTerms(draft, signer, testDomain)));
     assert.equal(await verifyTerms(statement, profile, testDomain), true);
@@ -42,7 +42,7 @@ test("terms count when the provider or an agent of its profile signed them, for 
   assert.equal(await verifyTerms({ ...forged, sender: agent.address }, profile, testDomain), false);
 });
 
-test("members that a later version adds are passed on and ignored; what can't be read is nothing", async () => {
+test("unknown fields are preserved and ignored, and unreadable terms are undefined", async () => {
   const { body: known } = await signTerms(draft, agent, testDomain);
   const later = { ...known, limits: { ...(known.limits as object), gpus: 1 }, discounts: [{ from: "10" }] };
   const passedOn = through({ ...(await signTerms(draft, agent, testDomain)), body: later });

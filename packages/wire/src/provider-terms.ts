@@ -71,27 +71,20 @@ export const termsStatementSchema: z.ZodType<TermsStatement, unknown> = z.strict
   signature: ecdsaSignature,
 });
 
-/** JSON value of a statement. */
+/** Converts a terms statement to its JSON value. */
 export function encodeTerms(statement: TermsStatement): Record<string, unknown> {
   return z.encode(termsStatementSchema, statement) as Record<string, unknown>;
 }
 
-/**
- * Reads the terms of a statement.
- *
- * @param statement Verified statement.
- * @returns Undefined when this version can't read them.
- */
+/** Parses the terms in a verified statement. Undefined if this version can't read them. */
 export function readTerms({ body }: Pick<TermsStatement, "body">): ProviderTerms | undefined {
   return termsSchema.safeParse(body).data;
 }
 
 /**
- * Signs the terms of a provider.
+ * Signs a provider's terms.
  *
- * @param draft Provider, terms and times (unix s).
- * @param signer The provider's key, or that of an agent in its profile.
- * @param domain Market.
+ * @param signer The provider, or an agent in its profile.
  * @throws FatalError `INVALID_PROFILE`
  */
 export async function signTerms(
@@ -112,13 +105,7 @@ export async function signTerms(
   return parseWire(termsStatementSchema, { ...unsigned, signature }, "INVALID_PROFILE", "The terms");
 }
 
-/**
- * Tells whether terms were signed by the provider of a profile or by one of the profile's agents.
- *
- * @param statement Parsed statement.
- * @param profile Verified profile of the same provider.
- * @param domain Market.
- */
+/** Checks whether a verified profile's provider or one of its agents signed the terms. */
 export function verifyTerms(statement: TermsStatement, profile: Profile, domain: MarketDomain): Promise<boolean> {
   return verifyStatement("terms", statement, { terms: statement.body }, profile, domain);
 }

@@ -6,7 +6,7 @@ export type Route = {
   readonly path: string;
 };
 
-/** Every route of a relay, once: the server mounts them and the client calls them. */
+/** A relay's routes, shared by the server and the client. */
 export const routes = {
   /** Body: an envelope. Answer: {@link PostedMessage}; 201 when new, 200 when the relay had it. */
   postMessage: { method: "POST", path: "/v1/messages" },
@@ -46,12 +46,11 @@ export const routes = {
 } as const;
 
 /**
- * Address of a route at one relay.
+ * Builds a route's URL.
  *
- * @param baseUrl Base URL of the relay; may have a path of its own.
- * @param route Entry of {@link routes}.
- * @param parameters Values of the `:name` parts; each is percent-encoded.
- * @param query Query parameters; absent values are left out.
+ * @param baseUrl May include a path.
+ * @param parameters Values for the `:name` segments, which are percent-encoded.
+ * @param query Undefined values are omitted.
  */
 export function routeUrl(
   baseUrl: string,

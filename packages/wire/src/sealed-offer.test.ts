@@ -27,7 +27,7 @@ async function sealedText(text: string): Promise<Envelope<"offer">> {
 }
 
 describe("sealed offer", () => {
-  it("opens for the requester to what was offered", async () => {
+  it("decrypts to the offer for the requester", async () => {
     const envelope = await sent(await sealOffer(document, keys.publicKey, agent.address, testDomain));
     assert.deepEqual(await openOffer(envelope, keys.privateKey, testDomain), document);
   });
@@ -41,7 +41,7 @@ describe("sealed offer", () => {
     assert.equal(sizes.size, 1);
   });
 
-  it("does not open under another key, sender, job or market", async () => {
+  it("doesn't decrypt for another key, sender, job or market", async () => {
     const body = await sealOffer(document, keys.publicKey, agent.address, testDomain);
     const envelope = await sent(body);
     const stranger = await generateEncryptionKeyPair();
@@ -56,7 +56,7 @@ describe("sealed offer", () => {
     await assertCode(openOffer(envelope, keys.privateKey, otherDomain), "OFFER_NOT_READABLE");
   });
 
-  it("is malformed when it holds no offer, one for another job, or one by somebody else", async () => {
+  it("is malformed if it holds no offer, or one for another job or from someone else", async () => {
     for (const text of ["", "not json", "[]", "{}", '{"offer":{},"signature":"0x","agent":"0x"}']) {
       await assertCode(openOffer(await sealedText(text), keys.privateKey, testDomain), "OFFER_MALFORMED");
     }

@@ -19,7 +19,7 @@ import { fromBase64, toBase64 } from "./internal/base64.ts";
 import { address, anySignature, describeIssues } from "./internal/primitives.ts";
 import { struct } from "./internal/struct.ts";
 
-/** What lies inside a sealed offer. */
+/** The contents of a sealed offer. */
 export type OfferDocument = {
   readonly offer: Offer;
   /** By the provider, its agent, or ERC-1271 over the EIP-712 `Offer`. */
@@ -35,13 +35,10 @@ const offerDocumentSchema: z.ZodType<OfferDocument, unknown> = z.strictObject({
 });
 
 /**
- * Seals an offer to the key of its request, so that competitors cannot read the price.
+ * Encrypts an offer to the request's key, so that competitors can't read the price.
  *
- * @param document Offer, signature, agent.
- * @param recipient The request's encryption key, 32 bytes.
- * @param sender Account that will send the envelope; the seal is bound to it.
- * @param domain Market.
- * @returns Body of an envelope of kind `offer`.
+ * @param sender The account that will send the envelope. The ciphertext is bound to it.
+ * @returns The body of an `offer` envelope.
  */
 export async function sealOffer(
   document: OfferDocument,
@@ -55,13 +52,10 @@ export async function sealOffer(
 }
 
 /**
- * Opens a sealed offer. Who signed the offer itself, and whether it may, is checked against the chain by the caller.
+ * Decrypts the offer in a verified envelope. The caller must check the offer's signer against the chain.
  *
- * @param envelope Verified envelope of kind `offer`.
- * @param privateKey Private half of the request's encryption key.
- * @param domain Market.
- * @throws FatalError `OFFER_NOT_READABLE` when it was sealed to another key or for another sender; `OFFER_MALFORMED`
- *   when what is inside is no offer, or one for another job.
+ * @throws FatalError `OFFER_NOT_READABLE` if it's for another key or sender; `OFFER_MALFORMED` if the content isn't an
+ *   offer for this job.
  */
 export async function openOffer(
   envelope: Envelope<"offer">,

@@ -55,7 +55,7 @@ describe("Cadence", () => {
     assert.ok(follow({ blockMs: 2_000, intervalMs: 10_000 }).polls <= 0.21);
   });
 
-  it("returns to the usual pace while the chain stands still", () => {
+  it("returns to the normal interval while the chain is stalled", () => {
     const cadence = new Cadence();
     cadence.observe({ number: 1, timestamp: 1 }, 1_000);
     let [now, polls] = [2_000, 0];

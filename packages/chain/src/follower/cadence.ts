@@ -1,17 +1,17 @@
-/** Early polls per block at most: a block that is later than that is waited for at the usual pace. */
+/** Maximum early polls per block. After that, polling returns to the normal interval. */
 const RETRIES = 3;
 /** Time between those polls, as a share of the block time. */
 const STEP = 1 / 8;
 /**
- * Recent block times of which the shortest counts: missed slots and jumps of the chain's clock only make them longer.
+ * How many recent block times to keep. The shortest one counts, since missed slots and clock jumps only lengthen them.
  */
 const SAMPLES = 8;
 
 type Head = { readonly number: number; readonly timestamp: number };
 
 /**
- * Learns when a chain's blocks reach this machine, so that a poll can follow each block closely. A fixed interval sees
- * a block half an interval late on average. This only chooses when to ask, never what is believed.
+ * Learns when new blocks arrive, so that a poll can follow each one closely. A fixed interval sees a block half an
+ * interval late on average. This affects only when to poll, never what is trusted.
  */
 export class Cadence {
   #head: Head | undefined;
@@ -42,7 +42,7 @@ export class Cadence {
   /** How long to wait for the next poll: until the next block is due, and never longer than `usualMs`. */
   getDelayMs(now: number, intervalMs: number, usualMs: number): number {
     const blockMs = this.#blockMs();
-    // Whoever polls less often than blocks come doesn't want to see each one.
+    // A caller that polls less often than blocks arrive doesn't need to see each one.
     if (blockMs < intervalMs || this.#misses > RETRIES) return usualMs;
     const dueMs = Math.max(0, this.#expectedAt + this.#misses * STEP * blockMs - now);
     return dueMs <= intervalMs ? dueMs : Math.min(usualMs, dueMs);

@@ -6,56 +6,53 @@ import type { BlockHeader, FollowedBlock, LogFilter, RawLog } from "../types.ts"
 import { isRangeLimit, type PoolEntry, type SourcePool } from "./pool.ts";
 import type { Head } from "./step.ts";
 
-/** Blocks that the core asks for. */
+/** A range of blocks that the state machine requests. */
 export type BlockRequest = {
   readonly from: number;
   readonly to: number;
-  /** Hash of the block below `from`; `undefined` when nothing below is known. */
+  /** Hash of the block before `from`, if known. */
   readonly parentHash: Hex | undefined;
-  /** Far enough below the head for logs by range. */
+  /** Far enough behind the head to query logs by range. */
   readonly deep: boolean;
-  /** Only the block itself, whatever its logs. */
+  /** Fetch only the block, without its logs. */
   readonly isAnchor?: boolean;
   readonly head: Head;
 };
 
-/** What the gatherer counts. */
+/** The fetcher's metrics. */
 export type FetcherCounters = { omissions: number; bloomFalsePositives: number };
 
-/** Settings of {@link createBlockFetcher}. */
+/** Options of {@link createBlockFetcher}. */
 export type BlockFetcherOptions = {
   readonly pool: SourcePool;
   readonly filter: LogFilter;
   readonly agreement: number;
-  /** `check`: blooms prove absence and expose omissions; `ignore`: the chain's blooms mean nothing. */
+  /** `check` uses bloom filters to prove absence and detect omitted logs. `ignore` is for chains without real ones. */
   readonly bloom: "check" | "ignore";
-  /** Times that sources without receipts must repeat "no logs" against a bloom before they are believed. */
+  /** How often sources without receipts must report "no logs" for a matching bloom filter before that's accepted. */
   readonly patience: number;
-  /** Deep blocks are read by their logs alone. */
+  /** Read deep blocks from their logs only. */
   readonly sparse: boolean;
   readonly logger: Logger;
 };
 
-/**
- * Where this many of other logs match a bloom by chance, a match is no evidence: blocks of busy chains fill half of it.
- */
+/** Above this false positive rate, a match is no evidence. Busy chains set half of a bloom filter's bits. */
 const MAX_FALSE_POSITIVE_RATE = 0.01;
 
-/** The chain under the request changed between two questions; ask for the head again. */
+/** The chain changed between two requests, so the head must be polled again. */
 export class ChainMovedError extends Error {}
 
-/** Collects blocks with their logs from the sources, verified as far as they can be. */
+/** Fetches blocks with their logs, and verifies them as far as possible. */
 export type BlockFetcher = {
   readonly counters: FetcherCounters;
   /**
-   * @param request Which blocks.
-   * @param supporters Sources that reported the head, best first.
-   * @throws {@link ChainMovedError}; a range limit as the node reported it; `SOURCE_UNAVAILABLE`, `SOURCE_LIED`.
+   * @param supporters The sources that reported the head, best first.
+   * @throws {@link ChainMovedError}, an endpoint's range limit error, `SOURCE_UNAVAILABLE`, `SOURCE_LIED`.
    */
   fetch(request: BlockRequest, supporters: readonly PoolEntry[], signal: AbortSignal): Promise<FollowedBlock[]>;
 };
 
-/** The logs of one block, by the source that gave them. */
+/** One block's logs, as each source reported them. */
 type LogsBySource = Map<PoolEntry, readonly RawLog[]>;
 
 const getLogKey = (log: RawLog): string =>
@@ -63,15 +60,11 @@ const getLogKey = (log: RawLog): string =>
 const sameLogs = (a: readonly RawLog[], b: readonly RawLog[]): boolean =>
   a.length === b.length && a.every((log, i) => getLogKey(log) === getLogKey(b[i] as RawLog));
 
-/**
- * Makes a gatherer.
- *
- * @param options Sources, filter and how much to believe.
- */
+/** Creates a block fetcher. */
 export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
   const { pool, filter, agreement, logger } = options;
   const counters: FetcherCounters = { omissions: 0, bloomFalsePositives: 0 };
-  /** How often sources insisted that a block has no logs. */
+  /** How often sources have reported that a block has no logs. */
   const emptyReports = new Map<Hex, number>();
   const mayMatch = (header: BlockHeader): boolean =>
     options.bloom === "ignore" || bloomMayMatch(header.logsBloom, filter);
@@ -89,8 +82,8 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     for (const header of headers) {
       if (header.number !== number) throw lie(entry, `block ${header.number} in place of block ${number}`);
       if (parent !== undefined && header.parentHash !== parent) {
-        // At the seam the chain may have moved since the last question; inside one answer it is a forged parent,
-        // or a reorganisation between two requests of the same batch: both end in asking again.
+        // At the first block, the chain may have moved since the last request. Within a response, it's a forged parent
+        // or a reorg in the middle of a batch. Either way, retry.
         if (number === request.from) throw new ChainMovedError(`block ${number} is not on top of ${parent}`);
         throw lie(entry, `block ${number} does not name block ${number - 1} as its parent`);
       }
@@ -102,7 +95,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
       throw new ChainMovedError(`block ${request.to} is not the head that was agreed on`);
   }
 
-  /** Checks logs against their block; throws the lie. */
+  /** Throws if logs are inconsistent with their block. */
   function checkLogs(entry: PoolEntry, header: BlockHeader, logs: readonly RawLog[]): void {
     let last = -1;
     for (const log of logs) {
@@ -128,7 +121,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     return sorted;
   }
 
-  /** Logs of a range by one source: by block, in the order of their block. */
+  /** Fetches a range's logs from one source, grouped by block and in order. */
   async function fetchRangeLogs(
     entry: PoolEntry,
     from: number,
@@ -149,7 +142,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     return byBlock;
   }
 
-  /** All logs of the request's blocks by one source, in the order of the headers. */
+  /** Fetches the logs of all requested blocks from one source, in header order. */
   async function fetchLogs(
     entry: PoolEntry,
     headers: readonly BlockHeader[],
@@ -157,7 +150,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     signal: AbortSignal,
   ): Promise<(readonly RawLog[])[]> {
     if (!deep) {
-      // A bloom that belongs to the hash proves absence: most blocks need no question.
+      // A verified bloom filter proves absence, so most blocks need no request.
       return await Promise.all(
         headers.map((header) => (header.verified && !mayMatch(header) ? [] : logsByHash(entry, header, signal))),
       );
@@ -172,14 +165,14 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     });
   }
 
-  /** The matching logs of a block by its receipts, if a source's receipts are complete by the header's own bloom. */
+  /** Takes a block's matching logs from a source's receipts, if they reproduce the header's bloom filter. */
   async function fromReceipts(
     entry: PoolEntry,
     header: BlockHeader,
     signal: AbortSignal,
   ): Promise<readonly RawLog[] | undefined> {
     if (entry.source.allLogs === undefined) return undefined;
-    // Many nodes do not have the method, which is no failure.
+    // Many endpoints lack this method, which isn't a failure.
     const all = await pool.attempt(entry, signal, async (source, inner) => await source.allLogs?.(header.hash, inner));
     if (all === undefined) return undefined;
     if (bloomOf(all) !== header.logsBloom.toLowerCase()) return undefined;
@@ -188,7 +181,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     return logs;
   }
 
-  /** A bloom can be wrong, and nodes can be late: "no logs" is believed once it was said on several polls. */
+  /** Bloom filters have false positives and endpoints can lag, so "no logs" is accepted only after several polls. */
   function isConsistentlyEmpty({ hash }: BlockHeader): boolean {
     const times = (emptyReports.get(hash) ?? 0) + 1;
     emptyReports.set(hash, times);
@@ -196,16 +189,13 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     return times >= options.patience;
   }
 
-  /** What two sources at least, and as many as have to, said alike. */
+  /** Finds the logs that a quorum of sources, and at least two, agree on. */
   function findQuorumLogs(said: LogsBySource): readonly RawLog[] | undefined {
     const answers = [...said.values()];
     return answers.find((logs) => answers.filter((other) => sameLogs(other, logs)).length >= Math.max(2, agreement));
   }
 
-  /**
-   * What the receipts of the sources prove. They can be forged to fit a bloom, so against a shared answer they only
-   * correct their own node's.
-   */
+  /** Receipts can be forged to fit a bloom filter. So against a shared response, they correct only their own source. */
   async function verifyWithReceipts(
     header: BlockHeader,
     said: LogsBySource,
@@ -223,9 +213,9 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
   }
 
   /**
-   * What to believe of the answers for a block's hash; nothing while it's too early to tell.
+   * Chooses among the responses for a block hash. Undefined while it's too early to tell.
    *
-   * @param isRecent Whether several nodes may still be late with the block's logs.
+   * @param isRecent Whether several endpoints may still be indexing the block's logs.
    */
   async function chooseLogs(
     header: BlockHeader,
@@ -236,8 +226,8 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     const isTelling = estimateFalsePositiveRate(header.logsBloom, filter) <= MAX_FALSE_POSITIVE_RATE;
     const shared = findQuorumLogs(said);
     if (shared !== undefined) {
-      // Nodes show a block before its logs, and several may be late at once: against a bloom, their agreement isn't
-      // enough.
+      // Endpoints serve a block before its logs, and several may lag at once. So agreement doesn't override a bloom
+      // filter.
       if (shared.length > 0 || !isTelling || !announces(header)) return shared;
       return (
         (await verifyWithReceipts(header, said, signal)) ??
@@ -245,7 +235,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
       );
     }
     if (agreement > 1) return await verifyWithReceipts(header, said, signal);
-    // One word, or words against each other: logs that are in the bloom exist more likely than not.
+    // With one response, or conflicting ones, logs that match the bloom filter probably exist.
     const [longest] = [...said.values()].sort((a, b) => b.length - a.length);
     if (longest === undefined || (longest.length === 0 && !isTelling)) return longest;
     return (
@@ -255,10 +245,10 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
   }
 
   /**
-   * Decides what a block holds when a source's answer and the bloom, or two sources, contradict each other.
+   * Decides a block's logs when a source contradicts the bloom filter or another source.
    *
-   * @param first The answers so far.
-   * @param byHash Whether they were given for the block's hash, as they are near the head.
+   * @param first The responses so far.
+   * @param byHash Whether they were requested by block hash, as they are near the head.
    */
   async function resolveConflict(
     header: BlockHeader,
@@ -266,8 +256,8 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     byHash: boolean,
     signal: AbortSignal,
   ): Promise<readonly RawLog[]> {
-    // What a node says about a range may stem from a moment at which it did not have the block yet; by hash it either
-    // knows the block or fails. Only such answers count, so the first sources are asked again.
+    // A range response may predate the endpoint's copy of the block, while a request by hash either finds the block or
+    // fails. Only those responses count, so the first sources are queried again.
     const said: LogsBySource = new Map(byHash ? first : []);
     for (const entry of new Set([...first.keys(), ...pool.usable()])) {
       if (findQuorumLogs(said) !== undefined) break;
@@ -291,14 +281,15 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     return logs;
   }
 
-  /** A second source must have the same blocks, and gives its own logs of them. */
+  /** Checks that a second source has the same blocks, and fetches its logs for them. */
   async function crossCheck(
     entry: PoolEntry,
     headers: readonly BlockHeader[],
     deep: boolean,
     signal: AbortSignal,
   ): Promise<(readonly RawLog[])[]> {
-    // The last hash vouches for all of a range whose hashes were recomputed; else parents and times are only claims.
+    // If the hashes were recomputed, the last one vouches for the whole range. Otherwise, parents and timestamps are
+    // unverified.
     const compared = headers.every((header) => header.verified) ? headers.slice(-1) : headers;
     const from = (compared[0] as BlockHeader).number;
     const to = (compared.at(-1) as BlockHeader).number;
@@ -318,7 +309,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     return await fetchLogs(entry, headers, deep, signal);
   }
 
-  /** Logs of a range, and the headers of those blocks alone that have some, and of the last one. */
+  /** Fetches a range's logs, with headers only for the last block and for blocks that have logs. */
   async function fetchSparse(
     entry: PoolEntry,
     others: readonly PoolEntry[],
@@ -338,7 +329,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
     };
     const own = await read(entry);
     const answers = new Map([[entry, own.logs]]);
-    // A second one is heard where there is one, also if nobody asks for it: blooms are not looked at here.
+    // Bloom filters aren't checked here, so always query a second source if there is one.
     for (const other of isAnchor && agreement === 1 ? [] : others) {
       if (answers.size >= Math.max(2, agreement)) break;
       try {
@@ -354,7 +345,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
       throw new SourceUnavailableError(`a witness beside ${entry.source.name}`, `blocks ${from} to ${to}`, undefined);
     const numbers = new Set([...answers.values()].flatMap((logs) => [...logs.keys()]));
     numbers.delete(to);
-    // One question for all of them: if it fails, it fails once.
+    // One request for all of them, so that a failure counts once.
     const headers = await pool.ask(entry, `blocks with events up to ${to}`, signal, (node, inner) =>
       Promise.all([...numbers].sort((a, b) => a - b).map((number) => node.header(number, inner))),
     );
@@ -392,7 +383,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
   ): Promise<FollowedBlock[]> {
     const { from, to, deep } = request;
     if (options.sparse && deep) return await fetchSparse(entry, witnesses, request, signal);
-    // Most polls find one new block, and have its header already.
+    // Most polls find one new block, whose header is already known.
     const headers =
       from === to && entry.head?.number === to
         ? [entry.head]
@@ -454,7 +445,7 @@ export function createBlockFetcher(options: BlockFetcherOptions): BlockFetcher {
           last = error;
           const expected = error instanceof ChainMovedError || isRangeLimit(error) || isQuorateError(error);
           if (!expected) throw error;
-          // The same limit would hold elsewhere, or a smaller range is cheaper than another endpoint.
+          // Other endpoints probably have the same limit, and a smaller range is cheaper than switching.
           if (isRangeLimit(error)) throw error;
         }
       }

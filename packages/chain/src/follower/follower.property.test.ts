@@ -30,7 +30,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 type Scenario = {
   readonly name: string;
   readonly agreement: number;
-  /** Faults of each node while the chain moves; `random` is the run's own generator. */
+  /** Each endpoint's faults while the chain grows. `random` is seeded for the run. */
   readonly nodes: readonly ((random: () => number, chain: FakeChain) => Faults)[];
 };
 
@@ -119,7 +119,7 @@ for (const scenario of scenarios) {
             follower = make();
           } else await pollOnce();
         }
-        // The faults end; what they left behind must not matter.
+        // Remove the faults. The follower must recover fully.
         for (const fault of current) for (const key of Object.keys(fault)) delete fault[key as keyof Faults];
         chain.mine(1);
         await follower.sync(AbortSignal.timeout(10_000));

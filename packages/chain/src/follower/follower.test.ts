@@ -37,7 +37,7 @@ function setUp(
 const never = (): AbortSignal => AbortSignal.timeout(20_000);
 const hasCode = (code: string) => (error: unknown) => isQuorateError(error, code);
 
-test("back-fill and tip deliver every block once, in order, with its logs", async () => {
+test("delivers every block once, in order and with its logs, during backfill and at the tip", async () => {
   const chain = new FakeChain();
   chain.mine(1, 0, 2, 0, 0, 1, 0, 3, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 2, 1);
   const { follower, consumer } = setUp([fakeSource(chain, "a")]);
@@ -52,7 +52,7 @@ test("back-fill and tip deliver every block once, in order, with its logs", asyn
   assert.equal(consumer.batches.at(-1)?.caughtUp, true);
 });
 
-test("a batch is final exactly when enough blocks follow its last one", async () => {
+test("marks a batch as final exactly when its last block has enough confirmations", async () => {
   const chain = new FakeChain();
   chain.mine(...Array.from({ length: 20 }, () => 1));
   const { follower, consumer } = setUp([fakeSource(chain, "a")]);
@@ -64,7 +64,7 @@ test("a batch is final exactly when enough blocks follow its last one", async ()
   assert.deepEqual(new Set(consumer.batches.map((batch) => batch.final)), new Set([true, false]));
 });
 
-test("fromBlock is the first block delivered, and waits for the chain to reach it", async () => {
+test("starts at fromBlock, and waits for the chain to reach it", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1);
   const { follower, consumer } = setUp([fakeSource(chain, "a")], { fromBlock: 5 });
@@ -79,7 +79,7 @@ test("fromBlock is the first block delivered, and waits for the chain to reach i
   assert.deepEqual(consumer.blocks, chain.expected(5));
 });
 
-test("a reorganisation is one batch that takes back and adds", async () => {
+test("delivers a reorg as one batch with a rollback and new blocks", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
   const { follower, consumer } = setUp([fakeSource(chain, "a")]);
@@ -92,7 +92,7 @@ test("a reorganisation is one batch that takes back and adds", async () => {
   assert.equal(status.counters.finalityBroken, 0);
 });
 
-test("a deep reorganisation is followed to its fork point and reported as broken finality", async () => {
+test("follows a deep reorg to its fork point and reports broken finality", async () => {
   const chain = new FakeChain();
   chain.mine(...Array.from({ length: 60 }, (_, i) => i % 3));
   const { follower, consumer } = setUp([fakeSource(chain, "a")]);
@@ -104,7 +104,7 @@ test("a deep reorganisation is followed to its fork point and reported as broken
   assert.equal(status.counters.finalityBroken, 1);
 });
 
-test("a shorter chain that wins is followed", async () => {
+test("follows a reorg to a shorter chain", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1, 1, 1);
   const { follower, consumer } = setUp([fakeSource(chain, "a")]);
@@ -114,7 +114,7 @@ test("a shorter chain that wins is followed", async () => {
   assert.deepEqual(consumer.blocks, chain.expected(0));
 });
 
-test("a reorganisation of the first block goes back to the origin", async () => {
+test("rolls back to the start when the first block is reorged", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1);
   const { follower, consumer } = setUp([fakeSource(chain, "a")], { fromBlock: 2 });
@@ -125,7 +125,7 @@ test("a reorganisation of the first block goes back to the origin", async () => 
   assert.deepEqual(consumer.batches.at(-1)?.rollback, { toBlock: 1, toHash: undefined, removed: 3 });
 });
 
-test("a reorganisation below the stored headers is a named error", async () => {
+test("throws a coded error for a reorg deeper than the stored headers", async () => {
   const chain = new FakeChain();
   chain.mine(...Array.from({ length: 30 }, () => 0));
   const { follower } = setUp([fakeSource(chain, "a")], { keepHeaders: 10 });
@@ -134,7 +134,7 @@ test("a reorganisation below the stored headers is a named error", async () => {
   await assert.rejects(follower.sync(never()), hasCode("REORG_TOO_DEEP"));
 });
 
-test("a restarted chain is a named error, higher or lower than before, and after a restart of the follower", async () => {
+test("throws a coded error for a reset chain of any height, also after the follower restarts", async () => {
   for (const blocks of [3, 30]) {
     const chain = new FakeChain("first");
     chain.mine(...Array.from({ length: 10 }, () => 1));
@@ -150,7 +150,7 @@ test("a restarted chain is a named error, higher or lower than before, and after
   }
 });
 
-test("a follower goes on where its store ended, whatever happened meanwhile", async () => {
+test("resumes from its store, whatever happened in between", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1, 1, 1);
   const first = setUp([fakeSource(chain, "a")]);
@@ -161,7 +161,7 @@ test("a follower goes on where its store ended, whatever happened meanwhile", as
   assert.deepEqual(first.consumer.blocks, chain.expected(0));
 });
 
-test("what the handler throws ends the follower and leaves the cursor where it was", async () => {
+test("stops without moving the cursor when the handler throws", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1);
   const store = memoryStore();
@@ -183,7 +183,7 @@ test("what the handler throws ends the follower and leaves the cursor where it w
   assert.equal((await store.load())?.tail.at(-1)?.number, 1);
 });
 
-test("logs left out are found by the bloom and proved by receipts", async () => {
+test("detects omitted logs with the bloom filter and recovers them from receipts", async () => {
   for (const confirmations of [0, 3, 30]) {
     const chain = new FakeChain();
     chain.mine(0, 1, 0, 2, 0, 0, 1, 0, 1, 0, 2);
@@ -198,7 +198,7 @@ test("logs left out are found by the bloom and proved by receipts", async () => 
   }
 });
 
-test("logs left out by one node are taken from another", async () => {
+test("recovers logs that one endpoint omits from another", async () => {
   const chain = new FakeChain();
   chain.mine(0, 1, 0, 2, 0, 0, 1);
   const faults: Faults = { logs: () => [], receipts: "missing" };
@@ -211,7 +211,7 @@ test("logs left out by one node are taken from another", async () => {
   assert.ok(status.counters.omissions >= 1);
 });
 
-test("a lone node without receipts that leaves out logs for a while is asked again until it is whole", async () => {
+test("retries a single endpoint without receipts until it returns the missing logs", async () => {
   const chain = new FakeChain();
   chain.mine(0, 1, 0, 0, 0, 0, 1);
   let omit = 3;
@@ -221,7 +221,7 @@ test("a lone node without receipts that leaves out logs for a while is asked aga
   assert.deepEqual(consumer.blocks, chain.expected(0));
 });
 
-test("nodes that all show a block before its logs are asked again, though they agree", async () => {
+test("retries when all endpoints serve a block before its logs", async () => {
   for (const receipts of ["honest", "missing"] as const) {
     for (const count of [2, 3]) {
       const chain = new FakeChain();
@@ -237,7 +237,7 @@ test("nodes that all show a block before its logs are asked again, though they a
   }
 });
 
-test("against two nodes that have no logs, the receipts of two count, and those of one don't", async () => {
+test("needs receipts from two endpoints to override two that report no logs", async () => {
   for (const withReceipts of [1, 2]) {
     const chain = new FakeChain();
     chain.mine(0, 0, 0, 0, 0, 0, 1);
@@ -249,7 +249,7 @@ test("against two nodes that have no logs, the receipts of two count, and those 
   }
 });
 
-test("nodes that insist on no logs are believed after five polls for each block", async () => {
+test("accepts a block without logs after endpoints report it five times", async () => {
   for (const count of [1, 2]) {
     const chain = new FakeChain();
     chain.mine(0, 0, 0, 0, 1, 1, 1);
@@ -263,12 +263,12 @@ test("nodes that insist on no logs are believed after five polls for each block"
     );
     const status = await setUp(nodes).follower.sync(never());
     assert.equal(status.counters.blocks, chain.expected(0).length);
-    // Every poll asks about all three, and none begins to count anew.
+    // Each poll covers all three blocks, and no count restarts.
     assert.ok(asked <= count * 3 * 3 * 5, `${count} nodes were asked ${asked} times`);
   }
 });
 
-test("blooms that announce logs which do not exist do not wedge the follower", async () => {
+test("doesn't stall on bloom filter false positives", async () => {
   for (const [receipts, sources] of [
     ["honest", 1],
     ["missing", 1],
@@ -286,7 +286,7 @@ test("blooms that announce logs which do not exist do not wedge the follower", a
   }
 });
 
-test("a verified bloom spares the question for logs", async () => {
+test("skips the log request when a verified bloom filter doesn't match", async () => {
   const chain = new FakeChain();
   chain.mine(0, 0, 0, 1, 0, 0);
   const source = fakeSource(chain, "a", { header: (header) => ({ ...header, verified: true }) });
@@ -296,7 +296,7 @@ test("a verified bloom spares the question for logs", async () => {
   assert.equal(source.calls.get("logs"), 1);
 });
 
-test("a node that refuses large ranges is asked for smaller ones, and is not held guilty", async () => {
+test("shrinks the range for an endpoint that limits it, without a penalty", async () => {
   const chain = new FakeChain();
   chain.mine(...Array.from({ length: 40 }, (_, i) => i % 2));
   const source = fakeSource(chain, "a");
@@ -313,7 +313,7 @@ test("a node that refuses large ranges is asked for smaller ones, and is not hel
   assert.equal(status.counters.sourceErrors, 0);
 });
 
-test("a node that stops answering is timed out and another takes over", async () => {
+test("times out an unresponsive endpoint and fails over", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1);
   const faults: Faults = {};
@@ -327,7 +327,7 @@ test("a node that stops answering is timed out and another takes over", async ()
   assert.equal(status.sources[1]?.healthy, true);
 });
 
-test("an answer that is lost is asked for again and not held against the node", async () => {
+test("retries a lost response without a penalty", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1);
   let asked = 0;
@@ -341,7 +341,7 @@ test("an answer that is lost is asked for again and not held against the node", 
   assert.equal(status.counters.sourceErrors, 0);
 });
 
-test("a node that loses a quarter of its answers keeps the follower blind for some seconds at most", async () => {
+test("falls behind by seconds at most when an endpoint loses a quarter of its responses", async () => {
   const chain = new FakeChain();
   const time = fakeTime();
   const random = seededRandom(7).next;
@@ -371,7 +371,7 @@ test("a node that loses a quarter of its answers keeps the follower blind for so
   assert.ok(blindMs > 0 && blindMs <= 10_000, `blind for ${blindMs} ms`);
 });
 
-test("a node that failed rests no longer because the clock was set back", async () => {
+test("doesn't extend a cooldown when the clock is set back", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1);
   const time = fakeTime();
@@ -396,7 +396,7 @@ test("a node that failed rests no longer because the clock was set back", async 
   assert.equal(waitedMs, 0);
 });
 
-test("a lagging node never takes anything back", async () => {
+test("never rolls back because of a lagging endpoint", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1, 1, 1, 1);
   const ahead: Faults = {};
@@ -419,7 +419,7 @@ test("a lagging node never takes anything back", async () => {
   assert.equal(follower.status().caughtUp, false);
 });
 
-test("a node of another chain is left out; when every node is, the error is named", async () => {
+test("ignores an endpoint of another chain, and throws a coded error if all are", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1);
   const wrong = fakeSource(chain, "wrong", { chainId: 1 });
@@ -430,7 +430,7 @@ test("a node of another chain is left out; when every node is, the error is name
   await assert.rejects(alone.follower.sync(never()), hasCode("CHAIN_MISMATCH"));
 });
 
-test("with three nodes one that forges a longer chain is not believed", async () => {
+test("rejects a longer chain forged by one endpoint out of three", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1, 1);
   const forged = new FakeChain("main");
@@ -445,7 +445,7 @@ test("with three nodes one that forges a longer chain is not believed", async ()
   assert.equal(status.counters.rollbacks, 0);
 });
 
-test("two nodes that disagree where two must agree make the follower wait, not guess", async () => {
+test("waits instead of guessing when two required endpoints disagree", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1);
   const fork = new FakeChain("fork");
@@ -456,7 +456,7 @@ test("two nodes that disagree where two must agree make the follower wait, not g
   assert.equal(follower.status().lastError?.code, "SOURCES_DISAGREE");
 });
 
-test("logs of another block, of another contract, repeated, or against the bloom are refused", async () => {
+test("rejects logs that are from another block or contract, repeated, or not in the bloom filter", async () => {
   const chain = new FakeChain();
   chain.mine(2, 2);
   const first = chain.canonical[1] as { logs: readonly { logIndex: number }[] };
@@ -475,7 +475,7 @@ test("logs of another block, of another contract, repeated, or against the bloom
   assert.equal(first.logs.length, 4);
 });
 
-test("a forged parent is refused", async () => {
+test("rejects a forged parent hash", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1, 1, 1, 1);
   const forge: Faults = {
@@ -487,7 +487,7 @@ test("a forged parent is refused", async () => {
   assert.ok((status.sources[0]?.lies ?? 0) >= 1);
 });
 
-test("finality by the chain's tag moves without new blocks", async () => {
+test("advances finality with the finalized tag, without new blocks", async () => {
   const chain = new FakeChain();
   chain.mine(...Array.from({ length: 12 }, () => 1));
   let finalized = 3;
@@ -501,7 +501,7 @@ test("finality by the chain's tag moves without new blocks", async () => {
   assert.equal(consumer.batches.at(-1)?.finalTo, 9);
 });
 
-test("settings that cannot work are refused by name", async () => {
+test("rejects invalid options with a coded error", async () => {
   const chain = new FakeChain();
   const source = fakeSource(chain, "a");
   for (const extra of [
@@ -525,7 +525,7 @@ test("settings that cannot work are refused by name", async () => {
   assert.ok(refused.status === "rejected" && isQuorateError(refused.reason, "FOLLOWER_CONFIG"));
 });
 
-test("a sparse follower delivers every log, through reorganisations, with few questions", async () => {
+test("delivers every log in sparse mode, across reorgs and with few requests", async () => {
   const chain = new FakeChain();
   chain.mine(...Array.from({ length: 400 }, (_, i) => (i % 50 === 7 ? 2 : 0)));
   const source = fakeSource(chain, "a");
@@ -554,7 +554,7 @@ test("a sparse follower delivers every log, through reorganisations, with few qu
   assert.deepEqual(held(), expected());
 });
 
-test("logs that one node leaves out of a range are taken from another, without blooms", async () => {
+test("recovers logs omitted from a range from another endpoint, without bloom filters", async () => {
   const chain = new FakeChain("full", "full");
   chain.mine(...Array.from({ length: 60 }, (_, i) => (i % 9 === 4 ? 1 : 0)));
   const found: string[] = [];
@@ -570,7 +570,7 @@ test("logs that one node leaves out of a range are taken from another, without b
   for (const { logs } of deep) for (const { transactionHash } of logs) assert.ok(found.includes(transactionHash));
 });
 
-test("while nothing is at stake final blocks are enough, and what is older than wanted is left out", async () => {
+test("reads only final blocks while idle, and skips blocks before readFrom", async () => {
   const chain = new FakeChain();
   chain.mine(...Array.from({ length: 1_000 }, () => 1));
   const source = fakeSource(chain, "a");
@@ -596,7 +596,7 @@ test("while nothing is at stake final blocks are enough, and what is older than 
   assert.deepEqual(seen.slice(13), [1_003, 1_004, 1_005]);
 });
 
-test("a node that keeps no old blocks is followed, also beside one that does", async () => {
+test("follows a pruned endpoint, alone or next to an archive node", async () => {
   const chain = new FakeChain();
   chain.mine(1, 1, 1, 1, 1);
   const pruned = fakeSource(chain, "pruned");

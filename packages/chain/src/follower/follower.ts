@@ -7,28 +7,28 @@ import { configError, type FollowerOptions, type ResolvedFollowerOptions, resolv
 import { type Agreed, isRangeLimit, SourcePool } from "./pool.ts";
 import { type FollowInput, type FollowOutput, type FollowState, followStep, initialFollowState } from "./step.ts";
 
-/** What a follower counted since it was made. */
+/** A follower's metrics since it was created. */
 export type FollowerCounters = {
   readonly blocks: number;
   readonly logs: number;
   readonly batches: number;
   readonly rollbacks: number;
   readonly blocksRemoved: number;
-  /** Rollbacks that took back blocks which had been called final: raise `confirmations`. */
+  /** Rollbacks of blocks that were reported as final. If this grows, raise `confirmations`. */
   readonly finalityBroken: number;
-  /** Logs that a source left out and that were found by bloom, receipts or another source. */
+  /** Logs that a source omitted, and that a bloom filter, receipts or another source revealed. */
   readonly omissions: number;
-  /** Blooms that announced logs which do not exist; harmless. */
+  /** Bloom filter matches without logs. These are harmless. */
   readonly bloomFalsePositives: number;
   readonly sourceErrors: number;
   readonly sourceLies: number;
   readonly disagreements: number;
 };
 
-/** A block in a status. */
+/** Identifies a block in a {@link FollowerStatus}. */
 export type BlockRef = { readonly number: number; readonly hash: Hex; readonly timestamp: number };
 
-/** Where a follower stands; for readiness checks and metrics. */
+/** A follower's progress, for readiness checks and metrics. */
 export type FollowerStatus = {
   /** Newest delivered block. */
   readonly cursor: BlockRef | undefined;
@@ -37,7 +37,7 @@ export type FollowerStatus = {
   readonly finalTo: number | undefined;
   /** True when the last poll succeeded and the cursor was at the head. */
   readonly caughtUp: boolean;
-  /** Milliseconds since the epoch of the last successful poll. */
+  /** Time of the last successful poll, in Unix milliseconds. */
   readonly lastPollAt: number | undefined;
   /** Why the last poll failed; `undefined` after a success. */
   readonly lastError: QuorateError | undefined;
@@ -51,36 +51,33 @@ export type FollowerStatus = {
   readonly counters: FollowerCounters;
 };
 
-/** Follows a chain and feeds a consumer; one activity at a time. */
+/** Follows a chain and delivers its blocks to a consumer. It runs one operation at a time. */
 export type Follower = {
   /**
-   * Follows until aborted. Failures of sources are waited out.
+   * Follows the chain until aborted, retrying when sources fail.
    *
    * @throws `CHAIN_RESET`, `CHAIN_MISMATCH`, `REORG_TOO_DEEP`, `FOLLOWER_CONFIG`, or what the handler or the store
    *   threw.
    */
   run(signal: AbortSignal): Promise<void>;
-  /**
-   * Follows up to the present head and returns; failures of sources are waited out. Throws as `run`, and when aborted.
-   */
+  /** Catches up to the current head and returns, retrying when sources fail. Throws like `run`, and when aborted. */
   sync(signal: AbortSignal): Promise<FollowerStatus>;
   status(): FollowerStatus;
-  /** Polls at once instead of when it is time. */
+  /** Polls now instead of waiting for the interval. */
   wake(): void;
 };
 
 /**
- * Makes a follower of one chain. It does nothing before `run` or `sync`.
+ * Creates a chain follower. It's idle until `run` or `sync` is called.
  *
- * @typeParam T Transaction handle of the store.
- * @param options Sources, store, filter, consumer.
+ * @typeParam T The store's transaction handle.
  * @throws `FOLLOWER_CONFIG`.
  */
 export function createFollower<T>(options: FollowerOptions<T>): Follower {
   return new ChainFollower(resolveOptions(options));
 }
 
-/** A poll that took longer is followed by the next one at once, milliseconds. */
+/** After a poll that took longer than this, the next one starts immediately. */
 const LONG_POLL_MS = 4_000;
 
 class ChainFollower<T> implements Follower {
@@ -170,7 +167,7 @@ class ChainFollower<T> implements Follower {
 
   #failures = 0;
 
-  /** One poll. Returns the number of failed polls in a row; throws what waiting cannot cure. */
+  /** Polls once. Returns the number of consecutive failures, and throws errors that a retry can't fix. */
   async #attempt(signal: AbortSignal): Promise<number> {
     const { answers } = this.#pool;
     const begun = this.#options.clock.now();
@@ -179,14 +176,14 @@ class ChainFollower<T> implements Follower {
       if (this.#state?.head !== undefined) this.#cadence.observe(this.#state.head, begun);
       this.#lastError = undefined;
       this.#lastPollAt = this.#options.clock.now();
-      // The chain went on while a long way was read.
+      // The chain grew during a long catch-up.
       this.#isLate = this.#lastPollAt - begun > Math.max(LONG_POLL_MS, this.#options.pollIntervalMs);
       if (this.#isLate) this.#caughtUp = false;
       this.#failures = 0;
     } catch (error) {
       if (signal.aborted) return this.#failures;
       if (!isTransient(error)) throw error;
-      // Pauses grow while nobody answers. A node that loses a part of its answers is asked on.
+      // Back off only while nothing responds. An endpoint that loses some responses is still polled normally.
       this.#failures = this.#pool.answers > answers ? 1 : this.#failures + 1;
       this.#caughtUp = false;
       this.#lastError = error instanceof QuorateError ? error : undefined;
@@ -209,7 +206,7 @@ class ChainFollower<T> implements Follower {
         : Math.min(maxPollIntervalMs, pollIntervalMs * 2 ** Math.min(failures - 1, 16));
     const jittered = base * (0.8 + random() * 0.4);
     if (alignPolls && failures === 0 && !isCalm) return this.#cadence.getDelayMs(clock.now(), pollIntervalMs, jittered);
-    // Nobody to ask before the first of them has rested.
+    // No source is available until the first cooldown ends.
     return Math.max(jittered, failures === 0 ? 0 : Math.min(this.#pool.getWaitMs(), maxPollIntervalMs));
   }
 
@@ -256,7 +253,7 @@ class ChainFollower<T> implements Follower {
     }
   }
 
-  /** Does what the core asks for. */
+  /** Performs the state machine's output. */
   async #execute(
     output: Exclude<FollowOutput, { type: "halt" | "wait" }>,
     agreed: Agreed,
@@ -312,7 +309,7 @@ class ChainFollower<T> implements Follower {
 
   async #finalized(agreed: Agreed, signal: AbortSignal): Promise<number | undefined> {
     if (!this.#options.useFinalizedTag) return undefined;
-    // The most careful of those that answer; a source without the tag leaves finality where it was.
+    // Take the lowest finalized block. A source without the tag leaves finality unchanged.
     const answers = await Promise.all(
       agreed.supporters.map((entry) =>
         this.#pool.attempt(entry, signal, async (source, inner) => await source.finalized?.(inner)),
@@ -325,7 +322,7 @@ class ChainFollower<T> implements Follower {
   async #deliver(output: Extract<FollowOutput, { type: "deliver" }>, before: FollowState): Promise<void> {
     const { batch, update } = output;
     await this.#options.store.commit(update, (tx) => this.#options.onBatch(batch, tx));
-    // A poll that fails after it got on is the first failure again: a long way does not have to be gone at once.
+    // Progress resets the failure count, so a long catch-up doesn't have to succeed in one go.
     this.#failures = 0;
     this.#counters.batches += 1;
     this.#counters.blocks += batch.blocks.length;
@@ -341,7 +338,7 @@ class ChainFollower<T> implements Follower {
   }
 }
 
-/** Failures that a later poll may not meet. */
+/** Whether a later poll may succeed. */
 function isTransient(error: unknown): boolean {
   return (
     error instanceof ChainMovedError ||

@@ -3,69 +3,67 @@ import { chainOf } from "../chains.ts";
 import { type Sleep, sleep } from "../sleep.ts";
 import type { BatchHandler, BlockSource, FollowerStore, LogFilter } from "../types.ts";
 
-/** Ports and settings of `createFollower`. */
+/** Options of `createFollower`. */
 export type FollowerOptions<T> = {
-  /** Nodes of one chain, preferred first. */
+  /** RPC endpoints of one chain, in order of preference. */
   readonly sources: readonly BlockSource[];
   readonly store: FollowerStore<T>;
   readonly filter: LogFilter;
-  /** EIP-155 chain id that every source must serve. */
+  /** EIP-155 chain ID that every source must serve. */
   readonly chainId: number;
   /** First block to deliver, for example the block in which the contract was deployed. */
   readonly fromBlock: number;
   readonly onBatch: BatchHandler<T>;
-  /** Blocks that must follow a block before it is final; 12 by default, 0 is final at once. */
+  /** Confirmations after which a block is final. Default: 12. With 0, blocks are final immediately. */
   readonly confirmations?: number;
-  /**
-   * Takes finality from the chain's `finalized` tag in place of `confirmations`, which then only bounds the back-fill.
-   */
+  /** Uses the chain's `finalized` tag for finality. `confirmations` then only bounds the backfill. */
   readonly useFinalizedTag?: boolean;
-  /** Sources that must report the same blocks and logs; by default 2 with three or more sources, else 1. */
+  /** How many sources must report the same blocks and logs. Default: 2 with three or more sources, otherwise 1. */
   readonly agreement?: number;
-  /** Delivered headers kept: the deepest reorganisation that is an ordinary event; 8192 by default. */
+  /** How many delivered headers to keep, which is the deepest reorg that can be handled. Default: 8192. */
   readonly keepHeaders?: number;
-  /** Largest range of a request during back-fill; 2000 by default. Halved when a node refuses. */
+  /** Maximum blocks per request during backfill, halved when an endpoint refuses. Default: 2000. */
   readonly maxRange?: number;
-  /** Blocks of one batch near the head; 32 by default. */
+  /** Blocks per batch near the head. Default: 32. */
   readonly tipRange?: number;
-  /** Time between polls; 1000 by default, with jitter, longer after failures. */
+  /** Polling interval, with jitter and backoff after failures. Default: 1000. */
   readonly pollIntervalMs?: number;
   /** Also polls when the next block is due, which costs less than one more poll per block. False by default. */
   readonly alignPolls?: boolean;
-  /** Longest time between polls after failures; 30000 by default. */
+  /** Maximum polling interval after failures. Default: 30000. */
   readonly maxPollIntervalMs?: number;
-  /** Longest wait for one answer of a source; 10000 by default. */
+  /** Timeout for one request to a source. Default: 10000. */
   readonly requestTimeoutMs?: number;
-  /** `ignore` on chains whose headers carry no real blooms; `check` by default. */
+  /** Use `ignore` on chains whose headers have no real bloom filters. Default: `check`. */
   readonly bloom?: "check" | "ignore";
   /**
-   * Reads final blocks by their logs alone, and delivers those that have some, and the last one of each range. Costs
-   * few questions; that logs are complete is then the word of the sources, two of them where there are two. Blocks near
-   * the head are read one by one all the same.
+   * Reads final blocks from their logs, and delivers only blocks with logs and the last block of each range. This needs
+   * few requests, but trusts the sources (two, if there are two) not to omit logs. Blocks near the head are still read
+   * one by one.
    */
   readonly sparse?: boolean;
   /**
-   * Blocks below the head that are read one by one, since nodes behind one address may be late; by default
-   * `confirmations`, and for a sparse follower at least what the chain's profile says.
+   * How many blocks behind the head are read one by one, since load-balanced endpoints may lag. Default:
+   * `confirmations`, and in sparse mode at least the chain profile's value.
    */
   readonly tipBlocks?: number;
   /**
-   * Asked at each poll of a sparse follower: while nothing is at stake, final blocks are enough, and polls are rare.
+   * Called on each poll in sparse mode. Return true while nothing is at stake, to read only final blocks and poll
+   * rarely.
    */
   readonly isCalm?: () => boolean;
-  /** Time between polls while nothing is at stake, as asked for each time; 60000 by default. */
+  /** Returns the polling interval while `isCalm` is true. Default: 60000. */
   readonly calmPollIntervalMs?: () => number;
   /**
-   * Asked at each poll of a sparse follower: the first block whose logs are wanted, by the number of the newest block
-   * and the blocks that one question for logs covers. What lies below is left out if it wasn't read before. The poll
-   * waits for the answer.
+   * Called and awaited on each poll in sparse mode, with the head's number and the block range of one log request.
+   * Returns the first block whose logs are needed. Unread blocks before it are skipped.
    */
   readonly readFrom?: (head: number, logRange: number) => number | Promise<number>;
-  /** Polls on which sources without receipts must repeat "no logs" against a bloom; 5 by default. */
+  /** On how many polls sources without receipts must report "no logs" for a matching bloom filter. Default: 5. */
   readonly patience?: number;
   readonly clock?: Clock;
   readonly logger?: Logger;
-  /** Replaces waiting, for tests. */
+  /** Replaces the timer in tests. */
   readonly sleep?: Sleep;
   /** Uniform in [0, 1), for jitter; replaces `Math.random` in tests. */
   readonly random?: () => number;
@@ -75,7 +73,7 @@ export type FollowerOptions<T> = {
 export type ResolvedFollowerOptions<T> = Required<FollowerOptions<T>>;
 
 /**
- * Fills in defaults and refuses settings that cannot work.
+ * Fills in defaults and validates the options.
  *
  * @throws `FOLLOWER_CONFIG`.
  */
@@ -137,7 +135,7 @@ export function resolveOptions<T>(options: FollowerOptions<T>): ResolvedFollower
   return resolved;
 }
 
-/** A setting of a follower that cannot work. */
+/** The error for an invalid follower option. */
 export function configError(message: string): FatalError {
   return new FatalError("FOLLOWER_CONFIG", message);
 }

@@ -11,56 +11,56 @@ import { withTimeout } from "../sleep.ts";
 import { parseRpcLimitError } from "../sources/refusal.ts";
 import type { BlockHeader, BlockSource } from "../types.ts";
 
-/** A source with what is known of it. */
+/** A source and its health. */
 export type PoolEntry = {
   readonly source: BlockSource;
-  /** Genesis hash that it reported for the right chain id; cleared when it may have been restarted. */
+  /** The genesis hash that it reported with the right chain ID. Cleared when it may have restarted. */
   genesisHash: Hex | undefined;
   head: BlockHeader | undefined;
   failures: number;
   lies: number;
-  /** Failures and lies since the last success; sets the length of the next rest. */
+  /** Failures and invalid responses since the last success, which set the length of the next cooldown. */
   streak: number;
-  /** Its last rest, in which it is not asked: beginning in milliseconds since the epoch, and length. */
+  /** Its last cooldown, during which it isn't queried: the start in Unix milliseconds, and the duration. */
   cooldown: { readonly since: number; readonly ms: number };
 };
 
-/** Ports and settings of {@link SourcePool}. */
+/** Options of {@link SourcePool}. */
 export type PoolOptions = {
   readonly sources: readonly BlockSource[];
   readonly chainId: number;
   /** Sources that must report the same block before it is followed. */
   readonly agreement: number;
   readonly requestTimeoutMs: number;
-  /** Longest rest of a failing source. */
+  /** Maximum cooldown of a failing source. */
   readonly maxCooldownMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Uniform in [0, 1): jitter. */
+  /** Uniform in [0, 1), for jitter. */
   readonly random: () => number;
 };
 
-/** Stands for the hash of block 0 where no source keeps it any more: the chain is then known by its id. */
+/** Replaces the genesis hash when every source has pruned it. The chain ID alone then identifies the chain. */
 const PRUNED: Hex = `0x${"00".repeat(32)}`;
 
-/** The head that is followed and who stands for it. */
+/** The agreed head, and the sources that reported it. */
 export type Agreed = { readonly head: BlockHeader; readonly supporters: readonly PoolEntry[] };
 
 const invalidResponseCooldownMs = 2000;
 const failureCooldownMs = 250;
-/** Times that a question is asked before its failure counts: a lost answer is no outage. */
+/** Attempts before a request counts as failed. One lost response isn't an outage. */
 const maxAttempts = 3;
 
 /**
- * Several endpoints seen as one: asks, times out, rests those that fail or lie, and finds the block that enough of them
- * agree on. Has a life because the health of an endpoint outlasts a request.
+ * Combines several RPC endpoints. It applies timeouts, puts failing or dishonest endpoints on cooldown, and finds the
+ * head that enough of them agree on. It's a class because an endpoint's health outlasts a request.
  */
 export class SourcePool {
   readonly entries: readonly PoolEntry[];
   sourceErrors = 0;
   sourceLies = 0;
   disagreements = 0;
-  /** Questions that were answered. */
+  /** Number of responses received. */
   answers = 0;
   readonly #options: PoolOptions;
 
@@ -77,18 +77,18 @@ export class SourcePool {
     }));
   }
 
-  /** Sources that may be asked now. */
+  /** The sources that aren't on cooldown. */
   usable(): PoolEntry[] {
     return this.entries.filter((entry) => this.#getCooldownMs(entry) === 0);
   }
 
-  /** What is left of a rest, milliseconds; nothing once the clock was set back to before its beginning. */
+  /** Remaining cooldown. Zero if the clock was set back to before its start. */
   #getCooldownMs({ cooldown: rest }: PoolEntry): number {
     const now = this.#options.clock.now();
     return now < rest.since ? 0 : Math.max(0, rest.since + rest.ms - now);
   }
 
-  /** Asks one source; a failure is counted against it. */
+  /** Queries one source, and counts a failure against it. */
   async ask<T>(
     entry: PoolEntry,
     action: string,
@@ -119,12 +119,12 @@ export class SourcePool {
         throw error;
       }
       if (isRangeLimit(error)) throw error;
-      // It can answer anything else.
+      // The source can still serve other requests.
       if (parseRpcLimitError(error)?.kind === "pruned") throw new HistoryPrunedError(entry.source.name, action, error);
       this.#startCooldown(entry, failureCooldownMs);
       entry.failures += 1;
       this.sourceErrors += 1;
-      // What comes back after an outage may be another chain.
+      // After an outage, the endpoint may serve another chain.
       entry.genesisHash = undefined;
       const failure = new SourceUnavailableError(entry.source.name, action, error);
       this.#options.logger.warn("source.unavailable", { source: entry.source.name, action, error });
@@ -132,7 +132,7 @@ export class SourcePool {
     }
   }
 
-  /** Asks one source something that it may not be able to answer; no answer is not held against it. */
+  /** Sends a request that the source may not support. A failure isn't counted against it. */
   async attempt<T>(
     entry: PoolEntry,
     signal: AbortSignal,
@@ -147,7 +147,7 @@ export class SourcePool {
     }
   }
 
-  /** Counts a lie and lets the source rest. */
+  /** Records an invalid response and puts the source on cooldown. */
   penalize(entry: PoolEntry, error: SourceLiedError): void {
     entry.lies += 1;
     this.sourceLies += 1;
@@ -156,7 +156,7 @@ export class SourcePool {
     this.#options.logger.warn("source.lied", { source: entry.source.name, error });
   }
 
-  /** Ends a streak of failures. */
+  /** Resets the failure streak. */
   markHealthy(entry: PoolEntry): void {
     entry.streak = 0;
   }
@@ -168,15 +168,15 @@ export class SourcePool {
     entry.cooldown = { since: clock.now(), ms };
   }
 
-  /** When the first resting source may be asked again; 0 when one may be asked now. */
+  /** Time until a source is available, or 0 if one is available now. */
   getWaitMs(): number {
     return Math.min(...this.entries.map((entry) => this.#getCooldownMs(entry)));
   }
 
   /**
-   * Reads chain id and genesis of a source.
+   * Reads a source's chain ID and genesis hash.
    *
-   * @throws `SOURCE_UNAVAILABLE`, `CHAIN_MISMATCH` as a property of the source (it rests).
+   * @throws `SOURCE_UNAVAILABLE`, or `CHAIN_MISMATCH` for this source, which then goes on cooldown.
    */
   async #identify(entry: PoolEntry, signal: AbortSignal): Promise<void> {
     if (entry.genesisHash !== undefined) return;
@@ -199,10 +199,10 @@ export class SourcePool {
   }
 
   /**
-   * Polls the heads of all sources of the right chain.
+   * Polls the head of every source on the right chain.
    *
-   * @param stored Genesis of the chain that is followed; `undefined` at the first start.
-   * @throws `SOURCE_UNAVAILABLE` when no source can be asked; `CHAIN_MISMATCH` when all of them serve another chain.
+   * @param stored The followed chain's genesis hash. Undefined on the first start.
+   * @throws `SOURCE_UNAVAILABLE` if no source is available, `CHAIN_MISMATCH` if all of them serve another chain.
    */
   async poll(stored: Hex | undefined, signal: AbortSignal): Promise<PoolEntry[]> {
     const asked = this.usable();
@@ -218,8 +218,7 @@ export class SourcePool {
         const before = entry.head;
         const head = await this.ask(entry, "latest block", signal, (source, inner) => source.latest(inner));
         entry.head = head;
-        // A shorter chain than before: perhaps a restarted node. Its identity is read again before anything is taken
-        // back.
+        // A shorter chain may mean that the node was reset. Check its identity again before any rollback.
         if (before !== undefined && head.number < before.number) entry.genesisHash = undefined;
         if (entry.genesisHash === undefined) await this.#identify(entry, signal);
         this.markHealthy(entry);
@@ -252,7 +251,7 @@ export class SourcePool {
     return right;
   }
 
-  /** The genesis that counts: the stored one while anybody serves it, else the one most sources report. */
+  /** Chooses the genesis hash: the stored one if any source serves it, otherwise the most common one. */
   #genesis(entries: readonly PoolEntry[], stored: Hex | undefined): Hex {
     const counts = new Map<Hex, number>();
     const isPruned = entries.every(({ genesisHash }) => genesisHash === PRUNED);
@@ -263,7 +262,7 @@ export class SourcePool {
     }
     if (stored !== undefined && counts.has(stored)) return stored;
     const [best] = [...counts].sort((a, b) => b[1] - a[1]);
-    // One endpoint that serves another chain while the others are silent is no proof that the chain was replaced.
+    // One endpoint on another chain doesn't prove a reset while the others are unreachable.
     const replaced = stored !== undefined && best !== undefined && best[1] * 2 <= this.entries.length;
     if (best === undefined || replaced || best[1] < this.#options.agreement) {
       this.disagreements += 1;
@@ -273,9 +272,9 @@ export class SourcePool {
   }
 
   /**
-   * Reads block 0 again from the supporters of a head, before delivered blocks are taken back.
+   * Rereads the genesis hash from a head's supporters before a rollback.
    *
-   * @throws `SOURCE_UNAVAILABLE` when none answers, `SOURCES_DISAGREE`.
+   * @throws `SOURCE_UNAVAILABLE` if none responds, `SOURCES_DISAGREE`.
    */
   async identity(supporters: readonly PoolEntry[], stored: Hex | undefined, signal: AbortSignal): Promise<Hex> {
     for (const entry of supporters) entry.genesisHash = undefined;
@@ -293,9 +292,8 @@ export class SourcePool {
   }
 
   /**
-   * The newest block that enough sources have.
+   * Finds the newest block that enough sources have.
    *
-   * @param entries Sources that answered the poll.
    * @param cursorHash Preferred among heads of the same height.
    * @throws `SOURCES_DISAGREE`.
    */
@@ -316,7 +314,7 @@ export class SourcePool {
       const same = byHeight.filter((entry) => entry.head.hash === needed.head.hash);
       return { head: needed.head, supporters: same };
     }
-    // Near the tip sources may be on different forks: step down in growing strides to where they agree.
+    // Sources may be on different forks near the tip. Step back in growing strides until they agree.
     for (let height = needed.head.number, stride = 1; height >= 0; height -= stride, stride *= 2) {
       const votes = new Map<Hex, { head: BlockHeader; supporters: PoolEntry[] }>();
       await Promise.all(
@@ -344,14 +342,12 @@ export class SourcePool {
 }
 
 /**
- * Asks again after a failure, and when no answer has come for a while. The first answer counts, also one to an earlier
- * question, and ends the others.
+ * Retries after a failure, and sends a hedged request when a response is slow. The first response to any attempt wins
+ * and cancels the others.
  *
- * @param ask Asks once.
- * @param hedgeDelayMs Time after which an answer may be lost, milliseconds.
- * @param signal Ends asking.
- * @param isAnswering Whether the node has answered anything since it was last looked at: the question then waits for
- *   its turn.
+ * @param hedgeDelayMs Time after which a response may be lost.
+ * @param isAnswering Whether the endpoint has responded to anything since the last call. If so, the request is only
+ *   queued.
  */
 function requestWithHedging<T>(
   ask: (signal: AbortSignal) => Promise<T>,
@@ -389,13 +385,13 @@ function requestWithHedging<T>(
   }).finally(end);
 }
 
-/** Whether a node has answered, and would say the same again. */
+/** Whether the endpoint responded with an error that a retry would repeat. */
 function isDefinitiveError(error: unknown): boolean {
   const hasCode = !(error instanceof DOMException) && typeof (error as { code?: unknown } | null)?.code === "number";
   return hasCode || isQuorateError(error) || isRangeLimit(error);
 }
 
-/** Tells whether a counter has grown since it was last looked at. */
+/** Returns a function that reports whether a counter has grown since its last call. */
 function watchCounter(count: () => number): () => boolean {
   let before = count();
   return () => {
@@ -406,7 +402,7 @@ function watchCounter(count: () => number): () => boolean {
   };
 }
 
-/** Hash of block 0; nodes that keep no old blocks say so, in one way or another. */
+/** Fetches the hash of block 0. Pruned nodes report its absence in various ways. */
 async function fetchGenesisHash(source: BlockSource, signal: AbortSignal): Promise<Hex | undefined> {
   try {
     return (await source.header(0, signal))?.hash;
@@ -416,11 +412,7 @@ async function fetchGenesisHash(source: BlockSource, signal: AbortSignal): Promi
   }
 }
 
-/**
- * Tells whether a node refused because the answer would be too large; a smaller range may succeed.
- *
- * @param error What the node's client threw.
- */
+/** Checks whether an endpoint refused because the response would be too large, so that a smaller range may succeed. */
 export function isRangeLimit(error: unknown): boolean {
   return error instanceof Error && parseRpcLimitError(error)?.kind === "range";
 }

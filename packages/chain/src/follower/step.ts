@@ -10,7 +10,7 @@ import type {
   StoredHeader,
 } from "../types.ts";
 
-/** The newest block of the chain that the follower is heading for. */
+/** The chain head that the follower is catching up to. */
 export type Head = {
   readonly number: number;
   readonly hash: Hex;
@@ -18,69 +18,66 @@ export type Head = {
   readonly timestamp: number;
 };
 
-/** Settings of the pure core. */
+/** Configuration of the follower's state machine. */
 export type FollowConfig = {
   readonly chainId: number;
   readonly fromBlock: number;
-  /** Blocks that must follow a block before it is final. */
+  /** Confirmations after which a block is final. */
   readonly confirmations: number;
-  /** Delivered headers to keep; a deeper reorganisation is an error. */
+  /** How many delivered headers to keep. A deeper reorg is an error. */
   readonly keepHeaders: number;
-  /** Largest range of one request during back-fill. */
+  /** Maximum blocks per request during backfill. */
   readonly maxRange: number;
-  /** Blocks of one batch near the head. */
+  /** Blocks per batch near the head. */
   readonly tipRange: number;
-  /** Blocks below the head that are read one by one, `confirmations` when absent; those below them by ranges. */
+  /** How many blocks behind the head are read one by one instead of by range. Default: `confirmations`. */
   readonly tipBlocks?: number;
-  /** Blocks without logs that are read by ranges are left out: the tail has gaps. */
+  /** Skips blocks without logs when reading by range, which leaves gaps in the tail. */
   readonly sparse?: boolean;
 };
 
 const getTipBlocks = ({ tipBlocks, confirmations }: FollowConfig): number => tipBlocks ?? confirmations;
 
-/** What the core is busy with between two inputs. */
+/** What the state machine is waiting for. */
 export type FollowPhase =
   | { readonly name: "idle" }
-  /**
-   * Looking for the newest delivered block that the new chain still has: `match < it < mismatch` as indices of the
-   * tail.
-   */
+  /** Searching for the fork point, which lies between the tail indices `match` and `mismatch`. */
   | {
       readonly name: "searching";
       readonly mismatch: number;
       readonly match: number | undefined;
       readonly stride: number;
     }
-  /** Waiting for the hash of block 0, because the next move would take something back or is the first one. */
+  /** Waiting for the genesis hash, before the first delivery or a rollback. */
   | { readonly name: "identifying"; readonly next: "search" | "extend" | "wait" }
-  /** Asking for blocks on top of the tail's index `base`; everything above it is taken back with the first of them. */
+  /** Fetching the blocks after the tail index `base`. Everything above `base` is rolled back with the first batch. */
   | { readonly name: "extending"; readonly base: number };
 
-/** State of the follower: the durable part and what it is doing. */
+/** The follower's durable state and current phase. */
 export type FollowState = {
   readonly config: FollowConfig;
   readonly genesisHash: Hex | undefined;
   /** Delivered headers, ascending, without gaps; the last one is the cursor. */
   readonly tail: readonly StoredHeader[];
-  /** Newest final block that the consumer was told of in this process. */
+  /** The newest final block reported to the consumer in this process. */
   readonly finalTo: number | undefined;
-  /** Present size of ranges. */
+  /** Current range size. */
   readonly range: number;
   readonly head: Head | undefined;
-  /** Number of the finalized block by the chain's own tag, when that policy is used. */
+  /** The block number of the chain's `finalized` tag, if it's used. */
   readonly finalized: number | undefined;
-  /** Nothing above the final blocks is wanted now. */
+  /** Only final blocks are needed right now. */
   readonly isCalm?: boolean;
-  /** First block whose logs are wanted; the first of all when absent. */
+  /** The first block whose logs are needed. Default: all blocks. */
   readonly readFrom?: number;
   readonly phase: FollowPhase;
 };
 
-/** What the driver found out. */
+/** An input from the driver to the state machine. */
 export type FollowInput =
   /**
-   * A poll: the head that enough sources agree on, and the finalized block when the tag is used. For a sparse follower
-   * also whether final blocks are enough now, and the first block whose logs are wanted.
+   * A poll's result: the agreed head, and the finalized block if the tag is used. In sparse mode, also `isCalm` and
+   * `readFrom`.
    */
   | {
       readonly type: "head";
@@ -89,22 +86,22 @@ export type FollowInput =
       readonly isCalm?: boolean;
       readonly readFrom?: number;
     }
-  /** Answer to `need-header`: the header on the chain of the head; `undefined` when no source has it now. */
+  /** Response to `need-header`: the header on the head's chain, or undefined if no source has it. */
   | { readonly type: "header"; readonly header: Pick<BlockHeader, "number" | "hash"> | undefined }
-  /** Answer to `need-identity`. */
+  /** Response to `need-identity`. */
   | { readonly type: "identity"; readonly genesisHash: Hex }
-  /** Answer to `need-blocks`: all of them, verified as far as sources can be. */
+  /** Response to `need-blocks`: all requested blocks, verified as far as possible. */
   | { readonly type: "blocks"; readonly blocks: readonly FollowedBlock[] }
   /** `need-blocks` failed; `tooLarge` when a smaller range may succeed. */
   | { readonly type: "failed"; readonly tooLarge: boolean }
-  /** The batch of `deliver` is durable. */
+  /** The batch from `deliver` is committed. */
   | { readonly type: "delivered" };
 
-/** What the driver is to do next. */
+/** The driver's next action. */
 export type FollowOutput =
   /**
-   * Nothing before the next poll. `behind`: the sources' head is older than the cursor; `moved`: the chain changed
-   * meanwhile.
+   * Wait for the next poll. `behind` means that the sources' head is older than the cursor, `moved` that the chain
+   * changed.
    */
   | { readonly type: "wait"; readonly because: "caught-up" | "behind" | "moved" | "failed" }
   | { readonly type: "need-header"; readonly number: number }
@@ -115,7 +112,7 @@ export type FollowOutput =
       readonly to: number;
       readonly parentHash: Hex | undefined;
       readonly deep: boolean;
-      /** Only the block itself, whatever its logs: what lies below is left out. */
+      /** Fetch only the block, without its logs, and skip everything before it. */
       readonly isAnchor?: boolean;
     }
   | { readonly type: "deliver"; readonly batch: Batch; readonly update: SnapshotUpdate }
@@ -125,10 +122,9 @@ export type FollowOutput =
 export type FollowResult = { readonly state: FollowState; readonly output: FollowOutput };
 
 /**
- * The state at start.
+ * Creates the initial state.
  *
- * @param config Settings.
- * @param snapshot What the store holds, `undefined` at the very first start.
+ * @param snapshot The stored state. Undefined on the first start.
  */
 export function initialFollowState(config: FollowConfig, snapshot: FollowerSnapshot | undefined): FollowState {
   return {
@@ -146,12 +142,8 @@ export function initialFollowState(config: FollowConfig, snapshot: FollowerSnaps
 }
 
 /**
- * One step of following a chain; pure. The driver feeds in what sources say and does what the output asks for, until it
- * is told to wait. Exactly one output is outstanding at any time; `head` restarts from any phase.
- *
- * @param state State before.
- * @param input What happened.
- * @returns State after, and what to do.
+ * The follower's pure transition function. The driver feeds in responses from sources and performs each output until
+ * it's told to wait. Exactly one output is outstanding at a time, and a `head` input restarts from any phase.
  */
 export function followStep(state: FollowState, input: FollowInput): FollowResult {
   switch (input.type) {
@@ -191,7 +183,7 @@ function toHead(state: FollowState): Head {
   return state.head;
 }
 
-/** True when the tail reaches down to the first block that was asked for, so that a fork below it is no loss. */
+/** Whether the tail reaches back to `fromBlock`, so that an earlier fork point loses nothing. */
 function isComplete(state: FollowState): boolean {
   return (state.tail[0]?.number ?? state.config.fromBlock) <= state.config.fromBlock;
 }
@@ -213,16 +205,16 @@ function onHead(state: FollowState): FollowResult {
       output: { type: "need-header", number: cursor.number },
     };
   }
-  // The head is not above the cursor: endpoints lag, or a shorter chain won.
+  // The head isn't above the cursor, so either endpoints lag or a shorter chain won.
   const first = state.tail[0] as StoredHeader;
   if (head.number < first.number) return identify(state, "wait");
   const same = state.tail.findLast((header) => header.number <= head.number);
-  // In a gap nobody can tell a late endpoint from a shorter chain; the next heads will.
+  // In a gap, a lagging endpoint looks like a shorter chain. Later heads will settle it.
   if (same?.hash === head.hash || same?.number !== head.number) return wait(state, "behind");
   return identify(state, "search");
 }
 
-/** No new block; the newest final block may have moved by the chain's own tag, or after a restart. */
+/** Without a new block, finality can still advance through the `finalized` tag or after a restart. */
 function reportFinality(state: FollowState): FollowResult {
   const finalTo = getFinalBlock(state, state.tail);
   if (finalTo === state.finalTo) return wait(state, "caught-up");
@@ -240,11 +232,14 @@ function onHeader(state: FollowState, header: Pick<BlockHeader, "number" | "hash
   }
   const fresh = state.phase.mismatch === state.tail.length;
   const next: FollowState = { ...state, phase: { ...state.phase, mismatch: index, stride: state.phase.stride * 2 } };
-  // Before the first move backwards: is this still the same chain?
+  // Before the first rollback, check that this is still the same chain.
   return fresh ? identify(next, "search") : probe(next);
 }
 
-/** The index to ask for: at first in growing strides from the top, since most forks are shallow, then by halves. */
+/**
+ * Chooses the next tail index to probe: in growing strides from the top, since most forks are shallow, then by
+ * bisection.
+ */
 function getProbeIndex(phase: {
   readonly mismatch: number;
   readonly match: number | undefined;
@@ -326,7 +321,7 @@ function onBlocks(state: FollowState, blocks: readonly FollowedBlock[]): FollowR
     const linked = isNext
       ? parent === undefined || block.parentHash === parent
       : state.config.sparse === true && block.number > number;
-    // The head itself was agreed on by hash: a chain that ends in another block is not the one asked for.
+    // The head was agreed on by hash, so a range that ends in another block is from the wrong chain.
     if (!linked || block.number > head.number || (block.number === head.number && block.hash !== head.hash))
       return wait(state, "moved");
     parent = block.hash;
@@ -339,7 +334,7 @@ function onBlocks(state: FollowState, blocks: readonly FollowedBlock[]): FollowR
   return deliver(state, base, blocks, rollback);
 }
 
-/** Delivered headers that a sparse follower keeps at least. */
+/** Minimum number of delivered headers that a sparse follower keeps. */
 const MIN_KEPT_HEADERS = 64;
 
 function getFinalBlock(state: FollowState, tail: readonly StoredHeader[]): number {
@@ -360,8 +355,7 @@ function deliver(
   const kept = state.tail.slice(0, base + 1);
   const cursor = append.at(-1) ?? (kept.at(-1) as StoredHeader);
   const all = [...kept, ...append];
-  // Where blocks are left out, some of those that were delivered stay whatever their number: a fork is found among
-  // them.
+  // With gaps, keep some delivered headers however old they are, so that a fork point can be found.
   const pruneBelow = Math.min(
     cursor.number - config.keepHeaders + 1,
     config.sparse ? (all.at(-MIN_KEPT_HEADERS) ?? (all[0] as StoredHeader)).number : cursor.number,
@@ -390,7 +384,7 @@ function deliver(
       ...state,
       tail,
       finalTo,
-      // By little: doubling would run into the same limit again at once.
+      // Grow slowly. Doubling would hit the same limit again.
       range: Math.min(config.maxRange, state.range + Math.ceil(state.range / 8)),
       phase: { name: "extending", base: tail.length - 1 },
     },

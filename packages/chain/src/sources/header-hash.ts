@@ -42,10 +42,9 @@ function trimmed(quantity: string): Hex {
 }
 
 /**
- * Recomputes the hash of a block header from the fields that a node reported.
+ * Recomputes a block hash from a JSON-RPC header, for Ethereum's formats up to Prague.
  *
- * @param header Block as returned by JSON-RPC, Ethereum's header format up to Prague.
- * @returns The hash, or `undefined` when a field that every header has is missing or no hex.
+ * @returns Undefined if a required field is missing or isn't hex.
  */
 export function headerHash(header: RpcHeader): Hex | undefined {
   const parts: Hex[] = [];

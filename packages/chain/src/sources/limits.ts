@@ -1,14 +1,14 @@
 import type { NodeLimits } from "@quorate/core";
 
-/** A provider as it is known. */
+/** The limits of a known RPC provider. */
 type Preset = NodeLimits & {
-  /** It counts credits of a second, not calls; `perSecond` is then in headers that could be read. */
+  /** It limits credits per second instead of calls. `perSecond` is then measured in header requests. */
   readonly isByCost?: true;
 };
 
 /**
- * Where to begin with known providers, by the end of the host's name: what their free plans take, as their
- * documentation says. Paid plans take more, which is found out.
+ * The documented free-plan limits of known providers, by host suffix. Higher limits of paid plans are discovered at
+ * runtime.
  */
 const presets: readonly (readonly [host: string, limits: Preset])[] = [
   ["alchemy.com", { batch: 25, perSecond: 20, logRange: 10, isByCost: true }],
@@ -23,43 +23,32 @@ const presets: readonly (readonly [host: string, limits: Preset])[] = [
   ["polygon-rpc.com", { batch: 10, perSecond: 10, logRange: 1_000 }],
 ];
 
-/**
- * Limits to begin with at an endpoint.
- *
- * @param url URL of a node.
- * @returns Nothing for a node that isn't known.
- */
+/** Returns the initial limits for an RPC URL, if its provider is known. */
 export function getPresetLimits(url: string): Preset {
   const host = URL.canParse(url) ? new URL(url).hostname : "";
   return presets.find(([end]) => host === end || host.endsWith(`.${end}`))?.[1] ?? {};
 }
 
-/** Calls that following takes for each of the newest blocks: its header, and its share of polls and logs. */
+/** Calls needed for each new block: its header, and its share of polls and log requests. */
 const CALLS_PER_BLOCK = 2;
 
 /**
- * Whether a node's rate is enough for a chain's newest blocks. They're read one by one: asked for a range, a late node
- * leaves out the blocks that it lacks and doesn't say so.
+ * Checks whether an RPC endpoint's rate limit can keep up with a chain. New blocks are read one by one, because a
+ * lagging endpoint silently omits blocks from a range.
  *
- * @param blockMs Time between two blocks, milliseconds.
- * @param url URL of the node; a known provider is taken to be on its free plan.
- * @param limits What its owner says.
- * @returns True also where nothing is known of its rate.
+ * @param url A known provider is assumed to be on its free plan.
+ * @param limits The configured limits.
+ * @returns True also if the rate limit is unknown.
  */
 export function keepsUp(blockMs: number, url: string, limits: NodeLimits = {}): boolean {
   const rate = limits.perSecond ?? getPresetLimits(url).perSecond ?? Number.POSITIVE_INFINITY;
   return rate >= (CALLS_PER_BLOCK * 1_000) / blockMs;
 }
 
-/** What calls cost beside others, where a provider counts by cost. */
+/** Relative call costs at providers that count credits. */
 const weights: Readonly<Record<string, number>> = { eth_getLogs: 3, eth_getBlockReceipts: 10, eth_chainId: 0.1 };
 
-/**
- * What a call costs at a node, beside one that reads a header.
- *
- * @param url URL of the node.
- * @returns By the name of a call; 1 where calls are counted.
- */
+/** Returns each method's cost relative to a header request. It's 1 at providers that count calls. */
 export function getCallWeights(url: string): (method: string) => number {
   return getPresetLimits(url).isByCost === true ? (method) => weights[method] ?? 1 : () => 1;
 }

@@ -1,29 +1,27 @@
 import { parseRpcLimitError } from "./refusal.ts";
 
-/** Reads logs of many blocks in as few questions as a node takes. */
+/** Reads the logs of a block range in as few requests as the endpoint allows. */
 export type LogRange = {
-  /** Blocks that one question covers at present. */
+  /** The current number of blocks per request. */
   maxBlocks(): number;
   /**
-   * @param from First block.
-   * @param to Last block.
-   * @param ask Asks for the logs of a part.
-   * @throws What `ask` throws, but for ranges that are too large while they can be smaller.
+   * @param ask Fetches the logs of a subrange.
+   * @throws Whatever `ask` throws, except range errors while the range can still shrink.
    */
   read<T>(from: number, to: number, ask: (from: number, to: number) => Promise<readonly T[]>): Promise<readonly T[]>;
 };
 
-/** Questions that go beside each other; the pace of the node holds back those that it would refuse. */
+/** The rate limiter holds back requests that the endpoint would refuse. */
 const MAX_CONCURRENT_REQUESTS = 10;
-/** Questions of full length that succeed before a longer one is tried. */
+/** Full-size requests that must succeed before a larger range is tried. */
 const SUCCESSES_PER_STEP = 20;
 
 /**
- * Nodes limit the blocks or the logs of one question. What worked is kept; after many answers a little more is tried,
- * and what was refused is not tried again soon.
+ * Adapts to an endpoint's limit on blocks or logs per request. It keeps a size that works, tries a little more after
+ * many successes, and avoids a refused size for a while.
  *
- * @param limit Never passed.
- * @param first Where to begin; at the limit if absent.
+ * @param limit Never exceeded.
+ * @param first The initial size. Default: `limit`.
  */
 export function createLogRange(limit: number = Number.POSITIVE_INFINITY, first: number = limit): LogRange {
   let size = Math.min(limit, first);
@@ -33,7 +31,7 @@ export function createLogRange(limit: number = Number.POSITIVE_INFINITY, first: 
   const grow = (): void => {
     full += 1;
     if (full % SUCCESSES_PER_STEP !== 0) return;
-    // Where logs are counted, other blocks may have fewer of them.
+    // If the limit counts logs, other blocks may have fewer.
     if (size >= ceiling) ceiling = Math.min(limit, ceiling + Math.ceil(ceiling / 8));
     else size = Math.min(ceiling, size + Math.ceil(size / 8));
   };

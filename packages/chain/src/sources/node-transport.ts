@@ -4,11 +4,10 @@ import { getCallWeights, getPresetLimits } from "./limits.ts";
 import { getRateLimiter } from "./pace.ts";
 
 /**
- * Viem's `http` at the pace that a node takes: whatever a process asks an endpoint goes by the same limits, which are
- * found out, and transactions go first.
+ * viem's `http` transport with adaptive rate limiting. All requests from a process to one endpoint share the limits,
+ * and transactions have priority.
  *
- * @param url URL of a node.
- * @param config As for `http`, what is known of the node's limits, and a signal that ends all calls.
+ * @param config The options of `http`, plus known limits and a signal that aborts all calls.
  */
 export function nodeTransport(
   url: string,
@@ -50,19 +49,19 @@ export function nodeTransport(
   };
 }
 
-/** Blocks that one question for logs may cover at a node. */
+/** The maximum block range of `eth_getLogs` at an RPC endpoint. */
 export type KnownLogRange = {
-  /** What its owner says. */
+  /** The configured limit. */
   readonly limit?: number | undefined;
-  /** What the free plan of its provider takes. */
+  /** The limit of the provider's free plan. */
   readonly usual?: number | undefined;
 };
 
 /**
- * What is known of the ranges that a client's first node takes.
+ * Returns the known log range of a viem client's first RPC endpoint.
  *
- * @param transport `transport` of a viem client.
- * @returns Nothing unless it's a {@link nodeTransport}, or a `fallback` that begins with one.
+ * @param transport The client's `transport`. Only a {@link nodeTransport}, or a `fallback` that starts with one, has a
+ *   range.
  */
 export function logRangeOf(transport: object | undefined): KnownLogRange {
   type Told = { readonly logRange?: KnownLogRange; readonly transports?: readonly { readonly value?: object }[] };

@@ -13,7 +13,7 @@ for (const [name, most] of [
   ["ten calls in a request", 10],
   ["no lists of calls at all", undefined],
 ] as const) {
-  test(`a node that takes ${name} answers all of them, and is not tried with more each time`, async (t) => {
+  test(`gets every response from an endpoint that takes ${name}, without probing its limit each time`, async (t) => {
     let refusals = 0;
     const node = await startRpcNode({ eth_chainId: () => "0x1" }, undefined, (calls) => {
       if (calls === undefined || calls <= (most ?? 0)) return undefined;
@@ -31,7 +31,7 @@ for (const [name, most] of [
 }
 
 for (const perSecond of [5, 15, 100]) {
-  test(`a node that takes ${perSecond} calls a second gets at least half of them, and refuses few`, async () => {
+  test(`uses at least half of a limit of ${perSecond} calls a second, with few refusals`, async () => {
     let now = 0;
     let refusals = 0;
     const seen: number[] = [];
@@ -52,12 +52,12 @@ for (const perSecond of [5, 15, 100]) {
     const calls = perSecond * 60;
     await Promise.all(Array.from({ length: calls }, () => limiter.take(call)));
     assert.ok(now <= 120_000, `${calls} calls took ${now} ms`);
-    // The first hundred go at once.
+    // The first hundred are sent immediately.
     assert.ok(refusals < 100 + calls / 5, `${refusals} refusals`);
   });
 }
 
-test("a node that says when to come back is left alone until then", async () => {
+test("honors Retry-After", async () => {
   const waits: number[] = [];
   const limiter = createRateLimiter({}, {}, async (ms) => {
     waits.push(ms);
@@ -73,7 +73,7 @@ test("a node that says when to come back is left alone until then", async () => 
   assert.equal(waits[0], 7_000);
 });
 
-test("a node that is down is asked once, and gets whole lists of calls when it is back", async (t) => {
+test("tries an endpoint that is down once, and still batches calls when it's back", async (t) => {
   const lists: number[] = [];
   let isDown = true;
   const server = createServer(async (request, response) => {
@@ -93,7 +93,7 @@ test("a node that is down is asked once, and gets whole lists of calls when it i
   assert.deepEqual(lists, [1, 100]);
 });
 
-test("what a node says of a single call is no refusal of many", async (t) => {
+test("doesn't mistake a single call's error for a batch limit", async (t) => {
   const node = await startRpcNode({
     eth_chainId: () => {
       throw new Error("query exceeds max block range 3");
@@ -104,7 +104,7 @@ test("what a node says of a single call is no refusal of many", async (t) => {
   assert.equal(node.asked.length, 1);
 });
 
-/** Makes the calls of a follower that catches up, in a time of its own. Returns the share of the plan that was used. */
+/** Replays a follower's catch-up in simulated time. Returns the share of the plan's rate that it used. */
 async function shareOfPlan(credits: number, header: number, search: number, retryAfter: string): Promise<number> {
   let now = 0;
   const timers: { readonly at: number; readonly end: () => void }[] = [];
@@ -142,7 +142,7 @@ async function shareOfPlan(credits: number, header: number, search: number, retr
   return used / ((credits * now) / 1_000);
 }
 
-test("a plan that nobody named is used by half at least, also where a search costs as much as three calls", async () => {
+test("uses at least half of an unknown rate limit, even if a log query costs three calls", async () => {
   const shares = [
     await shareOfPlan(500, 80, 255, "1"),
     await shareOfPlan(500, 20, 60, "1"),

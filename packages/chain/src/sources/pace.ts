@@ -3,16 +3,15 @@ import { type Sleep, sleep } from "../sleep.ts";
 import { getPresetLimits } from "./limits.ts";
 import { parseRpcLimitError } from "./refusal.ts";
 
-/** Sends calls to a node no faster than it takes them. */
+/** Keeps calls within an RPC endpoint's rate limit. */
 export type RateLimiter = {
   /**
-   * Makes a call when it is its turn, and again after a refusal for too many calls.
+   * Queues a call, and retries it if the endpoint reports a rate or batch limit.
    *
-   * @param call - is told whether it goes alone, so in no batch
-   * @param options - what ends the wait; what the call costs beside others; whether it goes before those that wait
+   * @param call Receives whether it must be sent outside a batch.
    */
   take<R>(call: (alone: boolean) => Promise<R>, options?: TakeOptions): Promise<R>;
-  /** Calls that were answered so far: a node that answers others has not fallen silent. */
+  /** Responses so far. An endpoint that responds to other calls isn't down. */
   answered(): number;
 };
 
@@ -20,45 +19,43 @@ export type RateLimiter = {
 export type TakeOptions = {
   readonly signal?: AbortSignal | undefined;
   readonly weight?: number;
-  /** It searches for logs, which some nodes count as several calls. */
+  /** It's a log query, which some endpoints count as several calls. */
   readonly isSearch?: boolean;
   readonly isUrgent?: boolean;
 };
 
-/** Calls that are under way together where nothing is known. */
+/** Concurrent calls when no limit is known. */
 const DEFAULT_CONCURRENCY = 100;
-/** Calls that go beside each other to a node that takes no lists of them. */
+/** Concurrent calls to an endpoint that doesn't support batches. */
 const UNBATCHED_CONCURRENCY = 10;
-/** Time that a node rests after it refused calls for their rate, unless it names another. */
+/** Pause after a rate limit error without `Retry-After`. */
 const RATE_LIMIT_COOLDOWN_MS = 1_000;
-/** Refusals of one call in a row after which its error counts. */
+/** Consecutive refusals of one call before its error is thrown. */
 const MAX_REFUSALS = 16;
-/** Calls that succeed before one more is tried at once, and more in a second. */
+/** Successful calls before concurrency and rate are increased. */
 const CALLS_PER_STEP = 100;
-/**
- * What stays of the rate after a refusal; more of a low one, since a busy node refuses now and then whatever the rate.
- */
+/** Rate factor after a refusal. A low rate drops less, since a busy endpoint refuses some calls at any rate. */
 const RATE_DECREASE = { high: 0.7, low: 0.9, lowAt: 20, most: 0.5 } as const;
-/** Calls that a search for logs is found to count for at most. */
+/** Upper bound on the estimated cost of a log query, in calls. */
 const MAX_LOG_QUERY_COST = 8;
 /**
- * A node that has refused nothing for so long may only have been busy: while calls wait, the rate grows in steps.
- * Milliseconds.
+ * After this long without a refusal, the endpoint may only have been busy. The rate then grows in steps while calls are
+ * queued.
  */
 const RECOVERY_MS = { after: 30_000, step: 5_000 } as const;
-/** Growth of the rate: before the first refusal, after it, and long after it. */
+/** Rate growth before the first refusal, after it, and long after it. */
 const RATE_INCREASE = { untried: 1.5, tried: 1.1, recovering: 1.25 } as const;
-/** Part of a second's calls that may go at once: what went before it counts in the node's second too. */
+/** Share of a second's calls that may be sent in a burst. Earlier calls count toward the endpoint's second too. */
 const BURST = 1 / 4;
 
 /**
- * Hosted nodes limit the calls of a request, and the calls or credits of a second. Each has its own limits: they are
- * found by sending less after a refusal, and a little more after many answers.
+ * Creates an adaptive rate limiter. Hosted endpoints limit calls per batch, and calls or credits per second. It
+ * discovers these limits by slowing down after a refusal, and speeding up a little after many successes.
  *
- * @param limits - never passed
- * @param first - where to begin; at the limits if absent
- * @param wait - replaces waiting, for tests
- * @param now - replaces the clock, for tests; milliseconds
+ * @param limits Never exceeded.
+ * @param first The initial limits. Default: `limits`.
+ * @param wait Replaces the timer in tests.
+ * @param now Replaces the clock in tests, in milliseconds.
  */
 export function createRateLimiter(
   limits: Pick<NodeLimits, "batch" | "perSecond"> = {},
@@ -75,13 +72,13 @@ export function createRateLimiter(
   let succeeded = 0;
   let refusals = 0;
   let rest: Promise<void> | undefined;
-  /** Weight that may go now, where the calls of a second are limited. */
+  /** The token bucket: weight that may be sent now. */
   let credit = 0;
   let creditAt = now();
-  /** Weight that went out since `sentAt`. */
+  /** Weight sent since `sentAt`. */
   let sent = 0;
   let sentAt = now();
-  /** What of it was answered. */
+  /** The part of `sent` that succeeded. */
   let taken = 0;
   let searchCost = 1;
   let recoverAt = Number.POSITIVE_INFINITY;
@@ -94,10 +91,9 @@ export function createRateLimiter(
     credit = Number.isFinite(rate) ? Math.min(atOnce, credit + ((now() - creditAt) / 1_000) * rate) : rate;
     creditAt = now();
     for (let next = waiting[0]; next !== undefined && running < size; next = waiting[0]) {
-      // A call that costs more than may go at once goes as soon as that much has come together, and the next ones wait
-      // longer.
+      // A call that costs more than a burst is sent once the bucket is full, and later calls wait longer.
       const needed = Math.min(next.weight(), atOnce);
-      // What was let through during a rest would all go at its end.
+      // Otherwise, calls admitted during the pause would all be sent when it ends.
       if (isResting && !next.signal.aborted) return;
       if (credit < needed && !next.signal.aborted) {
         wakeIn(((needed - credit) / rate) * 1_000);
@@ -126,14 +122,14 @@ export function createRateLimiter(
     const seen = Math.min(rate, sent / Math.max(1, (now() - sentAt) / 1_000));
     const gently =
       seen > RATE_DECREASE.lowAt ? RATE_DECREASE.high * seen : RATE_DECREASE.low * Math.min(rate, RATE_DECREASE.lowAt);
-    // Refused again within a second: what the node answered meanwhile is what it takes.
+    // After a second refusal within a second, what succeeded in between is the endpoint's limit.
     const isFarOff = rest !== undefined && now() - sentAt < 1_000;
     const next = Math.min(
       rate,
       Math.max(1, isFarOff ? Math.min(gently, Math.max(taken, rate * RATE_DECREASE.most)) : gently),
     );
-    // Where searches alone are too many, they count for more, and other calls keep their rate. Where others are,
-    // searches keep theirs.
+    // If only log queries are refused, raise their cost and keep the rate of other calls. Otherwise, keep the rate of
+    // log queries.
     const cut = Number.isFinite(rate) ? rate / next : 1;
     const before = searchCost;
     searchCost = isSearch ? Math.min(MAX_LOG_QUERY_COST, before * cut) : Math.max(1, before / cut);
@@ -173,7 +169,7 @@ export function createRateLimiter(
           const refusal = signal.aborted ? undefined : parseRpcLimitError(error);
           const isOfMany = refusal?.kind === "rate" || (refusal?.kind === "batch" && !wereAlone);
           if (!isOfMany || tries >= MAX_REFUSALS) throw error;
-          // One refusal meets all calls that went together.
+          // One refusal hits all calls that were sent together.
           if (refusals === refusalsThen) {
             refusals += 1;
             if (refusal.kind === "rate") slowDown(refusal.waitMs, isSearch, signal);
@@ -192,10 +188,9 @@ export function createRateLimiter(
 const limiters = new Map<string, RateLimiter>();
 
 /**
- * The pace at which one process asks an endpoint, whoever asks: the node counts all of them together.
+ * Returns the process-wide rate limiter for an RPC URL, since the endpoint counts all callers together.
  *
- * @param url URL of a node.
- * @param limits - what the node's owner says of it; those of the first who asks count
+ * @param limits The configured limits. The first caller's apply.
  */
 export function getRateLimiter(url: string, limits: NodeLimits = {}): RateLimiter {
   const known = limiters.get(url);

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { createLogRange } from "./log-range.ts";
 import { parseRpcLimitError, type RpcLimitError } from "./refusal.ts";
 
-/** What providers say, with the code or status that comes along. */
+/** Real providers' error messages, with their codes or HTTP statuses. */
 const providerErrors: readonly (readonly [number, string, RpcLimitError | undefined])[] = [
   [-32_005, "query returned more than 10000 results. Try with this block range [0x1, 0x2].", { kind: "range" }],
   [
@@ -31,12 +31,12 @@ const providerErrors: readonly (readonly [number, string, RpcLimitError | undefi
   [3, "execution reverted", undefined],
 ];
 
-test("the words of providers are taken for what they mean", () => {
+test("classifies providers' error messages", () => {
   for (const [code, message, refusal] of providerErrors)
     assert.deepEqual(parseRpcLimitError(Object.assign(new Error(message), { code })), refusal, message);
 });
 
-test("logs are read in ranges that a node takes, which are remembered", async () => {
+test("reads logs in ranges that the endpoint accepts, and remembers the size", async () => {
   const asked: number[] = [];
   const range = createLogRange();
   const ask = async (from: number, to: number): Promise<readonly number[]> => {

@@ -1,23 +1,23 @@
 /**
- * What a node means when it refuses a question:
- * - `rate`: too many calls, or credits, in a short time;
- * - `batch`: too many calls in one request;
- * - `range`: too many blocks or logs in one answer;
- * - `plan`: the account's allowance is used up, or doesn't include the question;
- * - `pruned`: the node doesn't keep so old a history;
- * - `missing`: it doesn't know the method.
+ * The limit that an RPC error reports:
+ * - `rate`: too many calls or credits in a short time.
+ * - `batch`: too many calls in one request.
+ * - `range`: too many blocks or logs in one response.
+ * - `plan`: the account's quota is used up, or doesn't include the request.
+ * - `pruned`: the history is no longer available.
+ * - `missing`: the method isn't supported.
  */
 export type RpcLimitError = {
   readonly kind: "rate" | "batch" | "range" | "plan" | "pruned" | "missing";
-  /** The most that it takes, where it says so: calls of a batch, blocks of a range. */
+  /** The maximum batch size or block range, if the error names it. */
   readonly most?: number;
-  /** Time after which it wants to be asked again, milliseconds. */
+  /** How long to wait before retrying, in milliseconds. */
   readonly waitMs?: number;
 };
 
-/** A node that hasn't got a block yet: no limit. */
+/** The endpoint doesn't have the block yet, which isn't a limit. */
 const BLOCK_NOT_AVAILABLE = /beyond (the )?(current )?head|invalid block range/i;
-/** Providers say the same in many words. The first that fits counts: a plan's limit of blocks is a limit of blocks. */
+/** Providers word the same limit differently. The first match wins, so a plan's block limit counts as a range limit. */
 const messagePatterns: readonly (readonly [RpcLimitError["kind"], RegExp])[] = [
   ["batch", /batch/i],
   [
@@ -48,10 +48,9 @@ const LIMIT_PATTERN =
   /(?:up to an?|limited to an?|limit(?:ed)? (?:to|of|is)|over|at most|more than|max(?:imum)?[^\d\n]{0,24}?)\s*(\d[\d,]*)\s*(k\b)?/i;
 
 /**
- * Reads a node's refusal.
+ * Recognizes an RPC error that reports a limit.
  *
- * @param error What the node's client threw.
- * @returns `undefined` when it is none: the node was not reached, or answered with another error.
+ * @returns Undefined for network failures and other errors.
  */
 export function parseRpcLimitError(error: unknown): RpcLimitError | undefined {
   let kind: RpcLimitError["kind"] | undefined;
@@ -60,19 +59,19 @@ export function parseRpcLimitError(error: unknown): RpcLimitError | undefined {
   for (let cause = error, depth = 0; typeof cause === "object" && cause !== null && depth < 8; depth += 1) {
     const { name, status, code, headers, message, details } = cause as Partial<Record<string, unknown>>;
     const isOfClient = typeof details === "string";
-    // The client's own message repeats the question.
+    // The client's own message repeats the request.
     const text = isOfClient ? details : typeof message === "string" ? message : "";
     if (BLOCK_NOT_AVAILABLE.test(text)) return undefined;
     const found = messagePatterns.find(([, pattern]) => pattern.test(text))?.[0];
     waitMs ??= parseRetryAfter(headers);
-    // Too many requests, whatever the words: only those of a plan say more.
+    // HTTP 429 is a rate limit, unless the message is about the plan.
     const byStatus = kindByStatus[status as number];
     const isMore = byStatus === undefined || found === "plan" || found === "batch";
     kind ??= (isMore ? found : undefined) ?? byStatus ?? kindByCode[code as number];
     if (kind !== undefined && most === undefined && !/\b(results|logs)\b/i.test(text)) most = parseLimit(text);
-    // Below lies what the network did: a node that is down refuses nothing.
+    // Deeper causes are network errors, not refusals.
     if (name === "HttpRequestError") break;
-    // One error in place of a list of answers: viem takes it apart as if it were one.
+    // The endpoint sent one error instead of a batch response, and viem tried to read it as an array.
     if (cause instanceof TypeError) kind ??= "batch";
     cause = (cause as { cause?: unknown }).cause;
   }
@@ -90,7 +89,7 @@ function parseLimit(text: string): number | undefined {
   return Number.isSafeInteger(most) && most > 0 ? most : undefined;
 }
 
-/** `Retry-After`, in seconds or as a date; a node that names a day is asked again sooner all the same. */
+/** Parses `Retry-After`, in seconds or as a date. Long delays are capped. */
 function parseRetryAfter(headers: unknown): number | undefined {
   const text = headers instanceof Headers ? headers.get("retry-after") : null;
   if (text === null) return undefined;

@@ -42,12 +42,12 @@ async function assertReadOrLied(answer: unknown): Promise<void> {
   }
 }
 
-test("whatever a node answers is read, or is a lie", async () => {
+test("parses any response or rejects it as invalid", async () => {
   for (const answer of damagedJson([header, [log, log], [{ logs: [log] }], "0x1"], 1)) await assertReadOrLied(answer);
   await assertReadOrLied({ ...header, extraData: "0x4 " });
 });
 
-test("a log may hold as much as an answer", async () => {
+test("accepts a log as large as a whole response", async () => {
   const data = `0x${"ab".repeat(10_000_000)}`;
   const [found] = await viemBlockSource({ request: async () => [{ ...log, data }] }).logs(testHash(2), filter);
   assert.equal(found?.data.length, data.length);

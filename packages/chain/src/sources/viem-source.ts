@@ -14,25 +14,20 @@ export type RpcClient = {
   request(args: { method: string; params?: unknown }, options?: { signal?: AbortSignal }): Promise<unknown>;
 };
 
-/** Settings of {@link viemBlockSource}. */
+/** Options of {@link viemBlockSource}. */
 export type ViemBlockSourceOptions = {
-  /** Name for logs and metrics; the host of the URL by default, never its path, which often holds a key. */
+  /** Name for logs and metrics. Default: the URL's host, without the path, which often contains an API key. */
   readonly name?: string;
-  /**
-   * Requests per HTTP request during back-fill; 100 by default, 1 turns batching off. Fewer where the node refuses so
-   * many.
-   */
+  /** Calls per batch during backfill, reduced if the endpoint refuses. Default: 100. 1 turns batching off. */
   readonly batchSize?: number;
-  /**
-   * What the node takes at most. What is absent is found out; known providers begin with what their free plans take.
-   */
+  /** The endpoint's limits. Omitted ones are discovered, starting from a known provider's free plan. */
   readonly limits?: NodeLimits | undefined;
   /**
-   * Recomputation of header hashes: `auto` (default) enforces it once it succeeded, and gives up on chains with another
-   * header format; `require` refuses such chains; `off` never does it.
+   * Whether to recompute header hashes. `auto` (default) enforces it after the first success, and tolerates chains with
+   * another header format. `require` rejects such chains, and `off` skips it.
    */
   readonly verifyHeaders?: "auto" | "require" | "off";
-  /** Largest answer in bytes; 64 MiB by default. */
+  /** Maximum response size. Default: 64 MiB. */
   readonly maxResponseBytes?: number;
 };
 
@@ -91,10 +86,10 @@ function getHost(url: string): string {
   }
 }
 
-/** Questions about a block that one of several nodes behind an address has shown, and others may not have yet. */
+/** Behind a load balancer, one node may announce a block that others don't have yet. */
 const UNKNOWN_BLOCK_ATTEMPTS = 4;
 
-/** Asks again while the answer is that the block isn't known. */
+/** Retries while the endpoint reports an unknown block. */
 async function retryUnknownBlock<T>(ask: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries += 1) {
     try {
@@ -111,11 +106,10 @@ async function retryUnknownBlock<T>(ask: () => Promise<T>): Promise<T> {
 }
 
 /**
- * A source of blocks over JSON-RPC.
+ * Creates a block source over JSON-RPC. Its methods reject with viem's errors, or with `SOURCE_LIED` for a malformed
+ * response.
  *
- * @param urlOrClient HTTP URL of a node, or a viem client or transport with `request`.
- * @param options Name, batching, header verification.
- * @returns The source. Its methods reject with viem's errors, or `SOURCE_LIED` for malformed answers.
+ * @param urlOrClient An HTTP URL, or a viem client or transport.
  */
 export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBlockSourceOptions = {}): BlockSource {
   const name = options.name ?? (typeof urlOrClient === "string" ? getHost(urlOrClient) : "rpc");
@@ -144,7 +138,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
   );
   const weightOf = getCallWeights(typeof urlOrClient === "string" ? urlOrClient : "");
   const call = (method: string, params: unknown[], signal?: AbortSignal): Promise<unknown> => {
-    // Each call of a batch listens to the signal, and Node 20 takes more than ten listeners for a leak.
+    // Each call in a batch listens to the signal, and Node 20 warns of a leak above ten listeners.
     if (signal !== undefined) globalThis.process?.getBuiltinModule?.("node:events").setMaxListeners(0, signal);
     return limiter.take(
       (isAlone) => (isAlone ? alone : together).request({ method, params }, signal === undefined ? {} : { signal }),
@@ -152,7 +146,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     );
   };
 
-  /** Field names of the headers whose hash was recomputed; a header with other fields may be of a newer fork. */
+  /** Field names of the headers whose hash was verified. A header with other fields may be from a newer fork. */
   let provenShape: string | undefined;
   let impossible = false;
   function verify(header: RpcHeader): boolean {
@@ -167,7 +161,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
         name,
         `the header of block ${Number(header.number)} does not have the hash that it claims`,
       );
-    // A chain with its own header format, or a fork with new fields: bloom and parent are then only claims.
+    // A custom header format or a fork with new fields. The bloom filter and parent hash are then unverified.
     if (provenShape === undefined) impossible = true;
     return false;
   }
@@ -198,7 +192,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     return parsed;
   }
 
-  /** Nodes without receipts of whole blocks are asked for them once. */
+  /** An endpoint without `eth_getBlockReceipts` is tried only once. */
   let hasReceipts = true;
 
   return {

@@ -21,7 +21,7 @@ function createConsumer(db: DatabaseSync): (batch: Batch) => void {
 
 const signal = (): AbortSignal => AbortSignal.timeout(10_000);
 
-test("cursor and effects move together, over rollbacks and failures of the consumer", async () => {
+test("commits the cursor and the consumer's writes together, across rollbacks and handler failures", async () => {
   const db = new DatabaseSync(":memory:");
   const chain = new FakeChain();
   chain.mine(1, 0, 2, 1, 0, 1, 1, 1);
@@ -63,7 +63,7 @@ test("cursor and effects move together, over rollbacks and failures of the consu
   assert.equal((await sqliteStore(db).load())?.tail.at(-1)?.hash, chain.tip.hash);
 });
 
-test("an asynchronous handler is refused and nothing is written", async () => {
+test("rejects an async handler without writing anything", async () => {
   const db = new DatabaseSync(":memory:");
   const chain = new FakeChain();
   chain.mine(1);
@@ -81,7 +81,7 @@ test("an asynchronous handler is refused and nothing is written", async () => {
   assert.equal(await store.load(), undefined);
 });
 
-test("two followers in one database do not touch each other", async () => {
+test("keeps two followers in one database independent", async () => {
   const db = new DatabaseSync(":memory:");
   const chains = [new FakeChain("x"), new FakeChain("y")] as const;
   for (const [i, chain] of chains.entries()) {
@@ -106,7 +106,7 @@ test("two followers in one database do not touch each other", async () => {
   }
 });
 
-test("nested transactions are savepoints, and memory follows what the database does", () => {
+test("nests transactions as savepoints, and keeps memory in sync with the database", () => {
   const db = new DatabaseSync(":memory:");
   db.exec("CREATE TABLE t (v INTEGER)");
   const put = (value: number) => db.prepare("INSERT INTO t VALUES (?)").run(value);

@@ -14,12 +14,12 @@ CREATE TABLE IF NOT EXISTS follower_header (
 ) STRICT, WITHOUT ROWID;`;
 
 /**
- * Keeps a follower's cursor in a SQLite database, in the same transaction as what the consumer writes there.
+ * Stores a follower's cursor in SQLite, in the same transaction as the consumer's writes.
  *
- * The handler of the batches must be synchronous: a transaction of SQLite belongs to the connection, and whatever else
- * runs while the handler waits would become part of it.
+ * The batch handler must be synchronous. A SQLite transaction belongs to the connection, so anything that ran while the
+ * handler waited would become part of it.
  *
- * @param db Open database; for durability in WAL mode with `synchronous=FULL`.
+ * @param db For durability, use WAL mode with `synchronous=FULL`.
  * @param name Distinguishes several followers in one database.
  */
 export function sqliteStore(db: DatabaseSync, name = "default"): FollowerStore<DatabaseSync> {

@@ -5,13 +5,11 @@ type Frame = { readonly undo: (() => void)[]; readonly done: (() => void)[] };
 const frames = new WeakMap<DatabaseSync, Frame[]>();
 
 /**
- * Runs a function in a transaction: `BEGIN IMMEDIATE`, or a savepoint inside another call of this function.
- * Everything that it writes to the database becomes durable together when the outermost call returns.
+ * Runs a function in a `BEGIN IMMEDIATE` transaction, or in a savepoint if nested. Its writes are committed together
+ * when the outermost call returns.
  *
- * @param db Open database.
- * @param work Synchronous function; a promise would let other writers into the transaction and is refused.
- * @returns What `work` returns.
- * @throws What `work` throws, after a rollback; `TRANSACTION_ASYNC` when it returns a promise.
+ * @param work Must be synchronous. Awaiting would let other writers into the transaction.
+ * @throws Whatever `work` throws, after a rollback; `TRANSACTION_ASYNC` if it returns a promise.
  */
 export function inTransaction<R>(db: DatabaseSync, work: () => R): R {
   const open = frames.get(db) ?? [];
@@ -48,20 +46,16 @@ export function inTransaction<R>(db: DatabaseSync, work: () => R): R {
 }
 
 /**
- * Registers what puts memory back when the present transaction is rolled back. Without a transaction it does nothing.
- *
- * @param db Database of the transaction.
- * @param undo Called after the rollback, last registered first.
+ * Registers a callback that restores in-memory state if the current transaction rolls back. Callbacks run in reverse
+ * order. Does nothing outside a transaction.
  */
 export function onRollback(db: DatabaseSync, undo: () => void): void {
   frames.get(db)?.at(-1)?.undo.push(undo);
 }
 
 /**
- * Registers what happens once the outermost transaction is durable; at once without a transaction.
- *
- * @param db Database of the transaction.
- * @param done Called after the commit, in order.
+ * Registers a callback to run, in order, after the outermost transaction commits. Outside a transaction, it runs
+ * immediately.
  */
 export function afterCommit(db: DatabaseSync, done: () => void): void {
   const frame = frames.get(db)?.at(-1);

@@ -30,7 +30,7 @@ export class FakeChain {
     const hash = keccak256(toHex(`${this.id}/${parent?.hash ?? ""}/${this.#serial}`));
     const logs: RawLog[] = [];
     for (let i = 0; i < logCount * 2; i += 1) {
-      // Every second log is of another contract.
+      // Every second log is from another contract.
       logs.push({
         address: i % 2 === 0 ? watched : other,
         topics: [keccak256(toHex(`${hash}/${i}`))],
@@ -85,21 +85,21 @@ export class FakeChain {
   }
 }
 
-/** How a fake node misbehaves; changed by tests at any time. */
+/** A fake endpoint's faults. Tests can change them at any time. */
 export type Faults = {
-  /** Called before every answer; throws what the node would fail with, or never resolves. */
+  /** Called before every response. It may throw or never resolve. */
   before?: (method: keyof BlockSource) => void | Promise<void>;
-  /** The node's own view of the canonical chain. */
+  /** The endpoint's own view of the canonical chain. */
   view?: (canonical: readonly FakeBlock[]) => readonly FakeBlock[];
-  /** Changes logs of an answer. */
+  /** Rewrites the logs in a response. */
   logs?: (logs: readonly RawLog[]) => readonly RawLog[];
-  /** Changes headers of an answer. */
+  /** Rewrites the headers in a response. */
   header?: (header: BlockHeader) => BlockHeader;
   chainId?: number;
   receipts?: "honest" | "missing";
 };
 
-/** A node over a fake chain. */
+/** Creates a block source for a fake chain. */
 export function fakeSource(
   chain: FakeChain,
   name: string,
@@ -164,7 +164,7 @@ export function fakeSource(
   };
 }
 
-/** A consumer that checks every batch against what it has: no gap, no repetition, rollbacks exact. */
+/** A consumer that asserts that batches have no gaps or repeats, and that rollbacks are exact. */
 export class StrictConsumer {
   blocks: FollowedBlock[] = [];
   batches: Batch[] = [];
@@ -195,14 +195,14 @@ export class StrictConsumer {
   };
 }
 
-/** A clock and a sleep that moves it. */
+/** A fake clock with a `sleep` that advances it. */
 export function fakeTime(): { clock: { now(): number }; sleep: (ms: number, signal: AbortSignal) => Promise<void> } {
   let now = 1_700_000_000_000;
   return {
     clock: { now: () => now },
     sleep: async (ms) => {
       now += ms;
-      // Lets pending work of real promises proceed.
+      // Let pending promises run.
       await new Promise((resolve) => setImmediate(resolve));
     },
   };

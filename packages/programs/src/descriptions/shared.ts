@@ -1,6 +1,6 @@
 import type { ProgramDescription, ProgramOption } from "../program.ts";
 
-/** Of programs that read amounts. */
+/** For programs that read amounts. */
 export const decimalOption: ProgramOption = {
   name: "decimal",
   about:
@@ -8,13 +8,13 @@ export const decimalOption: ProgramOption = {
   otherwise: "it's worked out from the table",
 };
 
-/** Of programs that read amounts and write them. */
+/** For programs that read and write amounts. */
 export const amountOptions: readonly ProgramOption[] = [
   { name: "places", about: "Decimal places of the result.", otherwise: "2" },
   decimalOption,
 ];
 
-/** Of programs that refuse a line that looks like a total. */
+/** For programs that reject a line that looks like a total. */
 export const totalLineOption: ProgramOption = {
   name: "total-line",
   about: "What happens to a line that looks like a total: refuse, or data if it counts like any other line.",
@@ -26,7 +26,7 @@ export function withTotalLine(first: ProgramDescription): ProgramDescription {
   return { ...first, version: "1.1", options: [...first.options, totalLineOption] };
 }
 
-/** Settings with some of them described anew. */
+/** Replaces the descriptions of some options. */
 export function overrideOptions(
   options: readonly ProgramOption[],
   changes: Readonly<Record<string, Partial<ProgramOption>>>,

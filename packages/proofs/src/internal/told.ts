@@ -1,5 +1,5 @@
-// What an asker's answers tell together. The subject cannot know who shares what: all earlier consents count as
-// answered, and all askers as one.
+// Works out what several answers reveal together. The subject can't know who shares what, so all earlier consents count
+// as answered, and all askers as one.
 
 import {
   type AttributeDefinition,
@@ -25,18 +25,18 @@ import { type RecordData, topicOf, valuesOf } from "../record.ts";
 /** An earlier question that the subject consented to. */
 export type AnsweredQuestion = {
   readonly statement: Statement;
-  /** Start of the record that it was about, unix s. */
+  /** The start of the record that it was about, in Unix seconds. */
   readonly validFrom: number;
-  /** That record, where the provider corrected it since. */
+  /** That record, if the data provider has corrected it since. */
   readonly record?: RecordData | undefined;
   readonly asker: Address;
 };
 
-/** What the subject's client has to judge an answer by. */
+/** What the subject's client knows when it assesses an answer. */
 export type KnowledgeParameters = {
-  /** The record that is asked about. */
+  /** The record that the question is about. */
   readonly record: RecordData;
-  /** Records that the client kept, of any kind and time. */
+  /** All records that the client has stored. */
   readonly stored: readonly RecordData[];
   readonly earlier: readonly AnsweredQuestion[];
 };
@@ -56,27 +56,24 @@ export type Knowledge = {
   readonly revealed: Revealed;
   /** For the subject: what was known before, and what will be. */
   readonly words: string;
-  /** Whether earlier answers tell this one already. */
+  /** Whether earlier answers already imply this one. */
   readonly isOld: boolean;
-  /** Figures whose exact value is known afterwards, by name. */
+  /** Names of the attributes whose exact value would be revealed. */
   readonly exact: readonly string[];
 };
 
-/** An earlier answer about one figure. */
+/** An earlier answer about one attribute. */
 type EarlierAnswer = {
   readonly question: AnsweredQuestion;
-  /** Values that it leaves; undefined when it cannot be put together with others. */
+  /** The values that it leaves possible. Undefined if it can't be combined with other answers. */
   readonly left: readonly Interval[] | undefined;
-  /** Whether its record covers the day that is asked about now. */
+  /** Whether its record covers the date of the current question. */
   readonly isCurrent: boolean;
 };
 
 /**
- * Puts a new answer together with earlier ones about the same figures: of this record, of scorecards that hold the
- * figure, and of earlier records that had the same value.
- *
- * @param statement What is asked now.
- * @param parameters Records and earlier consents.
+ * Combines a new answer with earlier ones about the same attributes: from this record, from scorecards that include the
+ * attribute, and from earlier records with the same value.
  */
 export function combineAnswers(statement: Statement, parameters: KnowledgeParameters): Knowledge {
   const { record } = parameters;
@@ -131,7 +128,7 @@ type AttributeKnowledge = {
   readonly isTold: boolean;
 };
 
-/** The figures of a record. */
+/** Lists a record's attributes and values. */
 function listFields(
   record: RecordData,
 ): readonly { readonly attribute: AttributeDefinition; readonly value: bigint | undefined }[] {
@@ -151,7 +148,7 @@ function findEarlierAnswers(
     const { statement } = question;
     if (!listAttributes(statement).has(number)) return [];
     const about = findRecord(question, [record, ...stored]);
-    // Another value than today's: what was told about it says nothing about this one.
+    // The value was different then, so that answer says nothing about the current one.
     const isSame =
       about !== undefined &&
       listFields(about).some((field) => attributeOf(field.attribute) === number && field.value === value);
@@ -195,7 +192,7 @@ function describeList(related: readonly AnsweredQuestion[], { values, earlier }:
   return `With ${describeConsentCount(related)}, all put together, it would be known: ${list.join("; ")}. And then the answer to this question.${then}`;
 }
 
-/** Says what is left out, rather than that nothing is known. */
+/** Says what wasn't counted, instead of claiming that nothing is known. */
 function describeUncounted(told: readonly EarlierAnswer[]): string {
   const count = told.filter(({ left }) => left === undefined).length;
   if (count === 0) return "";

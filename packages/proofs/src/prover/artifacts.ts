@@ -12,16 +12,15 @@ import {
 } from "@quorate/receipt-check/questions";
 import type { CircuitFiles } from "./messages.ts";
 
-/** Files of all circuits. */
+/** The artifacts of all circuits. */
 export type CircuitArtifacts = Readonly<Record<Circuit, CircuitFiles>>;
 
 /**
- * Finds witness calculators and proving keys, and checks that the keys belong to the verification keys of this package,
- * or to those that a ceremony wrote beside them.
+ * Locates the witness calculators and proving keys. It checks that the keys match this package's verification keys, or
+ * those that a trusted setup wrote next to them.
  *
- * @param folder With `<circuit>.wasm` and `<circuit>.zkey`, and `<circuit>.json` of a ceremony; that of this package
- *   unless given.
- * @returns Paths by circuit.
+ * @param folder Contains `<circuit>.wasm`, `<circuit>.zkey` and, from a trusted setup, `<circuit>.json`. Default: this
+ *   package's.
  * @throws FatalError `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`, `VERIFICATION_KEY_INVALID`.
  */
 export async function circuitArtifacts(folder?: string): Promise<CircuitArtifacts> {
@@ -56,7 +55,7 @@ async function findCircuitFiles(circuit: Circuit, folder: string): Promise<Circu
   return published === undefined ? files : { ...files, verificationKey: published };
 }
 
-/** The same files, each circuit with the verification key of this package where no ceremony's is named. */
+/** Adds this package's verification key to each circuit that has none from a trusted setup. */
 export function withVerificationKeys(artifacts: CircuitArtifacts): CircuitArtifacts {
   const entries = CIRCUITS.map((circuit) => [
     circuit,
@@ -65,7 +64,7 @@ export function withVerificationKeys(artifacts: CircuitArtifacts): CircuitArtifa
   return Object.fromEntries(entries) as CircuitArtifacts;
 }
 
-/** A verification key as snarkjs takes it. */
+/** Converts a verification key to snarkjs' format. */
 function toSnarkjsKey({ alpha, beta, gamma, delta, signals }: VerificationKey): unknown {
   const one = (point: readonly bigint[]): readonly string[] => [...point.map(String), "1"];
   const two = (point: readonly (readonly bigint[])[]): unknown => [
@@ -84,7 +83,7 @@ function toSnarkjsKey({ alpha, beta, gamma, delta, signals }: VerificationKey): 
   };
 }
 
-/** The verification key that a ceremony publishes, with the hash of its proving key. */
+/** Reads the verification key that a trusted setup published, with its proving key's hash. */
 async function readPublished(file: string): Promise<{ readonly provingKeySha256?: unknown } | undefined> {
   const text = await readFile(file, "utf8").catch(() => undefined);
   if (text === undefined) return undefined;
@@ -92,7 +91,7 @@ async function readPublished(file: string): Promise<{ readonly provingKeySha256?
   try {
     published = readJson(text);
   } catch {
-    // What isn't JSON is no key either, which is said below.
+    // Invalid JSON is reported below as an invalid key.
   }
   parseVerificationKey(published);
   return published as { readonly provingKeySha256?: unknown };

@@ -1,7 +1,7 @@
 /// <reference path="./snarkjs.d.ts" />
-// The process that proves. It keeps calculators, keys and curve warm, does one thing at a time, and ends with its
-// parent: snarkjs' workers would keep any process alive that holds them. It takes only types from our other packages,
-// which load slowly.
+// The prover's child process. It keeps calculators, keys and the curve loaded, handles one request at a time, and exits
+// with its parent. It's separate because snarkjs' workers keep their process alive. It imports only types from our
+// other packages, which load slowly.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, rm, writeFile } from "node:fs/promises";
@@ -18,7 +18,7 @@ type LoadedCircuit = {
   calculator: WitnessCalculator | undefined;
   readonly wasm: Uint8Array;
   readonly curve: Curve;
-  /** Of no use to an external prover. */
+  /** Undefined with an external prover. */
   readonly provingKey: ProvingKey | undefined;
   readonly verificationKey: unknown;
 };
@@ -48,7 +48,7 @@ async function warmUp(circuit: Circuit): Promise<LoadedCircuit> {
 }
 
 function createCalculator(wasm: Uint8Array): Promise<WitnessCalculator> {
-  // The memory is for calculators of circom 1; those of circom 2 bring their own.
+  // Only circom 1 calculators use this memory. Those of circom 2 have their own.
   return WitnessCalculatorBuilder(wasm, { memorySize: 1 });
 }
 
@@ -60,7 +60,7 @@ async function prove(id: number, circuit: Circuit, inputs: CircuitInputs): Promi
     state.calculator ??= await createCalculator(state.wasm);
     witness = await state.calculator.calculateWTNSBin(inputs, true);
   } catch (error) {
-    // What a calculator does after it threw is nowhere said.
+    // A calculator's state after an error is undocumented, so discard it.
     state.calculator = undefined;
     return { kind: "failed", id, stage: "witness", message: describeWitnessError(error) };
   }
@@ -78,7 +78,7 @@ async function prove(id: number, circuit: Circuit, inputs: CircuitInputs): Promi
   return { kind: "proof", id, points, signals: publicSignals, witnessMs: between - start, proveMs };
 }
 
-/** Runs `<executable> <key> <witness> <proof> <public>`, as the command line of rapidsnark has it. */
+/** Runs `<executable> <key> <witness> <proof> <public>`, which is rapidsnark's command line. */
 async function proveExternally(
   executable: ChildSettings["executable"],
   provingKey: string,
@@ -108,7 +108,7 @@ async function proveExternally(
   }
 }
 
-/** Name of the template whose constraint failed; the rest of the message may be anything. */
+/** Extracts the template whose constraint failed. The rest of the message could contain anything. */
 function describeWitnessError(error: unknown): string {
   const message = error instanceof Error ? error.message : "";
   const line = /Error in template (\w+?)_\d+ line: (\d+)/.exec(message);
@@ -126,7 +126,7 @@ async function handle(request: ChildRequest): Promise<ChildReply> {
   }
 }
 
-// The parent asks for one thing at a time.
+// The parent sends one request at a time.
 process.on("message", (message: ChildSettings | ChildRequest) => {
   if (message.kind === "settings") {
     settings = message;

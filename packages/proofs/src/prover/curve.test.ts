@@ -13,7 +13,7 @@ const word = (value: bigint): Uint8Array => numberToBytesLE(value, 32);
 const scattered = (count: number, below: bigint): bigint[] =>
   Array.from({ length: count }, (_, n) => bytesToNumberLE(createHash("sha256").update(`${n}`).digest()) % below);
 
-test("both fields add, subtract and multiply as integers do, also where every limb carries", () => {
+test("both fields match bigint arithmetic, even when every limb carries", () => {
   for (const field of [curve.F1, curve.Fr]) {
     const { p } = field;
     const edges = [0n, 24n, 29n, 52n, 58n, 64n, 128n, 208n, 232n, 253n].map((bits) => 1n << bits);
@@ -43,7 +43,7 @@ const sums: Readonly<Record<string, readonly [points: readonly bigint[], scalars
   "many points": [Array.from({ length: 300 }, (_, n) => BigInt(n * n + 1)), scattered(300, order)],
 };
 for (const [name, [points, scalars]] of Object.entries(sums)) {
-  test(`a sum of multiples is what another library computes: ${name}`, async () => {
+  test(`multi-scalar multiplication matches another library: ${name}`, async () => {
     const total = points.reduce((sum, point, n) => sum + point * (scalars[n] as bigint), 0n) % order;
     const one = bn254.G1.Point.BASE.multiplyUnsafe(total).toAffine();
     const two = bn254.G2.Point.BASE.multiplyUnsafe(total).toAffine();

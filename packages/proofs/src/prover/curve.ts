@@ -1,17 +1,17 @@
 /// <reference path="./snarkjs.d.ts" />
-// BN254 as snarkjs has it, in WebAssembly on a thread for each core, with faster fields and a faster way to add many
-// points.
+// snarkjs' WebAssembly BN254, with one thread per core, patched with faster field arithmetic and batched point
+// addition.
 import { buildBn128 } from "ffjavascript";
 import type { ModuleBuilder } from "./wasm/builder.ts";
 import { replaceField } from "./wasm/field.ts";
 import { addPointFunctions } from "./wasm/points.ts";
 
-/** A point in the curve's own bytes: affine or projective. */
+/** A point in the library's internal format, affine or projective. */
 export type Point = Uint8Array;
 
-/** A group; a coordinate is a number, or a pair of them. */
+/** A curve group. A coordinate is a field element, or a pair of them. */
 export type Group<Coordinate = unknown> = {
-  /** Begins the names of its functions in WebAssembly. */
+  /** The prefix of its WebAssembly functions. */
   readonly prefix: string;
   readonly zero: Point;
   readonly zeroAffine: Point;
@@ -24,7 +24,7 @@ export type Group<Coordinate = unknown> = {
   toObject(point: Point): readonly Coordinate[];
 };
 
-/** A step of a thread. `var` numbers a piece of its memory. */
+/** A command for a worker thread. `var` identifies one of its buffers. */
 export type Step =
   | { readonly cmd: "ALLOC"; readonly var: number; readonly len: number }
   | { readonly cmd: "ALLOCSET" | "SET"; readonly var: number; readonly buff: Uint8Array }
@@ -35,7 +35,7 @@ export type Step =
       readonly params: readonly ({ readonly var: number; readonly offset?: number } | { readonly val: number })[];
     };
 
-/** A prime field, whose elements are in the form of Montgomery. */
+/** A prime field with elements in Montgomery form. */
 export type Field = {
   readonly p: bigint;
   e(value: bigint): Uint8Array;
@@ -47,19 +47,21 @@ export type Curve = {
   readonly G2: Group<readonly [bigint, bigint]>;
   readonly F1: Field;
   readonly Fr: Field & {
-    /** Roots of unity by the logarithm of their order. */
+    /** Roots of unity, indexed by the base-2 logarithm of their order. */
     readonly w: readonly Uint8Array[];
     fft(values: Uint8Array): Promise<Uint8Array>;
     ifft(values: Uint8Array): Promise<Uint8Array>;
     /** Multiplies value n by `first · factor^n`. */
     batchApplyKey(values: Uint8Array, first: Uint8Array, factor: Uint8Array): Promise<Uint8Array>;
   };
-  /** Gives steps to the next thread that is free. */
+  /** Queues commands for the next free worker. */
   readonly tm: { queueAction(steps: readonly Step[], moved: readonly ArrayBuffer[]): Promise<readonly Uint8Array[]> };
   terminate(): Promise<void>;
 };
 
-/** The curve of this process. Call it before snarkjs is used: both share the one that is built first. */
+/**
+ * Loads the process-wide patched curve. Call it before using snarkjs, since both share whichever curve is built first.
+ */
 export async function loadCurve(): Promise<Curve> {
   return (await buildBn128(false, (module: ModuleBuilder) => {
     replaceField(module, "f1m", BigInt(module.modules.bn128.q));

@@ -9,7 +9,7 @@ const word = (value: bigint): Uint8Array =>
   Uint8Array.from({ length: 32 }, (_, n) => Number((value >> BigInt(8 * n)) & 255n));
 const points = (count: number): Uint8Array => new Uint8Array(count * 64).fill(7);
 
-/** A file of snarkjs with these sections. */
+/** Builds a `.zkey` file from sections. */
 function buildKeyFile(sections: readonly (readonly [type: number, ...parts: readonly Uint8Array[]])[]): Uint8Array {
   const parts = sections.flatMap(([type, ...content]) => {
     const bytes = Buffer.concat(content);
@@ -34,7 +34,7 @@ const file = buildKeyFile([
   [9, points(ROWS)],
 ]);
 
-test("a proving key is read", () => {
+test("reads a proving key", () => {
   const { variables, publicSignals, domain, a, b, variablesB, pointsB2 } = readProvingKey(file);
   assert.deepEqual(
     [variables, publicSignals, domain, variablesB, pointsB2.length],
@@ -47,7 +47,7 @@ test("a proving key is read", () => {
   ]);
 });
 
-test("a proving key that was damaged or cut is read or refused in words, whatever sizes it announces", () => {
+test("reads a corrupt or truncated proving key or rejects it cleanly, whatever sizes it declares", () => {
   const random = seededRandom(1);
   let refused = 0;
   for (let run = 0; run < 3_000; run++) {
@@ -59,7 +59,7 @@ test("a proving key that was damaged or cut is read or refused in words, whateve
     try {
       readProvingKey(random.integer(0, 3) === 0 ? damaged.subarray(0, random.integer(0, damaged.length)) : damaged);
     } catch (error) {
-      // A RangeError or TypeError is thrown by what reads past an end or takes too much memory.
+      // An out-of-bounds read or a huge allocation would throw a RangeError or TypeError.
       assert.equal((error as Error).constructor, Error, `run ${run}: ${error}`);
       refused++;
     }

@@ -1,12 +1,12 @@
-// Groth16 over BN254 with proving keys of snarkjs. Curve and transforms are those of snarkjs' WebAssembly; this file
-// evaluates the constraints. snarkjs crosses into WebAssembly for each coefficient, which is an eighth of its time for
-// circuits with wide hashes; here the rows are kept as numbers, and are evaluated while the workers already add points.
-// Whoever calls this verifies the proof: a mistake here can make a proof that is refused, never one that lies.
+// Groth16 over BN254 with snarkjs proving keys. The curve and FFTs come from snarkjs' WebAssembly, and this file
+// evaluates the constraints. snarkjs calls into WebAssembly for each coefficient, which takes an eighth of its time for
+// circuits with wide hashes. Here, the rows are bigints, evaluated while the workers add points. The caller verifies
+// each proof, so a bug here can cause a rejected proof, but never a proof of a false statement.
 import { bn254_Fr } from "@noble/curves/bn254.js";
 import type { Curve } from "./curve.ts";
 import { multiScalarMul } from "./sum-of-multiples.ts";
 
-/** A proof as snarkjs writes it: decimal strings, points in projective coordinates. */
+/** A proof in snarkjs' format: projective points as decimal strings. */
 export type Groth16Proof = {
   readonly pi_a: readonly string[];
   readonly pi_b: readonly (readonly string[])[];
@@ -18,13 +18,13 @@ export type Groth16Proof = {
 /** A coefficient of a row. */
 type Term = {
   readonly signal: number;
-  /** Between minus and plus half of the modulus: most are small. */
+  /** Signed, within half the modulus, since most are small. */
   readonly coefficient: bigint;
 };
 /** A matrix of the constraint system, row by row. */
 type Matrix = readonly (readonly Term[])[];
 
-/** A proving key, read once. */
+/** A parsed proving key. */
 export type ProvingKey = {
   readonly variables: number;
   readonly publicSignals: number;
@@ -37,9 +37,9 @@ export type ProvingKey = {
   readonly delta2: Uint8Array;
   readonly a: Matrix;
   readonly b: Matrix;
-  /** Points of each variable on the left side. */
+  /** Each variable's point for matrix A. */
   readonly pointsA: Uint8Array;
-  /** Variables on the right side: four in ten are not, and their points are zero. */
+  /** The variables that appear in matrix B. About 40% don't, and their points are zero. */
   readonly variablesB: readonly number[];
   /** Points of {@link variablesB}, in G1 and in G2. */
   readonly pointsB1: Uint8Array;
@@ -54,16 +54,15 @@ const FIELD_MODULUS = bn254_Fr.ORDER;
 const WORD = 32;
 const G1_BYTES = 64;
 const G2_BYTES = 128;
-/** Factor of numbers in the form of Montgomery. */
+/** The Montgomery factor R. */
 const MONTGOMERY = (1n << 256n) % FIELD_MODULUS;
 const HALF = FIELD_MODULUS >> 1n;
 
 /**
- * Reads a proving key.
+ * Parses a snarkjs `.zkey` for Groth16 over BN254. Declared sizes are checked against the file, so memory use stays
+ * within a few times its length.
  *
- * @param file a `.zkey` of snarkjs for Groth16 over BN254; what it announces has to lie in it, so that no more memory
- *   is taken than a few times its length
- * @throws Error when it is none
+ * @throws Error if the file isn't such a key.
  */
 export function readProvingKey(file: Uint8Array): ProvingKey {
   const sections = readSections(file, "zkey");
@@ -112,14 +111,14 @@ export function readProvingKey(file: Uint8Array): ProvingKey {
   };
 }
 
-/** Items of a fixed length, one after the other. */
+/** Copies the fixed-size items at the given indices into one buffer. */
 function gather(items: Uint8Array, indices: readonly number[], bytes: number): Uint8Array {
   const result = new Uint8Array(indices.length * bytes);
   for (const [n, index] of indices.entries()) result.set(items.subarray(index * bytes, (index + 1) * bytes), n * bytes);
   return result;
 }
 
-/** Sections of a file of snarkjs by their type. */
+/** Splits a snarkjs binary file into its sections, by type. */
 function readSections(file: Uint8Array, magic: string): ReadonlyMap<number, Uint8Array> {
   const view = toDataView(file);
   if (file.length < 12 || new TextDecoder().decode(file.subarray(0, 4)) !== magic) {
@@ -131,14 +130,14 @@ function readSections(file: Uint8Array, magic: string): ReadonlyMap<number, Uint
     const start = offset + 12;
     const end = start <= file.length ? start + Number(view.getBigUint64(offset + 4, true)) : Number.POSITIVE_INFINITY;
     if (end > file.length) throw new Error(`the ${magic} ends within a section`);
-    // Copies: what goes to a worker takes the whole memory below it along.
+    // Copy, because posting a view to a worker sends its whole underlying buffer.
     sections.set(view.getUint32(offset, true), new Uint8Array(file.subarray(start, end)));
     offset = end;
   }
   return sections;
 }
 
-/** Matrices A and B from their coefficients, which come in any order: matrix, row, signal, number. */
+/** Reads matrices A and B from unordered entries of matrix, row, signal and coefficient. */
 function readMatrices(section: Uint8Array, rows: number, variables: number): readonly [Matrix, Matrix] {
   const view = toDataView(section);
   const entryBytes = 12 + WORD;
@@ -146,7 +145,7 @@ function readMatrices(section: Uint8Array, rows: number, variables: number): rea
   if (entries < 0 || view.getUint32(0, true) !== entries) {
     throw new Error("the proving key doesn't have as many coefficients as it says");
   }
-  // Numbers lie there times the square of Montgomery's factor.
+  // Coefficients are stored multiplied by R².
   const unscale = inverse((MONTGOMERY * MONTGOMERY) % FIELD_MODULUS);
   const matrices = [0, 1].map(() => Array.from({ length: rows }, (): Term[] => []));
   for (let n = 0, at = 4; n < entries; n++, at += entryBytes) {
@@ -163,14 +162,10 @@ function readMatrices(section: Uint8Array, rows: number, variables: number): rea
 }
 
 /**
- * Makes a proof.
+ * Generates a proof, with its public signals, in snarkjs' format.
  *
- * @param curve from `loadCurve`
- * @param key from {@link readProvingKey}
- * @param witnessFile a `.wtns` of the same circuit
- * @returns proof and public signals as snarkjs writes them
- * @throws Error when the witness is of another circuit
- * @see Groth, "On the Size of Pairing-Based Non-interactive Arguments", 2016, section 3.2
+ * @param witnessFile A `.wtns` file for the key's circuit.
+ * @throws Error if the witness is for another circuit.
  */
 export async function proveGroth16(
   curve: Curve,
@@ -222,7 +217,7 @@ export async function proveGroth16(
   };
 }
 
-/** Left sides, right sides and their products, row by row. */
+/** Evaluates A·w, B·w and their product for each constraint. */
 function evaluate({ a, b, domain }: ProvingKey, witness: readonly bigint[]): readonly Uint8Array[] {
   const left = new Uint8Array(domain * WORD);
   const right = new Uint8Array(domain * WORD);
@@ -242,9 +237,8 @@ function evaluate({ a, b, domain }: ProvingKey, witness: readonly bigint[]): rea
 }
 
 /**
- * Values of a polynomial on the domain, moved by half a step: there the vanishing polynomial of the domain is a
- * constant, which the key has in its points. All steps are linear, so that numbers need not be put into the form of
- * Montgomery.
+ * Evaluates a polynomial on the coset half a step from the domain. There, the vanishing polynomial is a constant that
+ * the key's points include. Every step is linear, so values needn't be converted to Montgomery form.
  */
 async function evaluateOnCoset({ Fr }: Curve, values: Uint8Array, domain: number): Promise<Uint8Array> {
   const step = Fr.w[Math.log2(domain) + 1];
@@ -252,7 +246,7 @@ async function evaluateOnCoset({ Fr }: Curve, values: Uint8Array, domain: number
   return await Fr.fft(await Fr.batchApplyKey(await Fr.ifft(values), Fr.e(1n), step));
 }
 
-/** `a · b − c`, value by value. */
+/** `a · b − c`, element-wise. */
 function quotient(a: Uint8Array, b: Uint8Array, c: Uint8Array): Uint8Array {
   const result = new Uint8Array(a.length);
   for (let n = 0; n < a.length / WORD; n++) {
@@ -266,7 +260,7 @@ function reduce(number: bigint): bigint {
   return rest < 0n ? rest + FIELD_MODULUS : rest;
 }
 
-/** Random field element, evenly distributed: numbers that are too large are thrown away. */
+/** Returns a uniformly random field element, by rejection sampling. */
 function randomScalar(): bigint {
   for (;;) {
     // The modulus has 254 bits.
@@ -275,7 +269,7 @@ function randomScalar(): bigint {
   }
 }
 
-/** Inverse by Fermat. */
+/** Modular inverse, by Fermat's little theorem. */
 function inverse(number: bigint): bigint {
   let [result, base] = [1n, number];
   for (let rest = FIELD_MODULUS - 2n; rest > 0n; rest >>= 1n) {
@@ -285,7 +279,7 @@ function inverse(number: bigint): bigint {
   return result;
 }
 
-/** 32 bytes, lowest first, as a number. */
+/** Reads a 32-byte little-endian integer. */
 function readWord(bytes: Uint8Array, offset: number): bigint {
   const view = toDataView(bytes);
   return (

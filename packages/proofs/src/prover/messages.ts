@@ -1,17 +1,17 @@
 import type { Circuit } from "@quorate/receipt-check/questions";
 import type { CircuitInputs } from "../inputs.ts";
 
-/** Where a child finds what it proves with. */
+/** The paths of one circuit's artifacts. */
 export type CircuitFiles = {
   /** Witness calculator. */
   readonly wasm: string;
   /** Proving key. */
   readonly zkey: string;
-  /** Verification key as snarkjs writes it, of a ceremony's keys; else that of this package is right. */
+  /** A trusted setup's verification key, in snarkjs' format. Default: this package's. */
   readonly verificationKey?: unknown;
 };
 
-/** First message to a child. */
+/** The first message to the child process. */
 export type ChildSettings = {
   readonly kind: "settings";
   readonly files: Readonly<Record<Circuit, CircuitFiles>>;
@@ -19,7 +19,7 @@ export type ChildSettings = {
   readonly executable?: { readonly path: string; readonly scratch: string } | undefined;
 };
 
-/** What a child is asked. */
+/** A request to the child process. */
 export type ChildRequest =
   | { readonly kind: "warm"; readonly id: number; readonly circuit: Circuit }
   | { readonly kind: "prove"; readonly id: number; readonly circuit: Circuit; readonly inputs: CircuitInputs };
@@ -31,7 +31,7 @@ export type ProofPoints = {
   readonly c: readonly string[];
 };
 
-/** What a child answers. */
+/** The child process's reply. */
 export type ChildReply =
   | { readonly kind: "warm"; readonly id: number }
   | {
@@ -45,7 +45,7 @@ export type ChildReply =
   | {
       readonly kind: "failed";
       readonly id: number;
-      /** `witness`: the circuit refuses the inputs; `proof`: what came out does not verify; `prover`: anything else. */
+      /** `witness`: the circuit rejects the inputs. `proof`: the proof doesn't verify. `prover`: anything else. */
       readonly stage: "witness" | "proof" | "prover";
       readonly message: string;
     };

@@ -10,52 +10,54 @@ import { assertFieldElements, type CircuitInputs } from "../inputs.ts";
 import { circuitArtifacts, withVerificationKeys } from "./artifacts.ts";
 import type { ChildReply, ChildRequest, ChildSettings, ProofPoints } from "./messages.ts";
 
-/** A proof with what it says. */
+/** A proof with its public signals. */
 export type Proof = {
   readonly proof: ProofWords;
   readonly signals: Signals;
-  /** Time of the witness, ms. */
+  /** Time to compute the witness. */
   readonly witnessMs: number;
-  /** Time of the proof without the witness, ms. */
+  /** Time to generate the proof, without the witness. */
   readonly proveMs: number;
 };
 
 /** Options of {@link Prover.prove}. */
 export type ProveOptions = {
-  /** Gives up: a proof that runs is killed, one that waits never begins. */
+  /** Cancels the proof, whether it's running or queued. */
   readonly signal?: AbortSignal | undefined;
-  /** What the signals must be; anything else is an error. */
+  /** The expected public signals. Any others are an error. */
   readonly signals?: Signals | undefined;
 };
 
-/** Makes proofs, one at a time, in the order they are asked for. */
+/** Generates proofs one at a time, in FIFO order. */
 export type Prover = {
   /**
-   * Makes a proof and verifies it.
+   * Generates and verifies a proof.
    *
    * @param inputs From `buildInputs`.
-   * @param options How to give up, what must come out.
    * @throws FatalError `FIELD_OVERFLOW`, `WITNESS_REFUSED`, `PROOF_WRONG`, `PROVER_CLOSED`; RetryableError
    *   `PROVER_FAILED`, `PROVER_TIMEOUT`; the signal's reason.
    */
   prove(circuit: Circuit, inputs: CircuitInputs, options?: ProveOptions): Promise<Proof>;
   /**
-   * Loads calculators and keys, so that the first proof takes no longer than the others.
+   * Preloads calculators and keys, so that the first proof is as fast as later ones.
    *
    * @throws As {@link Prover.prove}.
    */
   warm(): Promise<void>;
-  /** Gives up all that waits or runs, and resolves once no process is left. May be called again. */
+  /** Cancels all queued and running proofs, and resolves once every process has exited. It's idempotent. */
   close(): Promise<void>;
 };
 
-/** Settings of {@link createProver}. */
+/** Options of {@link createProver}. */
 export type ProverOptions = {
-  /** Folder with calculators and keys; that of this package unless given. */
+  /** The directory with witness calculators and keys. Default: this package's. */
   readonly artifactsDir?: string | undefined;
-  /** Absolute path of an external prover, called as `<path> <key> <witness> <proof> <public>`; snarkjs unless given. */
+  /**
+   * Absolute path of an external prover, called as `<path> <key> <witness> <proof> <public>`. Default: the built-in
+   * prover.
+   */
   readonly executable?: string | undefined;
-  /** A proof that takes longer is killed, ms; 5 minutes unless given. */
+  /** Timeout per proof. Default: 5 minutes. */
   readonly timeoutMs?: number | undefined;
   readonly logger?: Logger | undefined;
 };
@@ -63,20 +65,18 @@ export type ProverOptions = {
 type Task = {
   readonly request: ChildRequest;
   readonly settle: (result: { readonly reply: ChildReply } | { readonly error: unknown }) => void;
-  /** How often a child died over it. */
+  /** How often the child process crashed on this task. */
   crashes: number;
 };
 
 const DEFAULT_TIMEOUT_MS = 300_000;
-/** Heap of the child; keys and points lie outside of it. */
+/** The child's heap limit. Keys and points are stored outside the heap. */
 const HEAP_MIB = 512;
 
 /**
- * Makes a prover that proves in a process of its own. The process is started with the first proof, stays warm, is
- * killed when a running proof is given up, and never keeps an idle parent alive. A proof over which the process dies is
- * tried once more.
+ * Creates a prover that runs in a child process. The process starts with the first proof and stays loaded. It's killed
+ * when a running proof is canceled, and never keeps an idle parent alive. If it crashes, the proof is retried once.
  *
- * @param options Artifacts, external prover, limits.
  * @throws FatalError `ARTIFACTS_MISSING`, `ARTIFACTS_STALE`.
  */
 export async function createProver(options: ProverOptions = {}): Promise<Prover> {
@@ -92,10 +92,10 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
   let running: Task | undefined;
   let child: ChildProcess | undefined;
   let closed = false;
-  /** Kills what runs now; the task is settled by the caller. */
+  /** Kills the running proof. The caller settles its task. */
   let stopRunning: () => void = () => {};
   let nextId = 0;
-  /** Children that were told to end and have not yet. */
+  /** Children that were killed but haven't exited yet. */
   const ending = new Set<Promise<void>>();
 
   /** An idle child must not keep the parent alive, a working one must. */
@@ -106,7 +106,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
     (held.stderr as unknown as { ref(): void; unref(): void } | null)?.[change]();
   };
 
-  /** Kills a child with all that it started. */
+  /** Kills a child and its descendants. */
   const end = (victim: ChildProcess): void => {
     if (child === victim) child = undefined;
     if (victim.exitCode !== null || victim.signalCode !== null || victim.pid === undefined) return;
@@ -114,7 +114,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
       ending.delete(gone),
     );
     ending.add(gone);
-    // Idle ones are let go of; whoever waits for the end of this one must not run out of events before it.
+    // An idle child is unref'ed. Ref it, so that the event loop stays alive until it exits.
     hold(victim, true);
     try {
       process.kill(-victim.pid, "SIGKILL");
@@ -125,7 +125,8 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
 
   const start = (): ChildProcess => {
     const started = fork(fileURLToPath(new URL("./child.ts", import.meta.url)), [], {
-      // A group of its own, so that an external prover ends with it. Windows has no groups, and would open a console.
+      // Use a new process group, so that an external prover is killed with it. Windows has no groups, and would open a
+      // console.
       detached: process.platform !== "win32",
       env: {},
       execArgv: [`--max-old-space-size=${HEAP_MIB}`],
@@ -136,7 +137,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
       logger.debug("the prover says", { text: chunk.toString().slice(0, 1000) });
     });
     started.on("error", (error) => logger.warn("the prover's process", { error: error.message }));
-    // Also while it is idle: the next proof needs another one then.
+    // This applies to an idle child too, since the next proof then needs a new one.
     started.once("exit", () => {
       if (child === started) child = undefined;
     });
@@ -225,7 +226,7 @@ export async function createProver(options: ProverOptions = {}): Promise<Prover>
 
   return {
     prove: async (circuit, inputs, { signal, signals: expected } = {}) => {
-      // The calculator reduces what is too large without a word.
+      // The calculator silently reduces values that are too large.
       assertFieldElements(inputs);
       const reply = await submit({ kind: "prove", id: nextId++, circuit, inputs }, signal);
       if (reply.kind !== "proof") throw toError(reply);

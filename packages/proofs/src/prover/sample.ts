@@ -7,10 +7,8 @@ import { createTree } from "../tree.ts";
 import type { Proof, Prover } from "./prover.ts";
 
 /**
- * Proves an answer about a person who doesn't exist: shows that a prover works before a bond depends on it.
+ * Proves an answer about a fictional person, to check that a prover works before a bond depends on it.
  *
- * @param prover From `createProver`.
- * @param signal Gives up.
  * @throws As {@link Prover.prove}.
  */
 export function proveSample(prover: Pick<Prover, "prove">, signal?: AbortSignal): Promise<Proof> {

@@ -1,4 +1,4 @@
-// The parts of snarkjs, its curves and circom_runtime that prove; none ships types.
+// Types for the parts of snarkjs, ffjavascript and circom_runtime that the prover uses. None of them ships types.
 declare module "snarkjs" {
   export const groth16: {
     verify(key: unknown, publicSignals: readonly string[], proof: unknown): Promise<boolean>;

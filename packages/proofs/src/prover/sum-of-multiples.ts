@@ -1,21 +1,19 @@
-// `Σ scalar · point` by Pippenger's buckets, which is most of a proof's work. This thread only plans which points are
-// added to which. The curve's threads add them, thousands of pairs at a time.
+// Multi-scalar multiplication with Pippenger's bucket method, which is most of a proof's work. This thread only plans
+// the additions. The curve's workers perform them, thousands of pairs at a time.
 import type { Curve, Group, Point, Step } from "./curve.ts";
 
 const SCALAR_BYTES = 32;
-/** Those of a scalar, and one for the carry of signed digits. */
+/** A scalar's bits, plus one for the carry of signed digits. */
 const SCALAR_BITS = 255;
-/** Digits of all scalars that a thread takes at a time: more need more memory, fewer need more divisions. */
+/** Larger tasks need more memory, and smaller ones need more field inversions. */
 const DIGITS_PER_TASK = 65_536;
 const NONE = -1;
 
 /**
- * Multiplies each point by its scalar, and adds all of them.
+ * Computes `Σ scalar · point`.
  *
- * @param curve From `loadCurve`.
- * @param group Of the points.
- * @param points Affine, one after the other.
- * @param scalars Below 2^254, of 32 bytes each, lowest first.
+ * @param points Concatenated affine points.
+ * @param scalars Concatenated 32-byte little-endian integers below 2^254.
  */
 export async function multiScalarMul(
   curve: Curve,
@@ -37,15 +35,15 @@ export async function multiScalarMul(
   return byBit.reduceRight((sum, point) => group.add(group.double(sum), point), group.zero);
 }
 
-/** Additions in rounds, of points that have numbers: the given ones, their negatives, zero, and then each sum. */
+/** Point additions, scheduled in rounds. Points are numbered: the inputs, their negatives, zero, and then each sum. */
 class Plan {
-  /** Two numbers for each sum. */
+  /** Two point indices for each sum. */
   readonly pairs: Int32Array<ArrayBuffer>;
-  /** Sums of each round. None needs another one of its round. */
+  /** The number of sums in each round. Sums within a round are independent. */
   readonly rounds: number[] = [];
   readonly zero: number;
   sums = 0;
-  /** Points that wait to be added: a bucket and a number each. */
+  /** Pending points, as pairs of bucket and point index. */
   readonly #waiting: Int32Array;
   #length = 0;
 
@@ -61,7 +59,7 @@ class Plan {
     this.#waiting[this.#length++] = point;
   }
 
-  /** Adds what was put into the same bucket, and gives the point that each of them ends with. */
+  /** Sums the points in each bucket, and returns each bucket's resulting point. */
   sumBuckets(buckets: number): Int32Array {
     const single = new Int32Array(buckets).fill(NONE);
     while (this.#length > 0) {
@@ -79,7 +77,7 @@ class Plan {
     return single;
   }
 
-  /** A last round, whose sums are these points. */
+  /** Adds a final round that outputs these points. */
   finish(points: Int32Array): void {
     for (const point of points) this.#add(this.zero, point === NONE ? this.zero : point);
     this.rounds.push(points.length);
@@ -92,10 +90,7 @@ class Plan {
   }
 }
 
-/**
- * Plans one point for each bit of some windows: the one that counts `2^bit` times. A bucket counts as often as its
- * number says.
- */
+/** Plans one point for each bit of the given windows, with the weight `2^bit`. A bucket's weight is its index. */
 function planWindows(scalars: Uint8Array, width: number, first: number, windows: number): Plan {
   const count = scalars.length / SCALAR_BYTES;
   const buckets = windows << width;
@@ -106,7 +101,7 @@ function planWindows(scalars: Uint8Array, width: number, first: number, windows:
       if (digit !== 0) plan.put((window << width) + Math.abs(digit), digit > 0 ? n : count + n);
     }
   }
-  // Each bucket goes to one for the lower half of its bits and one for the upper half. Those few go to each of their
+  // Add each bucket to one for the low half of its bits and one for the high half. Then add those few to each of their
   // bits.
   const all = (1 << width) - 1;
   const lower = (1 << (width >> 1)) - 1;
@@ -122,10 +117,7 @@ function planWindows(scalars: Uint8Array, width: number, first: number, windows:
   return plan;
 }
 
-/**
- * Booth's digit of a scalar, at most `2^(width − 1)` either way: its highest bit counts negative, and the next digit
- * makes up for it.
- */
+/** Returns a scalar's Booth digit, within ±`2^(width − 1)`. Its top bit is negative, and the next digit compensates. */
 function getBoothDigit(scalars: Uint8Array, n: number, from: number, width: number): number {
   const start = (from - 1) >> 3;
   let bits = 0;
@@ -135,7 +127,7 @@ function getBoothDigit(scalars: Uint8Array, n: number, from: number, width: numb
   return (bits >> 1) + (bits & 1) - (bits & (1 << width));
 }
 
-/** Has a thread make the additions, and gives the sums of the last round. */
+/** Runs the additions on a worker, and returns the last round's sums. */
 async function execute({ tm }: Curve, group: Group, points: Uint8Array, plan: Plan): Promise<readonly Point[]> {
   const { prefix, zeroAffine } = group;
   const bytes = zeroAffine.length;

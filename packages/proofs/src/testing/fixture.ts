@@ -1,4 +1,4 @@
-// A provider's world in small, for tests: one subject, one record, one question that fits.
+// A minimal data provider for tests: one subject, one record and one valid question.
 import { datasetIdOf } from "@quorate/core";
 import type {
   AttributeDefinition,
@@ -52,7 +52,6 @@ export const TERMS: { readonly validFrom: number; readonly validUntil: number; r
   budget: 3,
 };
 
-/** A record of an income. */
 export const buildIncomeRecord = (value: string, over: object = {}): RecordData => {
   return { kind: "attribute", attribute: INCOME, value: encodeValue(value, INCOME), ...TERMS, ...over };
 };
@@ -62,7 +61,7 @@ export const income = (rest: object): Statement => {
 };
 export const AT_LEAST: Statement = income({ relation: "at-least", value: "100000" });
 
-/** Everything that a proof is made from; all of it fits together. */
+/** Builds a consistent set of proof parameters. */
 export function buildProofParameters(
   record: RecordData = buildIncomeRecord("120000"),
   statement: Statement = AT_LEAST,
@@ -103,7 +102,7 @@ export function consentTo(question: Question, leaf: bigint, notAfter: number = N
   return { query, leaf, notAfter, signature: subject.sign(consentMessage(query, leaf)) };
 }
 
-/** A consent request with all that its review needs; all of it fits together. */
+/** Builds a consistent consent request with everything that its review needs. */
 export function buildReviewParameters(
   record?: RecordData,
   statement?: Statement,

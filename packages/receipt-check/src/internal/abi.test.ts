@@ -4,7 +4,7 @@ import { queryMarketAbi } from "@quorate/abi";
 import { toFunctionSignature } from "viem";
 import { answersAbi } from "./abi.ts";
 
-test("the functions that a check calls are those of the query market", () => {
+test("the ABI subset matches the query market's", () => {
   const typesOf = (outputs: readonly { readonly type: string }[]): readonly string[] => outputs.map(({ type }) => type);
   for (const called of answersAbi) {
     const published = queryMarketAbi.find((item) => item.type === "function" && item.name === called.name);

@@ -1,6 +1,6 @@
-// What a check reads of a question. The whole ABI of `@quorate/abi` would be a tenth of a page's bundle; a test holds
-// both together.
-/** The functions of the query market that tell about answers. */
+// The part of the ABI that a check needs. The full one would be a tenth of a page's bundle. A test keeps the two in
+// sync.
+/** The query market's functions for reading answers. */
 export const answersAbi = [
   {
     type: "function",
@@ -55,7 +55,7 @@ export const answersAbi = [
   },
 ] as const;
 
-/** The function of a verifier that judges a proof. */
+/** The verifier contract's function for verifying a proof. */
 export const verifierAbi = [
   {
     type: "function",

@@ -5,56 +5,58 @@ import { parseStatement, type Statement } from "../statement.ts";
 import type { KnownVerifiers, VerificationKeys } from "../verifiers.ts";
 import { address, fieldElement, hash32, isUnixTime, parseWith } from "./json.ts";
 
-/** A statement that a receipt may be about, on any day. */
+/** An expected statement, for any date. */
 export type ExpectedStatement = Statement extends infer S ? (S extends Statement ? Omit<S, "asOf"> : never) : never;
 
-/** What shows that the asker of a receipt is the one who shows it. */
+/** Shows that the person presenting a receipt is its asker. */
 export type SignedChallenge = {
-  /** From {@link drawChallenge}, kept since. */
+  /** The phrase that you kept from {@link drawChallenge}. */
   readonly text: string;
   readonly signature: Hex;
   /**
-   * Your name, as you drew the words: they are refused if they name somebody else or nobody. Left out, any words count,
-   * and another site may have had them signed for you.
+   * The name that you generated the phrase with. A phrase for anyone else, or for nobody, is rejected. If omitted, any
+   * phrase is accepted, even one that was signed for another site.
    */
   readonly party?: string | undefined;
-  /** The return address that you drew it with: a phrase for any other address, or for none, is refused. */
+  /**
+   * The return address that you generated the phrase with. A phrase for any other address, or for none, is rejected.
+   */
   readonly back?: string | undefined;
 };
 
 /** What a relying party accepts. */
 export type VerifyReceiptParameters = {
-  /** Reads the chain; without it the result is not anchored. */
+  /** A chain client. Without one, the result is unanchored. */
   readonly client?: Client | undefined;
-  /** The query market that is trusted. */
+  /** The trusted query market. */
   readonly market: Address;
   readonly chainId: number;
-  /** Domain providers that are trusted. */
+  /** The trusted data providers. */
   readonly providers: readonly Address[];
-  /** Code hashes of the verifiers that are trusted, by circuit. */
+  /** Code hashes of the trusted verifiers, by circuit. */
   readonly verifiers: KnownVerifiers;
-  /** What it must say, on any day. Left out, any receipt would do, and the result isn't `ok`. */
+  /** The required statement, for any date. If omitted, the result isn't `ok`. */
   readonly statement?: ExpectedStatement | "anything" | undefined;
-  /** From `personOf` over the papers that you saw. Left out, anybody's receipt would do, and the result isn't `ok`. */
+  /** `personOf` of the identity document that you saw. If omitted, the result isn't `ok`. */
   readonly person?: bigint | "anybody" | undefined;
-  /** How old the day of the statement may be, seconds; 30 days unless given. */
+  /** Maximum age of the statement's date, in seconds. Default: 30 days. */
   readonly maxAge?: number | undefined;
-  /** Words that you drew for this asker, with its signature over {@link challengeMessage}. */
+  /** The phrase that you generated for this asker, with their signature of {@link challengeMessage}. */
   readonly challenge?: SignedChallenge | undefined;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly now: number;
-  /** Verification keys in place of those for development: of a ceremony. */
+  /** A trusted setup's verification keys, used instead of the development keys. */
   readonly verificationKeys?: VerificationKeys | undefined;
 };
 
-/** What a relying party accepts, once its parts make sense. */
+/** A relying party's validated acceptance criteria. */
 export type CheckedAccepts = Pick<VerifyReceiptParameters, "chainId" | "market" | "providers" | "verifiers"> & {
-  /** On any day; undefined for anything. */
+  /** For any date. Undefined accepts any statement. */
   readonly statement: Statement | undefined;
-  /** Undefined for anybody. */
+  /** Undefined accepts anyone. */
   readonly person: bigint | undefined;
   readonly maxAge: number | undefined;
-  /** What was left out, so that any receipt would do. */
+  /** The criteria that were omitted, so that any receipt would match them. */
   readonly missing: readonly ("statement" | "person")[];
 };
 
@@ -70,7 +72,7 @@ const acceptsSchema = z.object({
   chainId: z.int().check(z.gte(1)),
   market: address,
   providers: z.array(address),
-  // A circuit that is left out has no verifier that is trusted.
+  // An omitted circuit has no trusted verifier.
   verifiers: z.object({ "sealed-answer": z._default(z.array(hash32), []), scorecard: z._default(z.array(hash32), []) }),
   maxAge: z.optional(number(0)),
   challenge: z.optional(
@@ -86,10 +88,9 @@ const acceptsSchema = z.object({
 });
 
 /**
- * Refuses settings that make no sense before any receipt is looked at: a mistake in them is no fault of a receipt, nor
- * silence of a chain.
+ * Validates acceptance criteria before any receipt is read, so that a mistake in them isn't blamed on the receipt or
+ * the chain. Callers may be plain JavaScript.
  *
- * @param parameters From the relying party's program, maybe plain JavaScript.
  * @throws FatalError `ACCEPTS_INVALID` naming the fields.
  */
 export function checkAccepts(parameters: VerifyReceiptParameters): CheckedAccepts {
@@ -120,7 +121,7 @@ export function checkAccepts(parameters: VerifyReceiptParameters): CheckedAccept
   };
 }
 
-/** A statement of any day. */
+/** Parses a statement for any date. */
 function expected(statement: object): Statement {
   try {
     return parseStatement({ ...statement, asOf: 0 });

@@ -4,7 +4,7 @@ import * as z from "zod/mini";
 import en from "zod/v4/locales/en.js";
 import { FIELD_MODULUS } from "../field.ts";
 
-/** An address in any spelling that passes its checksum; with the checksum afterwards. */
+/** An address that is lowercase or correctly checksummed, normalized to its checksummed form. */
 export const address: z.ZodMiniType<`0x${string}`> = z.pipe(
   z.string().check(z.refine((text) => isAddress(text), "isn't an address")),
   z.transform((text) => getAddress(text)),
@@ -23,10 +23,9 @@ export const fieldElement: z.ZodMiniType<bigint> = decimalBelow(FIELD_MODULUS, "
 export const word: z.ZodMiniType<bigint> = decimalBelow(1n << 256n, "2^256");
 
 /**
- * A non-negative integer as decimal digits.
+ * A non-negative integer below `limit`, as decimal digits.
  *
- * @param limit The number is below it.
- * @param name Of the limit.
+ * @param name Names the limit in errors.
  */
 export function decimalBelow(limit: bigint, name: string): z.ZodMiniType<bigint> {
   return z
@@ -40,26 +39,19 @@ export function decimalBelow(limit: bigint, name: string): z.ZodMiniType<bigint>
 /** Unix seconds of at most 40 bits. */
 export const unixTime: z.ZodMiniType<number> = z.int().check(z.gte(0), z.lte(2 ** 40 - 1));
 
-/**
- * Whether a number is seconds since 1970, and not milliseconds, as clocks of JavaScript have them.
- *
- * @param value From a program, maybe plain JavaScript.
- */
+/** Checks that a value is in Unix seconds, rather than JavaScript's milliseconds. */
 export function isUnixTime(value: unknown): boolean {
   return typeof value === "number" && value >= 0 && value < 1e11;
 }
 
-/** The words for what is wrong: this small build of zod brings none by itself. */
+/** Error messages, since zod's mini build has none. */
 const { localeError } = en();
 
 /**
- * Parses a value from outside.
+ * Parses an untrusted value, treating bigints as decimal strings.
  *
- * @param schema What it must be.
- * @param value From anywhere; bigints are read as their decimal digits.
- * @param code Of the error.
- * @param what Begin of the message, as `The consent is malformed`.
- * @throws FatalError with the given code, naming the members that are wrong, never their values.
+ * @param what The start of the error message, such as `The consent is malformed`.
+ * @throws FatalError with the given code, naming the invalid fields but never their values.
  */
 export function parseWith<T>(schema: z.core.$ZodType<T>, value: unknown, code: string, what: string): T {
   const result = z.safeParse(schema, value, { error: localeError });
@@ -78,19 +70,12 @@ export function parseWith<T>(schema: z.core.$ZodType<T>, value: unknown, code: s
 
 const isPlainName = (name: string): boolean => /^[\p{L}\p{N}_%$€£/ -]{0,30}$/u.test(name);
 
-/**
- * A name from outside, for a message. Anything longer or with punctuation is left out: it could read like a verdict.
- */
+/** Quotes an untrusted name for a message. Long or punctuated names are omitted, since they could pose as a verdict. */
 export function quoteName(name: string): string {
   return isPlainName(name) ? `"${name}"` : '"…"';
 }
 
-/**
- * Turns bigints into decimal strings, all the way down.
- *
- * @param value Plain data.
- * @returns What `JSON.stringify` takes.
- */
+/** Recursively converts bigints to decimal strings, for `JSON.stringify`. */
 export function toJson(value: unknown): unknown {
   if (typeof value === "bigint") return value.toString();
   if (Array.isArray(value)) return value.map(toJson);

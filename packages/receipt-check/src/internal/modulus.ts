@@ -1,2 +1,2 @@
-/** Modulus of the scalar field of BN254: every number of a circuit lies below it. */
+/** The modulus of BN254's scalar field. Every circuit signal is below it. */
 export const FIELD_MODULUS = 21888242871839275222246405745257275088548364400416034343698204186575808495617n;

@@ -1,16 +1,15 @@
-// Poseidon as circomlib has it. Most of its rounds raise one element to the fifth power and only mix the others. Those
-// are kept in another basis meanwhile, where a round takes 2t products in place of t²
-// (https://eprint.iacr.org/2019/458, appendix B).
+// circomlib's Poseidon. A partial round applies the S-box to one element and only mixes the others. Keeping those in
+// another basis makes a round cost 2t multiplications instead of t² (https://eprint.iacr.org/2019/458, appendix B).
 
 import { Field } from "@noble/curves/abstract/modular.js";
 import { grainGenConstants } from "@noble/curves/abstract/poseidon.js";
 import { FIELD_MODULUS } from "./modulus.ts";
 
 type Vector = readonly bigint[];
-/** Row by row. */
+/** Row-major. */
 type Matrix = readonly Vector[];
 
-/** Rounds that raise every element, before the partial ones and again after them. */
+/** Full rounds before the partial ones, and again after them. */
 const FULL_ROUNDS = 4;
 const P = FIELD_MODULUS;
 /** Not `bn254_Fr`: its module would bring the pairing code to every page that hashes. */
@@ -32,7 +31,7 @@ const times = (matrix: Matrix, vector: Vector): Vector => matrix.map((row) => do
 const transpose = (matrix: Matrix): Matrix => matrix.map((_, n) => matrix.map((row) => row[n] ?? 0n));
 const identity = (like: Matrix): Matrix => like.map((row, m) => row.map((_, n) => (m === n ? 1n : 0n)));
 
-/** By Gauss and Jordan. No minor of an MDS matrix is zero, so no rows are swapped. */
+/** Gauss-Jordan elimination. An MDS matrix has no zero minors, so it needs no pivoting. */
 function invert(matrix: Matrix): Matrix {
   const unit = identity(matrix);
   let rows: Matrix = matrix.map((row, n) => [...row, ...(unit[n] ?? [])]);
@@ -47,8 +46,8 @@ function invert(matrix: Matrix): Matrix {
 }
 
 /**
- * All partial rounds as one function. With the matrix split into `[[corner, top], [left, inner]]`, the elements but the
- * first are `innerⁱ · rest + offset` before round i, and `rest` is what is kept.
+ * Combines all partial rounds into one function. With the matrix split into `[[corner, top], [left, inner]]`, all
+ * elements except the first equal `innerⁱ · rest + offset` before round i, and only `rest` is stored.
  */
 function partialRounds([[corner = 0n, ...top] = [], ...lower]: Matrix, constants: Matrix): (state: Vector) => Vector {
   const inner = lower.map((row) => row.slice(1));
@@ -66,7 +65,7 @@ function partialRounds([[corner = 0n, ...top] = [], ...lower]: Matrix, constants
   });
   return ([start = 0n, ...others]) => {
     let first = start;
-    // Sums are reduced only where they would grow further: a division costs several products.
+    // Reduce sums only where they would keep growing, since a division costs several multiplications.
     let rest: Vector = others;
     for (const { before, read, write, after } of rounds) {
       const raised = fifthPower(first + before);
@@ -78,11 +77,9 @@ function partialRounds([[corner = 0n, ...top] = [], ...lower]: Matrix, constants
 }
 
 /**
- * Makes the permutation over BN254's scalar field, with its constants.
+ * Builds the Poseidon permutation over BN254's scalar field.
  *
- * @param width Elements of the state.
- * @param roundsPartial Rounds that raise the first element only.
- * @returns A function from field elements to field elements.
+ * @param width The number of state elements.
  */
 export function poseidon(width: number, roundsPartial: number): (state: Vector) => Vector {
   const { mds, roundConstants } = grainGenConstants({ Fp: Fr, t: width, roundsFull: 2 * FULL_ROUNDS, roundsPartial });

@@ -11,7 +11,7 @@ import {
   type Hex,
 } from "viem";
 
-/** What {@link readContract} calls. */
+/** Parameters of {@link readContract}. */
 export type ReadContractParameters<
   abi extends Abi,
   name extends ContractFunctionName<abi, "view">,
@@ -19,12 +19,10 @@ export type ReadContractParameters<
 > = { readonly address: Address; readonly abi: abi; readonly functionName: name; readonly args: args };
 
 /**
- * Asks a contract. viem's function of that name brings name services, batches and overrides along, a sixth of a page's
+ * A minimal version of viem's `readContract`, whose name service, batching and overrides would be a sixth of a page's
  * bundle.
  *
- * @param client Reads the chain.
- * @param parameters As viem's.
- * @throws Errors of the client, and of viem when the answer is none.
+ * @throws The client's errors, and viem's if the result can't be decoded.
  */
 export async function readContract<
   const abi extends Abi,
@@ -42,13 +40,7 @@ export async function readContract<
   return decodeFunctionResult({ ...called, data } as never) as ContractFunctionReturnType<abi, "view", name, args>;
 }
 
-/**
- * What a contract answers to a call now.
- *
- * @param client Reads the chain.
- * @param to The contract.
- * @param data Of the call.
- */
+/** Runs `eth_call` against the latest block. */
 export async function callContract(client: Client, to: Address, data: Hex): Promise<Hex> {
   return (await client.request({ method: "eth_call", params: [{ to, data }, "latest"] } as never)) as Hex;
 }

@@ -1,5 +1,5 @@
-// The verifiers of the first release with their keys for development. Answers and receipts of markets where they stand
-// are read by them; their circuits added the answer to the cipher, so that it is worth nothing without its proof.
+// The first release's verifiers and development keys, for reading answers and receipts from markets that use them.
+// Their ciphertexts are malleable, so they mean nothing without their proof.
 import type { Hex } from "viem";
 import type { Circuit } from "../statement.ts";
 import type { VerificationKey } from "./verification-key.ts";

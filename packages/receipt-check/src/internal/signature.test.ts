@@ -8,11 +8,11 @@ const account = privateKeyToAccount(generatePrivateKey());
 const contract = "0x00000000000000000000000000000000000000C3";
 const message = "I asked query 5.\nChallenge: For harbor.example";
 
-/** A chain on which every call has one answer. */
+/** A chain that gives every call the same response. */
 const stubChain = (answer: () => Promise<Hex>): ReturnType<typeof createClient> =>
   createClient({ transport: custom({ request: answer }, { retryCount: 0 }) });
 
-test("the account that signed is told from others, in any spelling of the signature", async () => {
+test("identifies the signer in any signature encoding", async () => {
   const signature = await account.signMessage({ message });
   const parity = Number.parseInt(signature.slice(-2), 16) - 27;
   for (const spelled of [signature, `${signature.slice(0, -2)}0${parity}` as Hex]) {
@@ -25,7 +25,7 @@ test("the account that signed is told from others, in any spelling of the signat
   }
 });
 
-test("an account that is a contract is asked on chain; its silence is no answer", async () => {
+test("verifies a smart account's signature on chain, and throws if the chain doesn't respond", async () => {
   const yes = stubChain(async () => padHex("0x1626ba7e", { dir: "right", size: 32 }));
   assert.equal(await isSignedBy(contract, message, "0x12", yes), true);
   const wrapped = serializeErc6492Signature({ address: contract, data: "0x", signature: "0x12" });

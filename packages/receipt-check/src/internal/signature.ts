@@ -26,17 +26,13 @@ const accountAbi = [
     outputs: [{ name: "", type: "bytes4" }],
   },
 ] as const;
-/** What an account that is a contract answers for its own signature. */
+/** What a smart account returns for a valid signature. */
 const ERC1271_MAGIC_VALUE = "0x1626ba7e";
 
 /**
- * Whether an account signed a message. One that is a contract can be asked on chain alone (ERC-1271).
+ * Checks whether an account signed an EIP-191 message. A smart account (ERC-1271) needs a chain client.
  *
- * @param account Of the signer.
- * @param message Text (EIP-191).
- * @param signature From anybody.
- * @param client Reads the chain, if there is one.
- * @throws Errors of the client when the chain did not answer.
+ * @throws The client's error if the chain doesn't respond.
  */
 export async function isSignedBy(
   account: Address,
@@ -48,19 +44,19 @@ export async function isSignedBy(
   const signer = recoverSigner(hash, signature);
   if (signer !== undefined && isAddressEqual(signer, account)) return true;
   if (client === undefined) return false;
-  // Some wallets add how to make an account that is there already (ERC-6492).
+  // Some wallets add deployment data even if the account already exists (ERC-6492).
   const own = isErc6492Signature(signature) ? parseErc6492Signature(signature).signature : signature;
   try {
     const question = encodeFunctionData({ abi: accountAbi, args: [hash, own] });
     return (await callContract(client, account, question)).startsWith(ERC1271_MAGIC_VALUE);
   } catch (error) {
-    // A contract that refuses has answered.
+    // A revert is a response.
     if (revertData(error) !== undefined) return false;
     throw error;
   }
 }
 
-/** Whose key made a signature of 65 bytes; undefined for any other bytes. */
+/** Recovers the signer of a 65-byte signature. Undefined for anything else. */
 function recoverSigner(hash: Hex, signature: Hex): Address | undefined {
   try {
     const bytes = hexToBytes(signature);

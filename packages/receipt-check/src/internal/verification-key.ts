@@ -3,7 +3,7 @@ export type G1Words = readonly [x: bigint, y: bigint];
 /** A point over the quadratic extension, real parts first. */
 export type G2Words = readonly [x: readonly [bigint, bigint], y: readonly [bigint, bigint]];
 
-/** What a proof is held against: the numbers of a verification key. */
+/** The curve points of a verification key. */
 export type VerificationPoints = {
   readonly alpha: G1Words;
   readonly beta: G2Words;
@@ -15,6 +15,6 @@ export type VerificationPoints = {
 
 /** Verification key of a circuit. */
 export type VerificationKey = VerificationPoints & {
-  /** Of the proving key that belongs to it. */
+  /** The SHA-256 of the matching proving key. */
   readonly provingKeySha256: string;
 };

@@ -1,21 +1,21 @@
 import { FatalError } from "@quorate/core";
 import { type CustomTransport, custom } from "viem";
 
-/** What a node is asked, as JSON-RPC has it. */
+/** A JSON-RPC call. */
 export type NodeCall = { readonly method: string; readonly params?: readonly unknown[] | undefined };
 
-/** A node of a chain that exists in a test alone. */
+/** A mock RPC endpoint. */
 export type MockNode = {
-  /** For clients of viem in this process. */
+  /** For viem clients in this process. */
   readonly transport: CustomTransport;
-  /** See `listen` of the markets for tests. */
+  /** See the mock markets' `listen`. */
   listen(): Promise<readonly string[]>;
 };
 
 /**
- * A node that says what a test wants.
+ * Creates a mock RPC endpoint.
  *
- * @param answer To each call; undefined for what the node doesn't know.
+ * @param answer Handles each call, and returns undefined for unsupported ones.
  */
 export function mockNode(answer: (call: NodeCall) => unknown): MockNode {
   const request = async (call: NodeCall): Promise<unknown> => {
@@ -28,9 +28,9 @@ export function mockNode(answer: (call: NodeCall) => unknown): MockNode {
 
 type RpcCall = NodeCall & { readonly id: unknown };
 
-/** Serves on loopback until the process ends, which it doesn't hold up. */
+/** Listens on loopback, without keeping the process alive. */
 async function listen(answer: (call: NodeCall) => Promise<unknown>): Promise<readonly string[]> {
-  // Not imported, so that pages may bundle the rest.
+  // Not a static import, so that the rest can be bundled for browsers.
   const http = globalThis.process?.getBuiltinModule?.("node:http");
   if (http === undefined) {
     throw new FatalError("MOCK_NEEDS_NODE", "Only Node can serve the market of a test. Here, use its `client`.");

@@ -1,5 +1,5 @@
-// Proofs for tests. Who knows the secret numbers of a set-up proves whatever they like: here everybody knows them, so
-// that a test has its proofs in a millisecond, and the check of a receipt computes what it always does.
+// Proofs for tests. Anyone who knows a trusted setup's secrets can prove anything. Here they're public, so a test gets
+// a proof in a millisecond while the real verification still runs.
 import { bn254 } from "@noble/curves/bn254.js";
 import type { ProofWords, Signals } from "../verify.ts";
 
@@ -40,11 +40,7 @@ export function mockVerificationKey(): object {
   };
 }
 
-/**
- * Proves anything.
- *
- * @param signals Public signals of the proof.
- */
+/** Forges a proof for any public signals. */
 export function mockProof(signals: Signals): ProofWords {
   const inputs = signals.reduce((sum, signal, n) => sum + signal * (SIGNALS[n + 1] ?? 0n), SIGNALS[0]);
   // With A and B the generators, e(A, B) = e(alpha, beta) · e(inputs, 1) · e(C, 1) leaves one C.

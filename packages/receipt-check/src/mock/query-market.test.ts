@@ -26,7 +26,7 @@ const findings: readonly (readonly [MockReceiptKind, string, string | undefined]
   ["copied", "refused", "RECEIPT_CHALLENGE"],
 ];
 
-test("a check finds of each receipt what its kind says, once a person came back with it", async () => {
+test("each kind of mock receipt gets its verdict after a round trip through a link", async () => {
   const market = mockQueryMarket();
   const back = "https://harbor.example/proof";
   for (const [kind, verdict, code] of findings) {
@@ -44,7 +44,7 @@ test("a check finds of each receipt what its kind says, once a person came back 
   await assertCode(() => market.visit("https://app.example/"), "WISH_INVALID");
 });
 
-test("a maximum age or a challenge isn't ignored for its spelling or its place", async () => {
+test("a misspelled or misplaced maximum age or challenge isn't ignored", async () => {
   const market = mockQueryMarket();
   const receipt = market.receipt({ statement, papers });
   const accepts = { ...market.accepts, statement, person: personOf(papers) };
@@ -61,7 +61,7 @@ test("a maximum age or a challenge isn't ignored for its spelling or its place",
     await assertCode(() => checkReceipt(receipt, { accepts, ...outside }), "ACCEPTS_INVALID");
 });
 
-test("its chain is served to other processes, with settings that are plain JSON", async () => {
+test("serves its chain to other processes, with plain JSON settings", async () => {
   const market = mockQueryMarket();
   const receipt = market.receipt({ statement, papers });
   const accepts = { ...JSON.parse(JSON.stringify(market.accepts)), statement, person: personOf(papers) };
@@ -71,7 +71,7 @@ test("its chain is served to other processes, with settings that are plain JSON"
   assert.equal(elsewhere.steps.find((step) => step.state === "refused")?.code, "RECEIPT_UNANSWERED");
 });
 
-test("a receipt is taken as text, as JSON and once it was read", async () => {
+test("accepts a receipt as text, as JSON, or already parsed", async () => {
   const receipt = mockQueryMarket().receipt({ statement, papers });
   const forms = [JSON.stringify(receipt), receipt, parseReceipt(receipt)];
   assert.equal(new Set(forms.map((form) => challengeMessage(form, "words"))).size, 1);
@@ -79,7 +79,7 @@ test("a receipt is taken as text, as JSON and once it was read", async () => {
   assert.match(error.message, /address may be wrong/);
 });
 
-test("a check ends with its signal, even where a node never answers", async () => {
+test("aborts a check even if the endpoint never responds", async () => {
   const market = mockQueryMarket();
   const client = createClient({ transport: custom({ request: () => new Promise(() => {}) }) });
   const accepts = { ...market.accepts, statement, person: personOf(papers) };

@@ -24,36 +24,35 @@ import { mockNode, type NodeCall } from "./node.ts";
 import { mockProof, mockVerificationKey } from "./proofs.ts";
 
 /**
- * What a check finds: `yes` and `no` are good receipts; `expired` is a yes about a day a year ago; `forged` a no that
- * somebody changed into a yes; `copied` the yes that somebody else got, which only a challenge tells.
+ * `yes` and `no` are valid receipts. `expired` is a yes from a year ago, `forged` a no changed into a yes, and `copied`
+ * someone else's yes, which only a challenge detects.
  */
 export type MockReceiptKind = "yes" | "no" | "expired" | "forged" | "copied";
 
-/** What a receipt for tests is about. */
+/** The contents of a mock receipt. */
 export type MockReceiptParameters = {
   readonly statement: ExpectedStatement;
-  /** Of the person; nobody's unless given. */
+  /** The person's identity document. Default: none. */
   readonly papers?: IdentityDocument | undefined;
-  /** `yes` unless given. */
+  /** Default: `yes`. */
   readonly kind?: MockReceiptKind | undefined;
 };
 
-/** A market of questions for tests of a site; see {@link mockQueryMarket}. */
+/** A mock query market for testing a site. See {@link mockQueryMarket}. */
 export type MockQueryMarket = {
   /**
-   * For `checkReceipt`: plain JSON, so that a file of settings may hold it. Add the statement and the person that your
-   * site expects.
+   * Acceptance criteria for `checkReceipt`, as plain JSON that fits in a settings file. Add the statement and person
+   * that your site expects.
    */
   readonly accepts: Pick<AcceptedReceipts, "chainId" | "market" | "providers" | "verifiers" | "verificationKeys">;
-  /** Reads its chain, in place of `rpc`. */
+  /** A chain client to use instead of `rpc`. */
   readonly client: Client;
-  /** Serves its chain on this machine, in Node, as long as the process lives: two addresses for `rpc`. */
+  /** Serves its chain on loopback until the Node process exits, and returns two URLs for `rpc`. */
   listen(): Promise<readonly string[]>;
-  /** A receipt as people bring it: plain JSON. */
+  /** Creates a receipt as plain JSON. */
   receipt(parameters: MockReceiptParameters): Readonly<Record<string, unknown>>;
   /**
-   * Follows a link of `receiptLink` in place of a person, and says where it leads back to: the address of your page,
-   * with the receipt, and signed if you asked for that.
+   * Follows a `receiptLink` as a person would. Returns your page's URL with the receipt, signed if you asked for that.
    */
   visit(link: string, parameters?: Omit<MockReceiptParameters, "statement">): Promise<string>;
 };
@@ -66,7 +65,7 @@ const CHAIN_ID = 31_337;
 const DATASET = numberToHex(1, { size: 32 });
 const ROOT = 1n;
 const VERIFIER_CODE = "0xfe";
-/** Whose keys everybody knows. */
+/** Accounts with publicly known keys. */
 const visitor = privateKeyToAccount(numberToHex(1, { size: 32 }));
 const stranger = privateKeyToAccount(numberToHex(2, { size: 32 }));
 const YEAR_S = 365 * 86_400;

@@ -16,9 +16,9 @@ type Scripts = Readonly<
 >;
 
 /**
- * Runs scripts as a job does.
+ * Creates a function that runs scripts as a job would.
  *
- * @param program - Name of their file.
+ * @param program The script's file name.
  */
 export function createScriptRunner(program: string): Scripts {
   const run = async (script: string, { args = [], env = {}, files = {} }: Options = {}): Promise<RunResult> => {

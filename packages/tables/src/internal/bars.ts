@@ -1,10 +1,6 @@
 import type { RawRow } from "./split-csv.ts";
 
-/**
- * Tells whether a text is a list as SAP prints it: each row stands between bars, with rules of dashes above and below.
- *
- * @param text Beginning of a file.
- */
+/** Checks whether a file starts like an SAP list: rows between vertical bars, with dashed lines above and below. */
 export function isSapList(text: string): boolean {
   const lines = text.split(/\r\n|\r|\n/).map((line) => line.trim());
   // The last one may be cut off.
@@ -12,11 +8,7 @@ export function isSapList(text: string): boolean {
   return rows.length > 1 && rows.every((line) => /^\|.*\|$/.test(line));
 }
 
-/**
- * Rows of such a list without its bars and rules.
- *
- * @param rows Divided at bars.
- */
+/** Removes the bars and dashed lines from an SAP list's rows, which were split at bars. */
 export function stripSapBorders(rows: readonly RawRow[]): RawRow[] {
   return rows
     .filter(

@@ -7,9 +7,9 @@ import { type RawRow, TableProblem } from "./split-csv.ts";
 import { createSummaryFinder } from "./summary-rows.ts";
 
 const MAX_ASIDES = 1_000;
-/** Rows that wait to see whether the table goes on. A footer has fewer. */
+/** Rows to hold back until it's clear whether the table continues. A footer has fewer. */
 const MAX_HELD = 50;
-/** Lines that are asked about one by one. */
+/** The most lines to ask about individually. */
 const MAX_QUESTIONS = 5;
 
 /** What is known once the last row was read. */
@@ -26,11 +26,9 @@ type End = {
 type Kind = "title" | "total" | "remark";
 
 /**
- * Accounts for every line of a file: it's the heading, a row, blank, left out with a reason, or in doubt.
+ * Accounts for every line of a file as the heading, a row, blank, skipped with a reason, or ambiguous.
  *
- * @param layout Of the file.
- * @param options What is known.
- * @param isTentative Whether the layout is in doubt, so rows that don't fit it are no error yet.
+ * @param isTentative Whether the layout is uncertain, so that rows that don't fit it aren't an error yet.
  */
 export function createBody(
   { headerLine, names, leading }: Layout,
@@ -47,7 +45,7 @@ export function createBody(
   if (both !== undefined) throw new TableProblem(`line ${both} can't be both kept and skipped`);
   const judge = createRowClassifier(names, expected);
   const summaries = createSummaryFinder();
-  /** Skipped, although they read like data. The end of the table has to explain that. */
+  /** Skipped lines that look like data. The end of the table must explain them. */
   const unexplained: number[] = [];
   const leftOut: LeftOut[] = [];
   const asides: Aside[] = [];
@@ -133,7 +131,7 @@ export function createBody(
 
   function checkWidth({ line, cells, typed }: RawRow): void {
     const used = cells.findLastIndex((cell) => cell.trim() !== "") + 1;
-    // A spreadsheet leaves out what is empty at the end; in text, a line may have broken.
+    // A spreadsheet omits trailing empty cells. In a text file, the line may be broken.
     const isShort =
       typed === undefined &&
       cells.length < names.length &&

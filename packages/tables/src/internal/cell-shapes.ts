@@ -11,7 +11,7 @@ const ADDRESS = /^(?:0x[\da-f]{8,}|[^\s@]+@[^\s@]+\.[^\s@]+|@\w+|[a-z]+:\/\/\S+|
 /** Lowercase words within the names of people and companies. */
 const PARTICLE = /^(?:van|von|de[lnr]?|d[aiou]s?|l[ae]|te[nr]|zu|bin|bint|ibn|al|el|y|&|[a-z]{1,2}['’-]\p{Lu}.*)$/u;
 
-/** @param text A trimmed cell. */
+/** Classifies a trimmed cell. */
 export function classifyCell(text: string): Shape {
   if (text === "") return "empty";
   if (text.length > 300) return "other";
@@ -23,7 +23,7 @@ export function classifyCell(text: string): Shape {
   return words.length === 1 || words.every((word) => !/^\p{Ll}/u.test(word) || PARTICLE.test(word)) ? "name" : "other";
 }
 
-/** Whether a shape is that of a value, which no title or heading has as a rule. */
+/** Whether a shape is a value, which titles and headings normally don't contain. */
 export function isValue(shape: Shape): boolean {
   return shape === "number" || shape === "date" || shape === "address";
 }
@@ -31,7 +31,7 @@ export function isValue(shape: Shape): boolean {
 /** Headings that aren't anybody's name. */
 const HEADING =
   /^(?:names?|namen|(?:sur|nick|user|file|first|last|full|vor|nach|familien|kunden)name|nom|nombre|naam|e?mail|id|nr|address(?:es)?|adresse|accounts?|wallets?|participants?|entrants?|attendees?|recipients?|teilnehmer(?:innen)?|amount|betrag|url|(?:personal|kunden)(?:nummer|nr))$/;
-/** Words that headings are made of, but that may also stand in a row. */
+/** Words that appear in headings, but may also appear in rows. */
 const HEADING_PART =
   /^(?:e|first|second|last|full|given|family|group|gruppe|team|class|klasse|person|member|employee|student|customer|candidate|voter|donor|bidder|project|item|meter|reading|period|price|quantity|value|wert|date|datum|day|time|timestamp|year|month|city|country|street|phone|telefon|number|no|type|status|title|description|comments?|notes?|list|file|text|word|input|ballots?|votes?|count|tickets?)$/;
 
@@ -76,12 +76,7 @@ export function parseRank(heading: string): number | undefined {
   return isChoice && ranks.length === 1 ? ranks[0] : undefined;
 }
 
-/**
- * Tells whether two names of columns differ in capitals, spaces or signs alone.
- *
- * @param a Name.
- * @param b Another one.
- */
+/** Checks whether two column names differ only in case, spaces or punctuation. */
 export function isSameColumn(a: string, b: string): boolean {
   return plain(a) === plain(b);
 }

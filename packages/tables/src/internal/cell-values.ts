@@ -2,7 +2,7 @@ import type { Cell } from "./workbook.ts";
 
 const DAY_MS = 86_400_000;
 const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
-/** Of numbers above 15 digits, those that are rounder than this were meant so, as 1.5 tokens are 1.5E+18 base units. */
+/** A number over 15 digits with at most this many significant ones is intentional, such as 1.5E+18 base units. */
 const MAX_ROUND_DIGITS = 10;
 
 /** Whether a stored value is a finite number in XML's notation. */

@@ -8,15 +8,15 @@ import { TableProblem } from "./split-csv.ts";
 /** A column of the file. */
 type Column = {
   readonly name: string;
-  /** As the file has it, where two columns may have the same. */
+  /** As written in the file, so it may not be unique. */
   readonly heading: string;
   /** The first cells that aren't empty. */
   readonly cells: readonly string[];
-  /** Of most cells; `name` stands for any text. */
+  /** The most common shape. `name` means any text. */
   readonly shape: Shape;
 };
 
-/** Cells of a column that are looked at. */
+/** Cells to sample per column. */
 const SAMPLE = 500;
 /** Headings of numbers that nobody adds up. */
 const LABEL =
@@ -30,13 +30,10 @@ const RANK = /^(?:rank|ranking|preference|choice|rang|präferenz)$/i;
 const QUANTITY = /^(?:ca\. ?|[~\p{Sc}-])?\d[\d.,]*(?::\d\d){0,2}(?: ?\p{L}[\p{L} ./]*)?$/u;
 
 /**
- * Finds a program's columns in a table: by their names, or where only one column can be meant. Anything else is a
- * doubt.
+ * Matches a program's columns to a table's, by name or because only one fits. Anything else is a doubt.
  *
- * @param needed The program's columns.
- * @param table The file's.
- * @param said What somebody chose; an empty text for none.
- * @returns The file's column for each of the program's that is settled, in the program's order, and the next doubt.
+ * @param said The user's choices. An empty string means none.
+ * @returns The settled matches in the program's order, and the next doubt.
  * @throws TableProblem if the table lacks a column.
  */
 export function chooseColumns(
@@ -118,7 +115,7 @@ export function chooseColumns(
         continue;
       }
       if (!fitting.some(isCandidate)) {
-        // Going on without them would count lines in place of adding amounts.
+        // Continuing without them would count lines instead of adding amounts.
         const untidy = maxRank > 0 ? [] : free().filter((one) => isCandidate(one) && hasQuantities(one));
         if (untidy.length > 0) return result(columnDoubt(name, untidy, true));
         continue;
@@ -140,7 +137,7 @@ export function chooseColumns(
   }
   if (maxRank === 0) return result();
 
-  // Ranks without telling names: a column of a ballot has the same candidates as the others.
+  // Ranks without descriptive names: each column of a ballot has the same candidates as the others.
   for (const rank of ranks) {
     if (choice.get(rank) === "") break;
     if (choice.has(rank)) continue;
@@ -173,7 +170,7 @@ function isGuessing(chosen: readonly Column[], texts: readonly Column[]): boolea
   return texts.length > 0 && chosen.some(({ heading }) => parseRank(heading) === undefined);
 }
 
-/** Whether most cells of a column also stand in others. */
+/** Whether most of a column's cells also appear in other columns. */
 function overlaps(column: Column, others: readonly Column[]): boolean {
   const known = new Set(others.flatMap((other) => (other === column ? [] : other.cells)));
   return column.cells.filter((cell) => known.has(cell)).length > column.cells.length / 2;

@@ -5,15 +5,13 @@ import type { Bytes, Source } from "./source.ts";
 import { CsvSplitter, MAX_ROW_LENGTH, type RawRow } from "./split-csv.ts";
 import { type OpenText, openText } from "./text.ts";
 
-/** Characters that tell delimiter and names of columns, if they're several lines. */
+/** Characters to sample for the delimiter and column names, if they span several lines. */
 const HEAD = 262_144;
 
 /**
- * Finds out how a CSV file is written. It may be larger than memory: it's read once for its encoding, and once for its
- * rows.
+ * Detects a CSV file's dialect. The file may be larger than memory, so it's streamed once for its encoding and once for
+ * its rows.
  *
- * @param bytes Of the file.
- * @param options What is known.
  * @throws TableProblem
  */
 export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Source> {
@@ -60,7 +58,7 @@ async function readHead(source: OpenText): Promise<{ readonly text: string; read
   return { text, isWhole: true };
 }
 
-/** Excel takes `sep=;` in the first line as a word to itself. */
+/** Excel treats `sep=;` in the first line as a directive. */
 function isNoDirective({ line, cells }: RawRow): boolean {
   return line > 1 || !/^sep=/i.test(cells[0] ?? "");
 }

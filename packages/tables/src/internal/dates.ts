@@ -1,19 +1,18 @@
 import { dayReadings } from "@quorate/core";
 
-/** Which comes first where a date has both in digits: the day or the month. */
+/** Whether the day or the month comes first in a numeric date. */
 export type DateOrder = "dmy" | "mdy";
 
-/** What a date can mean: one text for both orders if they agree. */
+/** A date's interpretation in each order. Both are the same if it's unambiguous. */
 export type DateReadings = { readonly [O in DateOrder]?: string };
 
 const TIME =
   /^(.*?\d{4}|\d{4}.*?\d|\d{1,2}[ -.]+\p{L}+.*?\d{4})(?:T|,? +)(\d{1,2})[:.](\d{2})(?:[:.](\d{2})(?:[.,]\d+)?)? ?([ap]\.?m\.?)?(?: ?(Z|UTC|GMT|[+-]\d{2}:?\d{2}|[+-]\d{2}))?$/iu;
 
 /**
- * Reads a date as people, programs and spreadsheets write it, with a time or without.
+ * Parses a date in any common notation, with or without a time.
  *
- * @param text As it stands in the file.
- * @returns `YYYY-MM-DD`, with `THH:MM:SS` and the zone where there are some. Nothing if it's no date.
+ * @returns `YYYY-MM-DD`, with `THH:MM:SS` and the zone if present. Nothing if it isn't a date.
  */
 export function dateReadings(text: string): DateReadings {
   if (text.length > 60 || !/\d{4}/.test(text)) return {};
@@ -24,9 +23,9 @@ export function dateReadings(text: string): DateReadings {
   const date = day ?? plain;
   const named = parseNamedDate(date);
   if (named !== undefined) return { dmy: named + time, mdy: named + time };
-  // Eight digits are a number to whoever doesn't know better.
+  // Without more context, eight digits are a number.
   if (/^\d+$/.test(date)) return {};
-  // Other cells may show that the month comes first all the same.
+  // Other cells may still show that the month comes first.
   const [first, second] = dayReadings(date.replaceAll(".", "/"));
   if (first === undefined) return {};
   const [, one = "", two = ""] = /^(\d{1,2})[-./ ]+(\d{1,2})[-./ ]+\d{4}/.exec(date) ?? [];
@@ -35,11 +34,7 @@ export function dateReadings(text: string): DateReadings {
   return Number(one) > 12 ? { dmy: first + time } : { mdy: first + time };
 }
 
-/**
- * Tells whether a date has dots. Then the day comes first, unless other dates of the column say otherwise.
- *
- * @param text As it stands in the file.
- */
+/** Checks whether a date has dots. If so, the day comes first unless other dates in the column show otherwise. */
 export function hasDots(text: string): boolean {
   return /^\s*\d{1,2}\. ?\d{1,2}\. ?\d{4}/.test(text);
 }
@@ -69,7 +64,7 @@ function plainName(text: string): string {
     .toLowerCase();
 }
 
-/** Names of months in the languages of most offices; none that means another month in another one. */
+/** Month names in common languages, without those that mean different months in different languages. */
 function monthNames(): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
   for (const language of LANGUAGES) {

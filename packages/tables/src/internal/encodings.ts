@@ -2,15 +2,15 @@ import { DOS, EBCDIC } from "./codepages.ts";
 import { findEastAsian } from "./east-asian.ts";
 import { TableProblem } from "./split-csv.ts";
 
-/** Turns bytes into text as they come. */
+/** A streaming text decoder. */
 export type Decoder = {
-  /** @throws TypeError for bytes that the encoding hasn't. */
+  /** @throws TypeError for bytes that are invalid in the encoding. */
   decode(bytes: Uint8Array): string;
-  /** The rest. */
+  /** Flushes the remaining text. */
   end(): string;
 };
 
-/** What a browser calls otherwise than people do. */
+/** Browsers' names for encodings that people call something else. */
 const ENCODING_ALIASES: Readonly<Record<string, string>> = {
   "mac-roman": "macintosh",
   macroman: "macintosh",
@@ -20,10 +20,9 @@ const ENCODING_ALIASES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Makes the decoder of an encoding.
+ * Creates a decoder for an encoding such as `utf-8`, `windows-1252`, `macintosh`, `cp850` or `cp1141`.
  *
- * @param encoding Its name, such as `utf-8`, `windows-1252`, `macintosh`, `cp850` or `cp1141`.
- * @throws TableProblem for a name that nobody knows.
+ * @throws TableProblem for an unknown encoding.
  */
 export function createDecoder(encoding: string): Decoder {
   const name = ENCODING_ALIASES[encoding.toLowerCase()] ?? encoding.toLowerCase();
@@ -43,7 +42,7 @@ function getCodePage(page: string): readonly string[] | undefined {
   const [dos, ebcdic] = [DOS[page], EBCDIC[page]];
   if (dos !== undefined) return [...Array.from({ length: 128 }, (_, byte) => String.fromCharCode(byte)), ...dos];
   if (ebcdic === undefined) return undefined;
-  // Its own line ends, and those of programs that convert half of a file.
+  // EBCDIC's own line endings, and those left by partial conversions.
   const controls: Readonly<Record<number, string>> = { 5: "\t", 13: "\r", 21: "\n", 37: "\n" };
   return [...Array.from({ length: 64 }, (_, byte) => controls[byte] ?? String.fromCharCode(byte)), ...ebcdic];
 }
@@ -54,23 +53,23 @@ function decodeByTable(bytes: Uint8Array, table: readonly string[]): string {
   return text;
 }
 
-/** How the letters of a file are written down. */
+/** A file's detected encoding. */
 export type FoundEncoding = {
   readonly encoding: string;
-  /** Why, in words. */
+  /** The reason, in plain language. */
   readonly evidence: string;
-  /** Other encodings that fit as well, each with what a word of the file would be. The first is the one above. */
+  /** All encodings that fit, each with a sample word from the file. The first is `encoding`. */
   readonly readings?: readonly { readonly encoding: string; readonly word: string }[];
 };
 
-/** Looks at every byte of a file, and tells its encoding. */
+/** Scans a file to detect its encoding. */
 export type EncodingCheck = { see(bytes: Uint8Array): void; end(): FoundEncoding };
 
-/** Words that are kept to tell encodings apart. */
+/** Sample words kept for comparing encodings. */
 const MAX_WORDS = 2_000;
 const MAX_LINES = 100;
 
-/** Looks at the bytes of a file to tell its encoding: a letter that is misread makes another person. */
+/** Creates an encoding detector. Accuracy matters, since a misread letter turns a name into someone else's. */
 export function createEncodingCheck(): EncodingCheck {
   let isFirst = true;
   let marked: string | undefined;
@@ -96,7 +95,7 @@ export function createEncodingCheck(): EncodingCheck {
         isFirst = false;
       }
       if (marked !== undefined) return;
-      // Each look is at all bytes, so that a name in the last line counts as well; plain ones are passed over quickly.
+      // Scan every byte, so that a name in the last line counts too. ASCII is skipped quickly.
       if (counts.all < 65_536) countBytes(bytes.subarray(0, 65_536), counts);
       const isAscii = !hasHighBytes(bytes);
       isPlain &&= isAscii;
@@ -151,7 +150,7 @@ function countBytes(
 ): void {
   for (const byte of bytes) {
     if (byte === 0) counts[counts.all % 2 === 0 ? "zeroEven" : "zeroOdd"] += 1;
-    // Letters, digits, spaces, points and commas of mainframes.
+    // EBCDIC letters, digits, spaces, periods and commas.
     if (byte >= 0x81 || byte === 0x40 || byte === 0x4b || byte === 0x6b || byte === 0x5e || byte === 0x15)
       counts.ebcdic += 1;
     counts.all += 1;
@@ -172,7 +171,7 @@ function collectWords(bytes: Uint8Array, words: Set<string>, lines: string[]): v
   }
 }
 
-/** Of Windows, the web, Macs and DOS, the commonest first. */
+/** Windows, web, Mac and DOS encodings, most common first. */
 const ENCODINGS: readonly string[] = [
   "windows-1252",
   "windows-1250",
@@ -190,7 +189,7 @@ const ENCODINGS: readonly string[] = [
 ];
 const MAINFRAMES: readonly string[] = ["cp1141", "cp1140", "cp273", "cp037", "cp500"];
 
-/** Letters beyond ASCII that one language has. A file of people has names of few languages. */
+/** Each language's non-ASCII letters. A list of people usually has names from only a few languages. */
 const ALPHABETS: readonly string[] = [
   "äöüß",
   "àâæçéèêëîïôœùûüÿ",
@@ -216,7 +215,7 @@ function chooseAmong(encodings: readonly string[], words: readonly string[]): Fo
     const decoder = createDecoder(encoding);
     try {
       const texts = bytes.map((one) => decoder.decode(one));
-      // What Windows has for letters, DOS has for frames and for letters that are rare.
+      // DOS uses the bytes of Windows' letters for box drawing and rare letters.
       const rare =
         encoding.startsWith("cp8") || encoding === "cp437" ? bytes.filter((one) => one.some(isFrame)).length : 0;
       return [{ encoding, texts, oddity: scoreImplausibility(texts) + rare / 2 / Math.max(1, texts.length) }];
@@ -249,7 +248,7 @@ function trimWord(text: string): string {
   return text.replace(/^[\s,;|"]+|[\s,;|"]+$/g, "");
 }
 
-/** How much of a text no language writes: per word, and less for letters that no single language has. */
+/** Scores how implausible a text is: per odd word, and less for letters that no single language has. */
 function scoreImplausibility(texts: readonly string[]): number {
   let odd = 0;
   const letters = new Map<string, number>();
@@ -280,7 +279,7 @@ function isOdd(character: string, before: string, after: string, earlier: string
   if (/\p{L}/u.test(character)) {
     if (/[ªº]/.test(character)) return isBetween;
     if (/\d/.test(before) || /\d/.test(after)) return true;
-    // A letter alone is an initial, or a sign that was misread.
+    // A single letter is an initial or a misread symbol.
     if (!/\p{L}/u.test(before + after) && after !== ".") return true;
     if (/[ΐΰ]/.test(character)) return true;
     const script = SCRIPTS.find((one) => one.test(character));

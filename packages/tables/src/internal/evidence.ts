@@ -5,28 +5,28 @@ import type { RawRow } from "./split-csv.ts";
 
 type Place = { readonly line: number; readonly text: string };
 
-/** What the cells of a column say about each other. */
+/** The evidence from a column's cells. */
 type Column = {
   readonly name: string;
   filled: number;
   numbers: number;
   dates: number;
-  /** It holds texts, so no cell is taken for a number or date. */
+  /** It contains text, so no cell is treated as a number or date. */
   isText: boolean;
   readonly units: Set<string>;
-  /** The first cell that has one reading only, by that reading. */
+  /** The first unambiguous cell for each decimal mark. */
   readonly marks: Partial<Record<DecimalMark, Place>>;
   readonly orders: Partial<Record<DateOrder, Place>>;
-  /** The first one that has two. */
+  /** The first ambiguous number. */
   twoNumbers?: Place;
   twoDays?: Place;
   /** The first one with dots, which has the day first unless others show the month there. */
   dotted?: Place;
 };
 
-/** What is said, or what all cells of a table agree on. */
+/** The notation that was specified, or that all of a table's cells agree on. */
 export type Notation = {
-  /** By column; undefined where both occur, or nothing tells. */
+  /** By column. Undefined if both marks occur, or there is no evidence. */
   readonly decimal: readonly (DecimalMark | undefined)[];
   readonly dates: readonly (DateOrder | undefined)[];
   readonly kinds: readonly ColumnKind[];
@@ -35,9 +35,9 @@ export type Notation = {
 };
 
 /**
- * Gathers what tells the decimal mark and the order of dates, from every cell of a table.
+ * Collects evidence for the decimal mark and date order from every cell of a table.
  *
- * @param names Of its columns.
+ * @param names The column names.
  */
 export function createEvidence(names: readonly string[]): {
   see(row: RawRow): void;
@@ -117,7 +117,7 @@ function look(column: Column, place: Place, isTyped: boolean): void {
     }
     return;
   }
-  // "n/a" stands among numbers; what has digits of its own doesn't.
+  // A placeholder such as "n/a" may appear among numbers, but text with digits may not.
   if (/\d/.test(text)) column.isText = true;
 }
 
@@ -133,7 +133,7 @@ function getDateOrders({ orders, dotted }: Column): Column["orders"] {
   return dotted === undefined || orders.mdy !== undefined ? orders : { dmy: dotted, ...orders };
 }
 
-/** One notation for the whole table if nothing speaks against it, else one for each column. */
+/** Uses one notation for the whole table if there is no conflict, and otherwise one per column. */
 function decide<K extends string>(
   columns: readonly Column[],
   said: K | undefined,

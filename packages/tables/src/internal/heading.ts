@@ -11,11 +11,11 @@ import {
 import { countFilledCells } from "./layout.ts";
 import { type RawRow, TableProblem } from "./split-csv.ts";
 
-/** Where the table stands in a file. */
+/** The table's position in a file. */
 export type Layout = {
-  /** Line with the names of the columns; 0 if there is none. */
+  /** The heading's line number, or 0 if there is none. */
   readonly headerLine: number;
-  /** By their place; empty for a column without a name. */
+  /** In column order. An unnamed column has an empty string. */
   readonly names: readonly string[];
   /** The lines before the table: titles, and those that may as well be rows. */
   readonly leading: ReadonlyMap<number, "title" | "doubt">;
@@ -36,9 +36,9 @@ type Line = {
   readonly isBeforeGap: boolean;
 };
 
-/** Rows that are looked at. */
+/** Rows to sample. */
 const HEAD = 200;
-/** A title has no more lines that are as wide as the table. */
+/** The most title lines that may be as wide as the table. */
 const MAX_TITLE_LINES = 4;
 /** What people type for a missing number or address. */
 const PLACEHOLDER = /^(?:n\/?a|none|null|nan|tb[ad]|unknown|missing|absent|pending|keine?|k\.? ?a\.?|[-–—?]+)$/i;
@@ -51,11 +51,10 @@ export function lineAfter({ line, cells, typed }: RawRow): number {
 }
 
 /**
- * Finds the heading, below whatever title there is. A line is the heading only if its words say so, or if it has text
- * above numbers, dates or addresses. Anything else is a doubt.
+ * Finds the heading, below any title. A line is the heading only if its words say so, or if it has text above numbers,
+ * dates or addresses. Anything else is a doubt.
  *
- * @param head First rows of a file, empty ones too.
- * @param options What is known.
+ * @param head The file's first rows, including empty ones.
  */
 export function findLayout(head: readonly RawRow[], { header, expected }: ReadOptions): Layout {
   const rows = head.filter(({ cells }) => countFilledCells(cells) > 0);
@@ -119,7 +118,7 @@ function findByWords(lines: readonly Line[], expected: Expected | undefined): Li
       texts.some((text) => isExpected(text) || isHeadingWord(text)) ||
       (texts.length > 1 && texts.filter(isMadeOfHeadingWords).length > texts.length / 2);
     if (!row.isFull || !isWorded) return false;
-    // What returns in its own column is a value, such as a role.
+    // Text that repeats in its own column is a value, such as a role.
     return !below(row, lines).some((other) => row.texts.some((text, n) => text !== "" && other.texts[n] === text));
   });
   // "Participants" above "name" is a title.

@@ -3,21 +3,20 @@ import { classifyCell, isHeadingWord, isSameColumn } from "./cell-shapes.ts";
 import { CsvSplitter, type RawRow, TableProblem } from "./split-csv.ts";
 
 const DELIMITERS = [",", ";", "\t", "|"];
-/** One column whose numbers may have decimal commas: spreadsheets put no quotes around them. */
+/** A single column whose numbers may have decimal commas, which spreadsheets don't quote. */
 const DECIMAL_COMMAS = /^-?\d+(?:\.\d{3})*(?:,\d+)?$/;
 
-/** How many cells of a row hold something. */
+/** Counts a row's non-empty cells. */
 export function countFilledCells(cells: readonly string[]): number {
   return cells.reduce((count, cell) => count + (cell.trim() === "" ? 0 : 1), 0);
 }
 
 /**
- * Finds what divides the columns.
+ * Detects the delimiter.
  *
- * @param text Beginning of a file, some hundred lines of it.
- * @param isWhole Whether that's all.
- * @param expected What the consumer knows.
- * @returns The first one is the best; others fit as well as it does.
+ * @param text The file's first few hundred lines.
+ * @param isWhole Whether that's the whole file.
+ * @returns The best delimiter first, then any that fit equally well.
  */
 export function findDelimiters(text: string, isWhole: boolean, expected?: Expected): readonly string[] {
   const [, said] = /^\ufeff?sep=([^\r\n])\r?\n/i.exec(text) ?? [];
@@ -29,7 +28,7 @@ export function findDelimiters(text: string, isWhole: boolean, expected?: Expect
   const most = Math.max(...splits.map(({ share }) => share));
   // The wrong one would blame the quotes of a row that's only too long.
   if (most === 0) return [DELIMITERS.find((delimiter) => /^.*/.exec(text)?.[0].includes(delimiter)) ?? ","];
-  // Decimal commas divide nothing, however evenly they're spread.
+  // Decimal commas aren't delimiters, however regular they are.
   const commasAreDecimal = splits.some(
     ({ delimiter, share, divided }) =>
       delimiter !== "," &&
@@ -42,7 +41,7 @@ export function findDelimiters(text: string, isWhole: boolean, expected?: Expect
   const [only] = found;
   const other = splits.find(({ share, rows }) => share === 0 && rows.length > 0);
   if (only === undefined || other === undefined || found.length > 1) return found.map(({ delimiter }) => delimiter);
-  // Below a lone heading that the consumer expects, there is one column, whatever marks its cells hold.
+  // A single expected heading means one column, whatever punctuation its cells contain.
   const isExpected = (cell = ""): boolean => expected?.columns.some((name) => isSameColumn(name, cell)) === true;
   const isNamed =
     only.rows.some((cells) => cells.length === 1 && isExpected(cells[0])) &&
@@ -78,7 +77,7 @@ function split(text: string, delimiter: string, isWhole: boolean, expected?: Exp
   return rows.map(({ cells }) => cells).filter((cells) => countFilledCells(cells) > 0);
 }
 
-/** Which part of the rows has as many cells as most of them have. */
+/** The share of rows that have the most common number of cells. */
 function scoreConsistency(rows: readonly (readonly string[])[]): number {
   const counts = new Map<number, number>();
   for (const { length } of rows) if (length > 1) counts.set(length, (counts.get(length) ?? 0) + 1);

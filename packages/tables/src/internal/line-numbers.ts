@@ -1,4 +1,4 @@
-/** Runs of lines that a sentence names. */
+/** The most line ranges to list in a message. */
 const MAX_NAMED = 10;
 
 /** Ascending line numbers, with runs joined: `2`, `5-9`. */

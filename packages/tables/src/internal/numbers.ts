@@ -1,11 +1,11 @@
 import { numberReadings } from "@quorate/core";
 
-/** What marks the decimals. */
+/** The decimal separator. */
 export type DecimalMark = "." | ",";
 
-/** A number of a file, by what its point or comma can be. */
+/** A number from a file, as read with each possible decimal mark. */
 export type FoundNumber = {
-  /** Digits with a point, as many as were written. */
+  /** Decimals with a point, and as many digits as were written. */
   readonly readings: { readonly [M in DecimalMark]?: string };
   /** `€`, `EUR` or `%` beside it. */
   readonly unit: string;
@@ -13,11 +13,7 @@ export type FoundNumber = {
 
 const CURRENCIES: ReadonlySet<string> = new Set(Intl.supportedValuesOf("currency"));
 
-/**
- * Tells whether a text is the code of a currency, such as `EUR`.
- *
- * @param text As it stands in the file.
- */
+/** Checks whether text is a currency code, such as `EUR`. */
 export function isCurrency(text: string): boolean {
   return CURRENCIES.has(text);
 }
@@ -26,15 +22,11 @@ const PLAIN = /^-?\d+$/;
 /** A point before three digits could mark thousands. */
 const WITH_POINT = /^-?\d+\.(?:\d{1,2}|\d{4,})$/;
 
-/**
- * Reads a number as people and programs write it, and nothing that only has digits in it, such as `Main St 5`.
- *
- * @param text As it stands in the file.
- */
+/** Parses a number in any common notation, but not text that merely contains digits, such as `Main St 5`. */
 export function numberIn(text: string): FoundNumber | undefined {
   if (PLAIN.test(text)) return { readings: { ".": text, ",": text }, unit: "" };
   if (WITH_POINT.test(text)) return { readings: { ".": text }, unit: "" };
-  // With a plus and spaces it's a telephone.
+  // With a plus sign and spaces, it's a phone number.
   if (text.length > 60 || !/\d/.test(text) || /^\s*\+\d+ /.test(text)) return undefined;
   const readings: { [M in DecimalMark]?: string } = {};
   let unit = "";

@@ -62,7 +62,7 @@ describe("an .ods file", () => {
     assert.deepEqual([rows.length, rows[0]?.line, rows.at(-1)?.line], [12_001, 4, 12_004]);
   });
 
-  it("is refused if it repeats cells beyond all measure", async () => {
+  it("is rejected if it repeats cells excessively", async () => {
     const wide = cell("x", 'table:number-columns-repeated="16000"');
     await assertRefused(ods(row(wide, 'table:number-rows-repeated="1000000"')), /too large/);
     await assertRefused(ods(row(cell("x", 'table:number-columns-repeated="1000000000"'))), /more than 16384 cells/);

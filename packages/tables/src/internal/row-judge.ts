@@ -7,7 +7,7 @@ import { createSums } from "./sums.ts";
 /** What a row is. `total?` and `remark?` may as well be data, so somebody has to say. */
 export type Role = "data" | "total" | "total?" | "remark" | "remark?";
 
-/** A row's role if more data follows it, and if none does. */
+/** A row's role if more data follows, and if it's the last. */
 export type Verdict = readonly [inside: Role, atEnd: Role];
 
 const DATA: Verdict = ["data", "data"];
@@ -40,7 +40,7 @@ const REMARK =
 const MAYBE_REMARK =
   /^(?:end|ende|eof|draft|entwurf|thanks|thank you|good luck|danke|(?:page|seite) \d+)\W*$|confidential|vertraulich|internal use|^(?:#|\/\/|\*) |^[-=_*]{3,}|^(?:[-–—?]+|#n\/a|#ref!)$|:$/i;
 
-/** Labels that are remembered. */
+/** The most labels to remember. */
 const MAX_SEEN = 10_000;
 /** Rows below a grand total that are taken for a summary, such as a tax or an average. */
 const MAX_SUMMARY_ROWS = 10;
@@ -48,10 +48,9 @@ const MAX_SUMMARY_ROWS = 10;
 const MAX_FIGURES = 3;
 
 /**
- * Tells rows from totals and remarks, one after the other.
+ * Classifies rows as data, totals or remarks, one at a time.
  *
- * @param names Of the columns.
- * @param expected What the consumer knows.
+ * @param names The column names.
  */
 export function createRowClassifier(
   names: readonly string[],
@@ -67,7 +66,7 @@ export function createRowClassifier(
   const width = countFilledCells(names) || names.length;
   const sums = createSums(names.length);
   const seen = new Set<string>();
-  /** Of the cells that were alone in their row, or first in a row of lists. */
+  /** The shapes of cells that were alone in their row, or first in a row of lists. */
   const loneShapes = new Set<Shape>();
   /** The columns that no row has left empty. */
   const alwaysFilled = names.map(() => true);
@@ -117,7 +116,7 @@ export function createRowClassifier(
     else if (isLabel || addends >= 2 || (isSparse && rows >= 2)) verdict = MAYBE_TOTAL;
     else verdict = isStatistic && rows >= 2 ? MAYBE_TOTAL : ["data", "total?"];
     if (verdict[0] !== "data") sums.restart();
-    // Below a total that stands first, the table only begins.
+    // If a total comes first, the table starts below it.
     if (verdict === TOTAL && !isSubtotal && rows > 0) sinceTotal = 0;
     // Other figures may follow, under any label.
     if (isStatistic && rows >= 2) sinceFigure = 0;

@@ -8,7 +8,7 @@ const cell = fc.oneof(
   fc.constantFrom('"', '""', ",", "\n", "\r\n", "\r", " ", "1,234.50", "\ufeff"),
 );
 
-it("CSV gives back every table that was written, whatever its cells hold and wherever its pieces end", () => {
+it("round-trips any table, whatever its cells and chunk boundaries", () => {
   const quote = (cells: readonly string[]): string => cells.map((one) => `"${one.replaceAll('"', '""')}"`).join();
   const rows = fc.array(fc.array(cell, { minLength: 1, maxLength: 5 }), { maxLength: 5 });
   fc.assert(

@@ -1,9 +1,9 @@
-/** Cells of a row, as they stand in the file. */
+/** A row's raw cells. */
 export type RawRow = {
-  /** Line in which it begins, from 1. */
+  /** The line where it starts, from 1. */
   readonly line: number;
   readonly cells: readonly string[];
-  /** Which of them are numbers or dates by themselves, and no texts that look like some. */
+  /** Which cells are stored as numbers or dates, rather than text that looks like them. */
   readonly typed?: readonly boolean[];
   /** Which of them a workbook doesn't show, if it hides any row or column. */
   readonly hidden?: readonly boolean[];
@@ -13,7 +13,7 @@ export type RawRow = {
   readonly flaws?: readonly CellFlaw[];
   /** A cell's formula sums up other rows of its column, as `SUM(B2:B9)` does in column B. */
   readonly hasSummaryFormula?: true;
-  /** The file ends in this row, without a line end. */
+  /** The file ends in this row, without a line break. */
   readonly isUnended?: true;
 };
 
@@ -25,15 +25,15 @@ export type CellFlaw = {
   readonly why: string;
 };
 
-/** Longest row, characters: many times what anybody has, and little enough to hold. */
+/** Maximum characters per row: far more than any real table has, but small enough for memory. */
 export const MAX_ROW_LENGTH = 1_048_576;
 
-/** Why a table can't be read. The message holds nothing of its cells. */
+/** Why a table can't be read. The message never contains cell values. */
 export class TableProblem extends Error {}
 
 /**
- * Splits CSV as it comes, piece by piece. An own one, since this needs the line in which a row or a quote begins,
- * whatever the line ends are, in browsers and for files that are larger than memory.
+ * A streaming CSV parser. It's custom because it must report the line where a row or quote starts, for any line ending,
+ * in browsers, and for files larger than memory.
  */
 export class CsvSplitter {
   readonly #delimiter: string;
@@ -51,12 +51,9 @@ export class CsvSplitter {
   }
 
   /**
-   * Takes the next piece.
+   * Parses the next chunk, and returns the completed rows.
    *
-   * @param text Any part of the file.
-   * @param isLast Whether nothing follows.
-   * @returns The rows that are complete.
-   * @throws TableProblem for a quote that isn't closed, or stands within a cell.
+   * @throws TableProblem for an unclosed quote, or a quote inside a cell.
    */
   push(text: string, isLast = false): RawRow[] {
     this.#text = this.#text === "" ? text : this.#text + text;
@@ -72,7 +69,7 @@ export class CsvSplitter {
     return rows;
   }
 
-  /** Reads a row, and tells where the next one begins. Undefined if it isn't complete. */
+  /** Reads a row, and returns where the next one starts. Undefined if it's incomplete. */
   #read(start: number, isLast: boolean, rows: RawRow[]): number | undefined {
     const text = this.#text;
     SPECIAL.lastIndex = start;
@@ -140,7 +137,7 @@ export class CsvSplitter {
 
   #afterLineEnd(end: number, isLast: boolean): number | undefined {
     const text = this.#text;
-    // The second half of a CRLF may be in the next piece.
+    // The second half of a CRLF may be in the next chunk.
     if (end >= text.length - 1 && !isLast && text[end] !== "\n") return undefined;
     return text[end] === "\r" && text[end + 1] === "\n" ? end + 2 : end + 1;
   }

@@ -20,7 +20,6 @@ export type Sums = {
   isNumeric(column: number): boolean;
 };
 
-/** @param width Number of columns. */
 export function createSums(width: number): Sums {
   const zero = (): Sum => ({ pair: [0, 0], count: 0 });
   const columns = Array.from({ length: width }, () => ({ all: zero(), group: zero(), isText: false }));

@@ -2,22 +2,21 @@ import type { Doubt } from "../types.ts";
 import { createDecoder, createEncodingCheck, type FoundEncoding } from "./encodings.ts";
 import type { Bytes } from "./source.ts";
 
-/** A text whose encoding is known. */
+/** A text file with a known encoding. */
 export type OpenText = {
   readonly encoding: string;
-  /** Why it's that one. */
+  /** Why this encoding was chosen. */
   readonly evidence: string;
-  /** If another one fits as well. */
+  /** Set if another encoding fits too. */
   readonly doubts: readonly Doubt[];
-  /** The text from its beginning, without its mark. */
+  /** Streams the text from the start, without its byte order mark. */
   pieces(): AsyncGenerator<string, void>;
 };
 
 /**
- * Finds the encoding of a text of any size: every byte is looked at, since a name in the last line counts as well.
+ * Detects the encoding of a file of any size. It scans every byte, since a name in the last line counts too.
  *
- * @param bytes Opens the file anew each time.
- * @param encoding Where it's known.
+ * @param encoding The encoding, if known.
  * @throws TableProblem
  */
 export async function openText(bytes: Bytes, encoding?: string): Promise<OpenText> {

@@ -10,7 +10,7 @@ export type Sheet = {
   readonly isHidden: boolean;
   /** The first {@link HEAD_ROWS} rows. Their flaws may be incomplete. */
   readonly head: readonly RawRow[];
-  /** All rows, in pieces. */
+  /** All rows, in chunks. */
   rows(): Generator<readonly RawRow[], void>;
 };
 
@@ -103,7 +103,7 @@ export class RowBuilder {
     }
   }
 
-  /** Ends the current row, which stands in `count` lines from `firstLine` on. */
+  /** Ends the current row, which repeats for `count` lines from `firstLine`. */
   endRow(firstLine: number, isHidden: boolean, count = 1): void {
     const [cells, typed, ownFlaws] = [this.#cells, this.#typed, this.#flaws];
     if (cells.length === 0) return;

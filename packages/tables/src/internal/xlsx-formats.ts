@@ -2,7 +2,7 @@ import { dateCell, numberCell, timeCell } from "./cell-values.ts";
 import type { Cell } from "./workbook.ts";
 import { parseXml } from "./xml.ts";
 
-/** What a number format makes of a number. */
+/** How a number format interprets a number. */
 export type NumberFormat =
   | { readonly kind: "date" | "time" | "duration" }
   /** A mask such as `00000` or `000-00-0000` writes an ID. */
@@ -11,7 +11,7 @@ export type NumberFormat =
 const DAY_S = 86_400;
 /** Day 0 of the two date systems. */
 const EPOCHS = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) };
-/** Day 60 of the 1900 system is February 29, 1900, which never was. */
+/** Day 60 of the 1900 system is February 29, 1900, which didn't exist. */
 const FALSE_LEAP_DAY = 60;
 
 /** Stand-ins for the built-in formats that aren't plain numbers, the East Asian and Thai ones included. */

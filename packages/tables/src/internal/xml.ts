@@ -47,7 +47,7 @@ export function* streamXml(pieces: Iterable<Uint8Array>, handler: XmlHandler): G
     if (skipped > 0) skipped -= 1;
     else if (path.pop() === localName(tag.name)) handler.close?.(localName(tag.name));
   });
-  // The parser's own message would repeat what stands in the file.
+  // The parser's own message would quote the file's contents.
   parser.on("error", () => {
     throw damaged("its XML is malformed or cut off");
   });

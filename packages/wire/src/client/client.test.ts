@@ -13,7 +13,7 @@ import type { RelayClient, RelayClientOptions } from "./types.ts";
 
 type Handler = (request: Request) => Promise<Response> | Response;
 
-/** A relay in memory: honest unless a test replaces one of its answers. */
+/** An in-memory relay. It's honest unless a test overrides a response. */
 class MemoryRelay {
   messages: unknown[] = [];
   readonly blocks = new Map<string, Uint8Array<ArrayBuffer>>();
@@ -144,7 +144,7 @@ async function take(
 }
 
 describe("relay client", () => {
-  it("refuses to be made without relays, with too many, or with URLs that are none", async () => {
+  it("rejects an empty or oversized relay list, and invalid URLs", async () => {
     for (const urls of [
       [],
       ["relay.test"],
@@ -166,7 +166,7 @@ describe("relay client", () => {
   });
 
   for (const [name, handler] of Object.entries(hostile)) {
-    it(`gets everything done beside a relay that is ${name}`, async () => {
+    it(`still works when one relay is ${name}`, async () => {
       const [good, bad] = [new MemoryRelay(), new MemoryRelay()];
       bad.override = handler;
       const { client, urls } = market([bad, good]);
@@ -201,7 +201,7 @@ describe("relay client", () => {
     );
   });
 
-  it("fails for good when every relay refused, and says that trying again helps when one was only down", async () => {
+  it("fails permanently when every relay refuses, and retryably when one is down", async () => {
     const [a, b] = [new MemoryRelay(), new MemoryRelay()];
     a.override = () => refusal(403, "BAD_SIGNATURE");
     b.override = () => refusal(400, "MESSAGE_EXPIRED");
@@ -215,7 +215,7 @@ describe("relay client", () => {
     assert.equal(failed instanceof RetryableError, true);
   });
 
-  it("tries again when a relay was busy", async () => {
+  it("retries when a relay is busy", async () => {
     const relay = new MemoryRelay();
     let busy = 1;
     relay.override = () => {
@@ -227,14 +227,14 @@ describe("relay client", () => {
     assert.equal(relay.messages.length, 1);
   });
 
-  it("refuses to send what no relay may take", async () => {
+  it("refuses to send what no relay would accept", async () => {
     const { client } = market([new MemoryRelay()]);
     const { cid } = blocksOf(new Uint8Array([1]))[0] as { cid: string };
     await assertCode(client.putBlock(cid, new Uint8Array([2])), "BLOCK_MISMATCH");
     await assertCode(client.putBlock("../../x", new Uint8Array([2])), "BLOCK_MISMATCH");
   });
 
-  it("ends at once when its caller aborts, even at a relay that ignores it", async () => {
+  it("stops immediately on abort, even if a relay ignores the signal", async () => {
     const relay = new MemoryRelay();
     relay.override = hanging;
     const { client } = market([relay], { timeoutMs: 60_000 });
@@ -258,7 +258,7 @@ describe("relay client", () => {
 describe("blocks from relays", () => {
   const block = blocksOf(new Uint8Array(1_000).fill(7))[0] as { cid: string; bytes: Uint8Array<ArrayBuffer> };
 
-  it("come from the relay that has them, whoever lies", async () => {
+  it("come from the relay that has them, even if others lie", async () => {
     const relays = [new MemoryRelay(), new MemoryRelay(), new MemoryRelay()];
     const [liar, flood, good] = relays as [MemoryRelay, MemoryRelay, MemoryRelay];
     liar.override = () => new Response(new Uint8Array(1_000).fill(8));
@@ -268,7 +268,7 @@ describe("blocks from relays", () => {
     assert.deepEqual(await client.getBlock(block.cid), block.bytes);
   });
 
-  it("are asked for later at a relay that failed before", async () => {
+  it("are requested last from a relay that failed before", async () => {
     const [down, good] = [new MemoryRelay(), new MemoryRelay()];
     down.override = unreachable;
     good.blocks.set(block.cid, block.bytes);
@@ -279,7 +279,7 @@ describe("blocks from relays", () => {
     assert.equal(down.calls.length, before);
   });
 
-  it("aren't sent again to relays that keep them for long enough, and say so", async () => {
+  it("aren't uploaded again to relays that report keeping them long enough", async () => {
     const relays = [new MemoryRelay(), new MemoryRelay(), new MemoryRelay()];
     const [keeps, forgets, earlier] = relays as [MemoryRelay, MemoryRelay, MemoryRelay];
     const says = (expiry: number) => (request: Request) =>
@@ -308,7 +308,7 @@ describe("blocks from relays", () => {
     await assertCode(() => market([says]).client.checkBlock?.(block.cid), "BLOCK_NOT_FOUND");
   });
 
-  it("are not found when every relay says so, and unknown when one only failed", async () => {
+  it("are reported missing only if every relay says so", async () => {
     const [a, b] = [new MemoryRelay(), new MemoryRelay()];
     const { client } = market([a, b]);
     const missing = await assertCode(client.getBlock(block.cid), "BLOCK_NOT_FOUND");
@@ -320,7 +320,7 @@ describe("blocks from relays", () => {
 });
 
 describe("a relay that hangs", () => {
-  it("is waited for once, still asked after that, and heard again when it's back", async () => {
+  it("is waited for once, still queried, and used again when it recovers", async () => {
     const [hung, good] = [new MemoryRelay(), new MemoryRelay()];
     [hung.messages, good.messages] = [[json(offers[0] as Envelope)], [json(offers[1] as Envelope)]];
     hung.override = hanging;
@@ -356,7 +356,7 @@ describe("a relay that hangs", () => {
 });
 
 describe("subscription", () => {
-  it("merges relays and gives each message once", async () => {
+  it("merges relays and yields each message once", async () => {
     const [a, b] = [new MemoryRelay(), new MemoryRelay()];
     a.messages = offers.slice(0, 4).map(json);
     b.messages = offers.slice(2).reverse().map(json);
@@ -377,7 +377,7 @@ describe("subscription", () => {
     assert.deepEqual((await waiting).got, [offers[3]]);
   });
 
-  it("goes on where it was, and begins again at a relay that lost its data", async () => {
+  it("resumes from its cursors, and restarts at a relay that lost its data", async () => {
     const relay = new MemoryRelay();
     relay.messages = offers.slice(0, 3).map(json);
     const { client, urls } = market([relay]);
@@ -400,7 +400,7 @@ describe("subscription", () => {
     assert.deepEqual((await take(client, jobId, 1, { [urls[0] as string]: "aa-5" })).got, [offers[5]]);
   });
 
-  it("comes back after its only relay was away", async () => {
+  it("recovers after an outage of its only relay", async () => {
     const relay = new MemoryRelay();
     relay.override = unreachable;
     const logger = recordingLogger();
@@ -413,7 +413,7 @@ describe("subscription", () => {
     assert.equal(logger.entries.filter(({ event }) => event === "relay_failed").length, 1, "an outage is told once");
   });
 
-  it("passes nothing on that is forged, expired, of another topic or market", async () => {
+  it("drops messages that are forged, expired, or for another topic or market", async () => {
     const [liar, good] = [new MemoryRelay(), new MemoryRelay()];
     const genuine = offers[0] as Envelope<"offer">;
     const request = await signEnvelope(draftOf("request"), requester, testDomain);
@@ -449,7 +449,7 @@ describe("subscription", () => {
     assert.deepEqual(await client.list(REQUESTS_TOPIC), [request]);
   });
 
-  it("is not silenced by a forged copy that comes first", async () => {
+  it("still yields a message when a forged copy arrives first", async () => {
     const relay = new MemoryRelay();
     const genuine = offers[0] as Envelope;
     relay.messages = [json({ ...genuine, signature: `0x${"11".repeat(64)}1b` }), json(genuine)];
@@ -457,7 +457,7 @@ describe("subscription", () => {
     assert.deepEqual((await take(client, jobId, 1)).got, [genuine]);
   });
 
-  it("slows down at a relay that answers at once with nothing, with lies, or with the same for ever", async () => {
+  it("backs off from a relay that instantly returns empty, invalid or repeated pages", async () => {
     const genuine = offers[0] as Envelope;
     const spins: Record<string, (turn: number) => unknown> = {
       nothing: () => ({ messages: [], cursor: "aa-0", more: false }),
@@ -476,7 +476,7 @@ describe("subscription", () => {
         for await (const envelope of client.subscribe(jobId, { signal: stop.signal })) got.push(envelope);
         return got;
       })();
-      // two turns of the honest relay are more than 600 ms
+      // Two rounds at the honest relay take over 600 ms.
       await until(() => good.calls.length >= 3);
       stop.abort();
       const got = await running;
@@ -485,7 +485,7 @@ describe("subscription", () => {
     }
   });
 
-  it("holds one page of a flooding relay until it is taken, and goes on hearing the other", async () => {
+  it("buffers one page from a flooding relay, and keeps reading the other", async () => {
     const [flooding, good] = [new MemoryRelay(), new MemoryRelay()];
     const spam = await Promise.all(
       Array.from({ length: 40 }, async (_, index) => {
@@ -516,7 +516,7 @@ describe("subscription", () => {
     stop.abort();
   });
 
-  it("ends by returning when aborted, before and while it waits", async () => {
+  it("returns when aborted, before or during a wait", async () => {
     const relay = new MemoryRelay();
     const { client } = market([relay], { waitMs: 20_000 });
     for await (const _ of client.subscribe(jobId, { signal: AbortSignal.abort() })) assert.fail("nothing comes");
@@ -533,8 +533,8 @@ describe("subscription", () => {
   });
 });
 
-describe("messages that were verified", () => {
-  it("are known by every byte of their text, and the oldest are forgotten when there are many", () => {
+describe("verified messages", () => {
+  it("are cached by their exact text, and the oldest are evicted", () => {
     const known = new VerifiedMessages();
     const message = { digest: testHash(0), envelope: offers[0] as Envelope };
     const text = (index: number): string => String(index).padEnd(64 * 1024, "x");
@@ -564,7 +564,7 @@ describe("lists", () => {
     assert.deepEqual(codes, ["RELAY_UNREACHABLE", "RELAY_TIMEOUT"]);
   });
 
-  it("verify each signature, whatever was verified of the same message before", async () => {
+  it("verify each signature, even for a message that was verified before", async () => {
     const relay = new MemoryRelay();
     const { client } = market([relay]);
     const [good, other] = offers as [Envelope, Envelope];
@@ -576,7 +576,7 @@ describe("lists", () => {
     assert.deepEqual(await client.list(jobId), [good]);
   });
 
-  it("end although a relay says for ever that there is more", async () => {
+  it("end even if a relay always reports more", async () => {
     const relay = new MemoryRelay();
     let turn = 0;
     relay.override = () => {
@@ -587,7 +587,7 @@ describe("lists", () => {
     assert.deepEqual(await client.list(jobId), []);
   });
 
-  it("give the newest valid profile of each provider with the newest sign of life", async () => {
+  it("give each provider's newest valid profile and presence", async () => {
     const body: Profile["body"] = { name: "Old", agents: [agent.address], engines: [], endpoints: [] };
     const sign = (name: string, createdAt: number, agents = body.agents): Promise<Profile> =>
       signProfile({ body: { ...body, name, agents }, createdAt, expiry: nowS + 99 }, requester, testDomain);
@@ -610,7 +610,7 @@ describe("lists", () => {
     assert.deepEqual(await client.listProfiles(), [{ profile: dismissed }], "a dismissed agent does not speak");
   });
 
-  it("give the newest terms that a profile stands behind, also beside relays that know no terms", async () => {
+  it("give the newest terms that a profile authorizes, even if some relays don't support terms", async () => {
     const draft = { body: { name: "A", agents: [agent.address], engines: [], endpoints: [] }, createdAt: nowS - 9 };
     const profile = await signProfile({ ...draft, expiry: nowS + 99 }, requester, testDomain);
     const limits = { fuel: 1, memoryBytes: 1, outputBytes: 1, wallTimeMs: 1, packageBytes: 1 };

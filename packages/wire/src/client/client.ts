@@ -36,18 +36,17 @@ import type {
   Subscription,
 } from "./types.ts";
 
-/** Most relays of one client. */
+/** Maximum relays per client. */
 const MAX_RELAYS = 16;
 
 /** One relay's outcome of a call. */
 type Outcome<T> = { readonly url: string; readonly value?: T; readonly error?: QuorateError };
 
 /**
- * Client of several relays, none of which is trusted: it writes to all, reads from all, verifies everything, and bounds
- * the size and time of every answer. A relay that lies, drops, hangs or floods costs the others nothing.
+ * Creates a client for several untrusted relays. It writes to all, reads from all, verifies everything, and limits the
+ * size and duration of every response. One relay that lies, hangs or floods doesn't affect the others.
  *
- * @param options Relays, market and ports.
- * @throws FatalError `INVALID_RELAY_URL` when a URL is no http or https URL, or there are none or more than 16
+ * @throws FatalError `INVALID_RELAY_URL` for a URL that isn't HTTP or HTTPS, or unless there are 1 to 16 URLs.
  */
 export function createRelayClient(options: RelayClientOptions): RelayClient {
   const urls = [...new Set(options.urls.map(normalizeUrl))];
@@ -67,9 +66,9 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
   const clocks = watchClocks(given, clock);
   const fetch_ = clocks.fetch;
   const verified = new VerifiedMessages();
-  /** Failures in a row at each relay: blocks are asked for where things went well. */
+  /** Consecutive failures per relay. Blocks are requested from healthy relays first. */
   const failures = new Map<string, number>(urls.map((url) => [url, 0]));
-  /** Relays that have let a call run out of time, and haven't answered since. */
+  /** Relays that timed out and haven't responded since. */
   const silent = new Set<string>();
 
   function note<T>(url: string, startedAt: number, outcome: Outcome<T>): Outcome<T> {
@@ -97,7 +96,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     }
   }
 
-  /** Asks every relay, but waits for the silent ones only if no other answers. Never rejects but for an abort. */
+  /** Queries every relay, but waits for unresponsive ones only if no other responds. It rejects only on abort. */
   async function askAll<T>(
     signal: AbortSignal,
     call: (url: string) => Promise<T>,
@@ -138,7 +137,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     );
   }
 
-  /** Writes to every relay; waits for the slow ones only so long once one has accepted. */
+  /** Writes to every relay. Once one accepts, the others get only a grace period. */
   async function writeAll(
     what: string,
     signal: AbortSignal | undefined,
@@ -191,7 +190,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
     return bytes;
   }
 
-  /** Until when a relay keeps a block, unix s; 0 when it has none, or can't say. */
+  /** Returns a block's expiry at a relay in Unix seconds, or 0 if it's missing or unknown. */
   async function getBlockExpiry(url: string, cid: string, signal: AbortSignal): Promise<number> {
     const target = routeUrl(url, routes.getBlockState, { cid });
     const headers = { accept: "application/json" };
@@ -242,7 +241,7 @@ export function createRelayClient(options: RelayClientOptions): RelayClient {
       if (!(await verifyBlockAsync(cid, bytes))) {
         throw relayError("BLOCK_MISMATCH", `The bytes don't match ${cid.slice(0, 80)}, or are larger than 1 MiB.`);
       }
-      // Read where it is sent: a page's thread copies it once, whatever the number of relays.
+      // It's read when sent, so a page's main thread copies it once for all relays.
       const body = new Blob([new Uint8Array(bytes)]);
       return writeAll(`The block ${cid}`, signal, async (url, inner) => {
         if (until !== undefined && (await getBlockExpiry(url, cid, inner)) >= until) return;

@@ -4,7 +4,7 @@ import { watchClocks } from "./clocks.ts";
 
 const NOW = Date.parse("2026-12-18T12:00:00Z");
 
-/** What a client with this clock learns from relays whose clocks are so many seconds ahead of it. */
+/** Returns the skew that a client detects from relays whose clocks are the given seconds ahead. */
 async function learned(...ahead: readonly (number | undefined)[]): Promise<number | undefined> {
   const answer = async (input: unknown): Promise<Response> => {
     const skew = ahead[Number(new URL(String(input)).port) - 9_000];
@@ -16,13 +16,13 @@ async function learned(...ahead: readonly (number | undefined)[]): Promise<numbe
   return clocks.behindS();
 }
 
-test("a clock that is wrong is known in both directions, by the least that all relays say", async () => {
+test("detects skew in both directions, as the smallest that all relays report", async () => {
   assert.equal(await learned(540), 540);
   assert.equal(await learned(540, 600, undefined), 540);
   assert.equal(await learned(-10_800, -10_000), -10_000);
 });
 
-test("the time of an answer that lay in a cache is no time", async () => {
+test("ignores the time of a cached response", async () => {
   const headers = {
     date: new Date(NOW - 86_400_000).toUTCString(),
     "cache-control": "public, max-age=29030400, immutable",
@@ -32,7 +32,7 @@ test("the time of an answer that lay in a cache is no time", async () => {
   assert.equal(clocks.behindS(), undefined);
 });
 
-test("a clock that is right enough, one relay against another, and silence say nothing", async () => {
+test("reports no skew if it's small, if relays disagree, or if none responds", async () => {
   assert.equal(await learned(300, -300), undefined);
   assert.equal(await learned(540, 0), undefined);
   assert.equal(await learned(540, -540), undefined);

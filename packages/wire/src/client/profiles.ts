@@ -8,10 +8,10 @@ import { type TermsStatement, termsStatementSchema, verifyTerms } from "../provi
 import { type Route, routes, routeUrl } from "../routes.ts";
 import { badResponse, exchangeBytes, parseJson } from "./transport.ts";
 
-/** Room for a profile, its sign of life and their frame, bytes. */
+/** Room for a profile, its presence and the surrounding JSON. */
 const MAX_RECORD_BYTES = MAX_PROFILE_BYTES + 2_048;
 
-/** Most profiles that are read at one relay. */
+/** Maximum profiles to read from one relay. */
 const MAX_LIST_PROFILES = 5_000;
 
 /** How to ask one relay for profiles. */
@@ -19,7 +19,7 @@ export type ProfileRequest = {
   readonly fetch: typeof fetch;
   readonly url: string;
   readonly domain: MarketDomain;
-  /** Reader's time, unix s. */
+  /** The current time in Unix seconds. */
   readonly nowS: number;
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
@@ -31,7 +31,7 @@ async function getJson(request: ProfileRequest, url: string, maxBytes: number): 
   return parseJson(await exchangeBytes(fetch_, { url, method: "GET", headers, signal, timeoutMs, maxBytes }), url);
 }
 
-/** The parts of a record that stand, or undefined when its profile does not. */
+/** Returns a record's valid parts, or undefined if its profile is invalid. */
 async function checkRecord(json: unknown, request: ProfileRequest): Promise<ProfileRecord | undefined> {
   const parsed = profileRecordSchema.safeParse(json);
   if (!parsed.success) return undefined;
@@ -45,7 +45,7 @@ async function checkRecord(json: unknown, request: ProfileRequest): Promise<Prof
 
 function isFresh(presence: { createdAt: number; expiry: number }, nowS: number): boolean {
   try {
-    // when a provider was last seen is worth knowing after its sign of life has run out, too
+    // An expired presence still shows when a provider was last seen.
     assertFresh({ ...presence, expiry: Math.max(presence.expiry, nowS + 1) }, nowS, Number.POSITIVE_INFINITY);
     return presence.expiry - presence.createdAt <= MAX_PRESENCE_LIFETIME_S;
   } catch {
@@ -53,7 +53,7 @@ function isFresh(presence: { createdAt: number; expiry: number }, nowS: number):
   }
 }
 
-/** Reads a list that a relay gives in pages, in the order of providers. */
+/** Reads a paginated list that is sorted by provider. */
 async function readPages(
   request: ProfileRequest,
   route: Route,
@@ -72,19 +72,14 @@ async function readPages(
     }
     read += page.items.length;
     const { next } = page;
-    // pages go upwards; one that does not would be asked for again and again
+    // Cursors must increase, or the same page would be requested forever.
     if (next === undefined || page.items.length === 0) break;
     if (after !== undefined && next.toLowerCase() <= after.toLowerCase()) break;
     after = next;
   } while (read < MAX_LIST_PROFILES);
 }
 
-/**
- * Reads every profile of one relay.
- *
- * @param request Relay and ports.
- * @returns Records that stand; others are left out.
- */
+/** Reads all valid profiles from one relay. */
 export async function readProfiles(request: ProfileRequest): Promise<readonly ProfileRecord[]> {
   const records: ProfileRecord[] = [];
   const pageOf = (json: unknown) => {
@@ -99,11 +94,8 @@ export async function readProfiles(request: ProfileRequest): Promise<readonly Pr
 }
 
 /**
- * Reads the terms of all providers at one relay.
- *
- * @param request Relay and ports.
- * @returns Those in force, by lower-case provider; who signed them isn't checked yet. None at a relay that keeps no
- *   terms.
+ * Reads all unexpired terms from one relay, by lowercase provider address. Signers aren't checked yet. Empty if the
+ * relay doesn't support terms.
  */
 export async function readTermsList(request: ProfileRequest): Promise<ReadonlyMap<string, TermsStatement>> {
   const found = new Map<string, TermsStatement>();
@@ -123,23 +115,12 @@ export async function readTermsList(request: ProfileRequest): Promise<ReadonlyMa
   return found;
 }
 
-/**
- * Tells whether a relay refused because it is older than what was asked for.
- *
- * @param error What its answer was turned into.
- */
+/** Checks whether an error means that the relay is too old to have a route. */
 export function isMissingRoute(error: unknown): boolean {
   return isQuorateError(error) && error.details?.status === 404 && error.code !== "PROFILE_NOT_FOUND";
 }
 
-/**
- * Newest terms of each provider that its own profile stands behind.
- *
- * @param lists Terms by relay.
- * @param records Newest profiles.
- * @param domain Market.
- * @returns In the order of the profiles.
- */
+/** Selects each provider's newest terms that its profile authorizes, in the order of the profiles. */
 export async function newestTerms(
   lists: readonly ReadonlyMap<string, TermsStatement>[],
   records: readonly ProfileRecord[],
@@ -160,9 +141,8 @@ export async function newestTerms(
 }
 
 /**
- * Reads one provider's profile at one relay.
+ * Reads one provider's profile from one relay.
  *
- * @param request Relay and ports.
  * @throws QuorateError `PROFILE_NOT_FOUND` as the relay says, or `RELAY_BAD_RESPONSE`
  */
 export async function readProfile(request: ProfileRequest, provider: Address): Promise<ProfileRecord> {
@@ -174,13 +154,7 @@ export async function readProfile(request: ProfileRequest, provider: Address): P
   return record;
 }
 
-/**
- * Newest profile and newest fitting sign of life of each provider.
- *
- * @param lists Records that stand, by relay.
- * @param domain Market.
- * @returns Ordered by provider.
- */
+/** Merges relays' valid records into each provider's newest profile and matching presence, sorted by provider. */
 export async function newestRecords(
   lists: readonly (readonly ProfileRecord[])[],
   domain: MarketDomain,
@@ -194,7 +168,7 @@ export async function newestRecords(
   for (const [, records] of [...byProvider].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const [{ profile }] = records.sort((a, b) => b.profile.createdAt - a.profile.createdAt) as [ProfileRecord];
     const presences = records.flatMap(({ presence }) => presence ?? []).sort((a, b) => b.createdAt - a.createdAt);
-    // a sign of life by a key that the newest profile no longer names does not count
+    // Ignore a presence signed by a key that the newest profile no longer lists.
     let presence: ProfileRecord["presence"];
     for (const candidate of presences) {
       if (!(await verifyPresence(candidate, profile, domain))) continue;

@@ -3,10 +3,10 @@ import { relayError } from "../errors.ts";
 import { noneAnswered } from "./topic.ts";
 import { asQuorateError } from "./transport.ts";
 
-/** Pause before a further relay is asked for a block while the first is still silent, milliseconds. */
+/** How long to wait for a relay before also asking the next one. */
 const HEDGE_MS = 1_000;
 
-/** Asks relays one after the other, the next one as soon as the last failed or has been silent for a while. */
+/** Tries relays in order, starting the next one as soon as the last fails or is slow. */
 export async function hedgeRequests<T>(
   cid: string,
   urls: readonly string[],

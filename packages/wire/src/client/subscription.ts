@@ -13,7 +13,7 @@ import { type CheckedMessage, checkPage, readPage, type VerifiedMessages } from 
 import { backoffMs } from "./transport.ts";
 import type { RelayCursors, SubscribeOptions, Subscription } from "./types.ts";
 
-/** What a subscription needs of its client. */
+/** What a subscription needs from its client. */
 export type SubscriptionContext = {
   readonly urls: readonly string[];
   readonly domain: MarketDomain;
@@ -27,16 +27,16 @@ export type SubscriptionContext = {
   readonly verified: VerifiedMessages;
 };
 
-/** Digests remembered per relay. A flood at one relay forgets what came from that relay only. */
+/** Digests remembered per relay, so that a flood evicts only that relay's entries. */
 const MAX_REMEMBERED = 20_000;
 
-/** An answer faster than this, with nothing in it, did not wait as it was asked. Milliseconds. */
+/** An empty response faster than this means that the relay didn't long-poll. */
 const INSTANT_MS = 250;
 
 const MIN_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 30_000;
 
-/** New messages of one relay, waiting to be taken. */
+/** One relay's new messages, waiting for the consumer. */
 type Batch = {
   readonly relay: number;
   readonly messages: readonly CheckedMessage[];
@@ -62,11 +62,8 @@ class SeenDigests {
 }
 
 /**
- * Follows a topic on all relays. Each relay has a reader of its own that holds at most one page until it is taken, so
- * that a relay that floods, hangs or lies slows only itself.
- *
- * @param context Relays and ports.
- * @param options Signal and starting point.
+ * Follows a topic on all relays. Each has its own reader that buffers at most one page, so a relay that floods, hangs
+ * or lies slows only itself.
  */
 export function createSubscription(
   context: SubscriptionContext,
@@ -115,7 +112,7 @@ async function* follow(
       });
     }),
   );
-  // a reader returns only when it is stopped; anything else is a defect that must not pass unseen
+  // A reader returns only when stopped. Anything else is a bug that must surface.
   let defect: unknown;
   for (const reader of readers) {
     reader.catch((error: unknown) => {
@@ -185,7 +182,7 @@ async function readRelay(
       const waited = page.messages.length === 0 && performance.now() - startedAt >= INSTANT_MS;
       if (lies > 0) fruitless++;
       else if (waited || fresh.length > 0) fruitless = 0;
-      // a page of nothing but messages for others: go on, at a pace that an endless row of them cannot turn into a load
+      // The page had only messages for others. Continue, but slowly enough that endless such pages cause no load.
       else fruitless = moved ? 1 : fruitless + 1;
     } catch (error) {
       if (signal.aborted) return;

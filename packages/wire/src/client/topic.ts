@@ -7,27 +7,26 @@ import { type Cursor, type MessagePage, messagePageSchema } from "../pages.ts";
 import { routes, routeUrl } from "../routes.ts";
 import { badResponse, exchangeBytes, parseJson } from "./transport.ts";
 
-/** Room for the frame around the messages of a page and for the message that passes its limit, bytes. */
+/** Room for a page's surrounding JSON, and for the message that crosses its size limit. */
 const MAX_PAGE_ANSWER_BYTES = MAX_PAGE_BYTES + 2 * MAX_MESSAGE_BYTES;
 
-/** A page as it was asked for. */
+/** The parameters of a page request. */
 export type PageRequest = {
   readonly fetch: typeof fetch;
   readonly url: string;
   readonly topic: Hex;
   readonly after: Cursor | undefined;
-  /** Milliseconds the relay may wait for a first message. */
+  /** How long the relay may wait for a first message. */
   readonly waitMs: number;
-  /** Milliseconds for the exchange apart from the wait. */
+  /** The request's timeout, on top of `waitMs`. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 };
 
 /**
- * Asks one relay for the messages of a topic after a cursor.
+ * Fetches a topic's messages after a cursor from one relay.
  *
- * @param request What to ask.
- * @throws QuorateError as `exchangeBytes`; `RELAY_BAD_RESPONSE` when the answer is no page
+ * @throws QuorateError like `exchangeBytes`; `RELAY_BAD_RESPONSE` if the response isn't a page.
  */
 export async function readPage(request: PageRequest): Promise<MessagePage> {
   const url = routeUrl(
@@ -55,13 +54,12 @@ export type CheckedMessage = {
   readonly envelope: Envelope;
 };
 
-/** Length of the texts of verified messages that a client remembers. */
+/** The total text length of the cached verified messages. */
 const MAX_REMEMBERED_LENGTH = 8 * 1024 * 1024;
 
 /**
- * Messages that were verified, by their text as a relay gives it. A reader sees the same messages at every relay and
- * each time it lists a topic, and to hash one and recover its signer takes milliseconds. Whatever differs in a byte, a
- * signature too, is another.
+ * A cache of verified messages, keyed by their exact text, including the signature. A reader sees the same messages at
+ * every relay and in every listing, and verifying one takes milliseconds.
  */
 export class VerifiedMessages {
   readonly #messages = new Map<string, CheckedMessage>();
@@ -83,22 +81,19 @@ export class VerifiedMessages {
   }
 }
 
-/** What the messages of one page came to. */
+/** The result of checking a page. */
 export type CheckedPage = {
   readonly messages: readonly CheckedMessage[];
-  /** Messages that no honest relay holds: malformed, of another topic, wrongly signed. */
+  /** Messages that an honest relay would have rejected: malformed, for another topic, or badly signed. */
   readonly lies: number;
 };
 
 /**
- * Checks every message of a page. What an honest relay may hold and the reader cannot use (expired a moment ago, for
- * another market) is left out; what it would have refused is counted.
+ * Checks every message on a page. Messages that an honest relay may hold but the reader can't use (just expired, or for
+ * another market) are skipped. Those that it would have rejected are counted.
  *
- * @param page Page from a relay.
- * @param topic Topic that was asked for.
- * @param domain Market.
- * @param nowS Reader's time, unix s.
- * @param known Messages that need no second look; takes those that are verified here.
+ * @param nowS The current time in Unix seconds.
+ * @param known Skips cached messages, and receives newly verified ones.
  */
 export async function checkPage(
   page: MessagePage,
@@ -123,7 +118,7 @@ export async function checkPage(
       messages.push(before);
       continue;
     }
-    // Let others run in between.
+    // Yield to the event loop.
     if (++verified % 8 === 0) await new Promise((resolve) => setTimeout(resolve, 0));
     const digest = await verifiedDigest(envelope, domain);
     if (digest === undefined) {
@@ -151,17 +146,14 @@ function isFresh(envelope: Envelope, nowS: number): boolean {
   }
 }
 
-/** Most messages that are read of one topic at one relay in one go. */
+/** Maximum messages in one listing of a topic from one relay. */
 const MAX_LIST_MESSAGES = 5_000;
 
 /**
- * Reads what one relay holds of a topic.
+ * Reads all of a topic's messages from one relay.
  *
- * @param request First page to ask for.
- * @param domain Market.
- * @param nowS Reader's time, unix s.
- * @param known As of {@link checkPage}.
- * @throws QuorateError when the first page fails; what came before a later failure is kept
+ * @param nowS The current time in Unix seconds.
+ * @throws QuorateError if the first page fails. After a later failure, earlier pages are kept.
  */
 export async function readTopic(
   request: Omit<PageRequest, "after" | "waitMs">,
@@ -184,7 +176,7 @@ export async function readTopic(
     const checked = await checkPage(page, request.topic, domain, nowS, known);
     for (const { digest, envelope } of checked.messages) found.set(digest, envelope);
     read += page.messages.length;
-    // a relay that repeats itself for ever, or promises more and gives nothing, is left
+    // Stop if the relay repeats itself, or reports more but returns nothing.
     if (
       !page.more ||
       page.messages.length === 0 ||
@@ -198,10 +190,9 @@ export async function readTopic(
 }
 
 /**
- * Error of a call that no relay answered.
+ * Builds the error for a call that no relay answered.
  *
- * @param what What was wanted.
- * @param errors Failure of each relay.
+ * @param what Describes what was requested.
  */
 export function noneAnswered(what: string, errors: readonly Error[]): RetryableError {
   const why = errors.map((error) => error.message).join(" ");

@@ -2,10 +2,10 @@ import { FatalError, isQuorateError, pause, QuorateError, RetryableError, readJs
 import { domainErrors } from "../domain/errors.ts";
 import { relayErrorBodySchema, relayErrors } from "../errors.ts";
 
-/** Whom a client talks with; errors name it. */
+/** The kind of server, for error messages. */
 export type Party = "relay" | "domain";
 
-/** One HTTP exchange with a relay or a domain provider. */
+/** One HTTP request to a relay or data provider. */
 export type Exchange = {
   /** `relay` by default. */
   readonly party?: Party | undefined;
@@ -14,31 +14,28 @@ export type Exchange = {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: string | Blob | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** For everything, from connecting to the last byte of the answer. Milliseconds. */
+  /** Covers everything from connecting to the response's last byte. */
   readonly timeoutMs: number;
-  /** Largest answer, bytes. */
+  /** Maximum response size. */
   readonly maxBytes: number;
 };
 
-/** Largest answer that is an error, bytes. */
+/** Maximum size of an error response. */
 const MAX_ERROR_BYTES = 8_192;
 
-/** Longest `Retry-After` that is honoured, milliseconds. */
+/** The longest `Retry-After` to honor. */
 const MAX_RETRY_AFTER_MS = 30_000;
 
-/** Party and host for messages, as "the relay example.org". */
+/** Names the server in messages, such as "the relay example.org". */
 function describeParty(party: Party | undefined, host: string): string {
   return `${party === "domain" ? "data provider" : "relay"} ${host}`;
 }
 
 /**
- * Sends a request to a party that may lie, hang or flood, and reads its answer within bounds of size and time.
+ * Sends a request to an untrusted server, and returns the body of a 2xx response within size and time limits.
  *
- * @param fetch_ Implementation of `fetch`.
- * @param exchange The request.
- * @returns Bytes of a 2xx answer.
- * @throws QuorateError `RELAY_UNREACHABLE`, `RELAY_TIMEOUT`, `RELAY_RESPONSE_TOO_LARGE`, `RELAY_BAD_RESPONSE` (for a
- *   domain provider `DOMAIN_…`), or the party's own code; the signal's reason when the caller aborts
+ * @throws QuorateError `RELAY_UNREACHABLE`, `RELAY_TIMEOUT`, `RELAY_RESPONSE_TOO_LARGE`, `RELAY_BAD_RESPONSE`
+ *   (`DOMAIN_…` for a data provider), or the server's own code; the signal's reason on abort.
  */
 export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): Promise<Uint8Array<ArrayBuffer>> {
   const host = new URL(exchange.url).host;
@@ -53,7 +50,7 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   const timer = setTimeout(() => controller.abort(timeout()), timeoutMs);
   const onAbort = (): void => controller.abort(signal?.reason);
   signal?.addEventListener("abort", onAbort, { once: true });
-  // a fetch that ignores its signal must not hold the caller: the race does not depend on its good will
+  // Race against the signal, in case `fetch` ignores it.
   const aborted = new Promise<never>((_, reject) => {
     controller.signal.addEventListener("abort", () => reject(controller.signal.reason), { once: true });
   });
@@ -61,7 +58,7 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   try {
     return await Promise.race([perform(fetch_, exchange, controller.signal, host), aborted]);
   } catch (error) {
-    // ends the connection of an answer that was not read to its end
+    // Close the connection if the response wasn't fully read.
     controller.abort();
     if (signal?.aborted) throw signal.reason;
     if (isQuorateError(error)) throw error;
@@ -87,7 +84,7 @@ async function perform(
     ...(exchange.headers === undefined ? {} : { headers: exchange.headers }),
     ...(exchange.body === undefined ? {} : { body: exchange.body }),
     signal,
-    // a relay must not send its clients elsewhere, for example into the agent's own network
+    // A relay must not redirect its clients, for example into the agent's own network.
     redirect: "error",
     credentials: "omit",
     referrerPolicy: "no-referrer",
@@ -103,7 +100,7 @@ async function toResponseError(response: Response, host: string, party: Party | 
     const bytes = await readBounded(response, MAX_ERROR_BYTES, host, party);
     body = relayErrorBodySchema.safeParse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {
-    // an answer that explains nothing still has its status
+    // Without a readable body, fall back to the HTTP status.
   }
   const retryable = status === 408 || status === 425 || status === 429 || status >= 500;
   const retryAfterMs = Math.min(Number(response.headers.get("retry-after") ?? 0) * 1000, MAX_RETRY_AFTER_MS);
@@ -150,7 +147,7 @@ async function readBounded(
     const { done, value } = await reader.read();
     if (done) break;
     size += value.byteLength;
-    // counted after decompression: a small body that unfolds is cut here as well
+    // Counted after decompression, which also stops a compression bomb.
     if (size > maxBytes) {
       reader.cancel().catch(() => {});
       throw tooLarge();
@@ -171,11 +168,9 @@ function rootMessage(error: Error): string {
 }
 
 /**
- * Parses JSON of a relay or domain provider.
+ * Parses a relay's or data provider's JSON response.
  *
- * @param bytes Body of the answer.
- * @param url Address that was asked, for the message.
- * @param party Who answered.
+ * @param url For the error message.
  * @throws FatalError `RELAY_BAD_RESPONSE`, `DOMAIN_BAD_RESPONSE`
  */
 export function parseJson(bytes: Uint8Array, url: string, party?: Party): unknown {
@@ -186,14 +181,7 @@ export function parseJson(bytes: Uint8Array, url: string, party?: Party): unknow
   }
 }
 
-/**
- * Error for an answer that no honest party gives.
- *
- * @param url Address that was asked.
- * @param why What is wrong with the answer.
- * @param cause What was thrown below.
- * @param party Who answered.
- */
+/** Builds the error for a response that no honest server would send. */
 export function badResponse(url: string, why: string, cause?: unknown, party?: Party): FatalError {
   const { host } = new URL(url);
   return new FatalError(
@@ -204,23 +192,16 @@ export function badResponse(url: string, why: string, cause?: unknown, party?: P
 }
 
 /**
- * Pause before a further try: doubles from `baseMs` to `maxMs`, with jitter so that clients do not come in step.
+ * Computes exponential backoff with jitter, from `baseMs` up to `maxMs`.
  *
- * @param failures Failures in a row, from 1.
- * @param baseMs First pause, milliseconds.
- * @param maxMs Longest pause, milliseconds.
+ * @param failures Consecutive failures, from 1.
  */
 export function backoffMs(failures: number, baseMs: number, maxMs: number): number {
   const full = Math.min(maxMs, baseMs * 2 ** Math.min(failures - 1, 20));
   return full / 2 + (Math.random() * full) / 2;
 }
 
-/**
- * Repeats a call while it fails in a way that may pass.
- *
- * @param attempts Most tries.
- * @param signal Ends the pauses.
- */
+/** Retries a call on transient errors, up to `attempts` times in all. */
 export async function withRetries<T>(
   attempts: number,
   signal: AbortSignal | undefined,
@@ -230,7 +211,7 @@ export async function withRetries<T>(
     try {
       return await call();
     } catch (error) {
-      // an answer "not here" is an answer: asking the same relay again at once does not change it
+      // "Not found" is a definite response, so an immediate retry wouldn't help.
       const final = !(error instanceof RetryableError) || error.details?.status === 404 || attempt >= attempts;
       if (final || signal?.aborted) throw error;
       const asked = error.details?.retryAfterMs;
@@ -239,11 +220,7 @@ export async function withRetries<T>(
   }
 }
 
-/**
- * Any value that was thrown as an error of the project.
- *
- * @param error What was thrown.
- */
+/** Converts any thrown value to a Quorate error. */
 export function asQuorateError(error: unknown): QuorateError {
   if (error instanceof QuorateError) return error;
   return new FatalError("RELAY_CLIENT_FAILED", `The call failed: ${String(error)}`, { cause: error });

@@ -4,34 +4,29 @@ import type { Cursor, RelayInfo } from "../pages.ts";
 import type { Presence, Profile, ProfileRecord } from "../profile.ts";
 import type { TermsStatement } from "../provider-terms.ts";
 
-/** How to reach relays. */
+/** Options of `createRelayClient`. */
 export type RelayClientOptions = {
   /** Base URLs, 1 to 16. Duplicates are ignored. */
   readonly urls: readonly string[];
-  /** Market whose messages count; everything else is ignored. */
+  /** The market whose messages to accept. All others are ignored. */
   readonly domain: MarketDomain;
   /** `fetch` to use; the global one by default. */
   readonly fetch?: typeof fetch | undefined;
   readonly clock?: Clock | undefined;
   readonly logger?: Logger | undefined;
-  /** Ends everything that the client does. */
+  /** Aborts all of the client's calls. */
   readonly signal?: AbortSignal | undefined;
-  /**
-   * Longest time for one request, answer included; a long poll may take its wait longer. Milliseconds, default 10,000.
-   */
+  /** Timeout per request, including the response. A long poll adds its wait. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
-  /** Tries of one request before a relay counts as failed. Default 3. */
+  /** Attempts per request before a relay counts as failed. Default: 3. */
   readonly attempts?: number | undefined;
-  /**
-   * Once one relay has accepted, how long the others may still take before they are reported as slow. Milliseconds,
-   * default 3,000.
-   */
+  /** How long the other relays get once one has accepted, before they're reported as slow. Default: 3,000. */
   readonly graceMs?: number | undefined;
-  /** How long each long poll waits, at most {@link MAX_WAIT_MS}. Milliseconds, default 20,000. */
+  /** The duration of each long poll, at most {@link MAX_WAIT_MS}. Default: 20,000. */
   readonly waitMs?: number | undefined;
 };
 
-/** What became of a write at each relay. */
+/** The outcome of a write at each relay. */
 export type PublishReport = {
   /** URLs of the relays that stored it. */
   readonly accepted: readonly string[];
@@ -51,55 +46,57 @@ export type CallOptions = {
 export type SubscribeOptions = {
   /** Ends the subscription: the iteration returns. */
   readonly signal?: AbortSignal | undefined;
-  /** Where to go on; from the beginning of what relays hold by default. */
+  /** The cursors to resume from. Default: the oldest stored message. */
   readonly after?: RelayCursors | undefined;
 };
 
 /**
- * Messages of one topic, merged over relays. May be iterated once.
- * Every message was signed by its sender for the client's market, is unexpired, and comes once.
- * After a resume a message may come again, if several relays hold it: processing has to be idempotent.
+ * A topic's messages, merged across relays. Iterate it only once. Each message is signed by its sender for the client's
+ * market, is unexpired, and is yielded once. After resuming, a message that several relays hold may repeat, so
+ * processing must be idempotent.
  */
 export type Subscription = AsyncIterable<Envelope> & {
-  /** Position behind everything that was yielded and whose next value was asked for. */
+  /** The position after every message that the consumer has finished, by asking for the next one. */
   cursors(): RelayCursors;
 };
 
 /** State of one relay as {@link RelayClient.status} saw it. */
 export type RelayState = {
   readonly url: string;
-  /** What it says about itself, when it answered. */
+  /** The relay's self-description, if it responded. */
   readonly info?: RelayInfo | undefined;
-  /** Why it did not. */
+  /** The error, if it didn't. */
   readonly error?: QuorateError | undefined;
 };
 
 /** Options of {@link RelayClient.putBlock}. */
 export type PutBlockOptions = CallOptions & {
-  /** Relays that say they keep the block at least until then aren't sent it again; for public files. Unix s. */
+  /** For public files: skips relays that report keeping the block until this time, in Unix seconds. */
   readonly until?: number | undefined;
 };
 
-/** Client of several relays, none of which is trusted. */
+/** A client for several untrusted relays. */
 export type RelayClient = {
   /** Base URLs in use. */
   readonly urls: readonly string[];
-  /** Market whose messages count. */
+  /** The market whose messages it accepts. */
   readonly domain: MarketDomain;
   /**
-   * How wrong this machine's clock is, by the time of the relays' answers so far: seconds that it is behind, negative
-   * when it is ahead. Undefined while it is right enough for messages to pass, or nothing is known.
+   * Seconds that the local clock is behind the relays, or negative if ahead. Undefined if the skew is unknown, or small
+   * enough for messages to be accepted.
    */
   clockBehindS?(): number | undefined;
   /**
-   * Sends a message to every relay. Succeeds when one accepts.
-   * @throws QuorateError `RELAY_PUBLISH_FAILED` when none does; Retryable unless all refused it for good
+   * Sends a message to every relay, and succeeds if one accepts.
+   *
+   * @throws QuorateError `RELAY_PUBLISH_FAILED` if none does. It's retryable unless all refused permanently.
    */
   publish(envelope: Envelope, options?: CallOptions): Promise<PublishReport>;
-  /** Follows a topic on all relays at once, for ever. Relays that fail are tried again with growing pauses. */
+  /** Follows a topic on all relays indefinitely, retrying failed ones with backoff. */
   subscribe(topic: Hex, options?: SubscribeOptions): Subscription;
   /**
-   * What relays hold of a topic now, oldest first.
+   * Lists a topic's stored messages, oldest first.
+   *
    * @throws RetryableError `RELAYS_UNREACHABLE` when no relay answered
    */
   list(topic: Hex, options?: CallOptions): Promise<readonly Envelope[]>;
@@ -124,7 +121,8 @@ export type RelayClient = {
    */
   putProfile(profile: Profile, options?: CallOptions): Promise<PublishReport>;
   /**
-   * Stores a sign of life at every relay that knows the provider's profile.
+   * Stores a presence heartbeat at every relay that has the provider's profile.
+   *
    * @throws QuorateError `RELAY_PUBLISH_FAILED`
    */
   putPresence(presence: Presence, options?: CallOptions): Promise<PublishReport>;
@@ -136,13 +134,15 @@ export type RelayClient = {
    */
   putTerms?(statement: TermsStatement, options?: CallOptions): Promise<PublishReport>;
   /**
-   * Newest valid terms of providers, from relays that keep any.
-   * @param records Of {@link RelayClient.listProfiles}: they say who may sign
+   * Lists providers' newest valid terms, from the relays that support terms.
+   *
+   * @param records From {@link RelayClient.listProfiles}. They determine who may sign.
    * @throws RetryableError `RELAYS_UNREACHABLE` when no relay answered
    */
   listTerms?(records: readonly ProfileRecord[], options?: CallOptions): Promise<readonly TermsStatement[]>;
   /**
-   * Newest valid profile and sign of life of every provider that a relay knows, ordered by provider.
+   * Lists every known provider's newest valid profile and presence, sorted by provider.
+   *
    * @throws RetryableError `RELAYS_UNREACHABLE` when no relay answered
    */
   listProfiles(options?: CallOptions): Promise<readonly ProfileRecord[]>;
@@ -151,6 +151,6 @@ export type RelayClient = {
    * @throws RetryableError `RELAYS_UNREACHABLE` when no relay answered
    */
   getProfile(provider: Address, options?: CallOptions): Promise<ProfileRecord | undefined>;
-  /** Asks every relay how it is. Never throws for a relay that fails. */
+  /** Checks every relay's status. A failing relay doesn't make it throw. */
   status(options?: CallOptions): Promise<readonly RelayState[]>;
 };

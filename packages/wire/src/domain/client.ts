@@ -23,34 +23,34 @@ import {
 } from "./messages.ts";
 import { domainRoutes } from "./routes.ts";
 
-/** Settings of {@link createDomainClient}. */
+/** Options of {@link createDomainClient}. */
 export type DomainClientOptions = {
-  /** Base URL of the domain provider's agent. */
+  /** The data provider's base URL. */
   readonly url: string;
   readonly fetch?: typeof fetch | undefined;
-  /** Ends every call. */
+  /** Aborts all calls. */
   readonly signal?: AbortSignal | undefined;
   /** Milliseconds for a whole call, default 30,000. */
   readonly timeoutMs?: number | undefined;
 };
 
 /**
- * Client of one domain provider, which is not trusted: time and size of every answer are bounded, shapes are checked;
- * signatures and what they are worth on chain are the caller's to check. Every call may reject with
- * `DOMAIN_UNREACHABLE`, `DOMAIN_TIMEOUT`, `DOMAIN_BAD_RESPONSE`, `DOMAIN_RESPONSE_TOO_LARGE` or a code of
- * `domainErrors`.
+ * A client for one untrusted data provider. It limits each response's size and duration, and validates its shape. The
+ * caller must verify signatures and on-chain state. Every call may reject with `DOMAIN_UNREACHABLE`, `DOMAIN_TIMEOUT`,
+ * `DOMAIN_BAD_RESPONSE`, `DOMAIN_RESPONSE_TOO_LARGE` or a code from `domainErrors`.
  */
 export type DomainClient = {
   readonly url: string;
-  /** Unix s by the provider's clock at its last answer; undefined if that didn't say. */
+  /** The data provider's clock at its last response, in Unix seconds, if it sent one. */
   time(): number | undefined;
   /** What the provider says about itself. */
   info(): Promise<DomainInfo>;
   /** A fresh one-time key for one question, or for one subject's message when `asker` is zero. */
   questionKey(request: KeyRequest): Promise<SignedQuestionKey>;
   /**
-   * Sends a sealed question and gets a quote. A lost answer may be asked for again with the same message.
-   * @throws FatalError `CANNOT_ANSWER`, whatever the reason is
+   * Sends a sealed question and gets a quote. If the response is lost, the same message can be sent again.
+   *
+   * @throws FatalError `CANNOT_ANSWER`, whatever the reason.
    */
   question(message: QuestionMessage): Promise<SignedQuote>;
   /**
@@ -67,10 +67,9 @@ const subjectRoutes: Readonly<Record<SubjectAction, Route>> = {
 };
 
 /**
- * Makes a client of a domain provider.
+ * Creates a client for a data provider.
  *
- * @param options URL and ports.
- * @throws FatalError `INVALID_DOMAIN_URL` when the URL is no http or https URL.
+ * @throws FatalError `INVALID_DOMAIN_URL` if the URL isn't HTTP or HTTPS.
  */
 export function createDomainClient(options: DomainClientOptions): DomainClient {
   const base = URL.canParse(options.url) ? new URL(options.url) : undefined;
@@ -116,7 +115,7 @@ export function createDomainClient(options: DomainClientOptions): DomainClient {
     questionKey: async (request) => {
       const url = routeUrl(options.url, domainRoutes.postKey);
       const answer = await call(domainRoutes.postKey, signedQuestionKeySchema, z.encode(keyRequestSchema, request));
-      // Wallets write addresses in lower case, the answer has its checksum.
+      // Wallets give lowercase addresses, but the response's is checksummed.
       const isOurs = answer.key.asker.toLowerCase() === request.asker.toLowerCase();
       if (answer.key.dataset !== request.dataset.toLowerCase() || !isOurs)
         throw badResponse(url, "the key is for another dataset or asker", undefined, "domain");

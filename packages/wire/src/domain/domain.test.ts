@@ -65,8 +65,8 @@ const request: SubjectRequest = {
   signature: { R8x: 1n, R8y: 2n, S: 3n },
 };
 
-describe("seals of a query", () => {
-  it("a question, a consent and a subject's message come out as they went in", async () => {
+describe("sealed query messages", () => {
+  it("round-trip a question, a consent and a subject's message", async () => {
     const sealed = await sealQuestion(question, keys.publicKey, context);
     assert.deepEqual(await openQuestion(sealed, keys.privateKey, context), question);
     const agreed = await sealConsent(consent, keys.publicKey, context);
@@ -75,7 +75,7 @@ describe("seals of a query", () => {
     assert.deepEqual(await openSubjectRequest(asked, keys.privateKey, context), request);
   });
 
-  it("open for nobody else, for no other purpose, and not when bound to something else", async () => {
+  it("don't decrypt for another key, purpose or context", async () => {
     const sealed = await sealQuestion(question, keys.publicKey, context);
     const stranger = generateEncryptionKeyPair();
     await assertCode(openQuestion(sealed, stranger.privateKey, context), "SEAL_DOES_NOT_OPEN");
@@ -91,7 +91,7 @@ describe("seals of a query", () => {
       await assertCode(openQuestion(sealed, keys.privateKey, { ...context, ...change }), "SEAL_DOES_NOT_OPEN");
   });
 
-  it("what is inside is parsed: a reply of another shape is refused without showing it", async () => {
+  it("are validated, and a malformed reply is rejected without showing its content", async () => {
     const reply: SubjectReply = { kind: "refused", code: "CODE_UNKNOWN", message: "Ask for a new code." };
     const sealed = await sealSubjectReply(reply, keys.publicKey, context);
     assert.deepEqual(await openSubjectReply(sealed, keys.privateKey, context), reply);
@@ -137,7 +137,7 @@ describe("seals of a query", () => {
     assert.equal(json.k, question.k.toString());
   });
 
-  it("the number a subject signs binds every part of its message, market, provider and one-time key", () => {
+  it("a subject's signed hash covers the whole message, market, provider and one-time key", () => {
     const { signature: _, ...draft } = request;
     const base = subjectRequestHash(draft, keys.publicKey, context);
     assert.ok(base < 1n << 248n);
@@ -158,7 +158,7 @@ describe("seals of a query", () => {
   });
 });
 
-describe("client of a domain provider", () => {
+describe("data provider client", () => {
   const servers: Server[] = [];
   after(() => {
     for (const server of servers) server.close();
@@ -179,7 +179,7 @@ describe("client of a domain provider", () => {
   };
   const signature = `0x${"11".repeat(65)}` as const;
 
-  it("reads a key, and refuses one for somebody else", async () => {
+  it("fetches a key, and rejects one for someone else", async () => {
     const url = await answering(200, JSON.stringify(z.encode(signedQuestionKeySchema, { key, signature })));
     const client = createDomainClient({ url });
     const answer = await client.questionKey({ dataset: key.dataset, asker: key.asker });
@@ -187,7 +187,7 @@ describe("client of a domain provider", () => {
     await assertCode(client.questionKey({ dataset: key.dataset, asker: testAddress(8) }), "DOMAIN_BAD_RESPONSE");
   });
 
-  it("takes an asker's address as wallets write it: in lower case", async () => {
+  it("accepts a lowercase asker address", async () => {
     const asker = "0xfB6916095ca1df60bB79Ce92cE3Ea74c37c5d359";
     const answer = { key: { ...key, asker }, signature } as const;
     const client = createDomainClient({
@@ -197,7 +197,7 @@ describe("client of a domain provider", () => {
     assert.deepEqual(await client.questionKey({ dataset: key.dataset, asker: lower }), answer);
   });
 
-  it("passes the provider's own code on, and calls the party by its name", async () => {
+  it("passes on the data provider's error code, and names it in the message", async () => {
     const body = { error: { code: "CANNOT_ANSWER", message: "cannot answer", docs: "operate/data-provider.md" } };
     const client = createDomainClient({ url: await answering(403, JSON.stringify(body)) });
     const message = {
@@ -216,7 +216,7 @@ describe("client of a domain provider", () => {
     assert.match(error.message, /^The data provider 127\.0\.0\.1:\d+ refused: cannot answer$/);
   });
 
-  it("bounds what a hostile provider sends", async () => {
+  it("limits a hostile data provider's responses", async () => {
     for (const [status, body, code] of [
       [200, "x".repeat(3_000_000), "DOMAIN_RESPONSE_TOO_LARGE"],
       [200, "{", "DOMAIN_BAD_RESPONSE"],

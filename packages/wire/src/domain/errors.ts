@@ -1,8 +1,8 @@
 import { FatalError, type QuorateError, RetryableError } from "@quorate/core";
 
 /**
- * Every error that a domain provider answers with: its HTTP status, and whether the same call may succeed later.
- * Whatever depends on a record, a subject or a policy is `CANNOT_ANSWER`, so that a refusal tells nothing.
+ * A data provider's error codes, with their HTTP status and whether a retry may succeed. Anything that depends on a
+ * record, subject or policy is `CANNOT_ANSWER`, so that a refusal leaks nothing.
  */
 export const domainErrors = {
   MALFORMED_JSON: { status: 400, retryable: false },
@@ -21,19 +21,13 @@ export const domainErrors = {
   DOMAIN_BUSY: { status: 503, retryable: true },
 } as const;
 
-/** Code of an error that a domain provider answers with. */
+/** A data provider's error code. */
 export type DomainErrorCode = keyof typeof domainErrors;
 
 /** Page that explains the codes. */
 export const DOMAIN_DOCS_PATH = "operate/data-provider.md";
 
-/**
- * An error of the domain provider's protocol as the class that fits its code.
- *
- * @param code Code of {@link domainErrors}.
- * @param message What happened and what to do.
- * @param cause What was thrown below.
- */
+/** Creates a retryable or fatal error for a code from {@link domainErrors}. */
 export function domainError(code: DomainErrorCode, message: string, cause?: unknown): QuorateError {
   const { retryable, status } = domainErrors[code];
   const Class = retryable ? RetryableError : FatalError;

@@ -1,4 +1,4 @@
-/** Every route of a domain provider, once: the server mounts them and the client calls them. */
+/** A data provider's routes, shared by the server and the client. */
 export const domainRoutes = {
   /** Answer: {@link DomainInfo}. */
   getInfo: { method: "GET", path: "/v1/info" },

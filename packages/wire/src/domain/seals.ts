@@ -32,23 +32,20 @@ import {
 export type QueryContext = MarketDomain & {
   readonly provider: Address;
   readonly dataset: Hex;
-  /** Zero when a subject speaks with the provider. */
+  /** Zero for messages between a subject and the data provider. */
   readonly asker: Address;
 };
 
-/** Sizes of padded questions, bytes. Those about one attribute have the first, unless its description fills a page. */
+/** Padded question sizes. A question about one attribute has the first, unless its description is very long. */
 const QUESTION_BYTES = [4_096, 8_192, 16_384, 32_768] as const;
-/** What padding puts before a content. */
+/** The size of the padding's length prefix. */
 const LENGTH_BYTES = 8;
 
 /**
- * Seals a question to a provider's one-time key. Questions about different attributes have one length.
+ * Encrypts a question to a data provider's one-time X25519 key, as base64. Questions about different attributes have
+ * the same length.
  *
- * @param content Question with answer key and sealed consent.
- * @param encryptionKey The one-time key, X25519.
- * @param context Market, provider, dataset, asker.
- * @returns Base64.
- * @throws FatalError `ZERO_SHARED_SECRET` for a key of low order.
+ * @throws FatalError `ZERO_SHARED_SECRET` for a low-order key.
  */
 export async function sealQuestion(
   content: QuestionContent,
@@ -62,58 +59,42 @@ export async function sealQuestion(
 }
 
 /**
- * Opens a sealed question.
+ * Decrypts an untrusted base64 question with the one-time private key.
  *
- * @param sealed Base64 from anybody.
- * @param privateKey Private half of the one-time key.
- * @param context Market, provider, dataset, asker.
- * @throws FatalError `SEAL_DOES_NOT_OPEN`; `SEALED_CONTENT_MALFORMED` when what is inside is no question.
+ * @throws FatalError `SEAL_DOES_NOT_OPEN`; `SEALED_CONTENT_MALFORMED` if the content isn't a question.
  */
 export async function openQuestion(sealed: string, privateKey: Hex, context: QueryContext): Promise<QuestionContent> {
   return open("question", questionContentSchema, sealed, privateKey, context);
 }
 
 /**
- * Seals a consent to the provider's one-time key, so that the asker carries it unread.
+ * Encrypts a consent to the question's one-time key, as base64, so that the asker can forward it but not read it.
  *
- * @param content Signed consent.
- * @param encryptionKey The one-time key of the asker's question.
- * @param context Market, provider, dataset, asker of the question.
- * @returns Base64.
- * @throws FatalError `ZERO_SHARED_SECRET` for a key of low order.
+ * @throws FatalError `ZERO_SHARED_SECRET` for a low-order key.
  */
 export async function sealConsent(content: ConsentContent, encryptionKey: Hex, context: QueryContext): Promise<string> {
   return seal("consent", consentContentSchema, content, encryptionKey, context);
 }
 
 /**
- * Opens a sealed consent.
+ * Decrypts an untrusted base64 consent with the one-time private key.
  *
- * @param sealed Base64 from anybody.
- * @param privateKey Private half of the one-time key.
- * @param context Market, provider, dataset, asker.
  * @throws FatalError `SEAL_DOES_NOT_OPEN`; `SEALED_CONTENT_MALFORMED`.
  */
 export async function openConsent(sealed: string, privateKey: Hex, context: QueryContext): Promise<ConsentContent> {
   return open("consent", consentContentSchema, sealed, privateKey, context);
 }
 
-/**
- * Hash of a consent for the audit log: keccak256 of its canonical JSON.
- *
- * @param content Consent.
- */
+/** Hashes a consent for the audit log: keccak256 of its canonical JSON. */
 export function consentHashOf(content: ConsentContent): Hex {
   return keccak256(utf8(canonicalJson(z.encode(consentContentSchema, content))));
 }
 
 /**
- * Number that a subject signs (EdDSA-Poseidon) for a message to its provider:
+ * Computes the hash that a subject signs with EdDSA-Poseidon for a message to the data provider:
  * `keccak256(abi.encode("quorate/subject/v1", canonical JSON, chain, market, provider, one-time key)) >> 8`.
  *
- * @param draft Message without its signature.
- * @param encryptionKey The one-time key that the message is sealed to; it makes the signature good for once.
- * @param context Market and provider.
+ * @param encryptionKey The one-time key that the message is sealed to, which prevents replay.
  */
 export function subjectRequestHash(
   draft: SubjectRequestDraft,
@@ -136,13 +117,10 @@ export function subjectRequestHash(
 }
 
 /**
- * Seals a subject's message to its provider.
+ * Encrypts a subject's signed message to the data provider's one-time X25519 key, as base64.
  *
- * @param request Signed message.
- * @param encryptionKey The one-time key, X25519.
- * @param context Market, provider, dataset; `asker` is zero.
- * @returns Base64.
- * @throws FatalError `ZERO_SHARED_SECRET` for a key of low order.
+ * @param context `asker` must be zero.
+ * @throws FatalError `ZERO_SHARED_SECRET` for a low-order key.
  */
 export async function sealSubjectRequest(
   request: SubjectRequest,
@@ -153,11 +131,9 @@ export async function sealSubjectRequest(
 }
 
 /**
- * Opens a subject's message.
+ * Decrypts a subject's untrusted base64 message with the one-time private key.
  *
- * @param sealed Base64 from anybody.
- * @param privateKey Private half of the one-time key.
- * @param context Market, provider, dataset; `asker` is zero.
+ * @param context `asker` must be zero.
  * @throws FatalError `SEAL_DOES_NOT_OPEN`; `SEALED_CONTENT_MALFORMED`.
  */
 export async function openSubjectRequest(
@@ -169,23 +145,19 @@ export async function openSubjectRequest(
 }
 
 /**
- * Seals a reply to a subject.
+ * Encrypts a reply to the subject's X25519 reply key, as base64.
  *
- * @param replyKey Key of the subject's message, X25519.
- * @param context Market, provider, dataset; `asker` is zero.
- * @returns Base64.
- * @throws FatalError `ZERO_SHARED_SECRET` for a key of low order.
+ * @param context `asker` must be zero.
+ * @throws FatalError `ZERO_SHARED_SECRET` for a low-order key.
  */
 export async function sealSubjectReply(reply: SubjectReply, replyKey: Hex, context: QueryContext): Promise<string> {
   return seal("subject", subjectReplySchema, reply, replyKey, context);
 }
 
 /**
- * Opens a provider's reply to a subject.
+ * Decrypts a data provider's untrusted base64 reply with the private reply key.
  *
- * @param sealed Base64 from anybody.
- * @param privateKey Private half of the reply key.
- * @param context Market, provider, dataset; `asker` is zero.
+ * @param context `asker` must be zero.
  * @throws FatalError `SEAL_DOES_NOT_OPEN`; `SEALED_CONTENT_MALFORMED`.
  */
 export async function openSubjectReply(sealed: string, privateKey: Hex, context: QueryContext): Promise<SubjectReply> {
@@ -201,7 +173,7 @@ async function seal<T>(
   sizeOf: (size: number) => number = (size) => size,
 ): Promise<string> {
   const json = utf8(canonicalJson(z.encode(schema, content)));
-  // White space after JSON says nothing, so that a peer of any version reads it.
+  // Pad with trailing whitespace, which a peer of any version can parse.
   const plaintext = new Uint8Array(sizeOf(json.length)).fill(0x20);
   plaintext.set(json);
   return toBase64(await sealTo({ recipient, purpose, aad: queryAad(context), plaintext }));
@@ -219,7 +191,7 @@ async function open<T>(
   try {
     json = readJson(plaintext);
   } catch {
-    // no cause: a parser's message repeats what it could not parse, and that is somebody's secret
+    // Omit the cause: a parser's message would quote the secret content.
     throw malformed(purpose, "it is not JSON");
   }
   const parsed = schema.safeParse(json);

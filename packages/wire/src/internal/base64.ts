@@ -1,8 +1,4 @@
-/**
- * Bytes as base64.
- *
- * @param bytes Any bytes.
- */
+/** Encodes bytes as base64. */
 export function toBase64(bytes: Uint8Array): string {
   let text = "";
   for (let offset = 0; offset < bytes.length; offset += 8_192) {
@@ -11,11 +7,7 @@ export function toBase64(bytes: Uint8Array): string {
   return btoa(text);
 }
 
-/**
- * Bytes of base64.
- *
- * @param text Checked by a schema.
- */
+/** Decodes base64 that a schema has validated. */
 export function fromBase64(text: string): Uint8Array {
   return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 }

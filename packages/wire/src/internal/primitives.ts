@@ -62,7 +62,7 @@ export function uint(bits: number): z.ZodType<number, number> {
     .max(2 ** bits - 1);
 }
 
-/** Unix s, as Solidity's uint40. */
+/** Unix seconds, as Solidity's uint40. */
 export const unixTime: z.ZodType<number, number> = uint(40);
 
 /**

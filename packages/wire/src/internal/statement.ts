@@ -3,15 +3,15 @@ import { hashTypedData, isAddressEqual, keccak256, stringToBytes, type TypedData
 import { isSignedBy } from "../envelope.ts";
 
 /**
- * What a provider, or an agent of its profile, says of the provider. Signed like a message, and kept beside the
- * profile.
+ * A statement about a provider, by the provider or an agent in its profile. It's signed like a message and stored with
+ * the profile.
  */
 type Statement = {
   readonly provider: Address;
   readonly sender: Address;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly createdAt: number;
-  /** Unix s. */
+  /** Unix seconds. */
   readonly expiry: number;
 };
 
@@ -27,18 +27,15 @@ type StatementTypedData = {
 
 type Kind = "presence" | "terms";
 
-/** Topic inside the signature of every statement of a kind. */
+/** The topic that statements of a kind are signed with. */
 export function statementTopic(kind: Kind): Hex {
   return keccak256(stringToBytes(`quorate/${kind}/v1`));
 }
 
 /**
- * What is signed of a statement.
+ * Builds a statement's EIP-712 typed data.
  *
- * @param kind - Kind of the envelope.
- * @param statement - Who says it of whom, and when.
- * @param more - What it says, beside the provider.
- * @param domain - Market.
+ * @param more The body's fields besides the provider.
  * @throws FatalError `NOT_CANONICAL_JSON`
  */
 export function typedStatement(
@@ -57,13 +54,9 @@ export function typedStatement(
 }
 
 /**
- * Tells whether a statement was signed by the provider of a profile or by one of the profile's agents.
+ * Checks whether a verified profile's provider or one of its agents signed a statement.
  *
- * @param kind - As it was signed.
- * @param statement - Parsed statement.
- * @param more - What it says, beside the provider.
- * @param profile - Verified profile.
- * @param domain - Market.
+ * @param more The body's fields besides the provider.
  */
 export async function verifyStatement(
   kind: Kind,
@@ -80,7 +73,7 @@ export async function verifyStatement(
   try {
     digest = hashTypedData(typedStatement(kind, statement, more, domain));
   } catch {
-    // JSON that has no canonical form: nobody can have signed it.
+    // Nobody can have signed JSON that has no canonical form.
     return false;
   }
   return isSignedBy(digest, signature, sender);

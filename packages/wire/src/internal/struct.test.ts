@@ -5,7 +5,7 @@ import { buildRequest } from "@quorate/testkit";
 import * as z from "zod";
 import { requestSchema } from "../bodies.ts";
 
-test("each number of a request may be as large as its Solidity type, and no larger", () => {
+test("each number in a request is bounded by its Solidity type", () => {
   const json = z.encode(requestSchema, buildRequest()) as Readonly<Record<string, unknown>>;
   const numbers = requestTypes.Request.filter(({ type }) => type.startsWith("uint"));
   assert.equal(numbers.length, 15);

@@ -1,4 +1,4 @@
-// What is used of wasmbuilder, with which snarkjs writes its curve. It ships no types.
+// Types for the parts of wasmbuilder that we use. snarkjs generates its curve with it, and it ships no types.
 
 /** Instructions. */
 export type Code = readonly number[];
@@ -31,33 +31,30 @@ type FunctionBuilder = {
   getCodeBuilder(): CodeBuilder;
 };
 
-/** The module of the curve, before it is compiled. */
+/** The curve's WebAssembly module, before compilation. */
 export type ModuleBuilder = {
   readonly modules: { readonly bn128: { readonly q: string; readonly r: string } };
   readonly functions: FunctionBuilder[];
   readonly functionIdxByName: Readonly<Record<string, number>>;
   addFunction(name: string): FunctionBuilder;
   exportFunction(name: string): void;
-  /** Address of so many bytes that nothing else uses. */
+  /** Reserves memory and returns its address. */
   alloc(bytes: number): number;
 };
 
-/** A function that is being written. */
+/** A function under construction. */
 export type Writer = {
   readonly c: CodeBuilder;
   /** Appends instructions. */
   emit(...code: readonly Code[]): void;
-  /** Computes a number of 64 bits now, and gives what reads it later. */
+  /** Stores a 64-bit value in a local, and returns the code that reads it. */
   keep(value: Code): Code;
 };
 
 /**
- * Begins a function. If the module has one of this name, its callers get the new one.
+ * Defines an exported function. It replaces any existing function of that name for all callers.
  *
- * @param module Of the curve.
- * @param name Under which it is exported.
- * @param parameters Names of addresses and counts.
- * @param locals Names of further ones.
+ * @param parameters Names of its pointer and count parameters.
  */
 export function define(
   module: ModuleBuilder,

@@ -1,23 +1,20 @@
-// Arithmetic modulo a prime of 254 bits, without a branch. Numbers lie in memory as snarkjs has them: 32 bytes, times
-// 2^256. WebAssembly has no carry flag. So products are made of limbs of 29 bits, of which a whole column fits into 64
-// bits.
+// Branch-free arithmetic modulo a 254-bit prime. Elements use snarkjs' layout: 32 bytes in Montgomery form with R =
+// 2^256. WebAssembly has no carry flag, so products use 29-bit limbs, which lets a whole column fit in 64 bits.
 import { type Code, define, type ModuleBuilder, type Writer } from "./builder.ts";
 
 const LIMB_BITS = 29;
 const LIMBS = 9;
-/** Sums need no room for products. */
+/** Addition can use wider limbs, since it needs no room for products. */
 const WIDE_BITS = 52;
 const WIDE_LIMBS = 5;
 
-/** A number in pieces, lowest first. */
+/** A number's limbs, least significant first. */
 type Limbs = readonly Code[];
 
 /**
- * Puts faster functions in the place of a field's `add`, `sub`, `mul` and `square`.
+ * Replaces a field's `add`, `sub`, `mul` and `square` with faster versions.
  *
- * @param module Of the curve.
- * @param field Begins the names of its functions.
- * @param modulus Its prime.
+ * @param field The prefix of the field's functions.
  */
 export function replaceField(module: ModuleBuilder, field: string, modulus: bigint): void {
   for (const operation of ["add", "sub"] as const) {
@@ -43,7 +40,7 @@ function multiply(writer: Writer, modulus: bigint): void {
   for (let bits = 1; bits < LIMB_BITS; bits *= 2)
     inverse = BigInt.asUintN(LIMB_BITS, inverse * (2n - modulus * inverse));
   const negated = c.i64_const(BigInt.asUintN(LIMB_BITS, -inverse));
-  /** Multiples of the prime that make the lower columns zero. */
+  /** Multiples of the prime that cancel the low columns. */
   const factors: Code[] = [];
   const upper: Code[] = [];
   let carry = c.i64_const(0);
@@ -72,7 +69,7 @@ function load(writer: Writer, parameter: string, bits: number, count: number, sh
   );
 }
 
-/** Writes the result: a number between minus and plus the prime, to which the prime is added if it is negative. */
+/** Stores a result between −p and p, adding p if it's negative. */
 function store(writer: Writer, limbs: Limbs, prime: Limbs, bits: number): void {
   const { c, keep, emit } = writer;
   const carried = (number: Limbs): Limbs => {
@@ -91,7 +88,7 @@ function store(writer: Writer, limbs: Limbs, prime: Limbs, bits: number): void {
     emit(c.i64_store(c.getLocal("result"), offset, cut(writer, result, bits, offset * 8, 64)));
 }
 
-/** A number from one of its bits on. At least `length` bits are right. */
+/** Extracts a number's bits from an offset. At least `length` bits are correct. */
 function cut({ c }: Writer, limbs: Limbs, bits: number, from: number, length: number): Code {
   const parts = limbs.flatMap((limb, n) => {
     const at = n * bits - from;

@@ -1,18 +1,17 @@
-// Adds many pairs of affine points at once. Each sum needs a division, and all of them share one: that leaves six
-// products for a sum, where projective points take eleven.
+// Batched affine point addition. All sums share one field inversion, which leaves six multiplications per sum instead
+// of the eleven that projective points need.
 import { type Code, type CodeBuilder, define, type ModuleBuilder } from "./builder.ts";
 
 /**
  * Adds two functions to a group. Both write `count` affine points to `results`.
  *
  * - `negateAll(points, count, results)`
- * - `addPairs(points, pairs, count, results)`: a pair is two indexes of 32 bits into `points`. No result may lie where
- *   one of them does.
+ * - `addPairs(points, pairs, count, results)`: a pair is two 32-bit indices into `points`. Results must not overlap
+ *   those points.
  *
- * @param module Of the curve.
- * @param group Begins the names of the group's functions.
- * @param field The same for the field of its coordinates.
- * @param bytes Of a coordinate.
+ * @param group The prefix of the group's functions.
+ * @param field The prefix of its coordinate field's functions.
+ * @param bytes The size of a coordinate.
  */
 export function addPointFunctions(module: ModuleBuilder, group: string, field: string, bytes: number): void {
   const { c, emit } = define(module, `${group}_negateAll`, ["points", "count", "results"], ["n"]);
@@ -31,7 +30,7 @@ function addPairs(module: ModuleBuilder, group: string, field: string, bytes: nu
   const g = (name: string, ...parameters: readonly Code[]): Code => c.call(`${group}_${name}`, ...parameters);
   const room = (coordinates: number): Code => c.i32_const(module.alloc(coordinates * bytes));
   const [product, inverse, slope, spare, projective] = [room(1), room(1), room(1), room(1), room(3)];
-  // The address of a point is that of its x.
+  // A point's address is also its x coordinate's.
   const [a, b, sum] = [c.getLocal("a"), c.getLocal("b"), c.getLocal("sum")];
   const y = (point: Code): Code => c.i32_add(point, c.i32_const(bytes));
   const locate = [
@@ -39,7 +38,7 @@ function addPairs(module: ModuleBuilder, group: string, field: string, bytes: nu
     ...c.setLocal("b", item(c, "points", 2 * bytes, c.i32_load(item(c, "pairs", 8), 4))),
     ...c.setLocal("sum", item(c, "results", 2 * bytes)),
   ];
-  // Until a sum is known, its place holds its divisor and the product of those before. Zero marks a pair that has no
+  // Until a sum is computed, its slot holds its divisor and the product of earlier ones. Zero marks a pair without a
   // slope.
   const collect = [
     c.if(c.i32_or(g("isZeroAffine", a), g("isZeroAffine", b)), f("zero", sum), f("sub", b, a, sum)),
@@ -71,19 +70,19 @@ function addPairs(module: ModuleBuilder, group: string, field: string, bytes: nu
   );
 }
 
-/** Address of an item of a list; of number `n` unless told. */
+/** The address of an array element, by default at index `n`. */
 function item(c: CodeBuilder, list: string, bytes: number, index: Code = c.getLocal("n")): Code {
   return c.i32_add(c.getLocal(list), c.i32_mul(index, c.i32_const(bytes)));
 }
 
-/** Repeats while `n` goes up to `count`. */
+/** Loops `n` up to `count`. */
 function loopUp(c: CodeBuilder, ...body: readonly Code[]): Code {
   const n = c.getLocal("n");
   const next = c.setLocal("n", c.i32_add(n, c.i32_const(1)));
   return c.block(c.loop(c.br_if(1, c.i32_eq(n, c.getLocal("count"))), ...body, next, c.br(0)));
 }
 
-/** Repeats while `n` goes back to zero. */
+/** Loops `n` down to zero. */
 function loopDown(c: CodeBuilder, ...body: readonly Code[]): Code {
   const n = c.getLocal("n");
   const next = c.setLocal("n", c.i32_sub(n, c.i32_const(1)));
