@@ -13,6 +13,7 @@ const FEE_ARITHMETIC = [
   "escrowBoundOf",
   "settlementOf",
   "leastQuorum",
+  "getMinQuorum",
   "roundPrice",
   "completeJobOptions",
   "completeWishes",

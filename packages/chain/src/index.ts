@@ -1,4 +1,4 @@
-export { type AgreeingOptions, agreeing, quorumTransport, type RpcQuorumOptions } from "./agreeing.ts";
+export { type AgreeingOptions, agreeing, quorumTransport, type RpcQuorumOptions } from "./quorum-transport.ts";
 export {
   askNodes,
   askNodesOf,
@@ -9,7 +9,7 @@ export {
   quorumReadWith,
   type ReaderParameters,
   type SureReading,
-} from "./ask-nodes.ts";
+} from "./quorum-read.ts";
 export { bloomHoldsLog, bloomMayMatch, bloomOf, logMatches } from "./bloom.ts";
 export {
   CHAINS_PACE_MS,
@@ -46,12 +46,12 @@ export {
   parseMinPriorityFee,
   revertData,
   revertDataIn,
-} from "./node-errors.ts";
+} from "./rpc-errors.ts";
 export { type Sleep, sleep, withTimeout } from "./sleep.ts";
 export { headerHash, type RpcHeader } from "./sources/header-hash.ts";
 export { keepsUp } from "./sources/limits.ts";
 export { type KnownLogRange, logRangeOf, nodeTransport } from "./sources/node-transport.ts";
-export { parseRpcLimitError, type Refusal, type RpcLimitError, refusalOf } from "./sources/refusal.ts";
+export { parseRpcLimitError, type Refusal, type RpcLimitError, refusalOf } from "./sources/limit-errors.ts";
 export { type RpcClient, type ViemBlockSourceOptions, viemBlockSource } from "./sources/viem-source.ts";
 export { type KnownToken, tokensOf } from "./tokens.ts";
 export type * from "./types.ts";

@@ -8,7 +8,7 @@ import { decodeFailure, encodeFailure } from "./failure.ts";
 import { decodePackage, encodePackage } from "./package.ts";
 import { encryptPackage, readPackageRoot } from "./package-cipher.ts";
 import { pad, unpad } from "./padding.ts";
-import { dayReadings } from "./typed-days.ts";
+import { dayReadings } from "./date-input.ts";
 
 const encrypted = encryptPackage(new Uint8Array(2_500_000), new Uint8Array(32).fill(3));
 const [root] = encrypted.blocks as [(typeof encrypted.blocks)[number]];

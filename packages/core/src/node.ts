@@ -9,4 +9,4 @@ export {
 export { type FileLock, lockFile, tryLock } from "./file-lock.ts";
 export * from "./find-files.ts";
 export { explainSqliteError, lockWithSqlite } from "./sqlite-lock.ts";
-export * from "./written-json.ts";
+export * from "./jsonc.ts";

@@ -1,4 +1,4 @@
-export { findProgram, newestPrograms, programOfHash, programs } from "./catalogue.ts";
+export { findProgram, newestPrograms, programOfHash, programs } from "./catalog.ts";
 export { DRAW_LATER, type DrawSource, drawNote, drawSource, type FixedDraw, readDrawSource } from "./draw-note.ts";
 export { extraFiles, nativeFormat, totalLineAsData } from "./inputs.ts";
 export { compareNames, nameKey } from "./names.ts";
@@ -12,7 +12,7 @@ export {
   TYPED_SEED,
 } from "./options.ts";
 export type { Program, ProgramColumn, ProgramDescription, ProgramOption } from "./program.ts";
-export { type Reward, rewardOf } from "./reward-of.ts";
+export { type Reward, rewardOf } from "./reward-proof.ts";
 export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seed-source.ts";
 export { getSettingName } from "./setting-aliases.ts";
 export { type ResultSummary, summarizeResult } from "./summaries.ts";

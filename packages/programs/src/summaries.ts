@@ -1,5 +1,5 @@
 // The web app's build translates this file, so each sentence is written whole.
-import { programOfHash } from "./catalogue.ts";
+import { programOfHash } from "./catalog.ts";
 
 /** A ready program's result for people. Every string may contain text from the input, so show it as text. */
 export type ResultSummary = {

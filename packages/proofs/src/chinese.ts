@@ -82,7 +82,7 @@ const FAMILY_NAMES =
 let readings: ReadonlyMap<string, string> | undefined;
 
 /**
- * Writes a Chinese name in Latin letters, for `comparePapers`.
+ * Writes a Chinese name in Latin letters, for `compareIdentities`.
  *
  * @param characters Family name first.
  * @returns A word for each character; what the table doesn't have stays as it is.

@@ -4,7 +4,7 @@ export * from "./changes.ts";
 export * from "./consent.ts";
 export * from "./create-receipt.ts";
 export * from "./inputs.ts";
-export type { AnsweredQuestion, Revealed } from "./internal/told.ts";
+export type { AnsweredQuestion, Revealed } from "./internal/combine-answers.ts";
 export { ALL_VALUES, countValues, type Interval, type KnownAnswer, remainingValues } from "./knowledge.ts";
 export * from "./query.ts";
 export * from "./record.ts";

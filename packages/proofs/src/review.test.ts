@@ -9,7 +9,7 @@ import {
 } from "@quorate/receipt-check/questions";
 import { assertCode, seededRandom } from "@quorate/testkit";
 import { verifyConsent } from "./consent.ts";
-import type { AnsweredQuestion } from "./internal/told.ts";
+import type { AnsweredQuestion } from "./internal/combine-answers.ts";
 import { countValues, findMatchingValues, remainingValues } from "./knowledge.ts";
 import { queryOfQuestion } from "./query.ts";
 import type { RecordData } from "./record.ts";

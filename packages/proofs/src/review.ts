@@ -24,7 +24,7 @@ import * as z from "zod";
 import { recordChanges } from "./changes.ts";
 import type { Consent } from "./consent.ts";
 import { checkProvable } from "./inputs.ts";
-import { type AnsweredQuestion, combineAnswers, type Knowledge, type Revealed } from "./internal/told.ts";
+import { type AnsweredQuestion, combineAnswers, type Knowledge, type Revealed } from "./internal/combine-answers.ts";
 import { type BlindQuestion, consentMessage, queryOfQuestion } from "./query.ts";
 import { leafOf, NO_END, type RecordData, recordSchema, titleOf, topicOf, valuesOf } from "./record.ts";
 import { type PublicKey, type Subject, subjectIdOf } from "./subject.ts";

@@ -1,4 +1,4 @@
-import { askNodesOf, quorateErrorIn, withTimeout } from "@quorate/chain";
+import { quorumReadWith, findQuorateError, withTimeout } from "@quorate/chain";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { type Address, type Client, createClient, fallback, http, isAddressEqual } from "viem";
 import { describeStatement } from "./describe.ts";
@@ -212,7 +212,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
         ({ root, askerPresent } = await withTimeout(TOTAL_TIMEOUT_MS, signal, () => anchor(client)));
       } else {
         const { value, sure } = await withTimeout(TOTAL_TIMEOUT_MS, signal, () =>
-          askNodesOf(client, createClient, anchor),
+          quorumReadWith(client, createClient, anchor),
         );
         ({ root, askerPresent } = value);
         confirmed = sure;
@@ -322,7 +322,7 @@ function refusal(id: CheckStepId, error: unknown): CheckStep {
     const { title, meaning } = refusalWords(error.code);
     return { id, state: "refused", code: error.code, title, words: `${meaning} ${error.message}` };
   }
-  if (quorateErrorIn(error)?.code === "NODE_OF_OTHER_CHAIN") {
+  if (findQuorateError(error)?.code === "NODE_OF_OTHER_CHAIN") {
     return {
       id,
       state: "unknown",
@@ -343,7 +343,7 @@ const oneEndpointAnswered: CheckStep = {
 };
 
 function unanswered(id: CheckStepId, error?: unknown): CheckStep {
-  if (quorateErrorIn(error)?.code === "NODES_DISAGREE") {
+  if (findQuorateError(error)?.code === "NODES_DISAGREE") {
     return {
       id,
       state: "unknown",

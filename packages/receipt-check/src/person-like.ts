@@ -1,4 +1,4 @@
-import { normalizeDocumentNumber } from "./compare-papers.ts";
+import { normalizeDocumentNumber } from "./compare-identities.ts";
 import { type IdentityDocument, personOf } from "./person.ts";
 
 /** Equivalent spellings: one office types a name, and another reads it from the machine-readable zone. */
@@ -22,7 +22,7 @@ const MAX_PERMUTED_WORDS = 6;
 
 /**
  * Number of a person whose papers somebody else wrote: with the family name first, with a comma, without marks, titles or dots in the
- * document number. For a receipt or a record of which nobody has the papers any more; where both are there, `comparePapers` finds more.
+ * document number. For a receipt or a record of which nobody has the papers any more; where both are there, `compareIdentities` finds more.
  *
  * @param papers As you saw them.
  * @param known Number in the receipt or record.

@@ -6,7 +6,7 @@ export {
   getChallengeAddress,
   partyOfChallenge,
 } from "./challenge.ts";
-export * from "./compare-papers.ts";
+export * from "./compare-identities.ts";
 export * from "./dataset.ts";
 export * from "./describe.ts";
 export { assertField, FIELD_MODULUS, hash } from "./field.ts";
@@ -23,7 +23,7 @@ export * from "./person.ts";
 export * from "./person-like.ts";
 export * from "./query.ts";
 export * from "./receipt.ts";
-export * from "./sealed-papers.ts";
+export * from "./sealed-identity.ts";
 export * from "./statement.ts";
 export * from "./value.ts";
 export * from "./verdict.ts";

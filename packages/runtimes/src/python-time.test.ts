@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeWheel } from "./testing/make-wheel.ts";
-import { createScriptRunner } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/script-runner.ts";
 
 const { output, failure } = createScriptRunner("analysis.py");
 

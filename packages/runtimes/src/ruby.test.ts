@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createScriptRunner } from "./testing/scripts-of.ts";
+import { createScriptRunner } from "./testing/script-runner.ts";
 
 const { output, failure } = createScriptRunner("analysis.rb");
 

@@ -1,5 +1,5 @@
 import type { Package } from "@quorate/core";
-import { loadFile, loadRuntime, runtimes } from "./catalogue.ts";
+import { loadFile, loadRuntime, runtimes } from "./catalog.ts";
 
 /**
  * Adds the interpreter that a certificate's or job's package only references, if it's from this release or an earlier

@@ -8,7 +8,7 @@ import {
   SourceUnavailableError,
 } from "../errors.ts";
 import { withTimeout } from "../sleep.ts";
-import { parseRpcLimitError } from "../sources/refusal.ts";
+import { parseRpcLimitError } from "../sources/limit-errors.ts";
 import type { BlockHeader, BlockSource } from "../types.ts";
 
 /** A source and its health. */

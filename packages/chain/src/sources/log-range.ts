@@ -1,4 +1,4 @@
-import { parseRpcLimitError } from "./refusal.ts";
+import { parseRpcLimitError } from "./limit-errors.ts";
 
 /** Reads the logs of a block range in as few requests as the endpoint allows. */
 export type LogRange = {

@@ -1,7 +1,7 @@
 import type { NodeLimits } from "@quorate/core";
 import { createTransport, type HttpTransport, type HttpTransportConfig, http } from "viem";
 import { getCallWeights, getPresetLimits } from "./limits.ts";
-import { getRateLimiter } from "./pace.ts";
+import { getRateLimiter } from "./rate-limiter.ts";
 
 /**
  * viem's `http` transport with adaptive rate limiting. All requests from a process to one endpoint share the limits,

@@ -4,7 +4,7 @@ import { after, test } from "node:test";
 import { bn254 } from "@noble/curves/bn254.js";
 import { bytesToNumberLE, concatBytes, numberToBytesLE } from "@noble/curves/utils.js";
 import { loadCurve } from "./curve.ts";
-import { multiScalarMul } from "./sum-of-multiples.ts";
+import { multiScalarMul } from "./multi-scalar-mul.ts";
 
 const curve = await loadCurve();
 after(() => curve.terminate());

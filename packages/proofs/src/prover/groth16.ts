@@ -4,7 +4,7 @@
 // each proof, so a bug here can cause a rejected proof, but never a proof of a false statement.
 import { bn254_Fr } from "@noble/curves/bn254.js";
 import type { Curve } from "./curve.ts";
-import { multiScalarMul } from "./sum-of-multiples.ts";
+import { multiScalarMul } from "./multi-scalar-mul.ts";
 
 /** A proof in snarkjs' format: projective points as decimal strings. */
 export type Groth16Proof = {

@@ -1,4 +1,4 @@
-import { createScriptRunner } from "./scripts-of.ts";
+import { createScriptRunner } from "./script-runner.ts";
 
 /**
  * Packs files as a wheel, with the sandbox's own Python.

@@ -2,7 +2,7 @@ import type { Aside, LeftOut, ReadOptions, TableDoubt, Tally } from "../types.ts
 import { type Layout, lineAfter } from "./heading.ts";
 import { countFilledCells } from "./layout.ts";
 import { nameLines } from "./line-numbers.ts";
-import { createRowClassifier, type Role, type Verdict } from "./row-judge.ts";
+import { createRowClassifier, type Role, type Verdict } from "./row-classifier.ts";
 import { type RawRow, TableProblem } from "./split-csv.ts";
 import { createSummaryFinder } from "./summary-rows.ts";
 

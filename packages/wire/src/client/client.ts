@@ -21,7 +21,7 @@ import { encodeTerms } from "../provider-terms.ts";
 import { routes, routeUrl } from "../routes.ts";
 import { watchClocks } from "./clocks.ts";
 import { isMissingRoute, newestRecords, newestTerms, readProfile, readProfiles, readTermsList } from "./profiles.ts";
-import { hedgeRequests } from "./race.ts";
+import { hedgeRequests } from "./hedge.ts";
 import { createSubscription } from "./subscription.ts";
 import { noneAnswered, readTopic, VerifiedMessages } from "./topic.ts";
 import { asQuorateError, badResponse, exchangeBytes, parseJson, withRetries } from "./transport.ts";

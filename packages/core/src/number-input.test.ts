@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { isSameUnit, numberReadings, readAmount, readNumber, writeNumber } from "./typed-numbers.ts";
+import { isSameUnit, numberReadings, readAmount, readNumber, writeNumber } from "./number-input.ts";
 
 const dollars = { symbol: "tUSD", decimals: 6 };
 

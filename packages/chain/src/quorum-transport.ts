@@ -1,7 +1,7 @@
 import { canonicalJson } from "@quorate/core";
 import { createTransport, type Hex, type Transport } from "viem";
 import { NodesDisagreeError, NodesSilentError } from "./errors.ts";
-import { revertData } from "./node-errors.ts";
+import { revertData } from "./rpc-errors.ts";
 import { logRangeOf } from "./sources/node-transport.ts";
 
 /** Options of {@link quorumTransport}. */

@@ -1,5 +1,5 @@
 import { ownFiles, type Package } from "@quorate/core";
-import { runtimeOf, runtimes } from "./catalogue.ts";
+import { runtimeOf, runtimes } from "./catalog.ts";
 
 /**
  * Finds what a Python script would get wrong without an error. The package's program may be the script or its
@@ -16,22 +16,22 @@ export function findPythonWarnings(pkg: Package): string[] {
     .filter((name) => name === script || name.endsWith(".py"))
     .map((name) => new TextDecoder().decode(pkg.files.get(name)))
     .join("\n");
-  const cautions: string[] = [];
+  const warnings: string[] = [];
   // That interpreter always has numpy loaded, and one int64 in a script says nothing about its other arrays.
   if (runtime.modules?.includes("numpy")) {
-    cautions.push(
+    warnings.push(
       'numpy\'s default integer has 32 bits here, and silently wraps around above 2,147,483,647. That includes columns of pandas that come from numpy, such as by np.where or np.arange. Use "int64" as the dtype wherever numbers can get that large.',
     );
     for (const name of names.filter((each) => /(^|\/)(numpy|pandas)-[^/]*\.whl$/.test(each)))
-      cautions.push(`${name} isn't used: scripts get the built-in numpy 1.24 and pandas 1.5. Leave it out.`);
+      warnings.push(`${name} isn't used: scripts get the built-in numpy 1.24 and pandas 1.5. Leave it out.`);
   }
   if (/\bsys\.maxsize\b|\bfrom sys import .*\bmaxsize\b/.test(text))
-    cautions.push(
+    warnings.push(
       "sys.maxsize is only 2,147,483,647 here. If it stands for a very large number, use math.inf or 2**63 - 1.",
     );
   if (/["']localtime\\?["']/.test(text) && /\bsqlite3\b/.test(text) && (env.TZ !== undefined || /\bTZ\b/.test(text)))
-    cautions.push("SQLite's 'localtime' ignores TZ here, and is always UTC. Convert times with zoneinfo instead.");
+    warnings.push("SQLite's 'localtime' ignores TZ here, and is always UTC. Convert times with zoneinfo instead.");
   if (text.includes("\0"))
-    cautions.push("A script seems to be saved as UTF-16, which Python can't read. Save it as UTF-8.");
-  return cautions;
+    warnings.push("A script seems to be saved as UTF-16, which Python can't read. Save it as UTF-8.");
+  return warnings;
 }

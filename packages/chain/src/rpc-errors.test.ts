@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { planFees } from "./fees.ts";
-import { classifyBroadcastError, revertData, revertDataIn } from "./node-errors.ts";
+import { classifyBroadcastError, revertData, revertDataIn } from "./rpc-errors.ts";
 
 const gwei = 10n ** 9n;
 

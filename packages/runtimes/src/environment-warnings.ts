@@ -1,5 +1,5 @@
 import { ownFiles, type Package } from "@quorate/core";
-import { runtimeOf, runtimes } from "./catalogue.ts";
+import { runtimeOf, runtimes } from "./catalog.ts";
 
 /** Calls that take a folder, in any of the languages. */
 const FOLDER_CALL =
@@ -39,13 +39,13 @@ export function findEnvironmentWarnings(pkg: Package): string[] {
     .map((name) => new TextDecoder().decode(pkg.files.get(name)))
     .join("\n");
   const has = (folder: string): boolean => names.some((name) => name === folder || name.startsWith(`${folder}/`));
-  const cautions: string[] = [];
+  const warnings: string[] = [];
   if (!has("data") && namesFolder(text, "data"))
-    cautions.push(
+    warnings.push(
       "No folder named data was sent, so data/ is another name for the folder with all your files: a listing has them all, and new files land next to them. Send the whole folder, or give it another name in your script.",
     );
   if (namesFolder(text, "tmp"))
-    cautions.push("Files that are written to tmp/ don't come back. To keep them, give the folder another name.");
+    warnings.push("Files that are written to tmp/ don't come back. To keep them, give the folder another name.");
   const startsBelow =
     /chdir/.test(text) ||
     (/__file__|__dir__|require_relative/i.test(text) &&
@@ -55,19 +55,19 @@ export function findEnvironmentWarnings(pkg: Package): string[] {
     !startsBelow &&
     /["']\/?\.\.\/|(Path|listdir|walk|join)\(([^"'\n]*, *)?["']\.\.["']/.test(text)
   )
-    cautions.push(
+    warnings.push(
       "There's nothing above the working folder, so a pattern such as ../input/*.csv finds no files. Leave out the ../ in your script.",
     );
   if (ending === ".rb" && has("usr"))
-    cautions.push("Ruby's library hides your folder usr, so the script won't find its files. Give it another name.");
+    warnings.push("Ruby's library hides your folder usr, so the script won't find its files. Give it another name.");
   if (TODAY[ending]?.test(text))
-    cautions.push("Today is always 1 January 2000 here. If your result depends on the date, pass it as an argument.");
+    warnings.push("Today is always 1 January 2000 here. If your result depends on the date, pass it as an argument.");
   if (/\b(get[mc]time|st_[mc]time(_ns)?)\b|\.mtime(Ms)?\b/.test(text))
-    cautions.push("Files have no real times here, so a script can't tell which is the newest. Go by their names.");
+    warnings.push("Files have no real times here, so a script can't tell which is the newest. Go by their names.");
   const zone = env.TZ ?? (/\bENV\[["']TZ["']\]\s*=|\benv\.TZ\s*=/.test(text) ? "set" : "UTC");
   if (ending !== ".py" && !/^(Etc\/)?(UTC|GMT)0?$/.test(zone))
-    cautions.push("Only Python follows TZ here. This script's local time is always UTC.");
+    warnings.push("Only Python follows TZ here. This script's local time is always UTC.");
   if (ending === ".lua" && /\bos\.setlocale\s*\(?\s*["'](?!C["'.])\w/.test(text))
-    cautions.push("os.setlocale reports success here, but dates, numbers and sorting stay as in the C locale.");
-  return cautions;
+    warnings.push("os.setlocale reports success here, but dates, numbers and sorting stay as in the C locale.");
+  return warnings;
 }

@@ -1,6 +1,6 @@
 import { isQuorateError, type QuorateError } from "@quorate/core";
 import { BaseError, type Chain, type Client, createPublicClient, type PublicClient, type Transport } from "viem";
-import { quorumTransport, type RpcQuorumOptions } from "./agreeing.ts";
+import { quorumTransport, type RpcQuorumOptions } from "./quorum-transport.ts";
 
 /** A value read from the chain. `sure` is false if it rests on a single RPC endpoint. */
 export type QuorumReadResult<T> = {

@@ -1,5 +1,5 @@
-import type { Typed } from "./typed-numbers.ts";
-import { withoutSpaces } from "./typed-text.ts";
+import type { Typed } from "./number-input.ts";
+import { withoutSpaces } from "./text-input.ts";
 
 /** Fast path for ISO dates with a day that every month has, which covers most dates in large files. */
 const PLAIN = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])$/;

@@ -1,5 +1,5 @@
 import { canonicalJson, openNote, readJson, sealNote } from "@quorate/core";
-import { normalizeDocumentNumber } from "./compare-papers.ts";
+import { normalizeDocumentNumber } from "./compare-identities.ts";
 import { type IdentityDocument, personOf } from "./person.ts";
 
 /**

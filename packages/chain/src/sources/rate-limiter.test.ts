@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { startRpcNode } from "@quorate/testkit";
-import { createRateLimiter } from "./pace.ts";
+import { createRateLimiter } from "./rate-limiter.ts";
 import { viemBlockSource } from "./viem-source.ts";
 
 const inBatch = { status: 200, error: { code: -32_600, message: "too many requests in the batch" } };

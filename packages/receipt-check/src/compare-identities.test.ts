@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compareIdentities } from "./compare-papers.ts";
+import { compareIdentities } from "./compare-identities.ts";
 import { personOf } from "./person.ts";
 import { personLike } from "./person-like.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { visibleText } from "./typed-text.ts";
+import { visibleText } from "./text-input.ts";
 
 test("untrusted text can't clear a terminal or reverse its direction", () => {
   assert.equal(visibleText("Zoë 東京 👋\n\tnext line"), "Zoë 東京 👋\n\tnext line");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { dayReadings, localDay, readDay } from "./typed-days.ts";
+import { dayReadings, localDay, readDay } from "./date-input.ts";
 
 test("parses unambiguous date formats", () => {
   for (const text of ["1990-05-17", "19900517", "1990/5/17", "1990. 05. 17.", "17.05.1990", "05/17/1990", "17-5-1990"])

@@ -1,6 +1,6 @@
 import { ownFiles, type Package } from "@quorate/core";
-import { findPythonWarnings } from "./python-cautions.ts";
-import { findEnvironmentWarnings } from "./script-cautions.ts";
+import { findPythonWarnings } from "./python-warnings.ts";
+import { findEnvironmentWarnings } from "./environment-warnings.ts";
 
 /**
  * Warns about ways in which a script would silently behave differently in the sandbox than on its author's computer.
@@ -11,20 +11,20 @@ export function findScriptWarnings(pkg: Package): readonly string[] {
       .filter((name) => ending.test(name))
       .map((name) => new TextDecoder().decode(pkg.files.get(name)))
       .join("\n");
-  const cautions = [...findPythonWarnings(pkg), ...findEnvironmentWarnings(pkg)];
+  const warnings = [...findPythonWarnings(pkg), ...findEnvironmentWarnings(pkg)];
   if (/\bcreate(Read|Write)Stream\(/.test(textOf(/\.[cm]?js$/)))
-    cautions.push("There are no file streams here. Use readFileSync, writeFileSync and appendFileSync.");
+    warnings.push("There are no file streams here. Use readFileSync, writeFileSync and appendFileSync.");
   for (const name of /^sqlite-|\.sql$/.test(pkg.manifest.program) ? ownFiles(pkg) : []) {
     const start = /\.csv$/i.test(name) ? new TextDecoder().decode(pkg.files.get(name)?.subarray(0, 2 ** 20)) : "";
     const grouped = /^.*[;\t]/.test(start)
       ? /(^|[;\t])"?-?[1-9]\d{0,2}([.,' ]\d{3})+([.,]\d+)?"?([;\t]|$)/m
       : /"-?\d+(,\d{3})+(\.\d+)?"/;
     if (grouped.test(start))
-      cautions.push(
+      warnings.push(
         `${name} has numbers that may have a thousands separator. SQL reads 1.200 as 1.2, so sums would be wrong. Save them without one.`,
       );
   }
-  return cautions;
+  return warnings;
 }
 
 /** @deprecated Use {@link findScriptWarnings}. */
