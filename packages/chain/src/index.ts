@@ -1,15 +1,3 @@
-export { type AgreeingOptions, agreeing, quorumTransport, type RpcQuorumOptions } from "./quorum-transport.ts";
-export {
-  askNodes,
-  askNodesOf,
-  findQuorateError,
-  type QuorumReadResult,
-  quorateErrorIn,
-  quorumRead,
-  quorumReadWith,
-  type ReaderParameters,
-  type SureReading,
-} from "./quorum-read.ts";
 export { bloomHoldsLog, bloomMayMatch, bloomOf, logMatches } from "./bloom.ts";
 export {
   CHAINS_PACE_MS,
@@ -38,6 +26,18 @@ export type { FollowerOptions } from "./follower/options.ts";
 export * from "./follower/step.ts";
 export { applyUpdate, memoryStore } from "./memory-store.ts";
 export {
+  askNodes,
+  askNodesOf,
+  findQuorateError,
+  type QuorumReadResult,
+  quorateErrorIn,
+  quorumRead,
+  quorumReadWith,
+  type ReaderParameters,
+  type SureReading,
+} from "./quorum-read.ts";
+export { type AgreeingOptions, agreeing, quorumTransport, type RpcQuorumOptions } from "./quorum-transport.ts";
+export {
   type BroadcastVerdict,
   classifyBroadcastError,
   errorText,
@@ -49,9 +49,9 @@ export {
 } from "./rpc-errors.ts";
 export { type Sleep, sleep, withTimeout } from "./sleep.ts";
 export { headerHash, type RpcHeader } from "./sources/header-hash.ts";
+export { parseRpcLimitError, type Refusal, type RpcLimitError, refusalOf } from "./sources/limit-errors.ts";
 export { keepsUp } from "./sources/limits.ts";
 export { type KnownLogRange, logRangeOf, nodeTransport } from "./sources/node-transport.ts";
-export { parseRpcLimitError, type Refusal, type RpcLimitError, refusalOf } from "./sources/limit-errors.ts";
 export { type RpcClient, type ViemBlockSourceOptions, viemBlockSource } from "./sources/viem-source.ts";
 export { type KnownToken, tokensOf } from "./tokens.ts";
 export type * from "./types.ts";

@@ -3,8 +3,8 @@ import { after, test } from "node:test";
 import { isQuorateError } from "@quorate/core";
 import { type RpcHandlers, type RpcNode, startRpcNode, testAddress, testHash } from "@quorate/testkit";
 import { BaseError, createPublicClient, fallback, http, type PublicClient } from "viem";
-import { quorumTransport } from "./quorum-transport.ts";
 import { quorumRead } from "./quorum-read.ts";
+import { quorumTransport } from "./quorum-transport.ts";
 
 const endpoints: RpcNode[] = [];
 after(() => {

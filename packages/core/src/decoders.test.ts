@@ -3,12 +3,12 @@ import { test } from "node:test";
 import { buildPackage } from "@quorate/testkit";
 import fc from "fast-check";
 import { cidOf, DAG_PB_CODEC, digestOf, isCid } from "./block.ts";
+import { dayReadings } from "./date-input.ts";
 import { isQuorateError } from "./errors.ts";
 import { decodeFailure, encodeFailure } from "./failure.ts";
 import { decodePackage, encodePackage } from "./package.ts";
 import { encryptPackage, readPackageRoot } from "./package-cipher.ts";
 import { pad, unpad } from "./padding.ts";
-import { dayReadings } from "./date-input.ts";
 
 const encrypted = encryptPackage(new Uint8Array(2_500_000), new Uint8Array(32).fill(3));
 const [root] = encrypted.blocks as [(typeof encrypted.blocks)[number]];

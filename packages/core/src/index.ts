@@ -5,6 +5,7 @@ export * from "./canonical-json.ts";
 export * from "./clock.ts";
 export * from "./commitment.ts";
 export * from "./content-hash.ts";
+export * from "./date-input.ts";
 export { isDiskFull } from "./disk-full.ts";
 export * from "./errors.ts";
 export * from "./facts.ts";
@@ -33,6 +34,7 @@ export * from "./link-part.ts";
 export * from "./logger.ts";
 export * from "./manifest.ts";
 export * from "./mutex.ts";
+export * from "./number-input.ts";
 export {
   decodePackage,
   encodePackage,
@@ -58,9 +60,7 @@ export * from "./status.ts";
 export type { StructOf } from "./struct.ts";
 export * from "./task-results.ts";
 export * from "./terms.ts";
-export * from "./typed-data.ts";
-export * from "./date-input.ts";
-export * from "./typed-digest.ts";
-export * from "./number-input.ts";
 export * from "./text-input.ts";
+export * from "./typed-data.ts";
+export * from "./typed-digest.ts";
 export * from "./waiting.ts";

@@ -8,5 +8,5 @@ export {
 } from "./atomic-files.ts";
 export { type FileLock, lockFile, tryLock } from "./file-lock.ts";
 export * from "./find-files.ts";
-export { explainSqliteError, lockWithSqlite } from "./sqlite-lock.ts";
 export * from "./jsonc.ts";
+export { explainSqliteError, lockWithSqlite } from "./sqlite-lock.ts";

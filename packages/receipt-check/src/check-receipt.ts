@@ -1,4 +1,4 @@
-import { quorumReadWith, findQuorateError, withTimeout } from "@quorate/chain";
+import { findQuorateError, quorumReadWith, withTimeout } from "@quorate/chain";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { type Address, type Client, createClient, fallback, http, isAddressEqual } from "viem";
 import { describeStatement } from "./describe.ts";

@@ -1,5 +1,5 @@
 export { findRuntime, languages, loadRuntime, runtimeOf, runtimes } from "./catalog.ts";
-export { cautionsOf, findScriptWarnings } from "./warnings.ts";
 export { interpretedBy } from "./interpreted-by.ts";
 export type { LoadedRuntime, Runtime, RuntimeFile } from "./runtime.ts";
+export { cautionsOf, findScriptWarnings } from "./warnings.ts";
 export { withInterpreter } from "./with-interpreter.ts";

@@ -1,6 +1,6 @@
 import { ownFiles, type Package } from "@quorate/core";
-import { findPythonWarnings } from "./python-warnings.ts";
 import { findEnvironmentWarnings } from "./environment-warnings.ts";
+import { findPythonWarnings } from "./python-warnings.ts";
 
 /**
  * Warns about ways in which a script would silently behave differently in the sandbox than on its author's computer.

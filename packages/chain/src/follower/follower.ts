@@ -1,8 +1,8 @@
 import { isQuorateError, QuorateError } from "@quorate/core";
 import type { Hex } from "viem";
 import type { BlockHeader } from "../types.ts";
-import { Cadence } from "./cadence.ts";
 import { type BlockFetcher, ChainMovedError, createBlockFetcher } from "./block-fetcher.ts";
+import { Cadence } from "./cadence.ts";
 import { configError, type FollowerOptions, type ResolvedFollowerOptions, resolveOptions } from "./options.ts";
 import { type Agreed, isRangeLimit, SourcePool } from "./pool.ts";
 import { type FollowInput, type FollowOutput, type FollowState, followStep, initialFollowState } from "./step.ts";

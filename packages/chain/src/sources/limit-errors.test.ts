@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createLogRange } from "./log-range.ts";
 import { parseRpcLimitError, type RpcLimitError } from "./limit-errors.ts";
+import { createLogRange } from "./log-range.ts";
 
 /** Real providers' error messages, with their codes or HTTP statuses. */
 const providerErrors: readonly (readonly [number, string, RpcLimitError | undefined])[] = [

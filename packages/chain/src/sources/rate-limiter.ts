@@ -1,7 +1,7 @@
 import type { NodeLimits } from "@quorate/core";
 import { type Sleep, sleep } from "../sleep.ts";
-import { getPresetLimits } from "./limits.ts";
 import { parseRpcLimitError } from "./limit-errors.ts";
+import { getPresetLimits } from "./limits.ts";
 
 /** Keeps calls within an RPC endpoint's rate limit. */
 export type RateLimiter = {

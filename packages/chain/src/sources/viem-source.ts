@@ -4,10 +4,10 @@ import { SourceLiedError } from "../errors.ts";
 import { errorText } from "../rpc-errors.ts";
 import type { BlockHeader, BlockSource, LogFilter, RawLog } from "../types.ts";
 import { headerHash, type RpcHeader } from "./header-hash.ts";
+import { parseRpcLimitError } from "./limit-errors.ts";
 import { getCallWeights, getPresetLimits } from "./limits.ts";
 import { createLogRange } from "./log-range.ts";
 import { createRateLimiter, getRateLimiter } from "./rate-limiter.ts";
-import { parseRpcLimitError } from "./limit-errors.ts";
 
 /** The part of a viem client that a source uses. */
 export type RpcClient = {

@@ -1,6 +1,6 @@
 import type { Doubt, ReadOptions } from "../types.ts";
-import { isSapList, stripSapBorders } from "./sap-list.ts";
 import { findDelimiters } from "./layout.ts";
+import { isSapList, stripSapBorders } from "./sap-list.ts";
 import type { Bytes, Source } from "./source.ts";
 import { CsvSplitter, MAX_ROW_LENGTH, type RawRow } from "./split-csv.ts";
 import { type OpenText, openText } from "./text.ts";

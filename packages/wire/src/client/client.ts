@@ -20,8 +20,8 @@ import { encodePresence, encodeProfile, type ProfileRecord } from "../profile.ts
 import { encodeTerms } from "../provider-terms.ts";
 import { routes, routeUrl } from "../routes.ts";
 import { watchClocks } from "./clocks.ts";
-import { isMissingRoute, newestRecords, newestTerms, readProfile, readProfiles, readTermsList } from "./profiles.ts";
 import { hedgeRequests } from "./hedge.ts";
+import { isMissingRoute, newestRecords, newestTerms, readProfile, readProfiles, readTermsList } from "./profiles.ts";
 import { createSubscription } from "./subscription.ts";
 import { noneAnswered, readTopic, VerifiedMessages } from "./topic.ts";
 import { asQuorateError, badResponse, exchangeBytes, parseJson, withRetries } from "./transport.ts";
