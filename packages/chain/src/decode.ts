@@ -34,7 +34,8 @@ export function decodeLog<const Contract extends Abi>(abi: Contract, log: RawLog
     if ((error as Error).name === "AbiEventSignatureNotFoundError" || log.topics.length === 0) return undefined;
     throw new FatalError(
       "LOG_UNKNOWN",
-      `Log ${log.logIndex} of block ${log.blockNumber} doesn't match the market's events. Check that the address is a market of this version.`,
+      `Log ${log.logIndex} of block ${log.blockNumber} doesn't match the market's events. ` +
+        "Check that the address is a market of this version.",
       { cause: error, details: { blockNumber: log.blockNumber, logIndex: log.logIndex } },
     );
   }

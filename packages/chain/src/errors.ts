@@ -34,7 +34,8 @@ export class HistoryPrunedError extends RetryableError {
   constructor(source: string, action: string, cause: unknown) {
     super(
       "HISTORY_PRUNED",
-      `${source} doesn't keep history as far back as ${action}. Use a node that does, such as an archive node.`,
+      `${source} doesn't keep history as far back as ${action}. ` +
+        "Use an RPC endpoint that does, such as an archive node.",
       { cause, details: { source, action } },
     );
   }
@@ -58,7 +59,8 @@ export class SourcesDisagreeError extends RetryableError {
   constructor(height: number, needed: number) {
     super(
       "SOURCES_DISAGREE",
-      `Fewer than ${needed} endpoints agree on a block at or below ${height}. The follower is waiting. Check the endpoints if this continues.`,
+      `Fewer than ${needed} endpoints agree on a block at or below ${height}. The follower is waiting. ` +
+        "Check the endpoints if this continues.",
       {
         details: { height, needed },
       },
@@ -71,7 +73,9 @@ export class NodesDisagreeError extends RetryableError {
   constructor(method: string, needed: number) {
     super(
       "NODES_DISAGREE",
-      `Your nodes contradict each other (${method}): no ${needed} of them agree. Nothing was done. Try again. If it keeps happening, one of them is wrong. Compare with another node, and remove it.`,
+      `Your RPC endpoints contradict each other (${method}): no ${needed} of them agree. Nothing was done. Try ` +
+        "again. If it keeps happening, one of them is wrong. " +
+        "Compare them with another endpoint, and remove the wrong one.",
       { details: { method, needed } },
     );
   }
@@ -82,7 +86,8 @@ export class NodesSilentError extends RetryableError {
   constructor(method: string, answered: number, needed: number, cause: unknown) {
     super(
       "NODES_SILENT",
-      `Only ${answered} of your nodes answered (${method}), and ${needed} have to agree. Check the others, or add another node.`,
+      `Only ${answered} of your RPC endpoints answered (${method}), and ${needed} have to agree. ` +
+        "Check the others, or add another endpoint.",
       { cause, details: { method, answered, needed } },
     );
   }
@@ -93,7 +98,8 @@ export class ChainResetError extends FatalError {
   constructor(stored: string, found: string) {
     super(
       "CHAIN_RESET",
-      `The chain was replaced: block 0 is ${found}, this state was made on ${stored}. Delete the state of this chain and start again, or connect to the old chain.`,
+      `The chain was replaced: block 0 is ${found}, this state was made on ${stored}. ` +
+        "Delete the state of this chain and start again, or connect to the old chain.",
       {
         details: { stored, found },
       },
@@ -119,7 +125,8 @@ export class ReorgTooDeepError extends FatalError {
   constructor(oldest: number, head: number) {
     super(
       "REORG_TOO_DEEP",
-      `The chain was reorganized below block ${oldest}, the oldest header kept here (new head ${head}). Check the endpoints. If the chain really changed, delete this follower's state so it reads the chain again.`,
+      `The chain was reorganized below block ${oldest}, the oldest header kept here (new head ${head}). Check ` +
+        "the endpoints. If the chain really changed, delete this follower's state so it reads the chain again.",
       {
         details: { oldest, head },
       },

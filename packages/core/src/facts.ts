@@ -218,7 +218,8 @@ function foldOpenJob(
 function outOfOrder(event: JobEvent, why: string): never {
   throw new FatalError(
     "JOB_EVENT_OUT_OF_ORDER",
-    `${event.eventName} of job ${event.args.jobId} cannot follow: ${why}. Read the job's events again from its opening.`,
+    `${event.eventName} of job ${event.args.jobId} cannot follow: ${why}. ` +
+      "Read the job's events again from its opening.",
     { details: { eventName: event.eventName, jobId: event.args.jobId } },
   );
 }

@@ -143,7 +143,8 @@ function removeQuietly(files: readonly string[]): void {
 function unavailable(path: string, reason: string): FatalError {
   return new FatalError(
     "LOCK_UNAVAILABLE",
-    `Can't lock ${path}: ${reason}. Nothing was sent. Install flock (package util-linux), and keep the state folder on a local disk.`,
+    `Can't lock ${path}: ${reason}. Nothing was sent. ` +
+      "Install flock (package util-linux), and keep the state folder on a local disk.",
     { details: { path } },
   );
 }

@@ -18,7 +18,7 @@ export type Prices = {
   readonly perMebibytePackage: bigint;
 };
 
-/** What a provider takes in one token. */
+/** A provider's prices and bond limits in one token. */
 export type TokenTerms = {
   /** A job's price is the sum of these parts, each rounded up. */
   readonly prices: Prices;
@@ -31,7 +31,7 @@ export type TokenTerms = {
   };
 };
 
-/** What a provider takes and for how much, whoever asks. */
+/** The jobs that a provider accepts and its prices, for any requester. */
 export type ProviderTerms = {
   /** Accepted ERC-20 tokens, by lowercase address. */
   readonly tokens: Readonly<Record<Address, TokenTerms>>;

@@ -78,7 +78,7 @@ test("M5: a fault can occur in an inconclusive job whose quorum is above the maj
   assert.equal(paid(facts)[0], 90_000n);
 });
 
-test("M5: half of the seats is no majority", () => {
+test("M5: half of the seats isn't a majority", () => {
   assert.deepEqual(verdicts(job(["A", "A", "B", "B"], { seats: 4, quorum: 3 })), Array(4).fill(Verdict.Undecided));
   assert.deepEqual(verdicts(job(["A", "A", "B", "none"], { seats: 4, quorum: 3 })), [
     Verdict.Undecided,
@@ -88,7 +88,7 @@ test("M5: half of the seats is no majority", () => {
   ]);
 });
 
-test("M6: without a bond dissent is no fault", () => {
+test("M6: without a bond, dissent isn't a fault", () => {
   const facts = job(["A", "A", "B"], { bond: 0n });
   assert.equal(verdicts(facts)[2], Verdict.Dissent);
   assert.deepEqual(settlementOf(facts).quarantined, []);

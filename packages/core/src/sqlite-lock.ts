@@ -70,7 +70,8 @@ export function explainSqliteError(path: string, cause: unknown): unknown {
 export function notWritable(path: string, cause: unknown): FatalError {
   return new FatalError(
     "STATE_NOT_WRITABLE",
-    `Nothing can be written in ${dirname(path)}. Check that the disk is not read-only and that the folder belongs to this user, or choose another folder.`,
+    `Nothing can be written in ${dirname(path)}. ` +
+      "Check that the disk is not read-only and that the folder belongs to this user, or choose another folder.",
     { cause, details: { path } },
   );
 }

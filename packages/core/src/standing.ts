@@ -35,7 +35,7 @@ export type VerdictRecord = {
   readonly now: number;
 };
 
-/** What a verdict does to a standing. */
+/** A verdict's effect on a provider's standing. */
 export type StandingChange = {
   readonly standing: Standing;
   /** Row T1–T7 of docs/protocol/lifecycle.md that applied. */

@@ -79,7 +79,7 @@ export function generateSubjectNonce(): bigint {
 }
 
 /**
- * What a subject signs to consent.
+ * Computes the message that a subject signs to consent.
  *
  * @param query From {@link queryOfQuestion}.
  * @param leaf From `leafOf`.

@@ -345,7 +345,7 @@ describe("a review warns", () => {
     assert.deepEqual(codes({ ...fits, record: { ...fits.record, stored: [] } }), ["FIRST_SEEN"]);
   });
 
-  test("of a record that was renewed before its end, also beside the stored copy", () => {
+  test("of a record that was renewed early, even next to the stored copy", () => {
     const before = buildIncomeRecord("119000", { validFrom: TERMS.validFrom - 100, validUntil: TERMS.validFrom });
     const stored = [before, ...fits.record.stored];
     assert.deepEqual(codes({ ...fits, record: { ...fits.record, stored } }), ["RENEWED_EARLY"]);

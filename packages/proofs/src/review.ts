@@ -241,7 +241,9 @@ export function reviewConsent(parameters: ReviewParameters): ConsentReview {
       provider: `${request.provider}, dataset "${request.definition.name}"`,
       date: dateOf(statement.asOf),
       record: describeRecord(record),
-      learns: `They learn whether it's true that ${describeStatement(statement)}. The answer will be ${answer ? "yes" : "no"}.`,
+      learns:
+        `They learn whether it's true that ${describeStatement(statement)}. ` +
+        `The answer will be ${answer ? "yes" : "no"}.`,
       together: knowledge.words,
       forever: "They can prove the answer to anyone, forever. Once your consent is used, you can't take it back.",
     },
@@ -317,7 +319,8 @@ function checkRecord({ request, subject, record: own }: ReviewParameters): bigin
   if (changes.length > 0) {
     refuse(
       "RECORD_CHANGED",
-      `your record of ${titleOf(record)} has changed: ${changes.join(", ")}. Ask the provider why. If the change is right, accept it`,
+      `your record of ${titleOf(record)} has changed: ${changes.join(", ")}. Ask the provider why. ` +
+        "If the change is right, accept it",
     );
   }
   const notThere = (why: string, cause?: unknown): never => {
@@ -351,7 +354,8 @@ function collectWarnings(
   if (replaced !== undefined) {
     warn(
       "RENEWED_EARLY",
-      `The provider renewed this record early. The one before was valid until ${dateOf(replaced.validUntil)}. Each renewal allows ${record.budget} more answers, and with many answers people can guess the value.`,
+      `The provider renewed this record early. The one before was valid until ${dateOf(replaced.validUntil)}. ` +
+        `Each renewal allows ${record.budget} more answers, and with many answers people can guess the value.`,
     );
   }
   const left = record.budget - earlier.length;
@@ -387,7 +391,10 @@ function describeRecord(record: RecordData): string {
           .map((field, n) => `${field.name} ${describeValue(record.values[n] ?? 0n, field)}`)
           .join(", ");
   const end = record.validUntil === NO_END ? "on" : `to ${dateOf(record.validUntil)}`;
-  return `${values}; from ${dateOf(record.validFrom)} ${end}, for ${record.budget} ${record.budget === 1 ? "answer" : "answers"}.`;
+  return (
+    `${values}; from ${dateOf(record.validFrom)} ${end}, for ${record.budget} ` +
+    `${record.budget === 1 ? "answer" : "answers"}.`
+  );
 }
 
 function isAbout(statement: Statement, record: RecordData, validFrom: number): boolean {

@@ -69,7 +69,9 @@ export async function deriveSubjectSecret(wallet: TypedDataSigner, provider: Add
   if (bytes === undefined || first.toLowerCase() !== second.toLowerCase()) {
     throw new FatalError(
       "WALLET_NOT_DETERMINISTIC",
-      `The wallet ${bytes === undefined ? "didn't give an ECDSA signature" : "signed the same message in two ways"}, so you couldn't recover a key made from it. Use another wallet or a key file.`,
+      "The wallet " +
+        `${bytes === undefined ? "didn't give an ECDSA signature" : "signed the same message in two ways"}, so ` +
+        "you couldn't recover a key made from it. Use another wallet or a key file.",
       { docsPath: "protocol/queries.md#subject-keys" },
     );
   }

@@ -73,7 +73,9 @@ export function checkChallengeDestination(text: string, back?: string | undefine
     if (!text.includes(RETURNING)) return;
     throw new FatalError(
       "CHALLENGE_INVALID",
-      "This phrase belongs to a web site's link, and whoever gets your signature could use it there as you. Nothing was signed. Open the site yourself, or ask for a phrase with the name of the person who checks your receipt.",
+      "This phrase belongs to a web site's link, and whoever gets your signature could use it there as you. " +
+        "Nothing was signed. Open the site yourself, or ask for a phrase with the name of the " +
+        "person who checks your receipt.",
     );
   }
   const url = new URL(back);
@@ -81,7 +83,8 @@ export function checkChallengeDestination(text: string, back?: string | undefine
   if (problem === undefined) return;
   throw new FatalError(
     "WISH_INVALID",
-    `The link's challenge can't be signed: ${problem}. The site has to make it with drawChallenge("${url.host}", { back }).`,
+    `The link's challenge can't be signed: ${problem}. ` +
+      `The site has to make it with drawChallenge("${url.host}", { back }).`,
   );
 }
 

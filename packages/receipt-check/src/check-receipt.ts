@@ -21,7 +21,7 @@ import {
 import { type KnownVerifiers, parseVerificationKey, type VerificationKeys } from "./verifiers.ts";
 import { refusalWords, signalWords } from "./words.ts";
 
-/** What a relying party accepts. */
+/** A relying party's acceptance criteria. */
 export type AcceptedReceipts = {
   readonly chainId: number;
   /** The trusted query market. */
@@ -223,7 +223,9 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
           ? oneEndpointAnswered
           : passed(
               "chain",
-              `The chain has this answer to this question, paid for and from data that the provider has published and not revoked.${confirmed === false ? " Only one node says so. Ask a second one if a lot depends on it." : ""}`,
+              "The chain has this answer to this question, paid for and from data that the provider has " +
+                "published and not revoked." +
+                `${confirmed === false ? " Only one node says so. Ask a second one if a lot depends on it." : ""}`,
             ),
       );
     } catch (error) {

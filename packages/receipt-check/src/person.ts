@@ -46,7 +46,8 @@ export function normalizeIdentity(papers: IdentityDocument): IdentityDocument {
   if (!parts.every((part) => typeof part === "string")) refuse("lack a name, a birth date or a number");
   if (names.some((name) => papers[name].length > MAX_FIELD_LENGTH[name]))
     refuse(
-      `are too long. A name can have ${MAX_FIELD_LENGTH.name} characters, and a document number ${MAX_FIELD_LENGTH.documentNumber}`,
+      `are too long. A name can have ${MAX_FIELD_LENGTH.name} characters, and a document number ` +
+        `${MAX_FIELD_LENGTH.documentNumber}`,
     );
   if (parts.some((part) => MOJIBAKE.test(part))) refuse("have letters that were garbled when a file was saved");
   // Persian separates letters within a word with a zero-width non-joiner.

@@ -125,7 +125,10 @@ export function queryOfReceipt(receipt: Receipt): bigint {
  */
 export function challengeMessage(receipt: unknown, text: string): string {
   const read = parseReceipt(receipt);
-  return `I asked query ${queryOfReceipt(read)} in the market ${read.market} on chain ${read.chainId}.\nChallenge: ${text}`;
+  return (
+    `I asked query ${queryOfReceipt(read)} in the market ${read.market} on chain ${read.chainId}.\nChallenge: ` +
+    `${text}`
+  );
 }
 
 /** How long an asker may take to sign, seconds. */
@@ -307,7 +310,8 @@ async function checkChain(
   if (found !== chainId) {
     throw new FatalError(
       "NODE_OF_OTHER_CHAIN",
-      `The node serves chain ${found}, but you accept receipts from chain ${chainId}. The receipt wasn't checked. Use a node on that chain.`,
+      `The node serves chain ${found}, but you accept receipts from chain ${chainId}. ` +
+        "The receipt wasn't checked. Use a node on that chain.",
     );
   }
   const [question, used, registered, published, code] = await Promise.all([

@@ -42,7 +42,9 @@ export function findEnvironmentWarnings(pkg: Package): string[] {
   const warnings: string[] = [];
   if (!has("data") && namesFolder(text, "data"))
     warnings.push(
-      "No folder named data was sent, so data/ is another name for the folder with all your files: a listing has them all, and new files land next to them. Send the whole folder, or give it another name in your script.",
+      "No folder named data was sent, so data/ is another name for the folder with all your files: a listing " +
+        "has them all, and new files land next to them. " +
+        "Send the whole folder, or give it another name in your script.",
     );
   if (namesFolder(text, "tmp"))
     warnings.push("Files that are written to tmp/ don't come back. To keep them, give the folder another name.");
@@ -56,7 +58,8 @@ export function findEnvironmentWarnings(pkg: Package): string[] {
     /["']\/?\.\.\/|(Path|listdir|walk|join)\(([^"'\n]*, *)?["']\.\.["']/.test(text)
   )
     warnings.push(
-      "There's nothing above the working folder, so a pattern such as ../input/*.csv finds no files. Leave out the ../ in your script.",
+      "There's nothing above the working folder, so a pattern such as ../input/*.csv finds no files. " +
+        "Leave out the ../ in your script.",
     );
   if (ending === ".rb" && has("usr"))
     warnings.push("Ruby's library hides your folder usr, so the script won't find its files. Give it another name.");

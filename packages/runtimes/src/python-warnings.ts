@@ -20,7 +20,9 @@ export function findPythonWarnings(pkg: Package): string[] {
   // That interpreter always has numpy loaded, and one int64 in a script says nothing about its other arrays.
   if (runtime.modules?.includes("numpy")) {
     warnings.push(
-      'numpy\'s default integer has 32 bits here, and silently wraps around above 2,147,483,647. That includes columns of pandas that come from numpy, such as by np.where or np.arange. Use "int64" as the dtype wherever numbers can get that large.',
+      "numpy's default integer has 32 bits here, and silently wraps around above 2,147,483,647. That includes " +
+        "columns of pandas that come from numpy, such as by np.where or np.arange. " +
+        'Use "int64" as the dtype wherever numbers can get that large.',
     );
     for (const name of names.filter((each) => /(^|\/)(numpy|pandas)-[^/]*\.whl$/.test(each)))
       warnings.push(`${name} isn't used: scripts get the built-in numpy 1.24 and pandas 1.5. Leave it out.`);

@@ -21,7 +21,8 @@ export function findScriptWarnings(pkg: Package): readonly string[] {
       : /"-?\d+(,\d{3})+(\.\d+)?"/;
     if (grouped.test(start))
       warnings.push(
-        `${name} has numbers that may have a thousands separator. SQL reads 1.200 as 1.2, so sums would be wrong. Save them without one.`,
+        `${name} has numbers that may have a thousands separator. ` +
+          "SQL reads 1.200 as 1.2, so sums would be wrong. Save them without one.",
       );
   }
   return warnings;

@@ -123,7 +123,6 @@ function words(text: string): string {
 /**
  * The table as a program gets it: CSV with the names that it knows.
  *
- * @param sent From {@link sentColumns}.
  * @deprecated Use `prepareTable`.
  */
 export function tableFor(

@@ -12,7 +12,7 @@ import { narrow, requireValues, unusable } from "./select-columns.ts";
 import type { Expected, TableDoubt } from "./types.ts";
 import { writeTable } from "./write-table.ts";
 
-/** What reading a table needs to know of a ready program. */
+/** The parts of a ready program's description that are needed to read its table. */
 export type TableProgram = Pick<ProgramDescription, "name" | "columns" | "options">;
 
 /** Options of {@link prepareTable}. */
@@ -29,7 +29,7 @@ export type PrepareOptions = Answers & {
 export type PreparedTable = {
   /** The file's column for each of the program's, as far as that's settled. */
   readonly choice: ColumnChoice;
-  /** While there is one, there is no `input`. */
+  /** `input` is absent until all of them are resolved. */
   readonly doubts: readonly TableDoubt[];
   readonly input?: {
     readonly bytes: Uint8Array;

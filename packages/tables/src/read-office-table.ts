@@ -3,14 +3,11 @@ import { readTable } from "./read-table.ts";
 import type { Doubt, ReadOptions, Table } from "./types.ts";
 
 /**
- * Reads a table as offices save it: CSV in any encoding, Excel, OpenDocument. A number or date that can mean two things
- * stays as it stands there.
+ * Reads CSV in any encoding, Excel or OpenDocument. An ambiguous number or date is left as written.
  *
- * @param name - Of the file.
- * @param bytes - The whole file.
- * @param options - What is known of it.
- * @param advise - Says how a doubt is answered, where there's a way.
- * @throws FatalError `TABLE_UNREADABLE`, also when nobody can tell which sheet or line is meant.
+ * @param name The file's name.
+ * @param advise Explains how to resolve a doubt, where possible.
+ * @throws FatalError `TABLE_UNREADABLE`, also for an ambiguous sheet or line.
  * @deprecated It drops doubts about numbers and dates. Use `readTable`, and settle all of its doubts.
  */
 export async function readOfficeTable(

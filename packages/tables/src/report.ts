@@ -34,11 +34,7 @@ export function createReport(
   };
 }
 
-/**
- * Says what was read: `6 lines, 3 columns used, column "tickets" not used, line 9 left out as a total`.
- *
- * @param report Of a table, or of a source that has no heading line, such as JSON.
- */
+/** Says what was read: `6 lines, 3 columns used, column "tickets" not used, line 9 left out as a total`. */
 export function describeReport(
   report: Omit<TableReport, "format" | "headerLine"> & { readonly headerLine?: number },
 ): string {

@@ -74,7 +74,7 @@ export type Understood = {
 /** What a column holds. */
 export type ColumnKind = {
   readonly kind: "text" | "number" | "date" | "empty";
-  /** Currency or `%` that stands beside each number. */
+  /** The currency or `%` next to each number. */
   readonly unit?: string;
 };
 

@@ -87,7 +87,7 @@ describe("a workbook", () => {
     assert.deepEqual((await readTable(xlsx(rows))).rows, [["0", "2", "0"]]);
   });
 
-  it("tells which cells are hidden", async () => {
+  it("reports hidden cells", async () => {
     const hiddenIn = async (bytes: Uint8Array): Promise<unknown> => {
       const found: unknown[] = [];
       for await (const rows of (await inspectTable(() => [bytes], {})).rows())

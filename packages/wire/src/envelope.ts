@@ -167,7 +167,8 @@ export async function signEnvelope<K extends EnvelopeKind>(
   if (encoded.success) return parseEnvelope(encoded.data) as Envelope<K>;
   throw new FatalError(
     "UNSUPPORTED_SIGNER",
-    `The signer ${signer.address} did not give a 65-byte ECDSA signature. Messages on relays need an EOA: sign with the agent's or a session key.`,
+    `The signer ${signer.address} did not give a 65-byte ECDSA signature. Messages on relays need an EOA: ` +
+      "sign with the agent's or a session key.",
   );
 }
 
@@ -182,7 +183,10 @@ function bindingProblem(envelope: EnvelopeDraft & { sender: Address }, domain: M
   const { requirements, chainId, market } = envelope.body;
   if (envelope.topic !== REQUESTS_TOPIC) return `A message of kind ${envelope.kind} belongs to the topic of requests.`;
   if (chainId !== domain.chainId || !isAddressEqual(market, domain.market)) {
-    return `The ${envelope.kind} message is for the market ${market} on chain ${chainId}, not ${domain.market} on chain ${domain.chainId}.`;
+    return (
+      `The ${envelope.kind} message is for the market ${market} on chain ${chainId}, not ${domain.market} ` +
+      `on chain ${domain.chainId}.`
+    );
   }
   if (envelope.kind === "requirements") return undefined;
   const { request } = envelope.body;
@@ -235,13 +239,15 @@ export function assertFresh(
   if (times.createdAt > nowS + MAX_CLOCK_SKEW_S) {
     throw relayError(
       "MESSAGE_FROM_FUTURE",
-      `It was created at ${times.createdAt}, which is more than ${MAX_CLOCK_SKEW_S} s after ${nowS}, the time here. One of the two clocks is wrong. Correct it.`,
+      `It was created at ${times.createdAt}, which is more than ${MAX_CLOCK_SKEW_S} s after ${nowS}, the time ` +
+        "here. One of the two clocks is wrong. Correct it.",
     );
   }
   if (times.expiry - times.createdAt > maxLifetimeS) {
     throw relayError(
       "LIFETIME_TOO_LONG",
-      `It would be valid for ${times.expiry - times.createdAt} s, but the limit is ${maxLifetimeS} s. Choose an earlier expiry.`,
+      `It would be valid for ${times.expiry - times.createdAt} s, but the limit is ${maxLifetimeS} s. ` +
+        "Choose an earlier expiry.",
     );
   }
 }

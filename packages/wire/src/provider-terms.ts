@@ -7,8 +7,8 @@ import { typedStatement, verifyStatement } from "./internal/statement.ts";
 import type { Profile } from "./profile.ts";
 
 /**
- * What a provider takes and for how much, signed by one of its agents or by itself. It stands beside the profile, and
- * names nobody whom the provider works for or with.
+ * A provider's prices and limits, signed by the provider or one of its agents. It's stored with the profile, and
+ * doesn't name the provider's customers or partners.
  */
 export type TermsStatement = {
   /** The provider's account. */

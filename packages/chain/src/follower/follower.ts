@@ -219,7 +219,8 @@ class ChainFollower<T> implements Follower {
       );
     if (snapshot !== undefined && snapshot.fromBlock > fromBlock)
       throw configError(
-        `The stored state begins at block ${snapshot.fromBlock} and lacks the blocks from ${fromBlock}. Delete it to read the chain again.`,
+        `The stored state begins at block ${snapshot.fromBlock} and lacks the blocks from ${fromBlock}. ` +
+          "Delete it to read the chain again.",
       );
     return initialFollowState(this.#options, snapshot);
   }

@@ -128,7 +128,8 @@ export function resolveOptions<T>(options: FollowerOptions<T>): ResolvedFollower
   wholeFrom(1, "agreement", "keepHeaders", "maxRange", "tipRange", "patience", "chainId");
   if (resolved.sources.length < resolved.agreement)
     throw configError(
-      `${resolved.agreement} sources must agree, but only ${resolved.sources.length} are given. Add endpoints or lower agreement.`,
+      `${resolved.agreement} sources must agree, but only ${resolved.sources.length} are given. ` +
+        "Add endpoints or lower agreement.",
     );
   if (resolved.keepHeaders <= resolved.confirmations)
     throw configError(`keepHeaders (${resolved.keepHeaders}) must exceed confirmations (${resolved.confirmations}).`);

@@ -63,7 +63,8 @@ export function sqliteStore(db: DatabaseSync, name = "default"): FollowerStore<D
           (pending as Promise<unknown>).catch(() => {});
           throw new FatalError(
             "FOLLOWER_HANDLER_ASYNC",
-            "onBatch returned a promise. With the SQLite store it must be synchronous: write through the database it is given, and do asynchronous work outside.",
+            "onBatch returned a promise. With the SQLite store it must be synchronous: " +
+              "write through the database it is given, and do asynchronous work outside.",
           );
         }
       });

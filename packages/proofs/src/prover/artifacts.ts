@@ -39,7 +39,8 @@ async function findCircuitFiles(circuit: Circuit, folder: string): Promise<Circu
   } catch (cause) {
     throw new FatalError(
       "ARTIFACTS_MISSING",
-      `The proving key and witness calculator for ${circuit} aren't in ${folder}. Install the package again, or name their folder with artifactsDir.`,
+      `The proving key and witness calculator for ${circuit} aren't in ${folder}. ` +
+        "Install the package again, or name their folder with artifactsDir.",
       { cause, docsPath: "integrate/proofs.md#artifacts" },
     );
   }
@@ -48,7 +49,8 @@ async function findCircuitFiles(circuit: Circuit, folder: string): Promise<Circu
   if (createHash("sha256").update(key).digest("hex") !== provingKeySha256) {
     throw new FatalError(
       "ARTIFACTS_STALE",
-      `The proving key ${files.zkey} doesn't belong to its verification key, so its proofs would be refused. Install the package again, or name the folder of the right one with artifactsDir.`,
+      `The proving key ${files.zkey} doesn't belong to its verification key, so its proofs would be refused. ` +
+        "Install the package again, or name the folder of the right one with artifactsDir.",
       { docsPath: "integrate/proofs.md#artifacts" },
     );
   }

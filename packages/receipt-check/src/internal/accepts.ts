@@ -24,7 +24,7 @@ export type SignedChallenge = {
   readonly back?: string | undefined;
 };
 
-/** What a relying party accepts. */
+/** A relying party's acceptance criteria, for `verifyReceipt`. */
 export type VerifyReceiptParameters = {
   /** A chain client. Without one, the result is unanchored. */
   readonly client?: Client | undefined;

@@ -21,7 +21,7 @@ export function mockNode(answer: (call: NodeCall) => unknown): MockNode {
   const request = async (call: NodeCall): Promise<unknown> => {
     const result = await answer(call);
     if (result !== undefined) return result;
-    throw Object.assign(new Error(`The node of the test has no ${call.method}.`), { code: -32_601 });
+    throw Object.assign(new Error(`The mock RPC endpoint doesn't support ${call.method}.`), { code: -32_601 });
   };
   return { transport: custom({ request }), listen: () => listen(request) };
 }

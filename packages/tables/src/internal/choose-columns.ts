@@ -18,7 +18,7 @@ type Column = {
 
 /** Cells to sample per column. */
 const SAMPLE = 500;
-/** Headings of numbers that nobody adds up. */
+/** Headings of numeric columns that aren't meant to be summed. */
 const LABEL =
   /(?:^|[^\p{L}])(?:id|nr|no|year|jahr|zip|plz|phone|telefon|age|alter|row|index)(?:$|[^\p{L}])|nummer$|number$|^#$/iu;
 
@@ -104,7 +104,7 @@ export function chooseColumns(
     const isContested = open().some((other) => other !== column && !other.isOptional && wantedShape(other) === shape);
     const [only] = fitting.length === 1 && !isContested ? fitting : [];
     if (isOptional) {
-      // Most numbers beside a list of names aren't weights, unless their heading suggests it.
+      // Numbers next to a list of names usually aren't weights, unless their heading suggests it.
       const isWeight = isList && maxRank === 0;
       const isCandidate = ({ heading }: Column): boolean =>
         isWeight ? heading === "" || COUNT.test(heading) : !LABEL.test(heading);

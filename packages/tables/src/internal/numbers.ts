@@ -7,7 +7,7 @@ export type DecimalMark = "." | ",";
 export type FoundNumber = {
   /** Decimals with a point, and as many digits as were written. */
   readonly readings: { readonly [M in DecimalMark]?: string };
-  /** `€`, `EUR` or `%` beside it. */
+  /** The `€`, `EUR` or `%` next to it. */
   readonly unit: string;
 };
 

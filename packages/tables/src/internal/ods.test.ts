@@ -70,7 +70,7 @@ describe("an .ods file", () => {
     await assertRefused(ods(row(cell('<text:s text:c="2000000000"/>'))), /spaces/);
   });
 
-  it("tells hidden sheets from the others", async () => {
+  it("distinguishes hidden sheets", async () => {
     const styles = '<style:style style:name="ta2"><style:table-properties table:display="false"/></style:style>';
     const sheets = table(row(cell("old")), 'table:name="Old" table:style-name="ta2"') + table(row(cell("new")));
     const bytes = zip({ "content.xml": content(sheets, styles) });

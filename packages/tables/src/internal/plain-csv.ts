@@ -14,13 +14,7 @@ const PATTERNS: Readonly<Record<DecimalMark, RegExp>> = {
   ",": /^(-?(?:\d+|[1-9]\d{0,2}(?:\.\d{3})+))(?:,(\d+))?$/,
 };
 
-/**
- * Whether a program reads a cell as a given number, and as no other.
- *
- * @param text The cell.
- * @param value Digits with a decimal point.
- * @param numbers How the program reads numbers.
- */
+/** Whether a program reads a cell as a given number, and as no other. */
 export function readsAs(text: string, value: string, { hasSetting, mark }: Numbers): boolean {
   if (!hasSetting) return text === value;
   const readings = (mark === undefined ? ([".", ","] as const) : [mark]).flatMap((one) => {

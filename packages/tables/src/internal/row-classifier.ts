@@ -4,7 +4,7 @@ import { countFilledCells } from "./layout.ts";
 import type { RawRow } from "./split-csv.ts";
 import { createSums } from "./sums.ts";
 
-/** What a row is. `total?` and `remark?` may as well be data, so somebody has to say. */
+/** A row's role. `total?` and `remark?` may also be data, so the user has to decide. */
 export type Role = "data" | "total" | "total?" | "remark" | "remark?";
 
 /** A row's role if more data follows, and if it's the last. */
@@ -31,7 +31,7 @@ const GRAND_TOTAL = /^(?:grand total|(?:gesamt|end)?summe\b|gesamtergebnis|insge
 /** What spreadsheets call the subtotal of a group. */
 const GROUP_TOTAL = /^(.+) (?:total|ergebnis|summe|totale|totaal|集計|汇总)$/i;
 const AGGREGATE = /^(?:count|all|overall|balance|anzahl|alle|saldo|übertrag|carried forward)\.?\s*:?$/i;
-/** Labels of a figure that is computed from the rows, wherever it stands. */
+/** Labels of a value that is computed from the rows, wherever it appears. */
 const STATISTIC =
   /^(?:(?:average|avg|mean|median|\p{L}*durchschnitt|mittelwert|moyenne|promedio|gemiddelde?|ø)(?: (?:per|pro|je|par|por|of) .+)?|(?:klassen|noten)?schnitt|médiane|mediana|média|średnia|průměr|átlag|keskiarvo|medelvärde|gennemsnit|ortalama|среднее|平均[値值]?|평균|std\.? ?dev|stdev|standard deviation|standardabweichung|variance|varianz)\.?\s*:?$/iu;
 /** What a report says about itself. */
@@ -136,7 +136,7 @@ export function createRowClassifier(
     if (width === 1 && shape === "name" && proseRows === rows && rows < 3) return DATA;
     const isProse = shape === "other";
     const isUsual = rows === 0 || (loneShapes.has(shape) && (!isProse || proseRows >= rows / 2));
-    // A sentence that stands apart from a table of numbers, and has none of its own.
+    // A sentence without numbers, set apart from a table of numbers.
     const isApart = isAfterGap || isShort || sinceTotal <= MAX_SUMMARY_ROWS;
     const isSentence = isProse && text.split(" ", 3).length === 3 && !/[;\t|]/.test(text);
     if (isSentence && isApart && !isUsual && width > 1 && names.some((_, n) => sums.isNumeric(n)))

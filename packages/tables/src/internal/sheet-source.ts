@@ -9,7 +9,6 @@ import { openArchive } from "./zip.ts";
 /**
  * Opens a sheet of a workbook. A hidden sheet is read only if the options name it.
  *
- * @param bytes The whole file.
  * @throws TableProblem
  */
 export function openSheet(bytes: Uint8Array, options: ReadOptions): Source {

@@ -144,7 +144,7 @@ export class RowBuilder {
     return rows;
   }
 
-  /** A value that spans only columns stands once in its row, so it isn't in doubt. */
+  /** A value that spans only columns appears once in its row, so it's unambiguous. */
   *#findMergeFlaws(line: number, cells: readonly string[]): Generator<readonly [number, "merged" | "covered"], void> {
     for (let next = this.#merges[this.#nextMerge]; next !== undefined && next.top <= line; ) {
       this.#openMerges.push({ ...next, hasValue: next.top === line && Boolean(cells[next.left]?.trim()) });

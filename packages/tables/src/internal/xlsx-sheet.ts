@@ -25,7 +25,7 @@ export function readSharedStrings(part: Iterable<Uint8Array>): readonly string[]
   let current = "";
   let characters = 0;
   parseXml(part, {
-    // A phonetic run tells how to pronounce Japanese text.
+    // A phonetic run gives the pronunciation of Japanese text.
     open: (name) => name !== "rPh",
     text(text, parent) {
       if (parent !== "t") return;
@@ -78,7 +78,7 @@ function mentions(part: Iterable<Uint8Array>, word: string): boolean {
   return false;
 }
 
-/** Reads the rows of a sheet in pieces, until the builder is full. */
+/** Streams a sheet's rows until the builder is full. */
 export function* readRows(
   part: Iterable<Uint8Array>,
   shared: Shared,

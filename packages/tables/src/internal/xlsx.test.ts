@@ -59,7 +59,7 @@ describe("the text of an .xlsx cell", () => {
     ]);
   });
 
-  it("is read from a table of shared strings that spans many pieces", async () => {
+  it("is read from a shared string table that spans many chunks", async () => {
     const texts = Array.from({ length: 200 }, (_, n) => `${n} ${"ü€ ".repeat(2_000)}`);
     const strings = texts.map((one) => `<si><t>${one}</t></si>`).join("");
     const rows = texts.map((_, n) => row(`<c t="s"><v>${n}</v></c>`)).join("");

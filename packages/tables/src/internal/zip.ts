@@ -7,9 +7,9 @@ import { TableProblem } from "./split-csv.ts";
 export type Archive = {
   has(name: string): boolean;
   /**
-   * Unpacks a part piece by piece, so that a sheet may be larger than memory.
+   * Streams a part, so that a sheet may be larger than memory.
    *
-   * @throws TableProblem if it's missing or damaged. Its checksum is checked after the last piece.
+   * @throws TableProblem if it's missing or corrupt. Its checksum is verified after the last chunk.
    */
   read(name: string): Generator<Uint8Array, void>;
 };

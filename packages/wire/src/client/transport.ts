@@ -45,7 +45,8 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
   const timeout = (): RetryableError =>
     new RetryableError(
       party === "domain" ? "DOMAIN_TIMEOUT" : "RELAY_TIMEOUT",
-      `The ${describeParty(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. Try again${party === "domain" ? "" : ", or use other relays"}.`,
+      `The ${describeParty(party, host)} did not answer within ${timeoutMs} ms. It may be overloaded or gone. ` +
+        `Try again${party === "domain" ? "" : ", or use other relays"}.`,
     );
   const timer = setTimeout(() => controller.abort(timeout()), timeoutMs);
   const onAbort = (): void => controller.abort(signal?.reason);
@@ -64,7 +65,8 @@ export async function exchangeBytes(fetch_: typeof fetch, exchange: Exchange): P
     if (isQuorateError(error)) throw error;
     throw new RetryableError(
       party === "domain" ? "DOMAIN_UNREACHABLE" : "RELAY_UNREACHABLE",
-      `The ${describeParty(party, host)} cannot be reached: ${error instanceof Error ? rootMessage(error) : String(error)}.`,
+      `The ${describeParty(party, host)} cannot be reached: ` +
+        `${error instanceof Error ? rootMessage(error) : String(error)}.`,
       { cause: error },
     );
   } finally {
@@ -135,7 +137,8 @@ async function readBounded(
   const tooLarge = (): FatalError =>
     new FatalError(
       party === "domain" ? "DOMAIN_RESPONSE_TOO_LARGE" : "RELAY_RESPONSE_TOO_LARGE",
-      `The ${describeParty(party, host)} sent more than ${maxBytes} bytes, so its answer was dropped. If this happens again, use another one.`,
+      `The ${describeParty(party, host)} sent more than ${maxBytes} bytes, so its answer was dropped. ` +
+        "If this happens again, use another one.",
       { details: { host, maxBytes } },
     );
   if (Number(response.headers.get("content-length") ?? 0) > maxBytes) throw tooLarge();

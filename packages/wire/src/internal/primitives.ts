@@ -65,11 +65,7 @@ export function uint(bits: number): z.ZodType<number, number> {
 /** Unix seconds, as Solidity's uint40. */
 export const unixTime: z.ZodType<number, number> = uint(40);
 
-/**
- * One line of text for people: no control or bidirectional-override characters, which could fake what is around it.
- *
- * @param max Most UTF-16 units.
- */
+/** One line of text for people: no control or bidirectional-override characters, which could fake what is around it. */
 export function line(max: number): z.ZodType<string, string> {
   return (
     z
@@ -98,11 +94,7 @@ export const cid: z.ZodType<string, string> = z
   .max(64)
   .refine(isCid, "expected a CIDv1 (base32, raw or dag-pb, SHA-256)");
 
-/**
- * Base64 of bytes, standard alphabet, padded.
- *
- * @param maxBytes Most bytes after decoding.
- */
+/** Padded standard base64 that decodes to at most `maxBytes`. */
 export function base64(maxBytes: number): z.ZodType<string, string> {
   return z
     .string()
@@ -110,11 +102,7 @@ export function base64(maxBytes: number): z.ZodType<string, string> {
     .regex(/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/, "expected padded base64");
 }
 
-/**
- * Where and why a value does not fit a schema, in one line.
- *
- * @param error Error of zod.
- */
+/** Summarizes a zod error in one line. */
 export function describeIssues(error: z.core.$ZodError): string {
   const lines = error.issues.slice(0, 5).map((issue) => {
     const path = issue.path.length === 0 ? "the value" : issue.path.map(String).join(".");

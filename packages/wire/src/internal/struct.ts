@@ -17,10 +17,8 @@ const schemas: Readonly<Record<string, z.ZodType>> = {
 };
 
 /**
- * JSON of a Solidity struct: numbers above 48 bits as decimal strings. Other keys than the members are ignored;
- * `.strict()` refuses them.
- *
- * @param members The struct's table, as EIP-712 takes it.
+ * Builds the JSON schema of a Solidity struct from its EIP-712 members, with integers above 48 bits as decimal strings.
+ * Unknown keys are ignored unless you call `.strict()`.
  */
 export function struct<const Members extends readonly Member[]>(
   members: Members,
