@@ -73,7 +73,7 @@ export class SourcePool {
       failures: 0,
       lies: 0,
       streak: 0,
-      rest: { since: 0, ms: 0 },
+      cooldown: { since: 0, ms: 0 },
     }));
   }
 
@@ -83,9 +83,9 @@ export class SourcePool {
   }
 
   /** Remaining cooldown. Zero if the clock was set back to before its start. */
-  #getCooldownMs({ cooldown: rest }: PoolEntry): number {
+  #getCooldownMs({ cooldown }: PoolEntry): number {
     const now = this.#options.clock.now();
-    return now < rest.since ? 0 : Math.max(0, rest.since + rest.ms - now);
+    return now < cooldown.since ? 0 : Math.max(0, cooldown.since + cooldown.ms - now);
   }
 
   /** Queries one source, and counts a failure against it. */
@@ -162,8 +162,8 @@ export class SourcePool {
   }
 
   #startCooldown(entry: PoolEntry, baseMs: number): void {
-    const { clock, maxCooldownMs: maxRestMs, random } = this.#options;
-    const ms = Math.min(maxRestMs, baseMs * 2 ** Math.min(entry.streak, 16)) * (0.5 + random() / 2);
+    const { clock, maxCooldownMs, random } = this.#options;
+    const ms = Math.min(maxCooldownMs, baseMs * 2 ** Math.min(entry.streak, 16)) * (0.5 + random() / 2);
     entry.streak += 1;
     entry.cooldown = { since: clock.now(), ms };
   }
