@@ -66,7 +66,7 @@ export function describeSeat(facts: JobFacts, place: number, now: number): SeatE
   const end = (tone: SeatEnd["tone"], title: string, why: string): SeatEnd => ({ title, tone, why, bond, paid });
   switch (verdict) {
     case Verdict.Aligned:
-      return end("good", "Right", "It gave the accepted answer, and gets its whole price.");
+      return end("good", "Agreed", "It gave the accepted answer, and gets its whole price.");
     case Verdict.Reported:
       if (opening?.outcome !== Outcome.Report) return end("neutral", "Invalid answer", "It isn't paid.");
       return paid > 0n
@@ -81,7 +81,7 @@ export function describeSeat(facts: JobFacts, place: number, now: number): SeatE
     case Verdict.Undecided:
       return end("neutral", "Undecided", "Too few gave the same answer. It gets the no-result fee.");
     case Verdict.Dissent:
-      return end("warn", "Disagreed", "Its answer wasn't the accepted one, so it isn't paid.");
+      return end("warn", "Gave a different answer", "Its answer wasn't the accepted one, so it isn't paid.");
     case Verdict.Fault:
       return end("bad", "Wrong answer", "Most gave another answer. It isn't paid, and it's on probation.");
     case Verdict.Declined:

@@ -1,10 +1,10 @@
-import { readAmount } from "@quorate/core";
 import { depositTokens, type MarketClient, withdraw } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
 import type { Address, Hex } from "viem";
 import { fundFromFaucet } from "../../connection/burner.ts";
 import { Amount, type ConnectedAccount, useBalances, useSession, useToken } from "../../connection/index.ts";
 import { amountText, formatAmount } from "../../lib/format.ts";
+import { parseAmount } from "../../lib/parse-amount.ts";
 import { useTask } from "../../lib/use-task.ts";
 import { spending } from "../../market/index.ts";
 import { Button, Choices, Dialog, ErrorNote, Hash, Note, TextField, Wait } from "../../ui/index.ts";
@@ -52,11 +52,11 @@ function TransferForm({ token, account, isDeposit }: Props & { readonly isDeposi
   const { isBusy, error, run } = useTask();
   const client = session[market];
   const max = isDeposit ? balances?.wallet : balances?.[market]?.free;
-  const { value: amount, problem } = readAmount(text, unit);
+  const { value: amount, problem } = parseAmount(text, unit);
   const limit = max === undefined ? undefined : `At most ${formatAmount(max, unit)}.`;
   const objection =
     amount === undefined
-      ? `This ${problem}`
+      ? problem
       : amount === 0n
         ? "Enter an amount above 0."
         : amount > (max ?? amount)

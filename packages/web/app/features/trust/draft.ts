@@ -1,8 +1,9 @@
-import { readAmount, readNumber, type Typed, withoutSpaces, writeNumber } from "@quorate/core";
+import { readNumber, type Typed, withoutSpaces, writeNumber } from "@quorate/core";
 import { parseTrustPolicy, type ReplicationPlan, type TrustPolicy } from "@quorate/sdk";
 import type { TokenConfig } from "../../../src/config.ts";
 import { explain } from "../../lib/explain.ts";
 import { amountText, count, formatPercent } from "../../lib/format.ts";
+import { parseAmount } from "../../lib/parse-amount.ts";
 
 /** An entry of the allow list while somebody edits it. */
 export type AllowDraft = {
@@ -87,10 +88,10 @@ export function parseDraft(draft: TrustDraft, saved: TrustPolicy): ParsedDraft {
   const { leastBond, highestPrice } = saved;
   const tokens = { ...saved.tokens };
   for (const { token, ...typed } of draft.limits) {
-    const parseLimit = (text: string): Partial<Typed<bigint>> => (text.trim() === "" ? {} : readAmount(text, token));
+    const parseLimit = (text: string): Partial<Typed<bigint>> => (text.trim() === "" ? {} : parseAmount(text, token));
     const [bond, price] = [parseLimit(typed.leastBond), parseLimit(typed.highestPrice)];
-    if (bond.problem !== undefined) return { policy: undefined, error: `The minimum bond ${bond.problem}` };
-    if (price.problem !== undefined) return { policy: undefined, error: `The maximum price ${price.problem}` };
+    if (bond.problem !== undefined) return { policy: undefined, error: `Check the minimum bond. ${bond.problem}` };
+    if (price.problem !== undefined) return { policy: undefined, error: `Check the maximum price. ${price.problem}` };
     const key = token.address.toLowerCase();
     if (key in tokens || bond.value !== leastBond || price.value !== highestPrice)
       tokens[key] = { leastBond: bond.value, highestPrice: price.value };

@@ -1,6 +1,7 @@
 import { readAmount } from "@quorate/core";
 import type { Bounds } from "@quorate/sdk/jobs";
 import { formatDuration, type Unit, wholeNumber } from "../../../lib/format.ts";
+import { parseAmount } from "../../../lib/parse-amount.ts";
 import type { DraftTerms } from "../draft.ts";
 
 /** The terms that are typed as text. */
@@ -43,11 +44,8 @@ export function createFieldReader(typed: DraftTerms, unit: Unit): FieldReader {
       return integer(field, fallback, { min, max }, problem);
     },
     amount(field, fallback) {
-      const text = read(field, fallback);
-      const { value = 0n, problem } = readAmount(text, unit);
-      if (problem !== undefined) {
-        problems[field] = text.trim() === "" ? `Enter an amount in ${unit.symbol}.` : `This ${problem}`;
-      }
+      const { value = 0n, problem } = parseAmount(read(field, fallback), unit);
+      if (problem !== undefined) problems[field] = problem;
       return value;
     },
     percent(field, fallbackBps, { max }) {

@@ -71,7 +71,7 @@ describe("terms that the market would refuse", () => {
     ["a quorum of half", { seats: "4", quorum: "2" }, "quorum", /3 to 4 have to agree/],
     ["one seat", { seats: "1" }, "seats", /from 2 to 16/],
     ["a window below the market's", { commitWindow: "10" }, "commitWindow", /from 5 min \(300\)/],
-    ["too many digits", { priceCeiling: "1.0000001" }, "priceCeiling", /more than the 6 decimals/],
+    ["too many digits", { priceCeiling: "1.0000001" }, "priceCeiling", /^Round it to 6 decimal places/],
     ["a price with two readings", { priceCeiling: "1.000" }, "priceCeiling", /^This can mean 1 or 1000\./],
     ["a call-out fee above half", { calloutPercent: "51" }, "calloutPercent", /from 0 to 50/],
     ["more than 16 places", { seats: "7", spares: "5", shadows: "5" }, "spares", /can't exceed 16/],
