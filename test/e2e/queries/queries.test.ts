@@ -413,7 +413,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
         ["query", "ask", queryId as string, "--consent", file("consent-4.json"), "--yes"],
         lender,
       );
-      await asking.says(/the provider answers for/);
+      await asking.says(/the data provider will answer within/);
       agent.child.kill("SIGKILL");
       await agent.ended();
       assert.equal((await asking.ended()).code, 0);

@@ -255,7 +255,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
 async function confirm(context: Context, { token, price, bond, window }: Quote, yes: boolean): Promise<true> {
   const { format } = await readToken(context, token);
   context.output.step(
-    `the provider answers for ${format(price)} within ${formatDuration(window)}. ` +
+    `the data provider will answer within ${formatDuration(window)} for ${format(price)}. ` +
       `Otherwise you get your payment back, and it loses ${format(bond)}`,
   );
   const terminal = { input: process.stdin, output: process.stderr };
