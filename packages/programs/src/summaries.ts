@@ -188,7 +188,11 @@ function createFormat({ locale = "en-US", formatNumber = String }: SummaryOption
     number,
     names(values) {
       if (values.length === 0) throw new TypeError("Expected a name.");
-      return new Intl.ListFormat(locale).format(values.map(text));
+      const listFormat = new Intl.ListFormat(locale);
+      const all = values.map(text);
+      // Without quotes, a name such as "Lovelace, Ada" reads as two.
+      const isAmbiguous = all.some((name) => name.includes(",") || name.includes(listFormat.format(["", ""])));
+      return listFormat.format(isAmbiguous ? all.map((name) => `“${name}”`) : all);
     },
     count: (value, one, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`,
   };

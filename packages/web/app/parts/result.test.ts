@@ -45,6 +45,20 @@ describe("classifyResult", () => {
     assert.equal(classifyResult(new Uint8Array()).kind, "empty");
   });
 
+  it("keeps every digit of a number that is too long for JavaScript", () => {
+    const text = `[{"wei": 12345678901234567891, "debt": -123456789012345678.91, "time": 1700000000.50,
+      "small": 0.12345678901234567891, "note": "\\" 12345678901234567891"}]`;
+    const shown = classifyResult(utf8(text));
+    assert.ok(shown.kind === "json" && shown.table !== undefined);
+    assert.equal(shown.text, text);
+    const { rows, columns, formatCell } = guessDisplay(shown.table);
+    assert.deepEqual(
+      columns.map(({ field }) => formatCell(rows[0]?.[field], field)),
+      ["12345678901234567891", "-123456789012345678.91", "1,700,000,000.5", "0.123457", '" 12345678901234567891'],
+    );
+    assert.equal(toCells(shown.table)[1]?.[0], "12345678901234567891");
+  });
+
   it("leads to a matching file extension", () => {
     assert.equal(getExtension(classifyResult(utf8("[1]"))), "json");
     assert.equal(getExtension({ kind: "image", type: "image/jpeg" }), "jpg");
@@ -143,6 +157,16 @@ describe("a ready program's result", () => {
     assert.equal(summary.lead?.answer, "Ada and Fola win.");
     const { columns, chart } = describeDisplay(summary) ?? assert.fail();
     assert.deepEqual([columns.map(({ title }) => title), chart], [["Place", "Name"], undefined]);
+  });
+
+  it("quotes names that could be read as several", () => {
+    const getAnswer = (...names: string[]): string | undefined => {
+      const result = { names: 7, seedFrom: "a die", winners: names.map((name) => ({ name })) };
+      return summarize(identify("draw"), utf8(JSON.stringify(result)))?.lead?.answer;
+    };
+    assert.equal(getAnswer("Lovelace, Ada", "Fola"), "“Lovelace, Ada” and “Fola” win.");
+    assert.equal(getAnswer("Ada and Ben", "Fola"), "“Ada and Ben” and “Fola” win.");
+    assert.equal(getAnswer("Sandra", "Fola"), "Sandra and Fola win.");
   });
 
   it("isn't presented as one unless the program was identified", () => {

@@ -56,14 +56,25 @@ export function classifyResult(bytes: Uint8Array): ShownResult {
   if (text === undefined || hasControls(text)) return { kind: "binary" };
   if (bytes.length <= MAX_JSON_BYTES && /^\s*[[{]/.test(text)) {
     try {
-      const value = JSON.parse(text) as Json;
-      return { kind: "json", value, text: JSON.stringify(value, null, 2), table: findTable(value) };
+      const rounded = JSON.parse(text) as Json;
+      const exact = quoteLongNumbers(text);
+      const value = exact === text ? rounded : (JSON.parse(exact) as Json);
+      const shown = exact === text ? JSON.stringify(value, null, 2) : text;
+      return { kind: "json", value, text: shown, table: findTable(value) };
     } catch {
       // Text that begins like JSON.
     }
   }
   const table = bytes.length <= MAX_JSON_BYTES ? parseCsvTable(text) : undefined;
   return table === undefined ? { kind: "text", text } : { kind: "csv", text, table };
+}
+
+/** In valid JSON, turns large numbers that would lose digits into strings. */
+function quoteLongNumbers(json: string): string {
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) => {
+    const isLarge = /^-?\d{10,}(\.\d+)?$/.test(token);
+    return isLarge && String(Number(token)) !== token.replace(/\.0+$|(\.\d*[1-9])0+$/, "$1") ? `"${token}"` : token;
+  });
 }
 
 /** What pandas, SQLite and others print: names, then lines with as many cells. Cells stay exactly as they were written. */
