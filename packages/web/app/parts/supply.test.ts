@@ -3,7 +3,7 @@ import { it } from "node:test";
 import type { Address, Requirements } from "@quorate/core";
 import { type KnownProvider, parseTrustPolicy } from "@quorate/sdk";
 import { testAddress } from "@quorate/testkit";
-import { listCandidates, selectProviders } from "./supply.ts";
+import { compareWithFounders, listCandidates, selectProviders } from "./supply.ts";
 
 const [dollars, ether] = [testAddress(1), testAddress(2)];
 const engine = { name: "quickjs", version: "1" };
@@ -76,4 +76,13 @@ it("proposes nobody to a user who trusts enough providers or has another rule", 
   assert.deepEqual(select({ allow: entries(6, 7, 8) }), { agreed: entries(6, 7, 8), proposed: [] });
   assert.deepEqual(select({ accept: "anyone" }), { agreed: entries(9), proposed: [] });
   assert.deepEqual(select({ accept: "history" }), { agreed: [], proposed: [] });
+});
+
+it("only its address makes a provider a founding one", () => {
+  const founders = [{ provider: testAddress(3), name: "Dune Data" }];
+  assert.equal(compareWithFounders({ provider: testAddress(3), name: "Renamed" }, founders), "founder");
+  for (const name of ["Dune Data", "DUNE\u200b data.", "Düne-Data"])
+    assert.equal(compareWithFounders({ provider: testAddress(4), name }, founders), "namesake", name);
+  assert.equal(compareWithFounders({ provider: testAddress(4), name: "Ember Grid" }, founders), "other");
+  assert.equal(compareWithFounders({ provider: testAddress(3), name: "Dune Data" }), "other");
 });

@@ -85,6 +85,20 @@ export function selectProviders(
   return { agreed, proposed };
 }
 
+/** Tells a founding provider from one that only uses such a name: anyone can sign any name. */
+export function compareWithFounders(
+  candidate: Pick<Candidate, "provider" | "name">,
+  founders: readonly Pick<Candidate, "provider" | "name">[] = [],
+): "founder" | "namesake" | "other" {
+  if (hasProvider(founders, candidate)) return "founder";
+  const simplify = (name: string): string =>
+    name
+      .normalize("NFKD")
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N}]/gu, "");
+  return founders.some(({ name }) => simplify(name) === simplify(candidate.name)) ? "namesake" : "other";
+}
+
 /** Keeps the candidates that are agreed or proposed. */
 export function filterSelected(candidates: readonly Candidate[], selection: ProviderSelection): readonly Candidate[] {
   return candidates.filter((candidate) => hasProvider([...selection.agreed, ...selection.proposed], candidate));

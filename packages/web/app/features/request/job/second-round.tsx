@@ -8,6 +8,7 @@ import { useTask } from "../../../lib/use-task.ts";
 import { isOnline } from "../../../parts/online.ts";
 import { Connect } from "../../../shell/connect.tsx";
 import { Button, Card, Checkbox, ErrorNote, Note, Wait } from "../../../ui/index.ts";
+import { ProviderIdentity } from "../checkout/provider-row.tsx";
 import type { End } from "./round-outcome.tsx";
 import type { PageRun } from "./use-run.ts";
 
@@ -95,7 +96,7 @@ function Candidates({ page: { trust }, end }: { readonly page: PageRun; readonly
     <>
       <ul className="stack-tight" aria-label="Providers for a second round">
         {listed.map((candidate) => (
-          <li key={candidate.provider}>
+          <li key={candidate.provider} className="row-apart">
             <Checkbox
               isSelected={has(chosen, candidate.provider)}
               onChange={(isOn) => {
@@ -106,6 +107,9 @@ function Candidates({ page: { trust }, end }: { readonly page: PageRun; readonly
             >
               {candidate.organization}
             </Checkbox>
+            <span className="soft small">
+              <ProviderIdentity provider={candidate.provider} name={candidate.organization} isChoice />
+            </span>
           </li>
         ))}
       </ul>
