@@ -14,6 +14,7 @@ import { saveText } from "../../../lib/save.ts";
 import { MAX_QR_LENGTH, SharedLink } from "../../../parts/shared-link.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, Choices, Dialog, ErrorNote, Note, TextField, Wait } from "../../../ui/index.ts";
+import { listCodeFiles } from "./words.ts";
 
 const choices = [
   {
@@ -21,7 +22,11 @@ const choices = [
     title: "Only the result",
     note: "Program and data stay private. Readers are warned that any program could have printed it.",
   },
-  { id: "program", title: "Result and program", note: "Includes the settings. Your data files stay private." },
+  {
+    id: "program",
+    title: "Result and program",
+    note: "Includes the settings and all code files. Other files stay private.",
+  },
   { id: "everything", title: "Everything", note: "Includes your data files, so readers can run it again." },
 ] as const;
 
@@ -53,6 +58,7 @@ export default function ShareDialog({
       return { untitled, fitsLink: certificateLinkPart(untitled).length <= MAX_LINK_LENGTH };
     },
   });
+  const codeFiles = data === undefined ? [] : listCodeFiles(data.untitled);
   return (
     <Dialog title="Share this result" isOpen onClose={onClose}>
       <p className="soft">
@@ -60,6 +66,11 @@ export default function ShareDialog({
         back.
       </p>
       <Choices label="What the link shows" value={shows} onChange={setShows} options={choices} />
+      {codeFiles.length < 2 ? undefined : (
+        <Note tone="warn">
+          <p>These files count as code, so readers get all that's in them: {codeFiles.join(", ")}.</p>
+        </Note>
+      )}
       <TextField label="Title (optional)" value={title} onChange={setTitle} />
       {error !== null ? (
         <ErrorNote error={error} onRetry={() => void refetch()} />

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { formatAmount } from "../../../lib/format.ts";
 import { describeDiagnosis } from "./offers/diagnosis.ts";
-import { reasonInUnits, sentence } from "./words.ts";
+import { listCodeFiles, reasonInUnits, sentence } from "./words.ts";
 
 const unit = { symbol: "tUSD", decimals: 6 };
 const format = (amount: bigint): string => formatAmount(amount, unit);
@@ -39,4 +39,12 @@ describe("why nobody offers", () => {
     assert.match(say("NO_ENGINE"), /quickjs 1/);
     assert.match(say("ALL_OFFERS_REFUSED"), /1 offer came/);
   });
+});
+
+it("lists the files that a certificate shows as code, without the manifest", () => {
+  const bytes = new Uint8Array();
+  const parts = ["", "query.sql", "customers.sql"].map((name, index) => ({ index, salt: "0x" as const, name, bytes }));
+  assert.deepEqual(listCodeFiles({ package: { hashes: [], parts } }), ["query.sql", "customers.sql"]);
+  assert.deepEqual(listCodeFiles({ package: { contentKey: "0x", bytes } }), []);
+  assert.deepEqual(listCodeFiles({}), []);
 });

@@ -1,4 +1,5 @@
 import { type JobEvent, JobStatus, Outcome } from "@quorate/core";
+import type { Certificate } from "@quorate/sdk";
 
 /** Describes a revealed outcome. */
 function outcomeWords(outcome: number): string {
@@ -55,4 +56,12 @@ export function reasonInUnits(reason: string, format: (amount: bigint) => string
 /** Capitalizes a clause and ends it with a period. */
 export function sentence(words: string): string {
   return `${words.slice(0, 1).toUpperCase()}${words.slice(1)}${/[.!?]$/.test(words) ? "" : "."}`;
+}
+
+/**
+ * The files that a certificate shows as its program. A data file in the program's language is one of them, such as an
+ * SQL dump beside a query.
+ */
+export function listCodeFiles({ package: shown }: Pick<Certificate, "package">): readonly string[] {
+  return shown !== undefined && "parts" in shown ? shown.parts.flatMap(({ name }) => name || []) : [];
 }
