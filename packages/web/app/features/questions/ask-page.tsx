@@ -9,12 +9,12 @@ import { type Demo, useDemo } from "../../connection/demo.ts";
 import { useDomains, useSession } from "../../connection/index.ts";
 import { explain } from "../../lib/explain.ts";
 import { useAddressQuery } from "../../lib/location.ts";
-import { Card, Disclosure, ErrorNote, Note, Page, Select, TextField, Wait } from "../../ui/index.ts";
+import { Card, Disclosure, ErrorNote, Page, Select, TextField, Wait } from "../../ui/index.ts";
 import { AboutWhom } from "./ask/about-whom.tsx";
 import { Prepare } from "./ask/prepare.tsx";
 import { type AskDraft, emptyDraft, parseDraft } from "./ask-draft.ts";
 import { readCard } from "./card.ts";
-import { NoQueryMarket } from "./parts.tsx";
+import { NoQueryMarket, UnknownProvider } from "./parts.tsx";
 import { DayField, StatementForm } from "./statement-form.tsx";
 import { type AskDraftState, useAskDraft } from "./use-ask-draft.ts";
 import { useDataset } from "./use-dataset.ts";
@@ -93,14 +93,7 @@ function Form({ draft, update, discard }: AskDraftState & { readonly draft: AskD
       <Card isPlain title="Who is it about?">
         <AboutWhom draft={draft} update={update} card={card} problem={problem} />
       </Card>
-      {card === undefined || domains.some(({ url }) => url === providerUrl) ? undefined : (
-        <Note tone="warn">
-          <p>
-            This app doesn't know the data provider at {providerUrl}, and anyone can run one. Continue only if you trust
-            the account <code>{card.provider}</code>.
-          </p>
-        </Note>
-      )}
+      {card && <UnknownProvider providerUrl={providerUrl} provider={card.provider} />}
       <Card isPlain title="What do you want to know?">
         <div className="stack">
           {card !== undefined || domains.length < 2 ? undefined : (

@@ -36,6 +36,26 @@ export function Price({
   );
 }
 
+/** Warns of a data provider that isn't in the network's configuration. The person's link may have chosen it. */
+export function UnknownProvider({
+  providerUrl,
+  provider,
+}: {
+  readonly providerUrl: string;
+  readonly provider: string;
+}): ReactNode {
+  const { network } = useSession();
+  if (network.domains.includes(providerUrl)) return;
+  return (
+    <Note tone="warn">
+      <p>
+        This app doesn't know the data provider at {providerUrl}. Anyone can run one, under any name and with made-up
+        records. Rely on its answer only if you trust the account <code>{provider}</code>.
+      </p>
+    </Note>
+  );
+}
+
 /** The time left until `at`, in Unix seconds. */
 export function Deadline({ at }: { readonly at: number | undefined }): ReactNode {
   const now = useChainTime();

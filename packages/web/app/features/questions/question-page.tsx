@@ -10,7 +10,7 @@ import { useNews } from "../../parts/use-news.tsx";
 import { routes } from "../../routes.ts";
 import { ButtonLink, Empty, ErrorNote, Page, Stepper, Wait } from "../../ui/index.ts";
 import { consentSetting } from "./consent-file.ts";
-import { NoQueryMarket, QuestionText } from "./parts.tsx";
+import { NoQueryMarket, QuestionText, UnknownProvider } from "./parts.tsx";
 import { About } from "./question/about.tsx";
 import { Answered } from "./question/answered.tsx";
 import { Consent } from "./question/consent.tsx";
@@ -101,6 +101,7 @@ function Question({ question }: { readonly question: OwnQuestion }): ReactNode {
           <Stepper label="Steps of this question" steps={questionSteps(hasAgreed ? { stage: "sent" } : view)} />
         </>
       )}
+      <UnknownProvider providerUrl={record.providerUrl} provider={record.provider} />
       {consent.isLoaded ? <Stage {...question} statement={statement} consent={consent.value} /> : undefined}
       <About {...question} />
     </>
