@@ -2,8 +2,8 @@
 
 import { readOptions } from "../scripts/lib/check.ts";
 import { bundledSandbox } from "../scripts/lib/programs.ts";
-import { tryWays } from "../test/integration/abuse/ways.ts";
-import { BOUNDS, tryPrograms } from "./lib/hostile-programs.ts";
+import { runAbuseScenarios } from "../test/integration/abuse/ways.ts";
+import { BOUNDS, runHostilePrograms } from "./lib/hostile-programs.ts";
 
 const USAGE = `usage: npm run bench -- abuse [--calls 20] [--only <text>] [--json]
 
@@ -21,10 +21,12 @@ const { calls, only, json } = readOptions(USAGE, {
 });
 const ways =
   only === undefined
-    ? await tryWays(Number(calls), (name, percent) => console.log(`${String(percent).padStart(4)} %  ${name}`))
+    ? await runAbuseScenarios(Number(calls), (name, percent) =>
+        console.log(`${String(percent).padStart(4)} %  ${name}`),
+      )
     : {};
 const honestServedPercentMin = Math.min(100, ...Object.values(ways));
-const programs = await tryPrograms(await bundledSandbox(), only ?? "", console.log);
+const programs = await runHostilePrograms(await bundledSandbox(), only ?? "", console.log);
 console.log(json ? JSON.stringify({ abuse: { ways, honestServedPercentMin, programs } }) : programs);
 const isBroken = (Object.keys(BOUNDS) as (keyof typeof BOUNDS)[]).some((name) => programs[name] > BOUNDS[name]);
 if (honestServedPercentMin < 95 || programs.escapes > 0 || isBroken) process.exitCode = 1;

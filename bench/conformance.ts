@@ -23,7 +23,7 @@ const child = (isolation: "process" | "bubblewrap", ...flags: readonly string[])
   return async () => (await runBatch(packages, isolation, flags)).map(summarizeResult);
 };
 const COMPILERS = ["--liftoff-only", "--no-liftoff", "--no-wasm-tier-up", "--wasm-tiering-budget=1000"];
-const LITTLE_MEMORY = ["--max-old-space-size=24", "--wasm-max-mem-pages=400"];
+const LOW_MEMORY = ["--max-old-space-size=24", "--wasm-max-mem-pages=400"];
 
 /** A `small` environment has fewer resources than a provider, so a run there may end without an answer. */
 type Place = { readonly times: number; readonly small?: true; readonly run: () => Promise<readonly string[]> };
@@ -33,7 +33,7 @@ const places: Readonly<Record<string, Place>> = {
   "web app": { times: 3, small: true, run: () => runInPage(packages) },
   ...Object.fromEntries(COMPILERS.map((flag) => [`V8 with ${flag}`, { times: 1, run: child("process", flag) }])),
   "little stack": { times: 1, small: true, run: child("process", "--stack-size=500") },
-  "little memory": { times: 1, small: true, run: child("process", ...LITTLE_MEMORY) },
+  "little memory": { times: 1, small: true, run: child("process", ...LOW_MEMORY) },
 };
 
 const { only, json, write } = readOptions(USAGE, {

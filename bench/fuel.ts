@@ -10,7 +10,7 @@ compares the processor time of a unit with that of a plain loop. No call may cos
 for each other do: see docs/decisions/0021-metering-by-instrumentation.md.`;
 
 /** CPU time per measurement, far above the variation in engine startup. */
-const ENOUGH_MS = 400;
+const MIN_SAMPLE_MS = 400;
 
 /** Nanoseconds per unit of fuel. Subtracts engine startup, measured by a run with almost no fuel. */
 async function measure({ make }: FuelCase): Promise<number> {
@@ -24,7 +24,7 @@ async function measure({ make }: FuelCase): Promise<number> {
   for (let fuel = 10_000_000; ; fuel *= 8) {
     const [least, most] = [await run(1_000_000), await run(fuel)];
     const ms = most.ms - least.ms;
-    if (ms > ENOUGH_MS || fuel > 1e11 || most.used < fuel) return (ms * 1e6) / (most.used - least.used);
+    if (ms > MIN_SAMPLE_MS || fuel > 1e11 || most.used < fuel) return (ms * 1e6) / (most.used - least.used);
   }
 }
 

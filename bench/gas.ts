@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { renderGas, renderQueries } from "../scripts/check-figures.ts";
-import { keepFiles, prettyJson, readOptions, tell } from "../scripts/lib/check.ts";
+import { keepFiles, prettyJson, readOptions, reportFindings } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
 import { measureDefaultJob } from "./lib/gas-default.ts";
-import { measureJobs, type Way } from "./lib/gas-jobs.ts";
+import { measureJobs, type VotingMode } from "./lib/gas-jobs.ts";
 import { largestStep, measureQueries } from "./lib/gas-queries.ts";
 import { measureWorst } from "./lib/gas-worst.ts";
 
@@ -28,18 +28,20 @@ const measured = { about, codeBytes, jobs, defaultJob, worst, queries };
 const { circuits } = JSON.parse(readFileSync(join(root, "test/vectors/circuits.json"), "utf8"));
 console.log(`${renderGas(measured)}\n${renderQueries(circuits, queries)}`);
 
-if (check || write) tell(keepFiles({ "test/vectors/gas.json": prettyJson(measured) }, write === true));
+if (check || write) reportFindings(keepFiles({ "test/vectors/gas.json": prettyJson(measured) }, write === true));
 if (json) {
   const ways = Map.groupBy(jobs, ({ way }) => way);
   /** Marginal gas per seat: the largest difference between n and n + 1 seats. */
-  const marginal = (way: Way): number => largestStep((ways.get(way) ?? []).map(({ gas }) => gas));
+  const marginal = (way: VotingMode): number => largestStep((ways.get(way) ?? []).map(({ gas }) => gas));
   const bySeats = [...ways].map(([way, same]) => {
     return [way, Object.fromEntries(same.map(({ seats, gas, transactions }) => [seats, { gas, transactions }]))];
   });
   // Real jobs have random keys and hashes, so their gas varies a little and can't be in the snapshot.
   const real = await measureDefaultJob();
   if (real.transactions !== defaultJob.transactions || Math.abs(real.gas / defaultJob.gas - 1) > 0.02)
-    tell([`runJob took ${real.gas} gas in ${real.transactions} transactions, which isn't the documented default job.`]);
+    reportFindings([
+      `runJob took ${real.gas} gas in ${real.transactions} transactions, which isn't the documented default job.`,
+    ]);
   const figures = {
     default: real,
     ...Object.fromEntries(bySeats),

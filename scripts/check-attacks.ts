@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { checkMain, compareNames, keepFiles } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
-import { ATTACKS, type Attack, listAttacks, patchOf } from "./verify/attacks.ts";
+import { ATTACKS, type Attack, getPatchPath, listAttacks } from "./verify/attacks.ts";
 
 /** A patch: what the weakened market does, and a unified diff. */
 type Patch = { readonly about: string; readonly diff: string };
@@ -25,14 +25,14 @@ export function findGaps(attacks: readonly Attack[], patches: Patches): readonly
   const byDiff = new Map<string, string>();
   return [
     ...twice.map((name) => `two attacks are called ${name}`),
-    ...compareNames("the suite", names.map(patchOf), [...patches.keys()].map(patchOf)),
+    ...compareNames("the suite", names.map(getPatchPath), [...patches.keys()].map(getPatchPath)),
     ...[...patches].flatMap(([name, { about, diff }]) => {
       const twin = byDiff.get(diff);
       byDiff.set(diff, name);
       return [
         ...(about === "" ? ["no sentence before the diff says what the weakened market does"] : []),
         ...(twin === undefined || about.includes(twin) ? [] : [`the same as that of ${twin}, and does not say so`]),
-      ].map((finding) => `${patchOf(name)}: ${finding}`);
+      ].map((finding) => `${getPatchPath(name)}: ${finding}`);
     }),
   ];
 }
@@ -48,7 +48,7 @@ export function renderPage(
     const rows = list.map(({ name, attack, defence }) => {
       const about = patches.get(name)?.about.replace(/\.$/, "") ?? "";
       const weakened = cell(about.slice(0, 1).toLowerCase() + about.slice(1));
-      return `| [${name}](../../${ATTACKS}/${theme}.t.sol) | ${cell(attack)} | ${cell(defence)} | [${weakened}](../../${patchOf(name)}) |\n`;
+      return `| [${name}](../../${ATTACKS}/${theme}.t.sol) | ${cell(attack)} | ${cell(defence)} | [${weakened}](../../${getPatchPath(name)}) |\n`;
     });
     return `
 ## ${theme}

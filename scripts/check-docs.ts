@@ -31,7 +31,7 @@ const withoutCode = (text: string): string =>
   text.replaceAll(/^(```|~~~)[\s\S]*?^\1/gm, (block) => block.replaceAll(/[^\n]/g, " "));
 
 /** A Markdown page's anchors, as code hosts derive them from headings. */
-export function anchorsOf(text: string): readonly string[] {
+export function listAnchors(text: string): readonly string[] {
   const slugs = Array.from(withoutCode(text).matchAll(/^#{1,6}\s+(.*?)\s*#*$/gm), ([, heading = ""]) =>
     slugify(heading.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1")),
   );
@@ -44,7 +44,7 @@ export function anchorsOf(text: string): readonly string[] {
 
 function hasTarget(page: string, anchor: string | undefined): boolean {
   if (!existsSync(page)) return false;
-  return anchor === undefined || !page.endsWith(".md") || anchorsOf(readFileSync(page, "utf8")).includes(anchor);
+  return anchor === undefined || !page.endsWith(".md") || listAnchors(readFileSync(page, "utf8")).includes(anchor);
 }
 
 /**

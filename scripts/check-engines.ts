@@ -6,7 +6,7 @@ import { subset } from "semver";
 import { checkMain } from "./lib/check.ts";
 import { compile } from "./lib/compile.ts";
 import { isTestFile } from "./lib/files.ts";
-import { installedWith, readLockfile } from "./lib/lockfile.ts";
+import { listTransitiveDependencies, readLockfile } from "./lib/lockfile.ts";
 import { root } from "./lib/workspace.ts";
 import { publicPackages } from "./pack.ts";
 
@@ -81,7 +81,7 @@ function checkEngines(): readonly string[] {
     if (!(stated in LINES))
       findings.push(`${folder}: engines.node is "${stated}", none of: ${Object.keys(LINES).join(", ")}`);
     // Our own packages are checked separately.
-    const names = installedWith(lockfile, folder, ({ dependencies = {} }) =>
+    const names = listTransitiveDependencies(lockfile, folder, ({ dependencies = {} }) =>
       Object.keys(dependencies).filter((dependency) => !dependency.startsWith("@quorate/")),
     );
     for (const { entry, way } of names) {

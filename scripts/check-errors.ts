@@ -22,15 +22,15 @@ export type ErrorUse = {
 };
 
 /** Literal codes of an argument: one, or both branches of a condition. */
-const codesOf = (node: ts.Expression | undefined): readonly string[] =>
+const getLiteralCodes = (node: ts.Expression | undefined): readonly string[] =>
   node === undefined || ts.isCallExpression(node) || ts.isObjectLiteralExpression(node) || ts.isFunctionLike(node)
     ? []
     : Array.from(node.getText().matchAll(CODE), ([, code = ""]) => code);
 
 /** Visits nodes in post-order. */
-function inside(node: ts.Node): readonly ts.Node[] {
+function walkPostOrder(node: ts.Node): readonly ts.Node[] {
   const parts: ts.Node[] = [];
-  ts.forEachChild(node, (child) => void parts.push(...inside(child)));
+  ts.forEachChild(node, (child) => void parts.push(...walkPostOrder(child)));
   return [...parts, node];
 }
 
@@ -41,34 +41,34 @@ function inside(node: ts.Node): readonly ts.Node[] {
 export function findErrorUses(program: ts.Program, files: readonly string[]): readonly ErrorUse[] {
   const checker = program.getTypeChecker();
   /** Class names in a type's inheritance chain. */
-  const classesOf = (type: ts.Type): readonly string[] => [
+  const listClassNames = (type: ts.Type): readonly string[] => [
     type.symbol?.name ?? "",
-    ...(type.isClassOrInterface() ? checker.getBaseTypes(type).flatMap(classesOf) : []),
+    ...(type.isClassOrInterface() ? checker.getBaseTypes(type).flatMap(listClassNames) : []),
   ];
   return files.flatMap((file) =>
-    inside(program.getSourceFile(file) as ts.Node).flatMap((node): readonly ErrorUse[] => {
+    walkPostOrder(program.getSourceFile(file) as ts.Node).flatMap((node): readonly ErrorUse[] => {
       if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return [];
-      if (!node.arguments?.some((argument) => codesOf(argument).length > 0)) return [];
+      if (!node.arguments?.some((argument) => getLiteralCodes(argument).length > 0)) return [];
       const signature = checker.getResolvedSignature(node);
       const declaration = signature?.declaration;
       if (signature === undefined || declaration === undefined || declaration.getSourceFile().isDeclarationFile)
         return [];
       const position = declaration.parameters.findIndex(({ name }) => name.getText() === "code");
       if (position < 0) return [];
-      const body = inside(declaration);
+      const body = walkPostOrder(declaration);
       const isSuper = node.expression.kind === ts.SyntaxKind.SuperKeyword;
       const made = body.flatMap((part) => (ts.isNewExpression(part) ? part.expression.getText() : []));
       const classes =
         ts.isNewExpression(node) || isSuper
-          ? classesOf(checker.getTypeAtLocation(isSuper ? node.expression : node))
-          : [...made, ...classesOf(checker.getReturnTypeOfSignature(signature))];
+          ? listClassNames(checker.getTypeAtLocation(isSuper ? node.expression : node))
+          : [...made, ...listClassNames(checker.getReturnTypeOfSignature(signature))];
       if (!isSuper && !classes.some((name) => name.endsWith("Error"))) return [];
       const prefixes = body.flatMap((part) =>
         ts.isTemplateExpression(part) && part.templateSpans[0]?.expression.getText() === "code" ? part.head.text : [],
       );
       const prefix = prefixes.find((text) => /^[A-Z0-9_]+$/.test(text)) ?? "";
       const retryable = classes.includes("RetryableError") || (classes.includes("FatalError") ? false : undefined);
-      return codesOf(node.arguments[position]).map((code) => ({ code: prefix + code, retryable }));
+      return getLiteralCodes(node.arguments[position]).map((code) => ({ code: prefix + code, retryable }));
     }),
   );
 }

@@ -7,12 +7,12 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { findGaps, parsePatch, renderPage as renderAttacks } from "./check-attacks.ts";
 import { compareInvariants, compareProperties } from "./check-claims.ts";
-import { anchorsOf, findDeadDocsPaths, findDeadLinks, findForbidden, findUndocumented } from "./check-docs.ts";
+import { findDeadDocsPaths, findDeadLinks, findForbidden, findUndocumented, listAnchors } from "./check-docs.ts";
 import { findTooNew, LINES } from "./check-engines.ts";
 import { findErrorUses, findUnexplained, renderPage } from "./check-errors.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
 import { checkImports } from "./check-imports.ts";
-import { checkLicences, isAllowed } from "./check-licences.ts";
+import { checkLicenses, isAllowed } from "./check-licences.ts";
 import { compareTree } from "./check-trees.ts";
 import { keepFiles } from "./lib/check.ts";
 import { rewriteReferences } from "./lib/emit.ts";
@@ -22,7 +22,7 @@ import { exportsOf, loadProgram } from "./lib/program.ts";
 import { root } from "./lib/workspace.ts";
 import { completeLockfile } from "./lockfile.ts";
 import { packedManifest } from "./pack.ts";
-import { judgeSizes } from "./web.ts";
+import { checkSizes } from "./web.ts";
 
 let repository = "";
 beforeEach(() => {
@@ -256,7 +256,7 @@ describe("licenses", () => {
     const GPL = "GPL-3.0-or-later";
     const optional = { "@quorate/proofs": { optional: true }, viral: { optional: true } };
     const peerDependencies = { "@quorate/proofs": "0.1.0", viral: "1.0.0" };
-    const findings = checkLicences({
+    const findings = checkLicenses({
       packages: {
         "packages/core": { license: "ISC", dependencies: { good: "1.0.0" } },
         "packages/sdk": { license: "MIT", dependencies: { "@quorate/proofs": "0.1.0" } },
@@ -393,7 +393,7 @@ describe("texts", () => {
       findDeadLinks("index.md", repository),
       dead.map((link, index) => `index.md:${index + 9}: ${link} leads nowhere`),
     );
-    assert.deepEqual(anchorsOf("# A `b` (c)\n```\n# no\n```\n## [Link](x) here"), ["a-b-c", "link-here"]);
+    assert.deepEqual(listAnchors("# A `b` (c)\n```\n# no\n```\n## [Link](x) here"), ["a-b-c", "link-here"]);
   });
 
   it("reports unfinished notes and machine-specific paths", () => {
@@ -454,7 +454,7 @@ describe("lockfile", () => {
 
 describe("web app bundle sizes", () => {
   it("reports sizes that exceed or lack a limit", () => {
-    assert.deepEqual(judgeSizes({ start: 2049, Jobs: 1024, New: 1 }, { start: 2, Jobs: 1 }), [
+    assert.deepEqual(checkSizes({ start: 2049, Jobs: 1024, New: 1 }, { start: 2, Jobs: 1 }), [
       "start loads 2.0 KiB, its limit is 2 KiB",
       "New has no limit: node scripts/web.ts --sizes --write",
     ]);

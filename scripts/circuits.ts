@@ -15,7 +15,7 @@ import { type Config, type Instance, mainOf, readConfig } from "./circuits/confi
 import { readR1csHeader } from "./circuits/r1cs.ts";
 import { keepArtifact, unpackArtifacts } from "./circuits/stored.ts";
 import { verifierSource } from "./circuits/verifier.ts";
-import { keepFiles, prettyJson, readOptions, tell } from "./lib/check.ts";
+import { keepFiles, prettyJson, readOptions, reportFindings } from "./lib/check.ts";
 
 const USAGE = `usage: node scripts/circuits.ts [--check | --write | --artifacts]
 
@@ -111,7 +111,7 @@ try {
       ...keepArtifact(`${name}.zkey`, readFileSync(keys.zkey), write === true),
     ]);
     const stale = keepFiles(Object.fromEntries(files), write === true, `node ${script} --write`);
-    if (tell([...stored, ...stale])) unpackArtifacts();
+    if (reportFindings([...stored, ...stale])) unpackArtifacts();
   } else if (artifacts) unpackArtifacts();
   else {
     const paths = circuits.map(({ instance, compiled, keys }) => [instance.name, { ...compiled, zkey: keys.zkey }]);

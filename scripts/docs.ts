@@ -1,6 +1,6 @@
 // Behind `npm run docs`: builds the documentation site, or regenerates the references.
 import { relative } from "node:path";
-import { readOptions, tell } from "./lib/check.ts";
+import { readOptions, reportFindings } from "./lib/check.ts";
 
 const USAGE = `usage: npm run docs -- [--serve | --write]
 
@@ -15,7 +15,7 @@ if (write) {
     await import("./check-errors.ts"),
     await import("./docs/references.ts"),
   ];
-  tell([...checkErrors(true), ...(await checkReferences(true))]);
+  reportFindings([...checkErrors(true), ...(await checkReferences(true))]);
 } else {
   const { buildSite, siteFolder } = await import("./docs/site.ts");
   await buildSite();

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { banner, generateAbi, poseidonArtifact } from "./generate/abi.ts";
 import { generateVectors } from "./generate/vectors.ts";
-import { keepFiles, readOptions, tell } from "./lib/check.ts";
+import { keepFiles, readOptions, reportFindings } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
 
 const USAGE = `usage: node scripts/generate.ts [--check]
@@ -54,4 +54,4 @@ const files = {
   ...(await generateVectors()),
   "test/contracts/support/ProofVectors.sol": generateSolidity(),
 };
-tell(keepFiles(files, check !== true, "node scripts/generate.ts"));
+reportFindings(keepFiles(files, check !== true, "node scripts/generate.ts"));

@@ -5,7 +5,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./lib/check.ts";
 import { debianPackages, ensureDebianPackages, isCi } from "./test/debian.ts";
-import { endAll } from "./test/run-program.ts";
+import { killAll } from "./test/run-program.ts";
 import { runStep, type StepResult } from "./test/run-step.ts";
 import { addPrerequisites, findSteps, schedule, takeShard } from "./test/schedule.ts";
 import { listSteps, type Step } from "./test/steps.ts";
@@ -71,7 +71,7 @@ async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> 
   chmodSync(scratch, 0o1777);
   process.env.TMPDIR = scratch;
   process.once("exit", () => {
-    endAll();
+    killAll();
     rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
   });
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {

@@ -19,7 +19,7 @@ import {
   publicActions,
 } from "viem";
 import { poseidonArtifact } from "./generate/abi.ts";
-import { isMain, keepFiles, prettyJson, readOptions, tell } from "./lib/check.ts";
+import { isMain, keepFiles, prettyJson, readOptions, reportFindings } from "./lib/check.ts";
 import { root } from "./lib/workspace.ts";
 
 const USAGE = `usage: node scripts/verify-bytecode.ts [options]
@@ -42,11 +42,11 @@ type Artifact = Readonly<Record<"contractName" | "sourceName" | "buildInfoId", s
   Readonly<Record<"bytecode" | "deployedBytecode", Hex>> & { readonly abi: Abi };
 
 const readJson = <T>(path: string): T => JSON.parse(readFileSync(join(root, "artifacts", path), "utf8")) as T;
-const artifactOf = (name: ContractName): Artifact => readJson(`contracts/${name}.sol/${name}.json`);
-const codeOf = (code: Hex) => ({ bytes: code.length / 2 - 1, keccak256: keccak256(code) });
+const readArtifact = (name: ContractName): Artifact => readJson(`contracts/${name}.sol/${name}.json`);
+const describeCode = (code: Hex) => ({ bytes: code.length / 2 - 1, keccak256: keccak256(code) });
 
 /** A contract's record: its bytecode, and everything besides the sources that affects it. */
-function entryOf(artifact: Artifact) {
+function getBuildEntry(artifact: Artifact) {
   const { solcLongVersion, input } = readJson<{
     readonly solcLongVersion: string;
     readonly input: { readonly settings: Readonly<Record<string, unknown>> };
@@ -56,15 +56,15 @@ function entryOf(artifact: Artifact) {
     contract: `${artifact.sourceName}:${artifact.contractName}`,
     compiler: solcLongVersion,
     settings,
-    creation: codeOf(artifact.bytecode),
+    creation: describeCode(artifact.bytecode),
     // With immutables zeroed.
-    runtime: codeOf(artifact.deployedBytecode),
+    runtime: describeCode(artifact.deployedBytecode),
   };
 }
 
 /** The deployment transaction's data: creation code and constructor arguments. */
-function creationOf(name: ContractName, args: readonly unknown[]): Hex {
-  const { abi, bytecode } = artifactOf(name);
+function getCreation(name: ContractName, args: readonly unknown[]): Hex {
+  const { abi, bytecode } = readArtifact(name);
   return encodeDeployData({ abi, bytecode, args });
 }
 
@@ -107,7 +107,7 @@ export async function judge(rpc: string, address: Address, windows: readonly num
   if (poseidon2 !== undefined) await chain.setCode({ address: poseidon2, bytecode: poseidonCode });
   const name = poseidon2 === undefined ? "JobMarket" : "QueryMarket";
   const facts = { minWindow, maxWindow, ...(poseidon2 && { poseidon2 }) };
-  const creation = creationOf(name, Object.values(facts));
+  const creation = getCreation(name, Object.values(facts));
   if ((await construct(chain, address, creation)) !== code) {
     console.error(`${address} is neither JobMarket nor QueryMarket of this build, made there on chain ${chainId}`);
     return false;
@@ -117,7 +117,7 @@ export async function judge(rpc: string, address: Address, windows: readonly num
   );
   if (poseidon2 === undefined) {
     const requests = getContractAddress({ from: address, nonce: 1n });
-    const built = await construct(chain, requests, creationOf("JobRequests", [minWindow, maxWindow]));
+    const built = await construct(chain, requests, getCreation("JobRequests", [minWindow, maxWindow]));
     if ((await codeAt(requests)) !== built)
       wrong.push(`the code at ${requests} is not JobRequests of this build, as this market made it`);
   } else if ((await codeAt(poseidon2)) !== poseidonCode)
@@ -172,9 +172,9 @@ async function main(): Promise<boolean> {
   });
   const record = {
     about: "Bytecode of the markets; node scripts/verify-bytecode.ts --write",
-    contracts: (["JobMarket", "QueryMarket", "JobRequests"] as const).map((name) => entryOf(artifactOf(name))),
+    contracts: (["JobMarket", "QueryMarket", "JobRequests"] as const).map((name) => getBuildEntry(readArtifact(name))),
   };
-  if (!tell(keepFiles({ "test/vectors/bytecode.json": prettyJson(record) }, options.write))) return false;
+  if (!reportFindings(keepFiles({ "test/vectors/bytecode.json": prettyJson(record) }, options.write))) return false;
   console.log("the bytecode of the markets is that on record");
   return rpc === undefined || judge(rpc, getAddress(address ?? ""), windows, transaction as Hex | undefined);
 }

@@ -48,13 +48,13 @@ const { only, contract, again, json, ...options } = readOptions(USAGE, {
   json: flag,
 });
 const unknown = only?.find((name) => !PARTS.includes(name));
-const atOnce = Number(options["at-once"]);
+const concurrency = Number(options["at-once"]);
 if (unknown !== undefined) throw new Error(`there is no part ${unknown}: ${PARTS.join(", ")}`);
 const missing = contract?.find((name) => !listContracts().has(name));
 if (missing !== undefined)
   throw new Error(`--contract takes one of ${[...listContracts().keys()].join(", ")}, not ${missing}`);
 if (contract !== undefined && only !== undefined) throw new Error("use either --contract or --only");
-if (!Number.isSafeInteger(atOnce) || atOnce < 1) throw new Error("--at-once takes a whole number from 1 on");
+if (!Number.isSafeInteger(concurrency) || concurrency < 1) throw new Error("--at-once takes a whole number from 1 on");
 
 const { held: isBuilt } = await run([join(root, "node_modules/hardhat/dist/src/cli.js"), "build", "--quiet"]);
 if (!isBuilt) process.exit(1);
@@ -71,7 +71,7 @@ const work = async (): Promise<void> => {
     if (!held) fallen.push(name);
   }
 };
-await Promise.all(Array.from({ length: atOnce }, work));
+await Promise.all(Array.from({ length: concurrency }, work));
 // In the listed order, not the order of completion.
 const shown = (contract ?? PARTS).filter((name) => name in figures).map((name) => [name, figures[name]]);
 const verdict = fallen.length === 0 ? "all parts hold" : `not held: ${fallen.join(", ")}`;

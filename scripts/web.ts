@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { isMain, prettyJson, readOptions, tell } from "./lib/check.ts";
+import { isMain, prettyJson, readOptions, reportFindings } from "./lib/check.ts";
 import { digestOf } from "./lib/files.ts";
 import { root } from "./lib/workspace.ts";
 
@@ -82,7 +82,7 @@ function pageSizes(): Readonly<Record<string, number>> {
 }
 
 /** Pages above their limit in KiB, and pages without one. */
-export function judgeSizes(
+export function checkSizes(
   sizes: Readonly<Record<string, number>>,
   limits: Readonly<Record<string, number>>,
 ): readonly string[] {
@@ -103,6 +103,6 @@ if (isMain(import.meta.url)) {
     for (const [page, bytes] of Object.entries(found)) console.log(`${page.padEnd(20)} ${kib(bytes).padStart(8)} KiB`);
     const limits = Object.entries(found).map(([page, bytes]) => [page, Math.ceil((bytes / 1024) * 1.1)]);
     if (write) writeFileSync(limitsFile, prettyJson(Object.fromEntries(limits)));
-    tell(judgeSizes(found, JSON.parse(readFileSync(limitsFile, "utf8"))));
+    reportFindings(checkSizes(found, JSON.parse(readFileSync(limitsFile, "utf8"))));
   }
 }

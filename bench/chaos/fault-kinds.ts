@@ -11,7 +11,7 @@ import type { Organization, Site } from "./site.ts";
 export const phases = ["requested", "opened", "committing", "revealing", "settled"] as const;
 export type Phase = (typeof phases)[number];
 
-export type Scene = {
+export type FaultContext = {
   readonly site: Site;
   /** The seated organization that the fault targets, if it targets just one. */
   readonly victim: Organization;
@@ -26,7 +26,7 @@ export type Fault = {
   /** Description for the log. */
   readonly title: string;
   /** Injects the fault, then undoes it. Called before the job is requested. */
-  strike(scene: Scene): Promise<void>;
+  strike(scene: FaultContext): Promise<void>;
 };
 
 const SECOND = 1_000;
@@ -47,12 +47,12 @@ export const faults: readonly Fault[] = [
   onLinks("node-silent", "an agent's nodes take requests and do not answer", ({ victim }) => victim.links.chain, {
     do: "hang",
   }),
-  untilTheEnd("endpoint-away", "one of an agent's three endpoints is gone", firstEndpoint, { do: "drop" }),
-  untilTheEnd("endpoint-silent", "one of an agent's three endpoints never answers", firstEndpoint, { do: "hang" }),
-  untilTheEnd("no-relays", "an agent that has voted reaches no relay any more", ({ victim }) => victim.links.relays, {
+  untilJobEnds("endpoint-away", "one of an agent's three endpoints is gone", firstEndpoint, { do: "drop" }),
+  untilJobEnds("endpoint-silent", "one of an agent's three endpoints never answers", firstEndpoint, { do: "hang" }),
+  untilJobEnds("no-relays", "an agent that has voted reaches no relay any more", ({ victim }) => victim.links.relays, {
     do: "drop",
   }),
-  untilTheEnd("requester-away", "the requester reaches nobody", ({ site }) => linksOf(site.requester), {
+  untilJobEnds("requester-away", "the requester reaches nobody", ({ site }) => getLinks(site.requester), {
     do: "drop",
   }),
   {
@@ -61,7 +61,7 @@ export const faults: readonly Fault[] = [
     async strike({ site, random, reaches }) {
       for (const phase of phases.slice(1)) {
         await reaches(phase);
-        await reorganize(site, 1 + Math.floor(random() * 4));
+        await reorg(site, 1 + Math.floor(random() * 4));
       }
     },
   },
@@ -69,7 +69,7 @@ export const faults: readonly Fault[] = [
     name: "stalled-chain",
     title: "no block comes for 20 s",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       await scene.site.rpc("evm_setIntervalMining", 0);
       await wait(20 * SECOND);
       await scene.site.rpc("evm_setIntervalMining", 1);
@@ -79,7 +79,7 @@ export const faults: readonly Fault[] = [
     name: "frozen-node",
     title: "the node behind all endpoints sleeps for 10 s",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       await asleep(scene.site.market.chain, 10 * SECOND);
     },
   },
@@ -87,7 +87,7 @@ export const faults: readonly Fault[] = [
     name: "dear-gas",
     title: "gas costs fifty times as much for 20 s",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       const { baseFeePerGas } = await scene.site.market.client.getBlock();
       const dear = `0x${((baseFeePerGas ?? 1n) * 50n + 10n ** 10n).toString(16)}`;
       await repeatedly(20, SECOND, () => scene.site.rpc("anvil_setNextBlockBaseFeePerGas", dear));
@@ -97,7 +97,7 @@ export const faults: readonly Fault[] = [
     name: "lost-transactions",
     title: "nodes forget what waits for a block, for 15 s",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       await repeatedly(30, SECOND / 2, () => scene.site.rpc("anvil_dropAllTransactions"));
     },
   },
@@ -105,7 +105,7 @@ export const faults: readonly Fault[] = [
     name: "killed-agent",
     title: "an agent is killed, and started again",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       await scene.victim.kill();
       await wait(5 * SECOND);
       await scene.victim.restart();
@@ -115,7 +115,7 @@ export const faults: readonly Fault[] = [
     name: "sleeping-machine",
     title: "an agent's machine sleeps for 25 s",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       await asleep(scene.victim.process(), 25 * SECOND);
     },
   },
@@ -123,7 +123,7 @@ export const faults: readonly Fault[] = [
     name: "wrong-clock",
     title: "an agent's clock is an hour ahead while its network fails, and is then set back",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       scene.victim.order({ clockAheadMs: 3_600 * SECOND });
       const heal = disturb(scene.victim.links.chain, { do: "drop" });
       await wait(6 * SECOND);
@@ -135,7 +135,7 @@ export const faults: readonly Fault[] = [
     name: "full-disk",
     title: "an agent's disk is full for 20 s",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       scene.victim.order({ isDiskFull: true });
       await wait(20 * SECOND);
       // An agent exits when it can't write, and its operator restarts it.
@@ -148,13 +148,13 @@ export const faults: readonly Fault[] = [
     title: "an agent's folder is brought back from before its offer",
     async strike(scene) {
       const { victim, site } = scene;
-      const data = dataOf(victim);
+      const data = getDataDir(victim);
       const backup = join(site.market.folder, `backup-${victim.slug}`);
       await victim.kill();
       rmSync(backup, { recursive: true, force: true });
       await backupState(data, backup);
       await victim.restart();
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       await victim.kill();
       rmSync(data, { recursive: true });
       await restoreState(backup, data);
@@ -169,7 +169,7 @@ export const faults: readonly Fault[] = [
       rmSync(home, { recursive: true, force: true });
       mkdirSync(home);
       await victim.kill();
-      cpSync(dataOf(victim), join(home, "data"), { recursive: true });
+      cpSync(getDataDir(victim), join(home, "data"), { recursive: true });
       await victim.restart();
       const config = join(home, "agent.json");
       writeFileSync(config, JSON.stringify({ ...victim.settings, dataDir: join(home, "data") }), { mode: 0o600 });
@@ -189,7 +189,7 @@ export const faults: readonly Fault[] = [
       name: count === 1 ? "killed-relay" : "killed-relays",
       title: `${count === 1 ? "one relay is" : "both relays are"} gone for 15 s`,
       async strike(scene) {
-        await someTime(scene);
+        await waitForRandomPhase(scene);
         await withRelays(scene.site, count, () => wait(15 * SECOND));
       },
     }),
@@ -198,16 +198,16 @@ export const faults: readonly Fault[] = [
     name: "forgetful-relay",
     title: "a relay loses everything that it has",
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       const { folder } = scene.site.market;
       await withRelays(scene.site, 1, async () => rmSync(join(folder, "relay-1"), { recursive: true }));
     },
   },
 ];
 
-type Where = (scene: Scene) => readonly FaultProxy[];
+type Where = (scene: FaultContext) => readonly FaultProxy[];
 
-function linksOf({
+function getLinks({
   links,
 }: {
   readonly links: { readonly chain: readonly FaultProxy[]; readonly relays: readonly FaultProxy[] };
@@ -215,15 +215,15 @@ function linksOf({
   return [...links.chain, ...links.relays];
 }
 
-function everywhere({ site }: Scene): readonly FaultProxy[] {
-  return [...site.organizations, site.requester].flatMap(linksOf);
+function everywhere({ site }: FaultContext): readonly FaultProxy[] {
+  return [...site.organizations, site.requester].flatMap(getLinks);
 }
 
-function nodes({ site }: Scene): readonly FaultProxy[] {
+function nodes({ site }: FaultContext): readonly FaultProxy[] {
   return [...site.organizations, site.requester].flatMap(({ links }) => links.chain);
 }
 
-function firstEndpoint({ victim }: Scene): readonly FaultProxy[] {
+function firstEndpoint({ victim }: FaultContext): readonly FaultProxy[] {
   return victim.links.chain.slice(0, 1);
 }
 
@@ -265,7 +265,7 @@ function onLinks(name: string, title: string, where: Where, disturbance: FaultRu
     name,
     title,
     async strike(scene) {
-      await someTime(scene);
+      await waitForRandomPhase(scene);
       const heal = disturb(where(scene), disturbance);
       await wait(25 * SECOND);
       heal();
@@ -274,7 +274,7 @@ function onLinks(name: string, title: string, where: Where, disturbance: FaultRu
 }
 
 /** A disruption that lasts from the first commitment until the job ends. */
-function untilTheEnd(name: string, title: string, where: Where, disturbance: FaultRule): Fault {
+function untilJobEnds(name: string, title: string, where: Where, disturbance: FaultRule): Fault {
   return {
     name,
     title,
@@ -288,7 +288,7 @@ function untilTheEnd(name: string, title: string, where: Where, disturbance: Fau
 }
 
 /** Waits until a random point in the job. */
-async function someTime({ random, reaches }: Scene): Promise<void> {
+async function waitForRandomPhase({ random, reaches }: FaultContext): Promise<void> {
   await reaches(phases[Math.floor(random() * 4)] as Phase);
   await wait(random() * 3 * SECOND);
 }
@@ -306,12 +306,12 @@ async function asleep(actor: { signal(signal: NodeJS.Signals): void }, forMs: nu
   actor.signal("SIGCONT");
 }
 
-function dataOf({ settings }: Organization): string {
+function getDataDir({ settings }: Organization): string {
   return settings.dataDir;
 }
 
 /** Reorgs the latest blocks. Their transactions return to the mempool, as on a real chain. */
-async function reorganize({ market, rpc }: Site, depth: number): Promise<void> {
+async function reorg({ market, rpc }: Site, depth: number): Promise<void> {
   const head = await market.client.getBlockNumber({ cacheTime: 0 });
   const numbers = Array.from({ length: depth }, (_, index) => head - BigInt(depth - 1 - index));
   const blocks = await Promise.all(numbers.map((blockNumber) => market.client.getBlock({ blockNumber })));

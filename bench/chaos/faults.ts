@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { isQuorateError, QuorateError } from "@quorate/core";
 import { unaccountedMoney } from "@quorate/devnet";
 import { seededRandom } from "@quorate/testkit";
-import { runJob, type Wishes } from "../lib/job.ts";
+import { type BenchJobOptions, runJob } from "../lib/job.ts";
 import { type Fault, faults } from "./fault-kinds.ts";
 import { type Organization, type Site, startSite } from "./site.ts";
 
 const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
 /** Jobs that run concurrently under the same faults: one with individual commitments, one with set votes. */
-const kinds: readonly Wishes[] = [false, true].map((setVotes) => ({
+const kinds: readonly BenchJobOptions[] = [false, true].map((setVotes) => ({
   seats: 3,
   quorum: 2,
   spares: 0,
@@ -44,10 +44,10 @@ type Tally = { readonly faults: Set<string> } & Record<
 >;
 type Run = Plan & { readonly tally: Tally };
 
-const harmOf = (tally: Tally): number => tally.wrongAccepted + tally.honestBondsLost + tally.stuck;
+const countViolations = (tally: Tally): number => tally.wrongAccepted + tally.honestBondsLost + tally.stuck;
 
 /** Runs one market per seed and reports the outcome. */
-export async function tryFaults(plan: Plan): Promise<{ readonly chaos: object; readonly hasHeld: boolean }> {
+export async function runFaultTrials(plan: Plan): Promise<{ readonly chaos: object; readonly hasHeld: boolean }> {
   const chosen = plan.only?.map((name) => {
     const found = faults.find((fault) => fault.name === name);
     if (found === undefined) throw new QuorateError("CHAOS_FAULT", `There is no fault "${name}": --list shows them.`);
@@ -63,7 +63,7 @@ export async function tryFaults(plan: Plan): Promise<{ readonly chaos: object; r
       plan.say(`seed ${seed} failed: ${isQuorateError(error) ? `${error.code}: ` : ""}${(error as Error).message}`);
     }
   }
-  return { chaos: { ...tally, faults: tally.faults.size }, hasHeld: failed + harmOf(tally) === 0 };
+  return { chaos: { ...tally, faults: tally.faults.size }, hasHeld: failed + countViolations(tally) === 0 };
 }
 
 async function runSeed(seed: number, chosen: readonly Fault[], run: Run): Promise<void> {
@@ -90,7 +90,7 @@ async function runSeed(seed: number, chosen: readonly Fault[], run: Run): Promis
     const unaccounted = await unaccountedMoney(client, deployment.token, deployment.fromBlock);
     if (unaccounted !== 0n)
       throw new QuorateError("CHAOS_MONEY", `All balances together are ${unaccounted} more than was minted.`);
-    isClean = harmOf(tally) === 0;
+    isClean = countViolations(tally) === 0;
   } finally {
     await site.stop();
     if (isClean) rmSync(join(folder, ".."), { recursive: true, force: true });
@@ -102,7 +102,7 @@ async function runSeed(seed: number, chosen: readonly Fault[], run: Run): Promis
 async function runRound(
   site: Site,
   pair: readonly Fault[],
-  wishes: readonly Wishes[],
+  jobOptions: readonly BenchJobOptions[],
   random: () => number,
   { tally, say }: Run,
 ): Promise<void> {
@@ -115,7 +115,7 @@ async function runRound(
     return { fault, victim, random: seededRandom(Math.floor(random() * 2 ** 31)).next };
   });
   const begun = performance.now();
-  const running = wishes.map((each) =>
+  const running = jobOptions.map((each) =>
     runJob(site, each, 1_000 + Math.floor(random() * 10_000), (trouble) => say(`    the requester reads: ${trouble}`)),
   );
   const [first] = running;

@@ -2,7 +2,7 @@
 import { syncBuiltinESMExports } from "node:module";
 import sqlite from "node:sqlite";
 
-export type MachineOrder =
+export type MachineFault =
   /** From now on, the clock runs this far ahead. */
   | { readonly clockAheadMs: number }
   /** Stops the agent's databases from growing, so that SQLite itself reports a full disk. */
@@ -10,7 +10,7 @@ export type MachineOrder =
 
 const steadyNow = Date.now;
 const databases: sqlite.DatabaseSync[] = [];
-const LARGEST_PAGE_COUNT = 4_294_967_294;
+const MAX_PAGE_COUNT = 4_294_967_294;
 
 sqlite.DatabaseSync = class extends sqlite.DatabaseSync {
   constructor(...parameters: ConstructorParameters<typeof sqlite.DatabaseSync>) {
@@ -20,13 +20,13 @@ sqlite.DatabaseSync = class extends sqlite.DatabaseSync {
 };
 syncBuiltinESMExports();
 
-process.on("message", (order: MachineOrder) => {
+process.on("message", (order: MachineFault) => {
   if ("clockAheadMs" in order) {
     Date.now = () => steadyNow() + order.clockAheadMs;
     return;
   }
   for (const database of databases) {
-    if (database.isOpen) database.exec(`PRAGMA max_page_count = ${order.isDiskFull ? 1 : LARGEST_PAGE_COUNT}`);
+    if (database.isOpen) database.exec(`PRAGMA max_page_count = ${order.isDiskFull ? 1 : MAX_PAGE_COUNT}`);
   }
 });
 // The IPC channel must not keep the agent alive.

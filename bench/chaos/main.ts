@@ -34,31 +34,31 @@ const say = (line: string): void => void (options.json ? process.stderr : proces
 const first = Number(options.seed ?? Math.floor(Math.random() * 2 ** 31));
 
 if (options.positionals[0] === "nodes") {
-  const { tryNodes } = await import("./nodes/nodes.ts");
-  const nodes = await tryNodes(options.only?.split(","), options.full === true, Number(options.port), say);
+  const { runEndpointTrials } = await import("./nodes/nodes.ts");
+  const nodes = await runEndpointTrials(options.only?.split(","), options.full === true, Number(options.port), say);
   console.log(
     options.json ? JSON.stringify({ nodes }) : `${nodes.held} held, ${nodes.failed} failed, ${nodes.tooSlow} too slow`,
   );
   // The app's pages would keep the process alive.
   process.exit(nodes.failed === 0 ? 0 : 1);
 } else if (options.positionals[0] === "idle") {
-  const idle = await (await import("./nodes/nodes.ts")).tellIdle(Number(options.port), say);
+  const idle = await (await import("./nodes/nodes.ts")).reportIdleUsage(Number(options.port), say);
   if (options.json) console.log(JSON.stringify({ idle }));
   process.exit(Object.values(idle).every((share) => share > 0 && share < 0.5) ? 0 : 1);
 } else if (options.positionals[0] === "cluster") {
-  const { tryCluster } = await import("./cluster/cluster.ts");
-  const cluster = await tryCluster(Number(options.jobs ?? 200), first, say);
+  const { runClusterTrial } = await import("./cluster/cluster.ts");
+  const cluster = await runClusterTrial(Number(options.jobs ?? 200), first, say);
   console.log(JSON.stringify({ cluster }));
   process.exitCode = cluster.paid === cluster.jobs && cluster.doubleVotes === 0 && cluster.speedup8over1 >= 6 ? 0 : 1;
 } else if (options.positionals[0] === "standby") {
-  const standby = await (await import("./cluster/standby.ts")).tryStandby(options.only?.split(","));
+  const standby = await (await import("./cluster/standby.ts")).runStandbyTrial(options.only?.split(","));
   console.log(JSON.stringify({ standby }));
   process.exitCode = Object.values(standby).includes(false) ? 1 : 0;
 } else if (options.positionals[0] === "upgrade")
-  console.log(JSON.stringify({ upgrade: await (await import("./upgrade.ts")).tryUpgrade(options.from) }));
+  console.log(JSON.stringify({ upgrade: await (await import("./upgrade.ts")).runUpgradeTrial(options.from) }));
 else if (options.list) for (const { name, title } of faults) console.log(`${name.padEnd(18)}${title}`);
 else {
-  const { chaos, hasHeld } = await (await import("./faults.ts")).tryFaults({
+  const { chaos, hasHeld } = await (await import("./faults.ts")).runFaultTrials({
     seeds: Array.from({ length: options.full ? 5 : 1 }, (_, n) => first + n),
     jobs: options.jobs === undefined ? undefined : Number(options.jobs),
     only: options.only?.split(","),

@@ -10,7 +10,7 @@ import type { LocalAgentConfig, LocalMarket, Provider } from "../../packages/dev
 import { connectRequester } from "../../packages/devnet/src/requester-client.ts";
 import type { RequesterConfig } from "../../packages/devnet/src/requester-events.ts";
 import { bundledDevnet } from "../../scripts/lib/programs.ts";
-import type { MachineOrder } from "./machine.ts";
+import type { MachineFault } from "./machine.ts";
 
 /** The links of one party. */
 export type Links = { readonly chain: readonly FaultProxy[]; readonly relays: readonly FaultProxy[] };
@@ -21,7 +21,7 @@ export type Organization = Provider & {
   /** Settings that its agent was started with. */
   readonly settings: LocalAgentConfig;
   /** Injects a fault into its machine. */
-  order(order: MachineOrder): void;
+  order(order: MachineFault): void;
 };
 
 /** A market under faults. */

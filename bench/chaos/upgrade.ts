@@ -14,7 +14,7 @@ export type Upgrade = { readonly jobs: number; readonly paid: number; readonly s
  * @param from - The command `quorate` of a version with the same contracts.
  * @throws AssertionError when a result, a payment or a bond is missing afterwards.
  */
-export async function tryUpgrade(from = ""): Promise<Upgrade> {
+export async function runUpgradeTrial(from = ""): Promise<Upgrade> {
   assert.ok(existsSync(from), "Give the whole path of an earlier quorate after --from.");
   return withHonestMarket(async (site) => {
     const servers: Running[] = [];

@@ -8,7 +8,7 @@ import { createSigningClient } from "../../packages/devnet/src/keys.ts";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { dollars } from "../../packages/devnet/src/organizations.ts";
 import { withHonestMarket } from "./honest-market.ts";
-import { expectedOf, sumPackage } from "./job.ts";
+import { computeExpected, sumPackage } from "./job.ts";
 
 /** All transactions of a job in steady state, and the gas of the market's first job. */
 export type DefaultGas = { readonly gas: number; readonly transactions: number; readonly firstJobGas: number };
@@ -31,7 +31,7 @@ export async function measureDefaultJob(): Promise<DefaultGas> {
       });
       const jobs = await observeJobs(client, deployment.market, deployment.fromBlock);
       const job = jobs.find(({ facts }) => facts.jobId === jobId);
-      if (job?.facts.settled === undefined || text.trim() !== expectedOf(count))
+      if (job?.facts.settled === undefined || text.trim() !== computeExpected(count))
         throw new Error(`Job ${jobId} didn't end with the right result.`);
       const gas = job.transactions.reduce((sum, { gasUsed }) => sum + Number(gasUsed), 0);
       firstJobGas ??= gas;

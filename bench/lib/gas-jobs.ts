@@ -18,10 +18,10 @@ import { actorKey, mined, mutable, plain, TestMarket } from "../../test/integrat
  * How votes are submitted: by each agent, by one carrier for all commitments, or as a signed set with its reveals in
  * one call.
  */
-export type Way = "self" | "carried" | "set";
+export type VotingMode = "self" | "carried" | "set";
 /** One measured job, with its gas by transaction, in order. */
 export type Measurement = {
-  readonly way: Way;
+  readonly way: VotingMode;
   readonly seats: number;
   readonly quorum: number;
   readonly steps: readonly { readonly name: string; readonly gas: number }[];
@@ -43,7 +43,7 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
   }
 
   /** Runs one job with a unanimous panel and adds up its gas. */
-  async function measure(way: Way, seats: number, spares = 0): Promise<Measurement> {
+  async function measure(way: VotingMode, seats: number, spares = 0): Promise<Measurement> {
     const quorum = leastQuorum(seats);
     const steps: { name: string; gas: number }[] = [];
     const send = async (name: string, sending: Promise<ContractTransactionResponse>): Promise<void> => {

@@ -24,7 +24,7 @@ const MEASURES = Object.keys(BOUNDS) as readonly (keyof Measured)[];
 const TICK_MS = 10;
 
 /** Runs each hostile program whose name contains `only` once, and measures its memory and its effect on this process. */
-export async function tryPrograms(
+export async function runHostilePrograms(
   sandbox: Sandbox,
   only: string,
   tell: (line: string) => void,
@@ -63,7 +63,7 @@ async function watch<T>(
     waited = waitedMs();
     if (now < deadline) waitedBefore = waited;
     delayMs = Math.max(delayMs, now - last - TICK_MS - (waited - before));
-    peakBytes = Math.max(peakBytes, residentBelow(process.pid));
+    peakBytes = Math.max(peakBytes, readDescendantMemory(process.pid));
     last = performance.now();
   };
   const timer = setInterval(look, TICK_MS);
@@ -86,14 +86,14 @@ function waitedMs(): number {
 }
 
 /** Private memory of a process's descendants, in bytes. */
-function residentBelow(pid: number): number {
+function readDescendantMemory(pid: number): number {
   let bytes = 0;
   for (const child of listChildren(pid)) {
     try {
       const status = readFileSync(`/proc/${child}/status`, "latin1");
       for (const [, kibibytes] of status.matchAll(/^Rss(?:Anon|Shmem):\s+(\d+) kB$/gm))
         bytes += Number(kibibytes) * 1_024;
-      bytes += residentBelow(child);
+      bytes += readDescendantMemory(child);
     } catch {
       // The process has already exited.
     }

@@ -41,7 +41,7 @@ export async function measureImport(rows: number): Promise<ImportSpeed> {
     const started = performance.now();
     const processor = [...seconds];
     let last = started;
-    let used = processorSeconds();
+    let used = readCpuSeconds();
     const report = await importRecords({
       dataDir: world.dataDir,
       account: world.account,
@@ -52,7 +52,7 @@ export async function measureImport(rows: number): Promise<ImportSpeed> {
         const at = Math.min(seconds.length - 1, Math.max(0, Math.ceil(done / STEP) - 1));
         seconds[at] = (seconds[at] as number) + (now - last) / 1_000;
         last = now;
-        const total = processorSeconds();
+        const total = readCpuSeconds();
         processor[at] = (processor[at] as number) + total - used;
         used = total;
       },
@@ -85,7 +85,7 @@ async function writePeople(path: string, rows: number): Promise<void> {
   await once(file, "finish");
 }
 
-function processorSeconds(): number {
+function readCpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6;
 }

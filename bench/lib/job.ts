@@ -9,10 +9,10 @@ import { type Phase, phases } from "../chaos/fault-kinds.ts";
 import type { Site } from "../chaos/site.ts";
 
 /** Job options without the token. */
-export type Wishes = Omit<JobOptions, "token"> & { readonly seats: number };
+export type BenchJobOptions = Omit<JobOptions, "token"> & { readonly seats: number };
 
 /** How a job came out, as the chain shows it. */
-export type Ending = {
+export type JobOutcome = {
   readonly isAccepted: boolean;
   /** An accepted result that is not what the program computes. */
   readonly isWrong: boolean;
@@ -25,11 +25,11 @@ export type Ending = {
 /** A job under way. */
 export type RunningJob = {
   reaches(phase: Phase): Promise<void>;
-  readonly ending: Promise<Ending>;
+  readonly ending: Promise<JobOutcome>;
 };
 
 /** Maximum duration of a job, including both windows. */
-const PATIENCE_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 const PAUSE_MS = 1_000;
 const RESULT_MS = 90_000;
 const OFFERS_MS = 20_000;
@@ -55,7 +55,7 @@ export const sumPackage: Package = {
 };
 
 /** Computes the result of {@link sumPackage} independently. */
-export function expectedOf(count: number): string {
+export function computeExpected(count: number): string {
   const sum = Array.from({ length: count }, (_, index) => BigInt(index + 1)).reduce(
     (total, number) => (total * 31n + number) % 1_000_003n,
     0n,
@@ -69,8 +69,13 @@ export function expectedOf(count: number): string {
  * @param count - Number of steps that the program computes.
  * @param onTrouble - Receives the errors that the requester runs into.
  */
-export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (text: string) => void): RunningJob {
-  const deadline = performance.now() + PATIENCE_MS;
+export function runJob(
+  site: Site,
+  jobOptions: BenchJobOptions,
+  count: number,
+  onTrouble: (text: string) => void,
+): RunningJob {
+  const deadline = performance.now() + TIMEOUT_MS;
   let jobId: Hex | undefined;
   let reached: Phase | undefined;
   const told = new Set<string>();
@@ -83,12 +88,12 @@ export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (te
   const chain = { public: client, ...deployment };
 
   /** The job's phase according to the chain itself. */
-  async function phaseOf(id: Hex): Promise<Phase> {
+  async function getPhase(id: Hex): Promise<Phase> {
     const { status, phase, committed } = await getJob(chain, { jobId: id });
     if (phase === "none") return "requested";
     if (phase !== "open" || status === JobStatus.Accepted || status === JobStatus.Inconclusive) return "settled";
     if (committed === 0) return "opened";
-    return committed.toString(2).replaceAll("0", "").length < wishes.seats ? "committing" : "revealing";
+    return committed.toString(2).replaceAll("0", "").length < jobOptions.seats ? "committing" : "revealing";
   }
 
   async function patiently<T>(step: () => Promise<T>, untilMs = deadline): Promise<T> {
@@ -97,14 +102,14 @@ export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (te
         return await step();
       } catch (error) {
         if (performance.now() > untilMs) throw error;
-        complain(error);
+        reportOnce(error);
         await wait(PAUSE_MS);
       }
     }
   }
 
   /** Reports each distinct message once. */
-  function complain(error: unknown): void {
+  function reportOnce(error: unknown): void {
     const [text] = (isQuorateError(error) ? error.message : String(error)).split("\n", 1);
     if (text === undefined || told.has(text)) return;
     told.add(text);
@@ -115,7 +120,7 @@ export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (te
     const { manifest, files } = sumPackage;
     const prepared = makePackage({ manifest: { ...manifest, args: [String(count)] }, files });
     const requested = await patiently(() =>
-      site.requester.requestJob({ prepared, wishes: { ...wishes, token: deployment.token }, label: "chaos" }),
+      site.requester.requestJob({ prepared, wishes: { ...jobOptions, token: deployment.token }, label: "chaos" }),
     );
     jobId = requested.jobId;
     const id = jobId;
@@ -145,19 +150,19 @@ export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (te
         for await (const _ of site.requester.watchJob(id, { signal }));
         return;
       } catch (error) {
-        complain(error);
+        reportOnce(error);
         await wait(PAUSE_MS);
       }
     }
   }
 
-  async function run(): Promise<Ending> {
+  async function run(): Promise<JobOutcome> {
     await open();
     const id = jobId as Hex;
     const watching = new AbortController();
     const watched = watch(id, watching.signal);
     while (reached !== "settled" && performance.now() < deadline) {
-      const phase = await phaseOf(id).catch(() => reached as Phase);
+      const phase = await getPhase(id).catch(() => reached as Phase);
       if (phases.indexOf(phase) > phases.indexOf(reached as Phase)) arrive(phase);
       await wait(PAUSE_MS / 4);
     }
@@ -177,7 +182,7 @@ export function runJob(site: Site, wishes: Wishes, count: number, onTrouble: (te
     const bondsLost = verdicts.filter(
       (verdict) => verdict === Verdict.Fault || (verdict === Verdict.Late && openings.length > 0),
     ).length;
-    const isWrong = isAccepted && (await resultOf(id)) !== expectedOf(count);
+    const isWrong = isAccepted && (await resultOf(id)) !== computeExpected(count);
     return {
       isAccepted,
       isWrong,

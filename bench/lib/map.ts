@@ -3,7 +3,7 @@ import type { Hex } from "@quorate/core";
 import { endedWithoutResult } from "@quorate/sdk/tasks";
 import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { withHonestMarket } from "./honest-market.ts";
-import { expectedOf, sumPackage } from "./job.ts";
+import { computeExpected, sumPackage } from "./job.ts";
 
 /** What the tasks came to. */
 export type MapFigures = {
@@ -19,7 +19,7 @@ export type MapFigures = {
 const TASKS = 1_000;
 const PER_JOB = 100;
 /** Maximum calls to `map`. Each retries the tasks that the previous one missed. */
-const MOST_CALLS = 3;
+const MAX_CALLS = 3;
 
 /**
  * Runs all tasks.
@@ -32,7 +32,7 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
     const { manifest, files } = sumPackage;
     const limits = { ...manifest.limits, fuel: 10_000_000_000, outputBytes: 1_048_576 };
     // The default panel of `quorate job map`. A job that seats the killed provider waits for part of the window.
-    const wishes = { ...site.wishes, spares: 1, calloutBps: 1_000, standbyBps: 500, commitWindow: 240 };
+    const jobOptions = { ...site.wishes, spares: 1, calloutBps: 1_000, standbyBps: 500, commitWindow: 240 };
     const tasks = Array.from({ length: TASKS }, (_, index) => ({ args: [String(index)] }));
     const jobs = new Map<number, Hex>();
     const done = new Set<number>();
@@ -40,8 +40,16 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
     let victim = kill ? market.providers[0] : undefined;
     let right = 0;
     const began = performance.now();
-    for (let call = 1; call <= MOST_CALLS && done.size < count; call += 1) {
-      const parameters = { manifest: { ...manifest, limits }, files, tasks, perJob: PER_JOB, wishes, jobs, done };
+    for (let call = 1; call <= MAX_CALLS && done.size < count; call += 1) {
+      const parameters = {
+        manifest: { ...manifest, limits },
+        files,
+        tasks,
+        perJob: PER_JOB,
+        wishes: jobOptions,
+        jobs,
+        done,
+      };
       const onJob = (number: number, jobId: Hex): void => void jobs.set(number, jobId);
       for await (const { number, first, results, error } of requester.map(parameters, { onJob })) {
         if (results === undefined) {
@@ -52,7 +60,9 @@ export async function measureMap(kill: boolean): Promise<MapFigures> {
         }
         done.add(number);
         right += results.filter((result, index) => {
-          return result.kind === "ok" && Buffer.from(result.output).toString().trim() === expectedOf(first + index);
+          return (
+            result.kind === "ok" && Buffer.from(result.output).toString().trim() === computeExpected(first + index)
+          );
         }).length;
         console.log(`${done.size} of ${count} jobs are done`);
         if (victim === undefined || done.size < count / 2) continue;

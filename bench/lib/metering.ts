@@ -11,13 +11,13 @@ import { instrumentModule } from "../../packages/sandbox/src/internal/wasm/instr
  * until those threads are idle.
  */
 const WARM_UP_MS = 400;
-const MOST_WARM_UPS = 40;
+const MAX_WARM_UPS = 40;
 /**
  * A round's CPU time as a multiple of its duration. Garbage collection adds a third of a core, compilation a whole one.
  */
-const AT_REST = 1.5;
+const IDLE_CPU_RATIO = 1.5;
 const MEASURE_MS = 2_000;
-const LEAST_PAIRS = 9;
+const MIN_PAIRS = 9;
 
 /** Many packages share one interpreter. */
 const compiled = new WeakMap<Uint8Array, readonly WebAssembly.Module[]>();
@@ -44,21 +44,21 @@ export async function meteringRatio(pkg: Package): Promise<number | undefined> {
   const ratiosIn = async (ms: number, leastPairs: number): Promise<number[]> => {
     const ratios: number[] = [];
     for (const end = performance.now() + ms; performance.now() < end || ratios.length < leastPairs; )
-      ratios.push((await timeOfRun(metered, pkg)) / (await timeOfRun(plain, pkg)));
+      ratios.push((await timeRun(metered, pkg)) / (await timeRun(plain, pkg)));
     return ratios.sort((a, b) => a - b);
   };
-  for (let round = 0; round < MOST_WARM_UPS; round += 1) {
+  for (let round = 0; round < MAX_WARM_UPS; round += 1) {
     const [began, used] = [performance.now(), process.cpuUsage()];
     await ratiosIn(WARM_UP_MS, 1);
     const { user, system } = process.cpuUsage(used);
-    if ((user + system) / 1_000 < AT_REST * (performance.now() - began)) break;
+    if ((user + system) / 1_000 < IDLE_CPU_RATIO * (performance.now() - began)) break;
   }
-  const ratios = await ratiosIn(MEASURE_MS, LEAST_PAIRS);
+  const ratios = await ratiosIn(MEASURE_MS, MIN_PAIRS);
   return ratios[ratios.length >> 1];
 }
 
 /** Uses wall time, because the resolution of per-thread CPU time is coarser than many runs. */
-async function timeOfRun(module: WebAssembly.Module, pkg: Package): Promise<number> {
+async function timeRun(module: WebAssembly.Module, pkg: Package): Promise<number> {
   const host = new WasiHost(pkg, await randomSeed(pkg));
   const { exports } = await WebAssembly.instantiate(module, { wasi_snapshot_preview1: host.imports() });
   const { memory, _start: start } = exports as { readonly memory: WebAssembly.Memory; readonly _start: () => void };

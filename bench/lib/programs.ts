@@ -47,7 +47,7 @@ export type ProgramsFigures = {
 
 const EXAMPLES = fileURLToPath(new URL("../../packages/cli/examples/", import.meta.url));
 /** Jobs at a time. */
-const AT_ONCE = 3;
+const CONCURRENCY = 3;
 const STARTS = 5;
 
 /** Runs every program on a dedicated market, then without one. */
@@ -64,7 +64,7 @@ export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFig
         console.log(`${trial.name}: ${problem ?? "three providers agree on the expected result"}`);
       }
     };
-    await Promise.all(Array.from({ length: AT_ONCE }, work));
+    await Promise.all(Array.from({ length: CONCURRENCY }, work));
     writeFileSync(join(folder, "start.py"), "");
     return { trials, agreed, script: await parts.packageOf(join(folder, "start.py"), {}, folder) };
   });
@@ -72,9 +72,9 @@ export async function measurePrograms(parts: ProgramsParts): Promise<ProgramsFig
   // Without fuel it ends at its first instruction.
   const stopped = { ...small, manifest: { ...small.manifest, limits: { ...small.manifest.limits, fuel: 1 } } };
   const starts = {
-    pythonStartMs: (await startOf(parts, script)).endedMs,
-    wasiWarmStartMs: (await startOf(parts, stopped)).answeredMs,
-    wasiWarmRunMs: (await startOf(parts, small)).endedMs,
+    pythonStartMs: (await measureStart(parts, script)).endedMs,
+    wasiWarmStartMs: (await measureStart(parts, stopped)).answeredMs,
+    wasiWarmRunMs: (await measureStart(parts, small)).endedMs,
   };
   const ratios: number[] = [];
   for (const { name, pkg } of trials) {
@@ -126,11 +126,11 @@ async function runInNode(
 
 /** Runs a program on three providers and returns what went wrong, if anything. */
 async function settle(
-  { requester, wishes }: HonestMarket,
+  { requester, wishes: jobOptions }: HonestMarket,
   { name, pkg, isRight }: Trial,
   sending: Mutex,
 ): Promise<string | undefined> {
-  const parameters = { ...pkg, tasks: [{ args: [] }], perJob: 1, wishes, label: name };
+  const parameters = { ...pkg, tasks: [{ args: [] }], perJob: 1, wishes: jobOptions, label: name };
   for await (const { results, error } of requester.map(parameters, { sending: (send) => sending.run(send) })) {
     const [result] = results ?? [];
     if (result === undefined) return String(error);
@@ -144,7 +144,7 @@ async function settle(
  * Milliseconds from request to result in a process that was started while the package was in transit, as providers do.
  * The first run prepares the program.
  */
-async function startOf(
+async function measureStart(
   { sandbox }: ProgramsParts,
   pkg: Package,
 ): Promise<{ readonly answeredMs: number; readonly endedMs: number }> {

@@ -41,7 +41,7 @@ const CASES: readonly Case[] = [
   ...["1 localRun", "1 settled", "1 result"].map((killAt) => ({ fault: "withheld" as const, killAt })),
 ];
 
-const AT_ONCE = 3;
+const CONCURRENCY = 3;
 const FUNDS = dollars(10_000);
 
 /** Runs every case and counts the outcomes. */
@@ -59,7 +59,7 @@ export function measureRepair(): Promise<RepairFigures> {
         for (const [index, each] of queue)
           counts.push(await runCase(market, each, index, keys[index] ?? "0x", withheld));
       };
-      await Promise.all(Array.from({ length: AT_ONCE }, work));
+      await Promise.all(Array.from({ length: CONCURRENCY }, work));
       const names = Object.keys(counts[0] ?? {}) as (keyof RepairFigures)[];
       return Object.fromEntries(
         names.map((name) => [name, counts.reduce((sum, count) => sum + count[name], 0)]),

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import type { Hex } from "@quorate/core";
 import { makePackage, type ReceivedOffer } from "@quorate/sdk";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
-import { expectedOf, sumPackage } from "./job.ts";
+import { computeExpected, sumPackage } from "./job.ts";
 
 /** Seconds from opening the first job to receiving the last settled result. All offers are collected beforehand. */
 export type TogetherFigures = {
@@ -17,22 +17,22 @@ export type TogetherFigures = {
   readonly cpuMsPerJob: Readonly<Record<string, number>>;
 };
 
-const MANY = 15;
+const CONCURRENT_JOBS = 15;
 
 /** Runs a warm-up job, then one job, then fifteen at once. */
 export function measureTogether(blockTimeMs: number): Promise<TogetherFigures> {
   return withHonestMarket(
     async (site) => {
-      await timeOf(site, 1);
-      const one = await timeOf(site, 1);
-      const before = processorMs(site);
-      const many = await timeOf(site, MANY);
-      const spent = Object.entries(processorMs(site)).map(([who, ms]) => [
+      await timeJobs(site, 1);
+      const one = await timeJobs(site, 1);
+      const before = readCpuMs(site);
+      const many = await timeJobs(site, CONCURRENT_JOBS);
+      const spent = Object.entries(readCpuMs(site)).map(([who, ms]) => [
         who,
-        Math.round((ms - (before[who] ?? 0)) / MANY),
+        Math.round((ms - (before[who] ?? 0)) / CONCURRENT_JOBS),
       ]);
       return {
-        jobs: [1, MANY],
+        jobs: [1, CONCURRENT_JOBS],
         seconds: [one.settled, many.settled],
         ratio: Number((many.settled / one.settled).toFixed(2)),
         offerSeconds: [one.offered, many.offered],
@@ -40,12 +40,12 @@ export function measureTogether(blockTimeMs: number): Promise<TogetherFigures> {
       };
     },
     // A stranger gets half of them.
-    { policy: { maxLiveOffers: 2 * MANY }, blockTimeMs },
+    { policy: { maxLiveOffers: 2 * CONCURRENT_JOBS }, blockTimeMs },
   );
 }
 
 /** CPU time so far for each kind of party, excluding child processes. */
-function processorMs({ market }: HonestMarket): Readonly<Record<string, number>> {
+function readCpuMs({ market }: HonestMarket): Readonly<Record<string, number>> {
   const of = (processes: readonly { readonly pid: number }[]): number =>
     processes
       .flatMap(({ pid }) =>
@@ -63,7 +63,7 @@ function processorMs({ market }: HonestMarket): Readonly<Record<string, number>>
   };
 }
 
-async function timeOf(
+async function timeJobs(
   site: HonestMarket,
   count: number,
 ): Promise<{ readonly offered: number; readonly settled: number }> {
@@ -76,7 +76,7 @@ async function timeOf(
       await requester.openJob(jobId, await requester.selectOffers(jobId, offers));
       for await (const _ of requester.watchJob(jobId));
       const { bytes } = await requester.fetchResult(jobId);
-      assert.equal(new TextDecoder().decode(bytes).trim(), expectedOf(n));
+      assert.equal(new TextDecoder().decode(bytes).trim(), computeExpected(n));
     }),
   );
   const seconds = (ms: number): number => Math.round(ms / 100) / 10;
@@ -85,11 +85,11 @@ async function timeOf(
 
 /** Requests a job, and waits until every organization has offered. */
 async function offered(
-  { market, requester, wishes }: HonestMarket,
+  { market, requester, wishes: jobOptions }: HonestMarket,
   argument: number,
 ): Promise<{ readonly jobId: Hex; readonly offers: readonly ReceivedOffer[] }> {
   const prepared = makePackage({ ...sumPackage, manifest: { ...sumPackage.manifest, args: [String(argument)] } });
-  const { jobId } = await requester.requestJob({ prepared, wishes });
+  const { jobId } = await requester.requestJob({ prepared, wishes: jobOptions });
   const offers: ReceivedOffer[] = [];
   for await (const offer of requester.collectOffers(jobId, { timeoutMs: 180_000 }))
     if (offers.push(offer) === market.providers.length) break;

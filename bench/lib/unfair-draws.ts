@@ -17,8 +17,8 @@ const NAME = "Spring raffle";
 const CHOSEN = "7".repeat(64);
 const settings = ["seats=1"];
 const fixed = (args: readonly string[]) => toFixedDraw(realDraw({ args }).package, []);
-const argsOf = ({ seed, source }: Seed): readonly string[] => [...settings, `seed=${seed}`, `from=${source}`];
-const drawBy = (seed: Seed) => realDraw({ args: argsOf(seed) });
+const buildArgs = ({ seed, source }: Seed): readonly string[] => [...settings, `seed=${seed}`, `from=${source}`];
+const drawBy = (seed: Seed) => realDraw({ args: buildArgs(seed) });
 
 const commit = ({ client, beaconRelays }: Organizer, changes: Partial<DrawSeedParameters> = {}): Promise<Seed> =>
   drawSeed(client, { draw: fixed(settings), name: NAME, seedFrom: "beacon", beaconRelays, ...changes });
@@ -79,7 +79,10 @@ export const unfairDraws: readonly ((organizer: Organizer) => UnfairJob)[] = [
     },
   ),
   draw("the list changes once the seed is known", NOT_LOCKED, async (organizer) =>
-    realDraw({ args: argsOf(await commit(organizer)) }, { "list.csv": "name\nGus\nAda\nBen\nChloe\nDev\nEmi\nFola\n" }),
+    realDraw(
+      { args: buildArgs(await commit(organizer)) },
+      { "list.csv": "name\nGus\nAda\nBen\nChloe\nDev\nEmi\nFola\n" },
+    ),
   ),
   draw("the number of winners changes once the seed is known", NOT_LOCKED, async (organizer) =>
     drawBy(await commit(organizer, { draw: fixed(["seats=2"]) })),

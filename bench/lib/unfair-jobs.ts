@@ -32,7 +32,7 @@ import type { Reader } from "./certificate-reader.ts";
 import { type Organizer, unfairDraws } from "./unfair-draws.ts";
 
 /** Concurrent jobs. A job spends most of its time waiting for blocks. */
-const AT_ONCE = 5;
+const CONCURRENCY = 5;
 
 /** Counts the kinds of unfair job. `misled` has a line for each kind and checker that misled the reader. */
 export async function measureUnfairJobs(local: WebMarket, reader: Reader) {
@@ -58,8 +58,8 @@ export async function measureUnfairJobs(local: WebMarket, reader: Reader) {
 
   const kinds = [...unfairDraws, ...unfairJobs.map((job) => () => job)];
   const misled: string[] = [];
-  for (let first = 0; first < kinds.length; first += AT_ONCE) {
-    for (const { job, certificate } of await Promise.all(kinds.slice(first, first + AT_ONCE).map(settle))) {
+  for (let first = 0; first < kinds.length; first += CONCURRENCY) {
+    for (const { job, certificate } of await Promise.all(kinds.slice(first, first + CONCURRENCY).map(settle))) {
       const answers = await reader.ask(certificate);
       for (const [checker, said] of Object.entries(answers)) {
         const how = findMisleading(job, said);
@@ -87,9 +87,9 @@ async function settleAlone(
   const abi = jobMarketAbi;
   const domain = typedDomain({ chainId, market });
   const salt = generatePrivateKey();
-  const wishes = { token, priceCeiling: 1n, bond: 0n, carrierFee: 0n, spares: 0 };
+  const jobOptions = { token, priceCeiling: 1n, bond: 0n, carrierFee: 0n, spares: 0 };
   const now = Number((await node.getBlock()).timestamp);
-  const request = buildRequest({ wishes, prepared, requester: account.address, encryptionKey: salt, now });
+  const request = buildRequest({ wishes: jobOptions, prepared, requester: account.address, encryptionKey: salt, now });
   const jobId = jobIdOf(request, { chainId, market });
   const keys = [1, 2, 3].map(() => privateKeyToAccount(generatePrivateKey()));
   const offers = await Promise.all(

@@ -35,7 +35,7 @@ export async function checkMain(
   const usage = `${about}\n\nusage: node ${thisScript()}${writes ? " [--write]" : ""}`;
   const { write } = readOptions(usage, writes ? { write: { type: "boolean" } } : {}) as { readonly write?: boolean };
   const findings = await run(write === true);
-  console.log(tell(findings) ? "Nothing found." : `${findings.length} findings`);
+  console.log(reportFindings(findings) ? "Nothing found." : `${findings.length} findings`);
 }
 
 /** Reports names that a page lists but that don't exist, and vice versa. */
@@ -47,7 +47,7 @@ export function compareNames(page: string, named: readonly string[], found: read
 }
 
 /** Prints findings to standard error and sets exit code 1 if there are any. Returns whether there were none. */
-export function tell(findings: readonly string[]): boolean {
+export function reportFindings(findings: readonly string[]): boolean {
   for (const finding of findings) console.error(finding);
   if (findings.length > 0) process.exitCode = 1;
   return findings.length === 0;
@@ -64,7 +64,7 @@ export function keepFiles(
   command = `node ${thisScript()} --write`,
 ): readonly string[] {
   const stale = Object.entries(files).filter(([path, text]) => current(path) !== text);
-  if (!write) return stale.map(([path, text]) => `${path} is not current: ${command}\n${differences(path, text)}`);
+  if (!write) return stale.map(([path, text]) => `${path} is not current: ${command}\n${summarizeDiff(path, text)}`);
   for (const [path, text] of stale) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text);
@@ -76,7 +76,7 @@ export function keepFiles(
 const current = (path: string): string => (existsSync(join(root, path)) ? readFileSync(join(root, path), "utf8") : "");
 
 /** The first lines to remove from or add to a file. */
-function differences(path: string, text: string): string {
+function summarizeDiff(path: string, text: string): string {
   const [before, after] = [current(path).split("\n"), text.split("\n")];
   const lines = [
     ...before.filter((line) => !after.includes(line)).map((line) => `  - ${line.trim()}`),

@@ -16,7 +16,7 @@ import { readManifest, root } from "./workspace.ts";
 const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-color|typescript)(\/|$)/;
 
 /** The interpreters, which come with the web app, their build scripts, and the stamp of the web app's build. */
-const LEFT_OUT = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from)$/;
+const EXCLUDED = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from)$/;
 
 /** Node 20 has no SQLite. Commands that need it run on another Node, but the rest must still load. */
 const sqlite: Plugin = {
@@ -43,7 +43,7 @@ const threads: Plugin = {
  */
 export async function buildCommand(target: string): Promise<void> {
   const { files = [], devDependencies: _, scripts: __, workspaces: ___, ...manifest } = readManifest(root);
-  const filter = (path: string): boolean => !LEFT_OUT.test(path.slice(root.length));
+  const filter = (path: string): boolean => !EXCLUDED.test(path.slice(root.length));
   for (const file of [...files, "README.md", "LICENSE"])
     cpSync(join(root, file), join(target, file), { recursive: true, filter });
   // npm warns of scripts that it doesn't run.
@@ -77,7 +77,7 @@ export async function buildCommand(target: string): Promise<void> {
   const node = readManifest(join(root, "packages", "agent")).optionalDependencies;
   const parts = { private: true, type: "module", optionalDependencies: node, devDependencies: market };
   writeFileSync(join(dist("cli"), "package.json"), `${JSON.stringify(parts, undefined, 2)}\n`);
-  writeFileSync(join(dist("cli"), "licences.md"), licencesOf(modules));
+  writeFileSync(join(dist("cli"), "licences.md"), collectLicenses(modules));
   await addLibraries(target, ALL_LIBRARIES, useSiteFiles);
   const locate = (path: string): string | undefined => (existsSync(join(target, path)) ? path : undefined);
   for (const page of pages)
@@ -98,7 +98,7 @@ function pointAtSite(text: string): string {
 }
 
 /** Names and licenses of the third-party packages that the modules belong to. */
-function licencesOf(modules: readonly string[]): string {
+function collectLicenses(modules: readonly string[]): string {
   const folders = modules.flatMap((path) => /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(path)?.[0] ?? []);
   const parts = [...new Set(folders)].sort().map((folder) => {
     const { name, version, license = "" } = readManifest(folder);

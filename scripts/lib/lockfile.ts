@@ -22,7 +22,7 @@ export const readLockfile = (): Lockfile =>
   JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8")) as Lockfile;
 
 /** A package's transitive dependencies, each listed once with its dependency path. */
-export function installedWith(
+export function listTransitiveDependencies(
   { packages }: Lockfile,
   start: string,
   dependenciesOf: (entry: LockEntry, folder: string) => Iterable<string>,

@@ -19,7 +19,7 @@ import { root } from "./workspace.ts";
 const folder = join(root, ".cache", "programs");
 const stampFile = join(folder, "current.json");
 /** Running processes may still load chunks of an older bundle. */
-const KEPT_MS = 86_400_000;
+const RETENTION_MS = 86_400_000;
 
 /**
  * The CLI and the local market's actors, by output name without `.js`. Actors expect to find each other in the same
@@ -105,7 +105,7 @@ export async function currentPrograms(): Promise<string> {
   mkdirSync(folder, { recursive: true });
   for (const name of readdirSync(folder)) {
     const path = join(folder, name);
-    const isOld = Date.now() - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now()) > KEPT_MS;
+    const isOld = Date.now() - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now()) > RETENTION_MS;
     if (isOld) rmSync(path, { recursive: true, force: true });
   }
   const { bundle } = await import("./bundle.ts");

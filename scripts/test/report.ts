@@ -2,7 +2,7 @@
 import { relative } from "node:path";
 import { root } from "../lib/workspace.ts";
 import { FILE_FAILED, type ReportLine } from "./reporter.ts";
-import { type Ended, KEPT_OUTPUT } from "./run-program.ts";
+import { MAX_OUTPUT, type ProcessResult } from "./run-program.ts";
 
 /** A passed test. `isCached` marks a check that passed earlier with the same inputs. */
 export type TestResult = {
@@ -29,9 +29,9 @@ export function parseReport(text: string): readonly ReportLine[] {
  * unfinished run, and an exit code that no failed test explains. `files` lists the absolute paths that had to run,
  * unless the program discovers them itself.
  */
-export function judgeReport(
+export function evaluateReport(
   lines: readonly ReportLine[],
-  end: Ended & { readonly files: readonly string[] | undefined; readonly step: string },
+  end: ProcessResult & { readonly files: readonly string[] | undefined; readonly step: string },
 ): Outcome {
   const { code, reason, step } = end;
   const outcome: Outcome = { passed: [], failures: [] };
@@ -45,7 +45,7 @@ export function judgeReport(
     if (line.type === "end") hasEnded = true;
     else if (line.type === "file") counts.set(line.file, line.tests);
     else if (line.type === "output")
-      printed.set(show(line.file), ((printed.get(show(line.file)) ?? "") + line.text).slice(-KEPT_OUTPUT));
+      printed.set(show(line.file), ((printed.get(show(line.file)) ?? "") + line.text).slice(-MAX_OUTPUT));
     else if (line.type === "pass") outcome.passed.push({ name: line.name, file: show(line.file), ms: line.ms });
     else if (line.type === "skip")
       fail(

@@ -6,12 +6,12 @@ import { stripVTControlCharacters } from "node:util";
 import { root } from "../lib/workspace.ts";
 
 /** Characters kept from the end of a failed command's or file's output. */
-export const KEPT_OUTPUT = 40_000;
+export const MAX_OUTPUT = 40_000;
 
 const groups = new Set<number>();
 
 /** Kills every process that a step started. Called on signals and on exit. */
-export function endAll(): void {
+export function killAll(): void {
   for (const group of groups) killGroup(group);
 }
 
@@ -24,7 +24,11 @@ function killGroup(group: number): void {
 }
 
 /** How a program ended: its exit code, or the reason why there is none, and the last part of its output. */
-export type Ended = { readonly code: number | undefined; readonly reason: string | undefined; readonly output: string };
+export type ProcessResult = {
+  readonly code: number | undefined;
+  readonly reason: string | undefined;
+  readonly output: string;
+};
 
 /**
  * Runs a program in its own process group, which is killed when it exits or times out. `node` means the running Node.
@@ -33,7 +37,7 @@ export async function runProgram(
   [program = "", ...args]: readonly string[],
   timeoutMs: number,
   env: NodeJS.ProcessEnv = {},
-): Promise<Ended> {
+): Promise<ProcessResult> {
   const child = spawn(program === "node" ? process.execPath : program, args, {
     cwd: root,
     detached: true,
@@ -53,7 +57,7 @@ export async function runProgram(
   let output = "";
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding("utf8").on("data", (text: string) => {
-      output = (output + text).slice(-KEPT_OUTPUT);
+      output = (output + text).slice(-MAX_OUTPUT);
     });
   let reason: string | undefined;
   const group = child.pid;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { root } from "../lib/workspace.ts";
 import { runUnlessCached } from "./cache.ts";
-import { judgeReport, type Outcome, parseReport } from "./report.ts";
+import { evaluateReport, type Outcome, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
 import type { Command, Step, Work } from "./steps.ts";
 
@@ -62,7 +62,7 @@ async function runTests(step: string, work: Tests, { scratch, seed }: RunOptions
   }
   const end = await runProgram(buildCommand(work, report, seed), STEP_TIMEOUT_MS, { QUORATE_TEST_REPORT: report });
   const lines = existsSync(report) ? parseReport(readFileSync(report, "utf8")) : [];
-  return judgeReport(lines, { ...end, files, step });
+  return evaluateReport(lines, { ...end, files, step });
 }
 
 function buildCommand(work: Tests, report: string, seed: string | undefined): readonly string[] {

@@ -8,7 +8,7 @@ import { after, before, describe, it } from "node:test";
 import { repositoryFiles } from "../lib/files.ts";
 import { runUnlessCached } from "./cache.ts";
 import { ensureDebianPackages, type Machine } from "./debian.ts";
-import { judgeReport, parseReport } from "./report.ts";
+import { evaluateReport, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
 import { runStep } from "./run-step.ts";
 import { addPrerequisites, findSteps, schedule, takeShard } from "./schedule.ts";
@@ -123,11 +123,11 @@ describe("counting", () => {
   it("fails an unfinished run, a bad exit code or a killed run, even if all tests passed", () => {
     const pass = { type: "pass", name: "a", file: "f", ms: 1 } as const;
     const end = { files: undefined, code: 0, reason: undefined, output: "words", step: "s" };
-    assert.equal(judgeReport([pass, { type: "end" }], end).failures.length, 0);
-    assert.match(judgeReport([pass], end).failures[0]?.detail ?? "", /ended without a report .*\nwords/);
-    assert.match(judgeReport([pass, { type: "end" }], { ...end, code: 1 }).failures[0]?.detail ?? "", /exit code 1/);
+    assert.equal(evaluateReport([pass, { type: "end" }], end).failures.length, 0);
+    assert.match(evaluateReport([pass], end).failures[0]?.detail ?? "", /ended without a report .*\nwords/);
+    assert.match(evaluateReport([pass, { type: "end" }], { ...end, code: 1 }).failures[0]?.detail ?? "", /exit code 1/);
     assert.match(
-      judgeReport([pass, { type: "end" }], { ...end, code: undefined, reason: "killed by SIGKILL" }).failures[0]
+      evaluateReport([pass, { type: "end" }], { ...end, code: undefined, reason: "killed by SIGKILL" }).failures[0]
         ?.detail ?? "",
       /SIGKILL/,
     );

@@ -41,7 +41,7 @@ export function listAttacks(folder: string = root): readonly Attack[] {
 }
 
 /** The patch that weakens the market for an attack: its path from the repository's root. */
-export function patchOf(name: string): string {
+export function getPatchPath(name: string): string {
   return `${ATTACKS}/patches/${name}.patch`;
 }
 
@@ -58,21 +58,21 @@ export function isAssertion(reason: string): boolean {
 const contracts = new Map<string, solidity.Artifacts>();
 
 /** The unpatched baseline, compiled the same way so that any failure is due to the patch alone. */
-function soundOf(target: string): solidity.Artifacts {
+function getBaseline(target: string): solidity.Artifacts {
   const sound = contracts.get(target) ?? new Map([...solidity.loadArtifacts(), ...solidity.compile([target])]);
   contracts.set(target, sound);
   return sound;
 }
 
-async function tryAttack({ name, theme }: Attack): Promise<Figures> {
+async function runAttack({ name, theme }: Attack): Promise<Figures> {
   const target = TARGETS[theme] ?? solidity.JOB_MARKET;
   const run = async (artifacts: solidity.Artifacts): Promise<string | undefined> => {
     const isSuite = (suite: string): boolean => suite === `${ATTACKS}/${theme}.t.sol:${theme}Attacks`;
     const [outcome] = await solidity.runTests(artifacts, isSuite, `^test_attack_${name}\\(`);
     return outcome?.test === "setUp" ? "setUp" : outcome?.failure;
   };
-  const sound = soundOf(target);
-  const weakened = solidity.compileWeakened(patchOf(name), target);
+  const sound = getBaseline(target);
+  const weakened = solidity.compileWeakened(getPatchPath(name), target);
   const [lost, won] = [await run(sound), await run(new Map([...sound, ...weakened]))];
   const codes = [sound, weakened].map((artifacts) => artifacts.get(target)?.contract.bytecode);
   if (lost !== undefined) throw new Error(`the test of ${name} fails against the market as it is: ${lost}`);
@@ -89,7 +89,7 @@ patches/<attack>.patch applied, where its test has to fail. About ten seconds an
   pieces: () =>
     listAttacks().map((attack) => ({
       name: `${attack.theme}/${attack.name}`,
-      sources: [`${ATTACKS}/${attack.theme}.t.sol`, patchOf(attack.name)],
-      run: () => tryAttack(attack),
+      sources: [`${ATTACKS}/${attack.theme}.t.sol`, getPatchPath(attack.name)],
+      run: () => runAttack(attack),
     })),
 });

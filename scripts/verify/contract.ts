@@ -21,7 +21,7 @@ const getTestFile = (name: string): string => `test/contracts/${name}.t.sol`;
 
 /** Source files by contract name, for every contract that has its own test file and isn't part of a market. */
 export function listContracts(): ReadonlyMap<string, string> {
-  const markets = solidity.readSources([solidity.JOB_MARKET, solidity.QUERY_MARKET].map(solidity.fileOf));
+  const markets = solidity.readSources([solidity.JOB_MARKET, solidity.QUERY_MARKET].map(solidity.getFile));
   const files = globSync("contracts/**/*.sol", { cwd: root }).sort();
   const named = files.filter((file) => !markets.has(file)).map((file) => [basename(file, ".sol"), file] as const);
   return new Map(named.filter(([name]) => existsSync(join(root, getTestFile(name)))));
@@ -30,7 +30,7 @@ export function listContracts(): ReadonlyMap<string, string> {
 /** The build without the tests of other contracts. */
 function loadWithTests(name: string): solidity.Artifacts {
   const isNeeded = (artifact: string): boolean =>
-    !artifact.includes(".t.sol:") || solidity.fileOf(artifact) === getTestFile(name);
+    !artifact.includes(".t.sol:") || solidity.getFile(artifact) === getTestFile(name);
   return new Map([...solidity.loadArtifacts()].filter(([artifact]) => isNeeded(artifact)));
 }
 

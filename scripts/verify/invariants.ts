@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../lib/workspace.ts";
-import { patchOf } from "./attacks.ts";
+import { getPatchPath } from "./attacks.ts";
 import { type Piece, runPart } from "./part.ts";
 import { compileWeakened, JOB_MARKET, loadArtifacts, type Outcome, runTests } from "./solidity.ts";
 
@@ -49,14 +49,14 @@ function plantedBugs(): readonly Piece[] {
   const rows = read("test/contracts/README.md").matchAll(/patches\/(\w+)\.patch\) \| (\d+), `(\w+)` \|/g);
   return [...rows].map(([, bug = "", number, name]) => {
     const run: Piece["run"] = async () => {
-      const artifacts = new Map([...loadArtifacts(), ...compileWeakened(patchOf(bug), JOB_MARKET)]);
+      const artifacts = new Map([...loadArtifacts(), ...compileWeakened(getPatchPath(bug), JOB_MARKET)]);
       const isSuite = (suite: string): boolean => suite.endsWith(":JobInvariantsTest");
       const [outcome] = await runTests(artifacts, isSuite, `^invariant_${number}_${name}\\(`, { invariant: SHORT });
       if (!outcome?.failure?.startsWith("Broken("))
         throw new Error(`${bug} does not break ${name}: ${outcome?.failure}`);
       return { bugs: 1, failed: 0 };
     };
-    return { name: bug, sources: [patchOf(bug)], run };
+    return { name: bug, sources: [getPatchPath(bug)], run };
   });
 }
 

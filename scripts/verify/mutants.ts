@@ -44,7 +44,7 @@ const PAIRS = [
   "xor and",
   "lt gt",
 ].map((pair) => pair.split(" "));
-const standIns = (name: string): readonly string[] =>
+const replacements = (name: string): readonly string[] =>
   PAIRS.flatMap(([a = "", b = ""]) => (a === name ? [b] : b === name && a !== "=" && b !== "=" ? [a] : []));
 
 /** A different value of each type, for return values, events and error arguments. */
@@ -73,8 +73,8 @@ const IMPURE = /\b(\w*call|create2?|log\d|[mst]store8?)\(/;
 
 // biome-ignore lint/suspicious/noExplicitAny: the compiler's tree has a hundred kinds of nodes, of which a few parts are read
 type Node = any;
-const typeOf = (node: Node): string => node?.typeDescriptions?.typeIdentifier ?? "";
-const spanOf = ({ src }: Node): readonly [start: number, end: number] => {
+const getType = (node: Node): string => node?.typeDescriptions?.typeIdentifier ?? "";
+const getSpan = ({ src }: Node): readonly [start: number, end: number] => {
   const [start, length] = src.split(":").map(Number);
   return [start, start + length];
 };
@@ -82,14 +82,14 @@ const spanOf = ({ src }: Node): readonly [start: number, end: number] => {
 /** A file's mutants, outermost first. */
 function findInFile(file: string, bytes: Buffer, tree: Node): readonly Mutant[] {
   const mutants: Mutant[] = [];
-  const code = (node: Node): string => bytes.subarray(...spanOf(node)).toString();
+  const code = (node: Node): string => bytes.subarray(...getSpan(node)).toString();
 
   const visit = (node: Node, parent: Node, next: Node, scope: string): void => {
     const { nodeType, operator = "" } = node;
     const isAssembly = nodeType.startsWith("Yul");
     const replace = (text: string, kind: "expression" | "statement" = "expression"): void => {
       const form = isAssembly ? (`assembly ${kind}` as const) : kind;
-      const [start, end] = spanOf(node);
+      const [start, end] = getSpan(node);
       // A bare number or name is too vague.
       const where = /(Literal|Identifier)$/.test(nodeType) ? ` in ${code(parent)}` : "";
       const change = `${code(node)} → ${text || "nothing"}${where}`.replace(/\s+/g, " ").slice(0, 200);
@@ -106,27 +106,27 @@ function findInFile(file: string, bytes: Buffer, tree: Node): readonly Mutant[] 
       for (const text of isAssembly ? ["0", "1"] : ["false", "true"]) replace(text);
     }
 
-    const isNumber = typeOf(node).startsWith("t_rational");
+    const isNumber = getType(node).startsWith("t_rational");
     const a = node.leftExpression ?? node.leftHandSide ?? node.subExpression;
     const b = node.rightExpression ?? node.rightHandSide;
     if (a && !isNumber && !next?.nodeType.endsWith("ForStatement")) {
-      for (const other of standIns(operator)) replace(b ? `${code(a)} ${other} ${code(b)}` : `${other}${code(a)}`);
+      for (const other of replacements(operator)) replace(b ? `${code(a)} ${other} ${code(b)}` : `${other}${code(a)}`);
       if (/^(!|~|&&|\|\|)$/.test(operator)) for (const part of [a, b]) if (part) replace(code(part));
     }
     if (nodeType === "YulFunctionCall" && !IMPURE.test(code(node))) {
       const { name } = node.functionName;
-      for (const other of standIns(name)) replace(code(node).replace(name, other));
+      for (const other of replacements(name)) replace(code(node).replace(name, other));
       if (/^(eq|lt|gt|iszero)$/.test(name)) replace(`iszero(${code(node)})`);
       if (name === "sub") replace(`sub(${node.arguments.toReversed().map(code).join(", ")})`);
     }
     const isTold = /^(Emit|Revert)Statement$/.test(next?.nodeType) && parent.arguments?.includes(node);
-    if (isTold || (parent?.nodeType === "Return" && standIns(operator).length === 0)) {
-      const [, before, after] = OTHER.find(([type]) => type.test(typeOf(node))) ?? [];
+    if (isTold || (parent?.nodeType === "Return" && replacements(operator).length === 0)) {
+      const [, before, after] = OTHER.find(([type]) => type.test(getType(node))) ?? [];
       if (before !== undefined) replace(`${before}${code(node)}${after}`);
     }
     // A literal takes the largest type in a shift or power, and the smallest in a conditional.
     const isBase = parent?.leftExpression === node && /^(<<|\*\*)$/.test(parent.operator);
-    if (isNumber && !isBase && !typeOf(parent).startsWith("t_rational")) {
+    if (isNumber && !isBase && !getType(parent).startsWith("t_rational")) {
       for (const by of ["+ 1", "- 1"]) replace(`${code(node)} ${by}`);
     }
     if (nodeType === "YulLiteral" && node.kind === "number" && parent.nodeType !== "YulCase") {

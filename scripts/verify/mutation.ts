@@ -38,8 +38,8 @@ const EQUIVALENT: Readonly<Record<string, readonly string[]>> = {
 /** A mutant and the test that killed it, if any, as `file:contract test`. */
 export type Judged = Mutant & { readonly killer?: string | undefined };
 
-const nameOf = ({ scope, change }: Mutant): string => `${scope}: ${change}`;
-const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
+const getName = ({ scope, change }: Mutant): string => `${scope}: ${change}`;
+const getHash = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /**
  * Runs tests against each mutant of a batch until one fails, starting with those that killed a neighbor. `mayNotice`
@@ -75,7 +75,7 @@ export async function judge(
     }
     for (const pattern of patterns) killer ??= await fails(index + 1, pattern, (name) => mayNotice(name, file));
     if (killer !== undefined && !killer.endsWith(" setUp")) for (const at of [scope, file]) killers.set(at, killer);
-    console.error(`${file}:${line} ${nameOf(mutant)}: ${killer ?? "SURVIVES"}`);
+    console.error(`${file}:${line} ${getName(mutant)}: ${killer ?? "SURVIVES"}`);
     judged.push({ ...mutant, killer });
   }
   return judged;
@@ -126,9 +126,9 @@ export function countKills(
 ): Figures {
   const known = new Set(Object.values(equivalent).flat());
   const survivors = judged.filter(({ killer }) => killer === undefined);
-  const unknown = survivors.filter((mutant) => !known.has(nameOf(mutant)));
+  const unknown = survivors.filter((mutant) => !known.has(getName(mutant)));
   for (const mutant of unknown)
-    console.error(`${mutant.file}:${mutant.line} survives without a reason: ${nameOf(mutant)}`);
+    console.error(`${mutant.file}:${mutant.line} survives without a reason: ${getName(mutant)}`);
   const killed = judged.length - survivors.length;
   return { mutants: judged.length, killed, failed: unknown.length + (killed < 0.95 * judged.length ? 1 : 0) };
 }
@@ -141,16 +141,16 @@ const read = (file: string): string => readFileSync(join(root, file), "utf8");
 /** Hashes only the code, ignoring comments and formatting. */
 function codeHash(): string {
   const code = mutatedFiles().map((file) => read(file).replace(/\/\/.*$|\/\*[\s\S]*?\*\//gm, ""));
-  return hashOf(code.join("\n").replace(/\s+/g, " "));
+  return getHash(code.join("\n").replace(/\s+/g, " "));
 }
 
 /** The page, from which `--check` tells whether it is about the present code and tests. */
 export function renderPage(code: string, found: number, judged: readonly Judged[]): string {
   const survivors = judged.filter(({ killer }) => killer === undefined);
   const reasons = Object.entries(EQUIVALENT).flatMap(([reason, names]) => {
-    const equivalent = survivors.filter((mutant) => names.includes(nameOf(mutant)));
+    const equivalent = survivors.filter((mutant) => names.includes(getName(mutant)));
     return equivalent.map(
-      (mutant, index) => `${index === 0 ? `- ${reason}\n` : ""}  - \`${mutant.file}\`, \`${nameOf(mutant)}\``,
+      (mutant, index) => `${index === 0 ? `- ${reason}\n` : ""}  - \`${mutant.file}\`, \`${getName(mutant)}\``,
     );
   });
   return `<!-- Written by node scripts/verify/mutation.ts. Do not edit. Code: ${code} -->
@@ -172,10 +172,10 @@ ${reasons.join("\n")}
 
 async function run(): Promise<Figures> {
   const files = mutatedFiles();
-  const [jobs, queries] = MARKETS.map((market) => solidity.readSources([solidity.fileOf(market)]));
+  const [jobs, queries] = MARKETS.map((market) => solidity.readSources([solidity.getFile(market)]));
   const sources = new Map([...(jobs ?? []), ...(queries ?? [])]);
   const found = findMutants(sources, files);
-  const drawn = found.toSorted((a, b) => (hashOf(nameOf(a)) < hashOf(nameOf(b)) ? -1 : 1)).slice(0, SAMPLE);
+  const drawn = found.toSorted((a, b) => (getHash(getName(a)) < getHash(getName(b)) ? -1 : 1)).slice(0, SAMPLE);
   // Query tests can't catch job mutants, and vice versa.
   const mayNotice = (suite: string, file: string): boolean =>
     (/Query|MortgageDesk/.test(suite) ? queries : jobs)?.has(file) === true;

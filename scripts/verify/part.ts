@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { writeFileAtomicSync } from "@quorate/core/node";
-import { isMain, readOptions, tell } from "../lib/check.ts";
+import { isMain, readOptions, reportFindings } from "../lib/check.ts";
 import { digestOf } from "../lib/files.ts";
 import { root } from "../lib/workspace.ts";
 
@@ -61,7 +61,7 @@ export async function runPart(moduleUrl: string, part: Part): Promise<void> {
     findings = shortfalls(figures, only === undefined ? part.least : {});
     console.log(JSON.stringify(figures));
   }
-  tell(findings.map((finding) => `${NAME}: ${finding}`));
+  reportFindings(findings.map((finding) => `${NAME}: ${finding}`));
 }
 
 function total(all: readonly Figures[]): Figures {

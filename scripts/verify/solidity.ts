@@ -17,8 +17,8 @@ export type Sources = ReadonlyMap<string, string>;
 export type Artifacts = ReadonlyMap<string, edr.Artifact>;
 
 /** Both parts of a fully qualified name. */
-export const fileOf = (name: string): string => name.replace(/:.*$/, "");
-const nameOf = (name: string): string => name.replace(/^.*:/, "");
+export const getFile = (name: string): string => name.replace(/:.*$/, "");
+const getName = (name: string): string => name.replace(/^.*:/, "");
 
 /** The compiler output fields that we read. */
 export type Output = {
@@ -61,19 +61,19 @@ export function runCompiler(sources: Sources, settings: object, callbacks?: obje
 /** Compiles contracts by fully qualified name with the production settings, except for the slow optimizer. */
 export function compile(
   contracts: readonly string[],
-  sources: Sources = readSources(contracts.map(fileOf)),
+  sources: Sources = readSources(contracts.map(getFile)),
   optimizer: object = { enabled: false },
 ): Artifacts {
   const wanted = ["abi", "evm.bytecode.object", "evm.deployedBytecode.object"];
-  const outputSelection = Object.fromEntries(contracts.map((name) => [fileOf(name), { [nameOf(name)]: wanted }]));
+  const outputSelection = Object.fromEntries(contracts.map((name) => [getFile(name), { [getName(name)]: wanted }]));
   const metadata = { bytecodeHash: "none", appendCBOR: false };
   const output = runCompiler(sources, { viaIR: true, optimizer, metadata, outputSelection });
   const entries = contracts.map((contract) => {
-    const code = output.contracts?.[fileOf(contract)]?.[nameOf(contract)];
+    const code = output.contracts?.[getFile(contract)]?.[getName(contract)];
     // After an error there may be a contract without code.
     if (!code?.evm) throw new Error(output.errors?.map((error) => error.formattedMessage).join("\n"));
     const [bytecode, deployed] = [code.evm.bytecode.object, code.evm.deployedBytecode.object];
-    return [contract, artifactOf(contract, code.abi, `0x${bytecode}`, `0x${deployed}`)] as const;
+    return [contract, toArtifact(contract, code.abi, `0x${bytecode}`, `0x${deployed}`)] as const;
   });
   return new Map(entries);
 }
@@ -87,15 +87,15 @@ export function compileWeakened(patch: string, contract: string): Artifacts {
     const argv = ["apply", "--whitespace=nowarn", join(root, patch)];
     const { status, stderr } = spawnSync("git", argv, { cwd: folder, encoding: "utf8", env });
     if (status !== 0) throw new Error(`${patch} does not apply: ${stderr.trim()}`);
-    return compile([contract], readSources([fileOf(contract)], folder));
+    return compile([contract], readSources([getFile(contract)], folder));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-function artifactOf(name: string, abi: unknown, bytecode: string, deployedBytecode: string): edr.Artifact {
+function toArtifact(name: string, abi: unknown, bytecode: string, deployedBytecode: string): edr.Artifact {
   const code = { bytecode, deployedBytecode, linkReferences: {}, deployedLinkReferences: {} };
-  const id = { name: nameOf(name), source: fileOf(name), solcVersion: "0.8.37" };
+  const id = { name: getName(name), source: getFile(name), solcVersion: "0.8.37" };
   return { id, contract: { abi: JSON.stringify(abi), ...code } };
 }
 
@@ -108,7 +108,7 @@ export function loadArtifacts(): Artifacts {
     // An artifact whose build is gone is a leftover.
     if (!existsSync(join(folder, "build-info", `${file.buildInfoId}.json`))) continue;
     const name = `${file.sourceName}:${file.contractName}`;
-    artifacts.set(name, artifactOf(name, file.abi, file.bytecode, file.deployedBytecode));
+    artifacts.set(name, toArtifact(name, file.abi, file.bytecode, file.deployedBytecode));
   }
   return artifacts;
 }

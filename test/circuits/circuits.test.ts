@@ -213,14 +213,14 @@ describe("scorecard", async () => {
         params | (form << 232n),
         hash(inputs.k as bigint),
       );
-    const id = await programOf(inputs);
+    const id = await buildProgram(inputs);
     assert.equal(query(id, 1n), base.query);
     assert.notEqual(query(id, 0n), base.query);
   });
 });
 
 /** Id of the program in the inputs, from the template alone. */
-async function programOf({ value, coefficient, bound, weight, cutoff }: Inputs): Promise<bigint> {
+async function buildProgram({ value, coefficient, bound, weight, cutoff }: Inputs): Promise<bigint> {
   const program = await Circuit.template("program.circom", "Program()");
   const inputs = { value, coefficient, bound, weight, cutoff } as Inputs;
   return (await program.outputs(inputs))[1] ?? 0n;

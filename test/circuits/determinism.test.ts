@@ -8,7 +8,7 @@ import { sealedAnswer } from "./support/reference.ts";
 import { Circuit } from "./support/witness.ts";
 
 /** Names of wires, indices of arrays left out. */
-function namesOf(circuit: Circuit): ReadonlyMap<number, string> {
+function getNames(circuit: Circuit): ReadonlyMap<number, string> {
   const lines = readFileSync(circuit.compiled.symbols, "utf8").trimEnd().split("\n");
   return new Map(
     lines.map((line) => {
@@ -20,7 +20,7 @@ function namesOf(circuit: Circuit): ReadonlyMap<number, string> {
 
 /** Sites and loose wires of a circuit, counted by name. */
 function survey(circuit: Circuit): { readonly sites: Record<string, number>; readonly loose: readonly string[] } {
-  const names = namesOf(circuit);
+  const names = getNames(circuit);
   const { sites, loose } = propagate(circuit.system);
   const counts: Record<string, number> = {};
   for (const { wire, kind } of sites) {

@@ -51,10 +51,10 @@ const subject = subjectFromSecret(new Uint8Array(32).fill(7), PROVIDER);
 const PERSON = 4_711n;
 
 const TERMS = { validFrom: NOW - 1000, validUntil: NOW + 1000, budget: 3 };
-const recordOf = (attribute: AttributeDefinition, value: string): RecordData => {
+const makeRecord = (attribute: AttributeDefinition, value: string): RecordData => {
   return { kind: "attribute", attribute, value: encodeValue(value, attribute), ...TERMS };
 };
-const cardOf = (scorecard: typeof CARD, ...values: string[]): RecordData => {
+const makeCard = (scorecard: typeof CARD, ...values: string[]): RecordData => {
   const encoded = scorecard.fields.map((definition, n) => encodeValue(values[n] ?? "0", definition));
   return {
     kind: "scorecard",
@@ -65,7 +65,7 @@ const cardOf = (scorecard: typeof CARD, ...values: string[]): RecordData => {
 };
 
 /** All that a proof is made from, with a consent and a tree that fit. */
-function parametersOf(
+function getParameters(
   record: RecordData,
   statement: Statement,
   i = 0,
@@ -125,7 +125,7 @@ async function prove(built: BuiltInputs, { question }: BuildInputsParameters): P
 }
 
 async function answerTo(record: RecordData, statement: Statement): Promise<boolean> {
-  const parameters = parametersOf(record, statement);
+  const parameters = getParameters(record, statement);
   return await prove(buildInputs(parameters), parameters);
 }
 
@@ -139,11 +139,11 @@ describe("inputs that the package builds, in the real circuits", () => {
   for (const [value, relations] of cases) {
     test(`an income of ${value} compares correctly with 100000 under every relation`, async () => {
       for (const [relation, expected] of Object.entries(relations)) {
-        const answer = await answerTo(recordOf(INCOME, value), about(INCOME, { relation, value: threshold }));
+        const answer = await answerTo(makeRecord(INCOME, value), about(INCOME, { relation, value: threshold }));
         assert.equal(answer, expected, relation);
       }
       const unequal = about(INCOME, { relation: "not-equal", value: threshold });
-      assert.equal(await answerTo(recordOf(INCOME, value), unequal), relations.equal === false);
+      assert.equal(await answerTo(makeRecord(INCOME, value), unequal), relations.equal === false);
     });
   }
 
@@ -155,19 +155,22 @@ describe("inputs that the package builds, in the real circuits", () => {
       ["200.01", false],
     ] as const) {
       const range = { low: "100", high: "200" };
-      assert.equal(await answerTo(recordOf(INCOME, value), about(INCOME, { relation: "between", ...range })), inside);
-      assert.equal(await answerTo(recordOf(INCOME, value), about(INCOME, { relation: "outside", ...range })), !inside);
+      assert.equal(await answerTo(makeRecord(INCOME, value), about(INCOME, { relation: "between", ...range })), inside);
+      assert.equal(
+        await answerTo(makeRecord(INCOME, value), about(INCOME, { relation: "outside", ...range })),
+        !inside,
+      );
     }
   });
 
   test("negative values sort below zero, and the extremes fit", async () => {
     const atLeastZero = about(BALANCE, { relation: "at-least", value: "0" });
-    assert.equal(await answerTo(recordOf(BALANCE, "-0.01"), atLeastZero), false);
-    assert.equal(await answerTo(recordOf(BALANCE, "0"), atLeastZero), true);
-    assert.equal(await answerTo(recordOf(BALANCE, "-92233720368547758.08"), atLeastZero), false);
-    assert.equal(await answerTo(recordOf(BALANCE, "92233720368547758.07"), atLeastZero), true);
+    assert.equal(await answerTo(makeRecord(BALANCE, "-0.01"), atLeastZero), false);
+    assert.equal(await answerTo(makeRecord(BALANCE, "0"), atLeastZero), true);
+    assert.equal(await answerTo(makeRecord(BALANCE, "-92233720368547758.08"), atLeastZero), false);
+    assert.equal(await answerTo(makeRecord(BALANCE, "92233720368547758.07"), atLeastZero), true);
     const top = about(INCOME, { relation: "at-most", value: "184467440737095516.14" });
-    assert.equal(await answerTo(recordOf(INCOME, "184467440737095516.15"), top), false);
+    assert.equal(await answerTo(makeRecord(INCOME, "184467440737095516.15"), top), false);
   });
 
   const clauses: readonly Clause[] = [
@@ -179,10 +182,10 @@ describe("inputs that the package builds, in the real circuits", () => {
   };
 
   test("a scorecard is answered correctly at both bounds", async () => {
-    assert.equal(await answerTo(cardOf(CARD, "50000", "18000", "700"), lender()), true);
-    assert.equal(await answerTo(cardOf(CARD, "50000", "18000.01", "700"), lender()), false);
-    assert.equal(await answerTo(cardOf(CARD, "50000", "17999.99", "699"), lender()), false);
-    assert.equal(await answerTo(cardOf(CARD, "50000", "18000.01", "700"), lender({ cutoff: 1 })), true);
+    assert.equal(await answerTo(makeCard(CARD, "50000", "18000", "700"), lender()), true);
+    assert.equal(await answerTo(makeCard(CARD, "50000", "18000.01", "700"), lender()), false);
+    assert.equal(await answerTo(makeCard(CARD, "50000", "17999.99", "699"), lender()), false);
+    assert.equal(await answerTo(makeCard(CARD, "50000", "18000.01", "700"), lender({ cutoff: 1 })), true);
   });
 
   test("signed fields count with their sign in a scorecard", async () => {
@@ -194,22 +197,22 @@ describe("inputs that the package builds, in the real circuits", () => {
       asOf: NOW,
     };
     // −2.5 · −1.2 + 0.1 · 2 = 3.2
-    assert.equal(await answerTo(cardOf(SIGNED_CARD, "-1.2", "0", "0", "2"), rising), true);
-    assert.equal(await answerTo(cardOf(SIGNED_CARD, "-1.1", "0", "0", "2"), rising), false);
-    assert.equal(await answerTo(cardOf(SIGNED_CARD, "-1.2", "0", "0", "1"), rising), false);
+    assert.equal(await answerTo(makeCard(SIGNED_CARD, "-1.2", "0", "0", "2"), rising), true);
+    assert.equal(await answerTo(makeCard(SIGNED_CARD, "-1.1", "0", "0", "2"), rising), false);
+    assert.equal(await answerTo(makeCard(SIGNED_CARD, "-1.2", "0", "0", "1"), rising), false);
   });
 
   test("first and last second of a record are provable, and so is each use of its budget", async () => {
-    const record = recordOf(INCOME, "5");
+    const record = makeRecord(INCOME, "5");
     for (const [asOf, i] of [
       [NOW - 1000, 0],
       [NOW + 1000, 2],
     ] as const) {
-      const parameters = parametersOf(record, { ...about(INCOME, { relation: "at-least", value: "5" }), asOf }, i);
+      const parameters = getParameters(record, { ...about(INCOME, { relation: "at-least", value: "5" }), asOf }, i);
       assert.equal(await prove(buildInputs(parameters), parameters), true);
     }
     const longest = { ...record, validFrom: NOW, validUntil: 2 ** 40 - 1, budget: 65_535 };
-    const last = parametersOf(longest, about(INCOME, { relation: "at-least", value: "5" }), 65_534);
+    const last = getParameters(longest, about(INCOME, { relation: "at-least", value: "5" }), 65_534);
     assert.equal(await prove(buildInputs(last), last), true);
   });
 
@@ -231,7 +234,7 @@ describe("inputs that the package builds, in the real circuits", () => {
       };
       const holder = { publicKey: [Ax, Ay] as const, nk: subject.nk, sign };
       const statement = about(INCOME, { relation: "at-least", value: "5" });
-      const parameters = parametersOf(recordOf(INCOME, "5"), statement, 0, {}, holder);
+      const parameters = getParameters(makeRecord(INCOME, "5"), statement, 0, {}, holder);
       const { query, leaf, signature } = parameters.consent;
       assert.equal(verifySignature(holder.publicKey, consentMessage(query, leaf), signature), true);
       assert.equal(await prove(buildInputs(parameters), parameters), true);

@@ -21,8 +21,8 @@ import { startBucket } from "../../../test/integration/cluster/bucket.ts";
 const WORKERS = 8;
 const RUN_MS = 8_000;
 /** Number of jobs used to time one worker against all workers. */
-const TIMED = 2 * WORKERS;
-const patience = { timeoutMs: 900_000, everyMs: 500 };
+const TIMED_JOBS = 2 * WORKERS;
+const waitOptions = { timeoutMs: 900_000, everyMs: 500 };
 
 type Started = { readonly child: ChildProcess; readonly firstLine: string };
 
@@ -67,7 +67,7 @@ async function startRelays(url: string, config: RelayConfigInput) {
 }
 
 /** Runs the jobs, and counts what the chain, the relays and the agents' logs show of them. */
-export async function tryCluster(count: number, seed: number, say: (line: string) => void) {
+export async function runClusterTrial(count: number, seed: number, say: (line: string) => void) {
   await using stack = new AsyncDisposableStack();
   const logs = mkdtempSync(join(tmpdir(), "quorate-cluster-"));
   const log = (name: string, line: string): void =>
@@ -121,7 +121,7 @@ export async function tryCluster(count: number, seed: number, say: (line: string
     workers[index] = child;
   };
   const again = <T>(work: () => Promise<T>): Promise<T> =>
-    until(work, { ...patience, what: "the relay" }) as Promise<T>;
+    until(work, { ...waitOptions, what: "the relay" }) as Promise<T>;
   const open = async (size: number): Promise<readonly TestJob[]> => {
     const jobs = await Promise.all(
       Array.from({ length: size }, () => again(() => market.request({ commitWindow: 600, revealWindow: 600 }))),
@@ -139,7 +139,7 @@ export async function tryCluster(count: number, seed: number, say: (line: string
   };
   const untilSettled = (jobs: readonly TestJob[], but = 0) =>
     until(async () => (await settlements(jobs)).length >= jobs.length - but, {
-      ...patience,
+      ...waitOptions,
       everyMs: 2_000,
       what: "settlements",
     });
@@ -148,11 +148,11 @@ export async function tryCluster(count: number, seed: number, say: (line: string
   for (const size of [1, WORKERS]) {
     while (workers.length < size) await restartWorker(workers.length);
     firstTaskAt = undefined;
-    const timed = await open(TIMED);
-    await until(() => timed.every(({ jobId }) => voted.has(jobId)), { ...patience, everyMs: 50, what: "votes" });
+    const timed = await open(TIMED_JOBS);
+    await until(() => timed.every(({ jobId }) => voted.has(jobId)), { ...waitOptions, everyMs: 50, what: "votes" });
     seconds.push((performance.now() - (firstTaskAt ?? 0)) / 1_000);
     say(
-      `${size} of ${WORKERS} workers: ${TIMED} jobs from the first run to the last vote in ${seconds.at(-1)?.toFixed(1)} s`,
+      `${size} of ${WORKERS} workers: ${TIMED_JOBS} jobs from the first run to the last vote in ${seconds.at(-1)?.toFixed(1)} s`,
     );
     await untilSettled(timed);
   }
@@ -188,7 +188,7 @@ export async function tryCluster(count: number, seed: number, say: (line: string
   const verdicts = (await settlements(jobs)).map(({ args }) => args.results[0]?.verdict);
   let doubleVotes = 0;
   for (const { jobId } of jobs)
-    if (new Set(await market.votesOf(jobId, account.address, agents.folders)).size > 1) doubleVotes += 1;
+    if (new Set(await market.listVotes(jobId, account.address, agents.folders)).size > 1) doubleVotes += 1;
   return {
     jobs: count,
     settled: verdicts.length,

@@ -3,14 +3,16 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { startPostgres } from "@quorate/testkit";
-import { mishaps } from "../../../test/integration/agent/machines.ts";
+import { failureModes } from "../../../test/integration/agent/machines.ts";
 
 /** Runs the agent crash scenarios with two agents, once per failure mode. Returns whether they passed. */
-export async function tryStandby(only: readonly string[] = mishaps): Promise<Readonly<Record<string, boolean>>> {
+export async function runStandbyTrial(
+  only: readonly string[] = failureModes,
+): Promise<Readonly<Record<string, boolean>>> {
   await using postgres = await startPostgres();
   const stories = join(import.meta.dirname, "../../../test/integration/agent/kill.test.ts");
   const held: Record<string, boolean> = {};
-  for (const mishap of mishaps.filter((name) => only.includes(name))) {
+  for (const mishap of failureModes.filter((name) => only.includes(name))) {
     const env = { ...process.env, STANDBY_DATABASE: postgres.url, STANDBY_MISHAP: mishap };
     const [code] = await once(spawn(process.execPath, [stories], { env, stdio: ["ignore", 2, 2] }), "exit");
     held[mishap] = code === 0;

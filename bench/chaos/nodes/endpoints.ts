@@ -69,6 +69,6 @@ export const endpoints: readonly Endpoint[] = [
 ];
 
 /** The rules that an endpoint applies on a chain with the given block time. */
-export function rulesOn({ rules, lateMs }: Endpoint, blockMs: number): NodeRules {
+export function getEndpointRules({ rules, lateMs }: Endpoint, blockMs: number): NodeRules {
   return lateMs === undefined ? rules : { ...rules, late: Math.max(1, Math.round(lateMs / blockMs)) };
 }

@@ -3,19 +3,19 @@ import { rmSync, writeFileSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
 import type { ChainProfile } from "@quorate/chain";
 import { type LimitedNode, seededRandom, startLimitedNode } from "@quorate/testkit";
-import { withRulesOf } from "../../../test/integration/chain/chain-rules.ts";
-import { runJob, type Wishes } from "../../lib/job.ts";
+import { withChainRules } from "../../../test/integration/chain/chain-rules.ts";
+import { type BenchJobOptions, runJob } from "../../lib/job.ts";
 import { startSite } from "../site.ts";
-import { type Endpoint, rulesOn } from "./endpoints.ts";
+import { type Endpoint, getEndpointRules } from "./endpoints.ts";
 import { createLoss } from "./loss.ts";
 import { plans } from "./plans.ts";
 import type { Trial } from "./trials.ts";
 
 /** Warm-up period, which isn't counted. */
-const SETTLE_MS = 90_000;
+const WARM_UP_MS = 90_000;
 
 const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
-const wishes: Wishes = {
+const jobOptions: BenchJobOptions = {
   spares: 0,
   setVotes: false,
   priceCeiling: dollars(150),
@@ -48,7 +48,7 @@ async function startMarket(profile: ChainProfile, { folder, port, onStep }: Opti
     chain,
     blockTimeMs: Math.max(250, profile.blockMs),
     front: async (who, rpc) => {
-      const ask = withRulesOf(rpc, profile);
+      const ask = withChainRules(rpc, profile);
       const node = await startLimitedNode({}, who === "requester" ? ask : loss.before(ask));
       nodes.set(who, [...(nodes.get(who) ?? []), node]);
       return node.url;
@@ -80,7 +80,7 @@ export async function measureIdle(
       return { plan, own };
     });
     // Skip the startup period.
-    await wait(SETTLE_MS);
+    await wait(WARM_UP_MS);
     const before = counted.map(({ own }) => own.map(({ counts }) => counts.credits));
     await wait(minutes * 60_000);
     return Object.fromEntries(
@@ -98,7 +98,7 @@ export async function measureIdle(
  * Runs jobs until every endpoint has served an agent on a panel. In the last job, the chain drops a transaction, which
  * must be canceled.
  */
-export async function tryJobs(
+export async function runJobTrials(
   profile: ChainProfile,
   endpoints: readonly Endpoint[],
   options: Options,
@@ -112,21 +112,21 @@ export async function tryJobs(
   try {
     const left = [...endpoints];
     while (left.length > 0) {
-      const round = left.splice(0, wishes.seats);
-      const agents = site.organizations.slice(0, wishes.seats);
+      const round = left.splice(0, jobOptions.seats);
+      const agents = site.organizations.slice(0, jobOptions.seats);
       for (const [index, { slug }] of agents.entries()) {
         const endpoint = round[index] ?? { name: "", rules: {} };
         const { needsSecond } = endpoint;
-        const rules = rulesOn(endpoint, profile.blockMs);
+        const rules = getEndpointRules(endpoint, profile.blockMs);
         for (const [place, node] of (nodes.get(slug) ?? []).entries())
           node.change(needsSecond === true && place > 0 ? {} : rules);
       }
       if (left.length === 0) loss.begin();
       const begun = performance.now();
       // Nobody else may take a seat.
-      const others = site.organizations.slice(wishes.seats);
+      const others = site.organizations.slice(jobOptions.seats);
       await Promise.all(others.map(({ process }) => process().stop()));
-      const outcome = await runJob(site, wishes, 1_000, (text) => onStep(`  ${text}`)).ending.catch(String);
+      const outcome = await runJob(site, jobOptions, 1_000, (text) => onStep(`  ${text}`)).ending.catch(String);
       const isFine = typeof outcome !== "string" && outcome.isAccepted && !outcome.isWrong && outcome.bondsLost === 0;
       const seconds = Math.round((performance.now() - begun) / 1_000);
       const problem = isFine
@@ -143,7 +143,7 @@ export async function tryJobs(
       );
     }
     const begun = performance.now();
-    await site.rpc("evm_increaseTime", 2 * (wishes.commitWindow ?? 0));
+    await site.rpc("evm_increaseTime", 2 * (jobOptions.commitWindow ?? 0));
     const problem = await loss.problem(site.market.client);
     const seconds = Math.round((performance.now() - begun) / 1_000);
     const expired = { chain: profile.name, endpoint: "a call that expires", behind: 0, seconds };
@@ -157,8 +157,8 @@ export async function tryJobs(
  * Picks the endpoints to run jobs with, since a job takes minutes: all of them on chains with a minimum tip or a data
  * fee, and one job's worth on every other chain with its own rules.
  */
-export function sampleOn({ name }: ChainProfile, endpoints: readonly Endpoint[]): readonly Endpoint[] {
+export function sampleEndpoints({ name }: ChainProfile, endpoints: readonly Endpoint[]): readonly Endpoint[] {
   if (name === "polygon" || name === "arbitrum") return endpoints;
   const index = ["base", "ethereum", "gnosis"].indexOf(name);
-  return index < 0 ? [] : endpoints.slice((index + 1) * wishes.seats, (index + 2) * wishes.seats);
+  return index < 0 ? [] : endpoints.slice((index + 1) * jobOptions.seats, (index + 2) * jobOptions.seats);
 }

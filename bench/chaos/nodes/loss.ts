@@ -5,7 +5,7 @@ import type { AskNode } from "@quorate/testkit";
 import { type Address, keccak256, type PublicClient, parseTransaction, recoverTransactionAddress } from "viem";
 
 /** Time for the cancellation once the call has expired. */
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 /** Drops one transaction. */
 export type Loss = {
@@ -36,7 +36,7 @@ export function createLoss(): Loss {
     },
     async problem(chain) {
       if (lost === undefined) return "no agent sent a call";
-      for (const end = performance.now() + PATIENCE_MS; performance.now() < end; await wait(1_000))
+      for (const end = performance.now() + TIMEOUT_MS; performance.now() < end; await wait(1_000))
         if ((await chain.getTransactionCount({ address: lost.address })) > lost.nonce) return undefined;
       return `the key ${lost.address} is stuck at its transaction ${lost.nonce}`;
     },

@@ -5,17 +5,17 @@ import { join } from "node:path";
 import { type ChainProfile, chainOf, chains, keepsUp } from "@quorate/chain";
 import { QuorateError } from "@quorate/core";
 import { type Endpoint, endpoints } from "./endpoints.ts";
-import { measureIdle, sampleOn, tryJobs } from "./jobs.ts";
-import { type Trial, tryEndpoints } from "./trials.ts";
+import { measureIdle, runJobTrials, sampleEndpoints } from "./jobs.ts";
+import { type Trial, testEndpoints } from "./trials.ts";
 
 /** Chains tested in parallel. Most of the time is spent waiting, but a job market has many processes. */
-const AT_ONCE = { followers: 5, markets: 2 } as const;
+const CONCURRENCY = { followers: 5, markets: 2 } as const;
 /** Ports reserved per market. */
 const PORTS = 10;
 /** How long idle agents are measured. Some of their requests come only every few minutes. */
 const IDLE_MINUTES = 8;
 
-type Say = (line: string) => void;
+type Log = (line: string) => void;
 
 /**
  * Tests followers, first visits to the web app, and agents against realistic RPC endpoints.
@@ -24,11 +24,11 @@ type Say = (line: string) => void;
  * @param isFull - Runs jobs with every endpoint on every chain.
  * @param port - The first port that markets may use.
  */
-export async function tryNodes(
+export async function runEndpointTrials(
   only: readonly string[] | undefined,
   isFull: boolean,
   port: number,
-  say: Say,
+  say: Log,
 ): Promise<Readonly<Record<"endpoints" | "chains" | "held" | "failed" | "tooSlow" | "blocksBehindMax", number>>> {
   const unknown = only?.find((name) => chainOf(name) === undefined);
   if (unknown !== undefined) throw new QuorateError("CHAOS_NODE", `There is no chain "${unknown}".`);
@@ -48,24 +48,24 @@ export async function tryNodes(
       say(`${chain}, ${endpoint}: ${problem ?? `held, ${behind} blocks behind at most`} (${seconds} s)`);
     }
   };
-  await inLanes(AT_ONCE.followers, chosen, async (chain) => {
+  await runInLanes(CONCURRENCY.followers, chosen, async (chain) => {
     const slow = endpoints.filter((endpoint) => isTooSlow(endpoint, chain));
     nodes.tooSlow += slow.length;
     for (const { name } of slow) say(`${chain.name}, ${name}: not tried, too slow for this chain as network add warns`);
     count(
-      await tryEndpoints(
+      await testEndpoints(
         chain,
         endpoints.filter((endpoint) => !slow.includes(endpoint)),
       ),
     );
   });
   const markets = chosen
-    .map((chain) => ({ chain, tried: isFull ? endpoints : sampleOn(chain, endpoints) }))
+    .map((chain) => ({ chain, tried: isFull ? endpoints : sampleEndpoints(chain, endpoints) }))
     .filter(({ tried }) => tried.length > 0)
     // The longest first, so that the lanes end together.
     .sort((a, b) => b.tried.length - a.tried.length);
-  await inLanes(AT_ONCE.markets, markets, async ({ chain, tried }, lane) =>
-    count(await tryJobs(chain, tried, placeOf(chain, port + lane * PORTS, say))),
+  await runInLanes(CONCURRENCY.markets, markets, async ({ chain, tried }, lane) =>
+    count(await runJobTrials(chain, tried, getTrialOptions(chain, port + lane * PORTS, say))),
   );
   return nodes;
 }
@@ -75,9 +75,9 @@ export async function tryNodes(
  *
  * @returns Per free plan, the share of a day's allowance that they use.
  */
-export async function tellIdle(port: number, say: Say): Promise<Readonly<Record<string, number>>> {
+export async function reportIdleUsage(port: number, say: Log): Promise<Readonly<Record<string, number>>> {
   const chain = chainOf("polygon") as ChainProfile;
-  const idle = await measureIdle(chain, IDLE_MINUTES, placeOf(chain, port, say));
+  const idle = await measureIdle(chain, IDLE_MINUTES, getTrialOptions(chain, port, say));
   const words = Object.entries(idle).map(([plan, share]) => `${plan} ${Math.round(share * 100)} %`);
   say(words.join(", "));
   return idle;
@@ -89,13 +89,13 @@ function isTooSlow({ rules: { perSecond, creditsPerSecond, credits } }: Endpoint
   return rate !== undefined && !keepsUp(blockMs, "", { perSecond: rate });
 }
 
-function placeOf({ name }: ChainProfile, port: number, say: Say): Parameters<typeof tryJobs>[2] {
+function getTrialOptions({ name }: ChainProfile, port: number, say: Log): Parameters<typeof runJobTrials>[2] {
   const folder = join(mkdtempSync(join(tmpdir(), "quorate-nodes-")), "market");
   return { folder, port, onStep: (step) => say(`  ${name}: ${step}`) };
 }
 
 /** Each lane takes the next item as soon as it's free. */
-async function inLanes<T>(
+async function runInLanes<T>(
   lanes: number,
   items: readonly T[],
   work: (item: T, lane: number) => Promise<void>,

@@ -5,7 +5,7 @@ import { startLimitedNode } from "@quorate/testkit";
 import { createPublicClient, http, isAddress } from "viem";
 import { readOptions } from "../../../scripts/lib/check.ts";
 import { startAnvil } from "../../../test/integration/chain/anvil.ts";
-import { withRulesOf } from "../../../test/integration/chain/chain-rules.ts";
+import { withChainRules } from "../../../test/integration/chain/chain-rules.ts";
 import { fund, placeTokens } from "../../../test/integration/chain/held-tokens.ts";
 import { plans } from "./plans.ts";
 
@@ -28,7 +28,7 @@ if (profile !== undefined) {
       `A local chain passes for ${title} until Ctrl-C. Use new keys: what they sign here is valid there too.`,
     );
     for (const { name, rules } of [{ name: undefined, rules: {} }, ...plans]) {
-      const { url } = await startLimitedNode(rules, withRulesOf(anvil.url, profile));
+      const { url } = await startLimitedNode(rules, withChainRules(anvil.url, profile));
       console.log(`  --rpc ${url}  ${name === undefined ? "without limits" : `limited like ${name}'s free plan`}`);
     }
     console.log(`Gas money and tokens: ${SELF} ${anvil.url} ADDRESS`);

@@ -5,7 +5,7 @@ import { type ChainProfile, createFollower, memoryStore, pollMsOf, viemBlockSour
 import { QuorateError } from "@quorate/core";
 import { type LimitedNode, type NodeRules, startLimitedNode } from "@quorate/testkit";
 import { MarketHub } from "../../../packages/web/app/market/hub.ts";
-import { type Endpoint, rulesOn } from "./endpoints.ts";
+import { type Endpoint, getEndpointRules } from "./endpoints.ts";
 import { type SimulatedChain, simulateChain } from "./simulated-chain.ts";
 
 export type Trial = {
@@ -19,33 +19,33 @@ export type Trial = {
 };
 
 /** How many blocks behind the head a follower starts. */
-const CATCH_UP = 500;
+const CATCH_UP_BLOCKS = 500;
 /** Time to catch up in. */
-const PATIENCE_MS = 90_000;
+const TIMEOUT_MS = 90_000;
 /** Time allowed for a follower to discover an undisclosed rate limit from rejections. */
-const FIND_RATE_MS = 5_000;
+const RATE_DISCOVERY_MS = 5_000;
 /** Maximum follower lag, or one block on slower chains. */
-const BEHIND_MS = 10_000;
+const MAX_LAG_MS = 10_000;
 
 /** Tests a chain's endpoints in parallel. */
-export async function tryEndpoints(profile: ChainProfile, endpoints: readonly Endpoint[]): Promise<readonly Trial[]> {
-  const chain = simulateChain(profile, 2 * CATCH_UP);
+export async function testEndpoints(profile: ChainProfile, endpoints: readonly Endpoint[]): Promise<readonly Trial[]> {
+  const chain = simulateChain(profile, 2 * CATCH_UP_BLOCKS);
   const second = await startLimitedNode({}, chain.ask);
   try {
-    return await Promise.all(endpoints.map((endpoint) => tryEndpoint(profile, chain, endpoint, second.url)));
+    return await Promise.all(endpoints.map((endpoint) => testEndpoint(profile, chain, endpoint, second.url)));
   } finally {
     await second.close();
   }
 }
 
-async function tryEndpoint(
+async function testEndpoint(
   profile: ChainProfile,
   chain: SimulatedChain,
   endpoint: Endpoint,
   second: string,
 ): Promise<Trial> {
   const { name, needsSecond } = endpoint;
-  const rules = rulesOn(endpoint, profile.blockMs);
+  const rules = getEndpointRules(endpoint, profile.blockMs);
   const node = await startLimitedNode(rules, chain.ask);
   const urls = needsSecond === true ? [node.url, second] : [node.url];
   const begun = performance.now();
@@ -74,7 +74,7 @@ function requirePace({ perSecond, creditsPerSecond }: NodeRules, counts: Limited
   const rate = creditsPerSecond ?? perSecond;
   if (rate === undefined) return;
   const leastMs = (1_000 * (creditsPerSecond === undefined ? counts.calls : counts.credits)) / rate;
-  if (tookMs > FIND_RATE_MS + 2 * leastMs)
+  if (tookMs > RATE_DISCOVERY_MS + 2 * leastMs)
     throw failed(`catching up took ${Math.round(tookMs)} ms, and the endpoint allows it in ${Math.round(leastMs)}`);
 }
 
@@ -86,7 +86,7 @@ async function follow(
   late: number,
   onCaughtUp: () => void,
 ): Promise<number> {
-  const fromBlock = chain.head() - CATCH_UP;
+  const fromBlock = chain.head() - CATCH_UP_BLOCKS;
   const found: number[] = [];
   const end = new AbortController();
   const follower = createFollower<undefined>({
@@ -113,7 +113,7 @@ async function follow(
     );
     onCaughtUp();
     // The endpoint's own lag doesn't count against the follower.
-    const most = late + Math.max(1, Math.ceil(BEHIND_MS / profile.blockMs));
+    const most = late + Math.max(1, Math.ceil(MAX_LAG_MS / profile.blockMs));
     // The chain grows by more than the allowed lag, so a follower fails if it stalls or runs at half speed.
     const last = chain.head() + 2 * most + 1;
     let behind = 0;
@@ -147,7 +147,7 @@ async function visit(
     confirmations,
     market: chain.market,
     fromBlock: 1,
-    firstVisitBlocks: CATCH_UP,
+    firstVisitBlocks: CATCH_UP_BLOCKS,
     sources: urls.map((url) => viemBlockSource(url)),
   });
   hub.start();
@@ -167,7 +167,7 @@ async function visit(
 }
 
 async function until(holds: () => boolean, running: Promise<unknown>, say: () => string): Promise<void> {
-  for (const end = performance.now() + PATIENCE_MS; !holds(); ) {
+  for (const end = performance.now() + TIMEOUT_MS; !holds(); ) {
     if (performance.now() > end) throw failed(say());
     await Promise.race([wait(50), running]);
   }

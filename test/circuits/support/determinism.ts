@@ -46,7 +46,7 @@ export function propagate(system: R1cs): Propagation {
   const constants = new Map<number, bigint>([[0, 1n]]);
   state[0] = KNOWN;
   state.fill(KNOWN, 1 + publicOutputs, 1 + publicOutputs + publicInputs + privateInputs);
-  const bits = new Set(rows.flatMap(({ a, b, c }) => bitOf(a, b, c) ?? []));
+  const bits = new Set(rows.flatMap(({ a, b, c }) => getBit(a, b, c) ?? []));
   const readers: number[][] = Array.from({ length: wires }, () => []);
   for (const [row, { a, b, c }] of rows.entries()) {
     for (const wire of new Set([...a, ...b, ...c].map(([index]) => index))) readers[wire]?.push(row);
@@ -61,7 +61,7 @@ export function propagate(system: R1cs): Propagation {
   const isOpen = (wire: number): boolean => state[wire] !== KNOWN;
   const openOf = (combination: Combination): Combination => combination.filter(([wire]) => isOpen(wire));
   /** Value of a combination that has one in all witnesses. */
-  const constantOf = (combination: Combination): bigint | undefined => {
+  const getConstant = (combination: Combination): bigint | undefined => {
     let sum = 0n;
     for (const [wire, coefficient] of combination) {
       const value = constants.get(wire);
@@ -70,9 +70,9 @@ export function propagate(system: R1cs): Propagation {
     }
     return mod(sum);
   };
-  const linearOf = (row: number): Linear | undefined => {
+  const toLinear = (row: number): Linear | undefined => {
     const { a, b, c } = rows[row] as R1cs["rows"][number];
-    const [left, right] = [constantOf(a), constantOf(b)];
+    const [left, right] = [getConstant(a), getConstant(b)];
     if (left === undefined && right === undefined) {
       // A product of known values is known.
       return openOf(a).length + openOf(b).length === 0 ? { open: openOf(c), rest: undefined } : undefined;
@@ -83,12 +83,12 @@ export function propagate(system: R1cs): Propagation {
     for (const [wire, coefficient] of c) sum.set(wire, (sum.get(wire) ?? 0n) - coefficient);
     const terms = [...sum].map(([wire, value]) => [wire, mod(value)] as const).filter(([, value]) => value !== 0n);
     const open = terms.filter(([wire]) => isOpen(wire));
-    return { open, rest: constantOf(terms.filter(([wire]) => !isOpen(wire))) };
+    return { open, rest: getConstant(terms.filter(([wire]) => !isOpen(wire))) };
   };
 
   /** Rules without a condition. */
   const settle = (row: number): void => {
-    const linear = linearOf(row);
+    const linear = toLinear(row);
     const [first] = linear?.open ?? [];
     if (linear === undefined || first === undefined) return;
     const { open, rest } = linear;
@@ -124,23 +124,23 @@ export function propagate(system: R1cs): Propagation {
       const { a, b, c } = rows[row] as R1cs["rows"][number];
       const [out] = b;
       if (c.length === 0 && b.length === 1 && out !== undefined && isOpen(out[0]) && openOf(a).length === 0) {
-        zeros.set(keyOf(a), out[0]);
+        zeros.set(getKey(a), out[0]);
       }
     }
     for (const row of live) {
       const { a, b, c } = rows[row] as R1cs["rows"][number];
       const [openA, openB, openC] = [openOf(a), openOf(b), openOf(c)];
       const [inverse, out] = [openB[0]?.[0], openC[0]?.[0]];
-      const isZero = openA.length === 0 && openB.length === 1 && openC.length === 1 && zeros.get(keyOf(a)) === out;
+      const isZero = openA.length === 0 && openB.length === 1 && openC.length === 1 && zeros.get(getKey(a)) === out;
       if (isZero && inverse !== undefined && out !== undefined && inverse !== out) {
         add("inverse", out);
         add("inverse", inverse);
       } else if (openC.length === 0 && openA.length + openB.length === 1) {
         const [divisor, wire] = openA.length === 1 ? [b, openA[0]?.[0]] : [a, openB[0]?.[0]];
         // A divisor that is zero in all witnesses determines nothing.
-        if (wire !== undefined && constantOf(divisor) !== 0n) add("division", wire);
+        if (wire !== undefined && getConstant(divisor) !== 0n) add("division", wire);
       } else {
-        const { open } = linearOf(row) ?? { open: [] };
+        const { open } = toLinear(row) ?? { open: [] };
         if (open.length < 2 || !open.every(([wire]) => bits.has(wire))) continue;
         const kind = new Set(open.map(([, value]) => value)).size === 1 ? "one-hot" : "alias";
         for (const [wire] of open) add(kind, wire);
@@ -171,7 +171,7 @@ export function propagate(system: R1cs): Propagation {
 }
 
 /** The wire of `w · (w − 1) = 0`, in either order and up to a factor. */
-function bitOf(a: Combination, b: Combination, c: Combination): number | undefined {
+function getBit(a: Combination, b: Combination, c: Combination): number | undefined {
   if (c.length > 0) return undefined;
   for (const [left, right] of [
     [a, b],
@@ -215,6 +215,6 @@ function invert(value: bigint): bigint {
   return result;
 }
 
-function keyOf(combination: Combination): string {
+function getKey(combination: Combination): string {
   return combination.map(([wire, value]) => `${wire}:${value}`).join(",");
 }

@@ -81,7 +81,7 @@ type FunctionCoder = { readonly selector: Hex; readonly inputs: readonly AbiPara
 /** A difference between contract and model. */
 export class Disagreement extends Error {}
 
-function artifactOf(path: string, name: string): Artifact {
+function readArtifact(path: string, name: string): Artifact {
   const file = new URL(`../../../artifacts/${path}/${name}.sol/${name}.json`, import.meta.url);
   return JSON.parse(readFileSync(file, "utf8")) as Artifact;
 }
@@ -192,13 +192,13 @@ export class Chain {
       abis.set(address, artifact.abi);
       return address;
     };
-    const harness = (name: string): Artifact => artifactOf("test/contracts/harness", name);
+    const harness = (name: string): Artifact => readArtifact("test/contracts/harness", name);
     const tokens: [Address, Address] = [
-      await deploy(artifactOf("test/contracts/tokens", "TestToken"), "Test dollar", "tUSD", 6),
+      await deploy(readArtifact("test/contracts/tokens", "TestToken"), "Test dollar", "tUSD", 6),
       await deploy(harness("FickleToken")),
     ];
-    const jobArtifact = replaced.JobMarket ?? artifactOf("contracts", "JobMarket");
-    const queryArtifact = replaced.QueryMarket ?? artifactOf("contracts", "QueryMarket");
+    const jobArtifact = replaced.JobMarket ?? readArtifact("contracts", "JobMarket");
+    const queryArtifact = replaced.QueryMarket ?? readArtifact("contracts", "QueryMarket");
     const poseidon = await deploy(poseidon2Artifact as Artifact);
     const jobs = await deploy(jobArtifact, MIN_WINDOW, MAX_WINDOW);
     const queries = await deploy(queryArtifact, MIN_WINDOW, MAX_WINDOW, poseidon);
@@ -476,7 +476,7 @@ export class Chain {
 
   /** One item of what the observer returns: success, length, words or error. */
   #answerOf({ words, error }: View): string {
-    const data = error === undefined ? words.map(wordOf).join("") : this.#encodeError(error).slice(2);
+    const data = error === undefined ? words.map(toWord).join("") : this.#encodeError(error).slice(2);
     return `${error === undefined ? "01" : "00"}${(data.length / 2).toString(16).padStart(4, "0")}${data}`;
   }
 
@@ -553,7 +553,7 @@ function raw<Item extends { readonly signature: Signature }>(item: Item): Omit<I
   return { ...item, signature: item.signature.raw };
 }
 
-function wordOf(value: Word): string {
+function toWord(value: Word): string {
   if (typeof value !== "string") return BigInt(value).toString(16).padStart(64, "0");
   const hex = value.slice(2);
   return hex.length === 40 ? hex.padStart(64, "0") : hex.padEnd(64, "0");

@@ -2,12 +2,12 @@
 import fc from "fast-check";
 import { apply, judgeOffers, type Outcome, type Step, type World } from "../model/world.ts";
 import { Chain, type Replaced, START, show } from "./chain.ts";
-import { createMemory, Dice, type Memory, PLANS, setUp, timeOf, WEIGHTS } from "./scenario.ts";
+import { createMemory, Dice, type Memory, PLANS, pickTime, setUp, WEIGHTS } from "./scenario.ts";
 
 /** Maximum calls per history. */
 const LONGEST = 40;
 /** Maximum random numbers per call. */
-const MOST_NUMBERS = 48;
+const MAX_NUMBERS = 48;
 
 /** Time limit for shrinking a failing history. */
 const SHRINK_MS = 20_000;
@@ -125,7 +125,7 @@ class Command implements fc.AsyncCommand<Model, Chain> {
   async run(model: Model, chain: Chain): Promise<void> {
     const dice = new Dice(this.#numbers);
     const { world, memory, now: before } = model;
-    const at = (natural?: number): number => timeOf(dice, world, memory, before, natural);
+    const at = (natural?: number): number => pickTime(dice, world, memory, before, natural);
     const step = PLANS[this.#kind]?.({ cast: chain.cast, world, memory, dice, before, at });
     if (step === undefined) return;
     const outcome = apply(world, step);
@@ -146,7 +146,7 @@ class Command implements fc.AsyncCommand<Model, Chain> {
 }
 
 function command(run: Differential): fc.Arbitrary<Command> {
-  const numbers = fc.array(fc.nat(65_535), { maxLength: MOST_NUMBERS, size: "max" });
+  const numbers = fc.array(fc.nat(65_535), { maxLength: MAX_NUMBERS, size: "max" });
   const kinds = Object.entries(WEIGHTS).map(([kind, weight]) => ({
     weight: Math.round(weight * 10),
     arbitrary: numbers.map((drawn) => new Command(kind, drawn, run)),

@@ -16,31 +16,37 @@ import {
 } from "@quorate/core";
 import { keccak256, numberToHex, stringToHex } from "viem";
 import {
-  deadlineOf,
   Flag,
+  getDeadline,
+  getRole,
   hasCommitted,
   type Job,
   occupants,
   revealAt,
-  roleOf,
   Status,
   sparesLeft,
   statusAt,
   vacantSeats,
   windowStart,
 } from "../model/job.ts";
-import { domainOf, type ModelCommitment, type ModelOffer } from "../model/job-market.ts";
-import { accountOf } from "../model/ledger.ts";
-import { type ModelAnswer, Mood, QuestionStatus, queryDomainOf, questionOf } from "../model/query-market.ts";
-import { actsFor, Manner } from "../model/signers.ts";
-import { onProbation, PROBATION_SECONDS, standingOf } from "../model/standing.ts";
+import { getDomain, type ModelCommitment, type ModelOffer } from "../model/job-market.ts";
+import { getAccount } from "../model/ledger.ts";
+import {
+  getQueryDomain,
+  getQuestion,
+  type ModelAnswer,
+  QuestionStatus,
+  VerifierBehavior,
+} from "../model/query-market.ts";
+import { AccountBehavior, actsFor } from "../model/signers.ts";
+import { getStanding, onProbation, PROBATION_SECONDS } from "../model/standing.ts";
 import { balanceOf, permitDigest } from "../model/tokens.ts";
 import { type Address, FIELD, type Hex, MAX_AMOUNT, type Signature, ZERO_ADDRESS, ZERO_HASH } from "../model/types.ts";
 import {
   apply,
   CALLBACK_GAS,
   type Call,
-  CallbackManner,
+  CallbackBehavior,
   type MarketCall,
   type Step,
   type World,
@@ -73,8 +79,8 @@ export class Dice {
   }
 
   /** A number of 0 to `most`. */
-  upTo(most: number): number {
-    return Math.floor((this.next() * (most + 1)) / 65_536);
+  upTo(max: number): number {
+    return Math.floor((this.next() * (max + 1)) / 65_536);
   }
 }
 
@@ -123,9 +129,15 @@ const ENCRYPTION_KEY: Hex = `0x${"09".repeat(32)}`;
 const DAY = 86_400;
 
 /** Chooses the time of a step. */
-export function timeOf(dice: Dice, world: World, memory: Memory, before: number, natural: number | undefined): number {
+export function pickTime(
+  dice: Dice,
+  world: World,
+  memory: Memory,
+  before: number,
+  natural: number | undefined,
+): number {
   if (dice.chance(0.15)) {
-    const edges = edgesOf(world, memory).filter((time) => time > before);
+    const edges = listDeadlines(world, memory).filter((time) => time > before);
     const near = edges.sort((a, b) => a - b).slice(0, 5);
     if (near.length > 0) return Math.max(before, dice.pick(near) + dice.pick([0, -1, 1]));
   }
@@ -137,14 +149,14 @@ export function timeOf(dice: Dice, world: World, memory: Memory, before: number,
 }
 
 /** Times at which a window opens or closes. */
-function edgesOf(world: World, memory: Memory): number[] {
+function listDeadlines(world: World, memory: Memory): number[] {
   const edges: number[] = [];
   for (const job of world.jobs.jobs.values()) {
     if (job.settled !== undefined) continue;
     const start = revealAt(job);
     edges.push(start, start + job.terms.revealWindow, job.openedAt + job.terms.commitWindow);
     for (const place of [0, ...job.promotions.map(({ spare }) => spare)]) {
-      edges.push(deadlineOf(job, place), windowStart(job, place) + Math.floor(job.terms.commitWindow / 4));
+      edges.push(getDeadline(job, place), windowStart(job, place) + Math.floor(job.terms.commitWindow / 4));
     }
   }
   for (const { status, deadline } of world.queries.questions.values()) {
@@ -170,10 +182,10 @@ function edgesOf(world: World, memory: Memory): number[] {
 
 // People
 
-const addressOf = ({ address }: Actor): Address => address;
+const getActorAddress = ({ address }: Actor): Address => address;
 
 /** Providers by address: the last one is a contract, and signs with the key of its owner. */
-function providersOf(cast: Cast): readonly { readonly address: Address; readonly signer: Actor }[] {
+function listProviders(cast: Cast): readonly { readonly address: Address; readonly signer: Actor }[] {
   return cast.providers.map((actor, index) => ({
     address: index === cast.providers.length - 1 ? cast.account : actor.address,
     signer: actor,
@@ -183,9 +195,9 @@ function providersOf(cast: Cast): readonly { readonly address: Address; readonly
 function everybody(cast: Cast): readonly Address[] {
   return [
     cast.carrier.address,
-    ...cast.requesters.map(addressOf),
-    ...providersOf(cast).map(({ address }) => address),
-    ...cast.agents.map(addressOf),
+    ...cast.requesters.map(getActorAddress),
+    ...listProviders(cast).map(({ address }) => address),
+    ...cast.agents.map(getActorAddress),
   ];
 }
 
@@ -197,7 +209,7 @@ function signerFor(
   on: "jobs" | "queries",
   now: number,
 ): Actor {
-  const itself = providersOf(cast).find(({ address }) => address === provider)?.signer ?? cast.carrier;
+  const itself = listProviders(cast).find(({ address }) => address === provider)?.signer ?? cast.carrier;
   const agents = cast.agents.filter(({ address }) => actsFor(world[on].authorizations, address, provider, token, now));
   if (agents.length > 0 && dice.chance(0.4)) return dice.pick(agents);
   return dice.chance(0.02) ? dice.pick(cast.agents) : itself;
@@ -207,7 +219,7 @@ function signerFor(
 function actorFor(scene: Scene, provider: Address, token: Address, now: number): Address {
   const { cast, dice, world } = scene;
   const agents = cast.agents
-    .map(addressOf)
+    .map(getActorAddress)
     .filter((address) => actsFor(world.jobs.authorizations, address, provider, token, now));
   if (agents.length > 0 && dice.chance(0.4)) return dice.pick(agents);
   return dice.chance(0.06) ? dice.pick(everybody(cast)) : provider;
@@ -280,15 +292,15 @@ function requestFlaw(dice: Dice, cast: Cast, world: World, now: number): Partial
     { encryptionKey: ZERO_HASH },
     { expiry: now },
     { priceCeiling: MAX_AMOUNT, bond: MAX_AMOUNT },
-    { carrierFee: beside(accountOf(world.jobs.ledger, cast.tokens[0], (cast.requesters[0] as Actor).address).free) },
+    { carrierFee: beside(getAccount(world.jobs.ledger, cast.tokens[0], (cast.requesters[0] as Actor).address).free) },
   ]);
 }
 
 function draftOffers(scene: Scene, request: Request, spares: number, count: number, now: number): ModelOffer[] {
   const { cast, dice, world } = scene;
-  const domain = domainOf(world.jobs);
+  const domain = getDomain(world.jobs);
   const jobId = jobIdOf(request, domain);
-  const all = providersOf(cast);
+  const all = listProviders(cast);
   const first = dice.upTo(all.length - 1);
   const turned = [...all.slice(first), ...all.slice(0, first)];
   // Those on probation last: there the shadows are.
@@ -296,7 +308,7 @@ function draftOffers(scene: Scene, request: Request, spares: number, count: numb
   const isSorted = (request.flags & Flag.AcceptProbation) === 0 && dice.chance(0.8);
   const others = turned.filter((each) => !suspected.includes(each));
   const trusted = others.filter(
-    ({ address }) => accountOf(world.jobs.ledger, request.token, address).free >= request.bond,
+    ({ address }) => getAccount(world.jobs.ledger, request.token, address).free >= request.bond,
   );
   const poor = others.filter((each) => !trusted.includes(each));
   const seated = request.seats + spares;
@@ -337,7 +349,7 @@ function draftJob(scene: Scene, now: number): Draft {
   const shadows = dice.chance(0.15) ? dice.upTo(request.shadows + 1) : request.shadows;
   const count = Math.max(0, request.seats + spares + shadows - (dice.chance(0.02) ? 1 + shadows : 0));
   const offers = draftOffers(scene, request, spares, Math.min(count, 17), now);
-  const draft = { jobId: jobIdOf(request, domainOf(world.jobs)), request, spares, offers };
+  const draft = { jobId: jobIdOf(request, getDomain(world.jobs)), request, spares, offers };
   memory.drafts.push(draft);
   return draft;
 }
@@ -367,7 +379,7 @@ function openJob(scene: Scene): Step {
 function advanceJob(scene: Scene): Step | undefined {
   const { before, dice, world } = scene;
   const all = [...world.jobs.jobs.values()].reverse();
-  if (all.some(({ settled }) => settled?.callbackPending === true) && dice.chance(0.4)) return retryOfCallback(scene);
+  if (all.some(({ settled }) => settled?.callbackPending === true) && dice.chance(0.4)) return planCallbackRetry(scene);
   const job = all.find(({ settled }) => settled === undefined);
   if (job === undefined) return openJob(scene);
   const on = { ...scene, world: { ...world, jobs: { ...world.jobs, jobs: new Map([[job.jobId, job]]) } } };
@@ -426,7 +438,7 @@ function planVote(scene: Scene, { jobId, terms }: Job, place: number, isNew = fa
   ]);
   const salt = keccak256(numberToHex(memory.nonce));
   const provider = terms.places[place]?.provider ?? ZERO_ADDRESS;
-  const commitment = commitmentOf({ jobId, provider, outcome, resultHash, salt }, domainOf(world.jobs));
+  const commitment = commitmentOf({ jobId, provider, outcome, resultHash, salt }, getDomain(world.jobs));
   const planned = { jobId, place, outcome, resultHash, salt, commitment };
   if (known === undefined) memory.plans.set(key, planned);
   memory.openings.set(commitment, planned);
@@ -438,8 +450,8 @@ function committable(job: Job, now: number): number[] {
   const holding = occupants(job);
   return job.terms.places.flatMap((_, place) => {
     if (hasCommitted(job, place) || job.declined.has(place)) return [];
-    if (roleOf(job.terms, place) === "shadow") return statusAt(job, now) === Status.Committing ? [place] : [];
-    return holding.includes(place) && now < deadlineOf(job, place) ? [place] : [];
+    if (getRole(job.terms, place) === "shadow") return statusAt(job, now) === Status.Committing ? [place] : [];
+    return holding.includes(place) && now < getDeadline(job, place) ? [place] : [];
   });
 }
 
@@ -487,11 +499,11 @@ function carryCommitments(scene: Scene): Step | undefined {
     const signature = signed(
       scene,
       signer,
-      signedCommitmentDigest({ jobId, termsHash, provider, commitment }, domainOf(world.jobs)),
+      signedCommitmentDigest({ jobId, termsHash, provider, commitment }, getDomain(world.jobs)),
     );
     return { place, commitment, signature };
   });
-  const sender = dice.pick([cast.carrier.address, ...cast.agents.map(addressOf)]);
+  const sender = dice.pick([cast.carrier.address, ...cast.agents.map(getActorAddress)]);
   return { sender, call: { on: "jobs", name: "commitBySig", args: [job.jobId, bringTerms(scene, job), items] }, now };
 }
 
@@ -524,7 +536,7 @@ function declineSeat(scene: Scene): Step | undefined {
 function vacantFrom(job: Job, now: number): number {
   if (vacantSeats(job, now).length > 0) return now;
   const waiting = occupants(job).filter((place) => !hasCommitted(job, place));
-  return Math.min(Number.MAX_SAFE_INTEGER, ...waiting.map((place) => deadlineOf(job, place)));
+  return Math.min(Number.MAX_SAFE_INTEGER, ...waiting.map((place) => getDeadline(job, place)));
 }
 
 function promoteSpares(scene: Scene): Step | undefined {
@@ -589,9 +601,9 @@ function revealSetOfJob(scene: Scene): Step | undefined {
   if (job === undefined) return openJob(scene);
   const now = scene.at();
   const { jobId, terms } = job;
-  const domain = domainOf(world.jobs);
+  const domain = getDomain(world.jobs);
   const votes = terms.places.map((_, place): Planned | undefined => {
-    const role = roleOf(terms, place);
+    const role = getRole(terms, place);
     if (role === "spare" || (role === "shadow" && dice.chance(0.4))) return undefined;
     const landed = job.commitments.find((each) => each.place === place);
     const known = landed === undefined ? undefined : memory.openings.get(landed.commitment);
@@ -642,7 +654,7 @@ function settleJob(scene: Scene): Step | undefined {
   return { sender, call: { on: "jobs", name: "settle", args: [job.jobId, bringTerms(scene, job)] }, now, gas };
 }
 
-function retryOfCallback(scene: Scene): Step | undefined {
+function planCallbackRetry(scene: Scene): Step | undefined {
   const { dice, cast, world } = scene;
   const all = [...world.jobs.jobs.values()].reverse();
   const waiting = all.filter(({ settled }) => settled?.callbackPending === true);
@@ -655,8 +667,12 @@ function retryOfCallback(scene: Scene): Step | undefined {
   if (job === undefined) return undefined;
   const now = scene.at();
   const { callback } = job.terms;
-  if (hopeful.includes(job) && world.callbacks.get(callback)?.manner !== CallbackManner.Accepts && !dice.chance(0.4)) {
-    const call = { on: "callback", at: callback, manner: CallbackManner.Accepts } as const;
+  if (
+    hopeful.includes(job) &&
+    world.callbacks.get(callback)?.manner !== CallbackBehavior.Accepts &&
+    !dice.chance(0.4)
+  ) {
+    const call = { on: "callback", at: callback, manner: CallbackBehavior.Accepts } as const;
     return { sender: cast.carrier.address, call, now };
   }
   const request = dice.chance(0.05) ? { ...job.request, callbackGas: job.request.callbackGas + 1 } : job.request;
@@ -670,9 +686,9 @@ function claim(scene: Scene): Step | undefined {
   );
   if (entries.length === 0 && !dice.chance(0.2)) return undefined;
   const [provider, token, number] =
-    entries.length > 0 ? dice.pick(entries) : [addressOf(cast.providers[0] as Actor), cast.tokens[0], "1"];
+    entries.length > 0 ? dice.pick(entries) : [getActorAddress(cast.providers[0] as Actor), cast.tokens[0], "1"];
   const probation = Number(number) + (dice.chance(0.05) ? 1 : 0);
-  const { lastFaultAt, probationSince, probation: present } = standingOf(world.jobs.standings, provider);
+  const { lastFaultAt, probationSince, probation: present } = getStanding(world.jobs.standings, provider);
   const isHeld = present === probation && probationSince !== 0 && before < lastFaultAt + PROBATION_SECONDS;
   const now = scene.at(isHeld && dice.chance(0.6) ? lastFaultAt + PROBATION_SECONDS : undefined);
   const args = [provider, token, probation] as const;
@@ -697,7 +713,10 @@ function amountNear({ dice }: Scene, limit: bigint): bigint {
 function depositMoney(scene: Scene, on: On): Step {
   const { cast, dice, world } = scene;
   const now = scene.at();
-  const sender = dice.pick([...cast.requesters.map(addressOf), ...providersOf(cast).map(({ address }) => address)]);
+  const sender = dice.pick([
+    ...cast.requesters.map(getActorAddress),
+    ...listProviders(cast).map(({ address }) => address),
+  ]);
   const token = dice.chance(0.03) ? cast.carrier.address : dice.pick(cast.tokens);
   const known = world.tokens.get(token);
   const amount = amountNear(scene, known === undefined ? 0n : balanceOf(known, sender));
@@ -722,7 +741,7 @@ function withdrawMoney(scene: Scene, on: On): Step {
   const now = scene.at();
   const sender = dice.pick(everybody(cast));
   const token = dice.chance(0.02) ? cast.carrier.address : dice.pick(cast.tokens);
-  const amount = amountNear(scene, accountOf(world[on].ledger, token, sender).free);
+  const amount = amountNear(scene, getAccount(world[on].ledger, token, sender).free);
   const to = dice.chance(0.1) ? dice.pick([ZERO_ADDRESS, cast[on], cast.tokens[0]]) : sender;
   return { sender, call: { on, name: "withdraw", args: [token, to, amount] }, now };
 }
@@ -730,7 +749,7 @@ function withdrawMoney(scene: Scene, on: On): Step {
 function authorizeAgent(scene: Scene, on: On): Step {
   const { cast, dice } = scene;
   const now = scene.at();
-  const sender = dice.pick(providersOf(cast)).address;
+  const sender = dice.pick(listProviders(cast)).address;
   const agent = dice.pick(cast.agents).address;
   const token = dice.pick(cast.tokens);
   const limits = [
@@ -743,7 +762,7 @@ function authorizeAgent(scene: Scene, on: On): Step {
 
 function reserveSome(scene: Scene, on: On): Step {
   const { cast, dice } = scene;
-  const sender = dice.pick(providersOf(cast)).address;
+  const sender = dice.pick(listProviders(cast)).address;
   const args = [dice.pick(cast.agents).address, dice.pick(cast.tokens), dice.pick([0n, 0n, 1n, 30_000n])] as const;
   return { sender, call: { on, name: "setReserve", args }, now: scene.at() };
 }
@@ -758,7 +777,7 @@ function someDataset({ dice, world }: Scene): Hex {
 function registerSomeDataset(scene: Scene): Step {
   const { cast, dice } = scene;
   const now = scene.at();
-  const sender = dice.pick(providersOf(cast)).address;
+  const sender = dice.pick(listProviders(cast)).address;
   const args = [
     dice.pick(DEFINITIONS),
     dice.pick([100, 0, 4_294_967_295]),
@@ -819,7 +838,7 @@ function draftQuote(scene: Scene, now: number): Asked {
     window: dice.chance(0.02) ? dice.pick([MIN_WINDOW - 1, MAX_WINDOW + 1]) : dice.pick([100, 60, 200]),
     expiry: now + dice.pick([100, 100, 100, 100, 1, 0]),
   };
-  const id = quoteDigest(quote, queryDomainOf(world.queries));
+  const id = quoteDigest(quote, getQueryDomain(world.queries));
   const signer = signerFor(scene, quote.provider, quote.token, "queries", now);
   const asked = { id, quote, signature: signed(scene, signer, id) };
   memory.quotes.push(asked);
@@ -832,7 +851,7 @@ function chooseQuote(scene: Scene): Quote | undefined {
   const pending = memory.quotes.filter(
     ({ id, quote }) =>
       world.queries.questions.get(`${quote.provider}/${quote.query}`)?.id === id &&
-      questionOf(world.queries, quote.provider, quote.query).status === QuestionStatus.Pending,
+      getQuestion(world.queries, quote.provider, quote.query).status === QuestionStatus.Pending,
   );
   if (pending.length > 0 && !dice.chance(0.12)) return dice.pick(pending.reverse()).quote;
   const quote = memory.quotes.length > 0 ? dice.pick(memory.quotes).quote : undefined;
@@ -901,15 +920,15 @@ function changeSurroundings(scene: Scene): Step {
   const callback = dice.pick(cast.callbacks);
   const verifier = dice.pick(cast.verifiers);
   const codes = Object.values(cast.codes).map(({ hash }) => hash);
-  const holder = dice.pick([cast.jobs, cast.queries, ...cast.requesters.map(addressOf)]);
+  const holder = dice.pick([cast.jobs, cast.queries, ...cast.requesters.map(getActorAddress)]);
   const token = dice.pick(cast.tokens);
   const spender = dice.pick([cast.jobs, cast.queries]);
   const owner = dice.pick([...cast.requesters, ...cast.providers.slice(0, -1)]);
   const call = dice.pick<Call>([
-    { on: "callback", at: callback, manner: dice.pick([0, 0, ...Object.values(CallbackManner)]) },
-    { on: "callback", at: callback, manner: dice.pick([0, CallbackManner.Reenters, CallbackManner.Reverts]) },
-    { on: "verifier", at: verifier, manner: dice.pick([0, 0, 0, 0, ...Object.values(Mood)]) },
-    { on: "account", at: cast.account, manner: dice.pick([0, 0, 0, ...Object.values(Manner)]) },
+    { on: "callback", at: callback, manner: dice.pick([0, 0, ...Object.values(CallbackBehavior)]) },
+    { on: "callback", at: callback, manner: dice.pick([0, CallbackBehavior.Reenters, CallbackBehavior.Reverts]) },
+    { on: "verifier", at: verifier, manner: dice.pick([0, 0, 0, 0, ...Object.values(VerifierBehavior)]) },
+    { on: "account", at: cast.account, manner: dice.pick([0, 0, 0, ...Object.values(AccountBehavior)]) },
     { on: "code", at: verifier, codeHash: dice.pick(codes) },
     { on: "token", token: fickle, name: "setFee", args: [dice.pick([0n, 0n, 0n, 1n, 50n])] },
     {
@@ -985,7 +1004,7 @@ export const PLANS: Readonly<Record<string, (scene: Scene) => Step | undefined>>
   reveal: revealJob,
   revealSet: revealSetOfJob,
   settle: settleJob,
-  retryCallback: retryOfCallback,
+  retryCallback: planCallbackRetry,
   claimQuarantine: claim,
   deposit: (scene) => depositMoney(scene, "jobs"),
   withdraw: (scene) => withdrawMoney(scene, "jobs"),
@@ -1051,7 +1070,7 @@ export function setUp(cast: Cast, start: number): readonly Step[] {
   };
   const funded = [
     ...cast.requesters.map(({ address }) => ({ address, amount: 1_000_000n })),
-    ...providersOf(cast).map(({ address }) => ({ address, amount: 40_000n })),
+    ...listProviders(cast).map(({ address }) => ({ address, amount: 40_000n })),
   ];
   for (const token of cast.tokens) {
     for (const { address, amount } of funded) {
@@ -1066,15 +1085,15 @@ export function setUp(cast: Cast, start: number): readonly Step[] {
     const [requester] = cast.requesters;
     add((requester as Actor).address, { on: "jobs", name: "deposit", args: [cast.tokens[0], callback, 2n] });
   }
-  add(cast.carrier.address, { on: "callback", at: cast.callbacks[1], manner: CallbackManner.Reverts });
-  for (const [index, { address }] of providersOf(cast).entries()) {
+  add(cast.carrier.address, { on: "callback", at: cast.callbacks[1], manner: CallbackBehavior.Reverts });
+  for (const [index, { address }] of listProviders(cast).entries()) {
     const agent = cast.agents[index % cast.agents.length] as Actor;
     for (const on of ["jobs", "queries"] as const) {
       add(address, { on, name: "authorize", args: [agent.address, cast.tokens[0], 10_000n, 61, start + 400 * DAY] });
     }
   }
   for (const [index, { address }] of [0, 1, 6]
-    .map((each) => providersOf(cast)[each] as { address: Address })
+    .map((each) => listProviders(cast)[each] as { address: Address })
     .entries()) {
     const definition = DEFINITIONS[0] as Hex;
     const publisher = index === 0 ? cast.carrier.address : ZERO_ADDRESS;

@@ -16,20 +16,20 @@ import {
   type Terms,
 } from "@quorate/core";
 import {
-  classOf,
   commitmentAt,
   committedPlaces,
-  deadlineOf,
-  escrowOf,
+  computeEscrow,
+  computeSettlement,
   Flag,
   firstQuarter,
+  getDeadline,
+  getPhase,
+  getRole,
+  getVoteClass,
   hasCommitted,
   type Job,
-  phaseOf,
   revealAt,
-  roleOf,
   Status,
-  settlementOf,
   sparesLeft,
   statusAt,
   undecidedShadows,
@@ -37,12 +37,12 @@ import {
   windowStart,
 } from "./job.ts";
 import {
-  accountOf,
   burn,
   copyLedger,
   createLedger,
   credit,
   escrow,
+  getAccount,
   type Ledger,
   lock,
   seize,
@@ -134,7 +134,7 @@ export function copyJobMarket(state: JobMarket): JobMarket {
 }
 
 /** EIP-712 domain of the market. */
-export function domainOf({ ledger }: Pick<JobMarket, "ledger">): MarketDomain {
+export function getDomain({ ledger }: Pick<JobMarket, "ledger">): MarketDomain {
   return { chainId: CHAIN_ID, market: ledger.market };
 }
 
@@ -143,7 +143,7 @@ export function announce(context: Context, state: JobMarket, request: Request): 
   requireRequester(context, request);
   requireSound(state, request);
   context.emit(state.ledger.market, "JobAnnounced", {
-    jobId: jobIdOf(request, domainOf(state)),
+    jobId: jobIdOf(request, getDomain(state)),
     requester: context.sender,
     request,
   });
@@ -161,11 +161,11 @@ export function open(
   requireRequester(context, request);
   const bad = checkOffers(context, state, outside, request, spares, offers);
   if (bad.length > 0) refuse("BadOffers", bad);
-  const jobId = jobIdOf(request, domainOf(state));
+  const jobId = jobIdOf(request, getDomain(state));
   const { ledger } = state;
   const places = offers.map(({ provider, price }) => ({ provider, price }));
-  const terms = termsOf(request, spares, places);
-  escrow(ledger, terms.token, context.sender, escrowOf(terms));
+  const terms = getTerms(request, spares, places);
+  escrow(ledger, terms.token, context.sender, computeEscrow(terms));
   for (const { provider } of places) lock(ledger, terms.token, provider, terms.bond);
   state.jobs.set(jobId, {
     jobId,
@@ -199,7 +199,7 @@ export function checkOffers(
   offers: readonly ModelOffer[],
 ): readonly { readonly place: number; readonly fault: number }[] {
   requireSound(state, request);
-  const jobId = jobIdOf(request, domainOf(state));
+  const jobId = jobIdOf(request, getDomain(state));
   if (context.now >= request.expiry) refuse("RequestExpired", jobId, request.expiry);
   const known = state.jobs.get(jobId);
   if (known !== undefined) refuse("JobAlreadyOpened", jobId);
@@ -213,7 +213,7 @@ export function checkOffers(
     refuse("BadPanelSize", BigInt(offers.length), BigInt(minimum), BigInt(maximum));
   }
   return offers.flatMap((offer, place) => {
-    const role = roleOf({ seats: request.seats, spares }, place);
+    const role = getRole({ seats: request.seats, spares }, place);
     const isDouble = offers.slice(0, place).some(({ provider }) => provider === offer.provider);
     const fault = offerFault(context.now, state, outside, request, jobId, offer, role, isDouble);
     return fault === undefined ? [] : [{ place, fault }];
@@ -238,11 +238,11 @@ function offerFault(
   if (now >= expiry) return OfferFault.Expired;
   if (price > request.priceCeiling) return OfferFault.PriceAboveCeiling;
   if (encryptionKey === ZERO_HASH) return OfferFault.ZeroKey;
-  const { free } = accountOf(state.ledger, token, provider);
+  const { free } = getAccount(state.ledger, token, provider);
   if (free < bond) return OfferFault.BondExceedsFree;
   const acceptsProbation = role === "shadow" || (flags & Flag.AcceptProbation) !== 0;
   if (!acceptsProbation && onProbation(state.standings, provider, now)) return OfferFault.OnProbation;
-  const digest = offerDigest({ jobId, provider, price, encryptionKey, roles, expiry }, domainOf(state));
+  const digest = offerDigest({ jobId, provider, price, encryptionKey, roles, expiry }, getDomain(state));
   const binding = { provider, token, bond, window: commitWindow, free, digest, signature };
   const fault = signerFault(state.authorizations, outside.accounts, binding, now);
   if (fault === undefined) return undefined;
@@ -284,8 +284,11 @@ export function commitBySig(
   for (const { place, commitment, signature } of items) {
     let cause = commitmentFault(context, job, before, place, commitment);
     if (cause === undefined) {
-      const provider = providerOf(job, place);
-      const digest = signedCommitmentDigest({ jobId, termsHash: job.termsHash, provider, commitment }, domainOf(state));
+      const provider = getProvider(job, place);
+      const digest = signedCommitmentDigest(
+        { jobId, termsHash: job.termsHash, provider, commitment },
+        getDomain(state),
+      );
       if (!isSignedFor(context.now, state, job, place, digest, signature)) cause = CommitmentFault.BadSignature;
     }
     if (cause === undefined) job = placeCommitment(context, state, job, place, commitment);
@@ -301,7 +304,7 @@ export function decline(context: Context, state: JobMarket, jobId: Hex, terms: T
   if (job.declined.has(place)) refuse("AlreadyDeclined", jobId, place);
   const deadline = windowStart(job, place) + Math.floor(job.terms.commitWindow / 4);
   if (context.now >= deadline) refuse("TooLateToDecline", jobId, place, deadline);
-  const isShadow = roleOf(job.terms, place) === "shadow";
+  const isShadow = getRole(job.terms, place) === "shadow";
   state.jobs.set(jobId, {
     ...job,
     declined: new Set([...job.declined, place]),
@@ -322,7 +325,7 @@ export function promote(context: Context, state: JobMarket, jobId: Hex, terms: T
   const promoted = left.slice(0, vacant.length).map((spare, index) => {
     const seat = vacant[index] as number;
     const deadline = context.now + job.terms.commitWindow;
-    const provider = providerOf(job, spare);
+    const provider = getProvider(job, spare);
     context.emit(state.ledger.market, "SparePromoted", { jobId, provider, spare, seat, deadline });
     return { spare, seat, promotedAt: context.now };
   });
@@ -396,7 +399,7 @@ export function settle(context: Context, state: JobMarket, outside: Outside, job
 
 /** A12. */
 export function retryCallback(context: Context, state: JobMarket, outside: Outside, request: Request): void {
-  const jobId = jobIdOf(request, domainOf(state));
+  const jobId = jobIdOf(request, getDomain(state));
   const job = state.jobs.get(jobId);
   const settled = job?.settled;
   if (job === undefined || settled?.callbackPending !== true) refuse("NoCallbackPending", jobId);
@@ -408,7 +411,7 @@ export function retryCallback(context: Context, state: JobMarket, outside: Outsi
 }
 
 /** Terms of a request and its panel. */
-export function termsOf(request: Request, spares: number, places: Terms["places"]): Terms {
+export function getTerms(request: Request, spares: number, places: Terms["places"]): Terms {
   const { requester, token, bond, carrierFee, seats, quorum, calloutBps, standbyBps } = request;
   const { commitWindow, revealWindow, flags, callback, callbackGas } = request;
   return {
@@ -461,7 +464,7 @@ function requireSound({ minWindow, maxWindow }: JobMarket, request: Request): vo
 /** The open job with these terms. */
 function requireOpen(state: JobMarket, jobId: Hex, terms: Terms): Job {
   const job = state.jobs.get(jobId);
-  if (job === undefined || job.settled !== undefined) refuse("JobNotOpen", jobId, phaseOf(job));
+  if (job === undefined || job.settled !== undefined) refuse("JobNotOpen", jobId, getPhase(job));
   const found = terms.places.length > MAX_PLACES ? ZERO_HASH : hashTerms(terms);
   if (found !== job.termsHash) refuse("TermsMismatch", jobId, found);
   return job;
@@ -476,14 +479,14 @@ function requireStatus({ now }: Context, job: Job, required: Status): void {
 function requireActsFor(context: Context, state: JobMarket, job: Job, place: number): Address {
   const { length } = job.terms.places;
   if (place >= length) refuse("NoSuchPlace", job.jobId, place, BigInt(length));
-  const provider = providerOf(job, place);
+  const provider = getProvider(job, place);
   if (!actsFor(state.authorizations, context.sender, provider, job.terms.token, context.now)) {
     refuse("NotProvider", job.jobId, place, context.sender, provider);
   }
   return provider;
 }
 
-function providerOf(job: Job, place: number): Address {
+function getProvider(job: Job, place: number): Address {
   return (job.terms.places[place] as { provider: Address }).provider;
 }
 
@@ -497,7 +500,7 @@ function isSignedFor(
   { by, over }: Signature,
 ): boolean {
   if (by === undefined || over !== digest) return false;
-  return actsFor(state.authorizations, by, providerOf(job, place), job.terms.token, time);
+  return actsFor(state.authorizations, by, getProvider(job, place), job.terms.token, time);
 }
 
 /** Why a place cannot commit. */
@@ -512,14 +515,14 @@ function commitmentFault(
   if (place >= job.terms.places.length) return CommitmentFault.NoSuchPlace;
   if (hasCommitted(job, place)) return CommitmentFault.AlreadyCommitted;
   if (job.declined.has(place)) return CommitmentFault.Declined;
-  const role = roleOf(job.terms, place);
+  const role = getRole(job.terms, place);
   if (role === "shadow") {
     const hasSets = (job.terms.flags & Flag.SetVotes) !== 0;
     if (statusAt(before, now) !== Status.Committing) return CommitmentFault.Late;
     if (hasSets && now >= firstQuarter(job)) return CommitmentFault.Late;
   } else {
     if (role === "spare" && !job.promotions.some(({ spare }) => spare === place)) return CommitmentFault.NotSeated;
-    if (now >= deadlineOf(job, place)) return CommitmentFault.Late;
+    if (now >= getDeadline(job, place)) return CommitmentFault.Late;
   }
   return commitment === ZERO_HASH ? CommitmentFault.ZeroCommitment : undefined;
 }
@@ -552,13 +555,13 @@ function openAll(
     else if (!job.commitments.some((each) => each.place === place)) cause = OpeningFault.NotCommitted;
     else if (opened.has(place)) cause = OpeningFault.AlreadyOpened;
     else {
-      const vote = { jobId, provider: providerOf(job, place), outcome, resultHash, salt };
-      const isRight = commitmentAt(job, place) === commitmentOf(vote, domainOf(state));
+      const vote = { jobId, provider: getProvider(job, place), outcome, resultHash, salt };
+      const isRight = commitmentAt(job, place) === commitmentOf(vote, getDomain(state));
       if (!isRight || unknown.includes(place)) cause = OpeningFault.WrongOpening;
     }
     if (cause === undefined) {
       // Only computed answers have a result. All reports count as one vote, and malformed votes as none.
-      opened.set(place, { class: classOf(outcome, resultHash), resultHash });
+      opened.set(place, { class: getVoteClass(outcome, resultHash), resultHash });
       context.emit(state.ledger.market, "CommitmentOpened", { jobId, place, outcome, resultHash, salt });
     } else context.emit(state.ledger.market, "OpeningSkipped", { jobId, place, cause });
   }
@@ -573,8 +576,8 @@ function settleJob(context: Context, state: JobMarket, outside: Outside, job: Jo
   const { ledger } = state;
   const { jobId, terms, openedAt } = job;
   const { token, bond } = terms;
-  const { places, ...end } = settlementOf(job);
-  let refunded = escrowOf(terms) - terms.carrierFee;
+  const { places, ...end } = computeSettlement(job);
+  let refunded = computeEscrow(terms) - terms.carrierFee;
   let burnt = 0n;
   for (const { provider, verdict, paid, bond: fate } of places) {
     if (fate === "returned") unlock(ledger, token, provider, bond);
@@ -634,13 +637,16 @@ function requireSet(
   const set = terms.places.map((_, place) => closed[place] ?? ZERO_HASH);
   for (const { place, outcome, resultHash, salt } of openings) {
     if (place >= length || set[place] !== ZERO_HASH) refuse("BadSet", jobId, place);
-    set[place] = commitmentOf({ jobId, provider: providerOf(job, place), outcome, resultHash, salt }, domainOf(state));
+    set[place] = commitmentOf(
+      { jobId, provider: getProvider(job, place), outcome, resultHash, salt },
+      getDomain(state),
+    );
   }
-  const digest = commitmentSetDigest({ jobId, termsHash: job.termsHash, commitments: set }, domainOf(state));
+  const digest = commitmentSetDigest({ jobId, termsHash: job.termsHash, commitments: set }, getDomain(state));
   const left = [...signatures];
   for (const [place, commitment] of set.entries()) {
     const isMember = commitment !== ZERO_HASH;
-    const role = roleOf(terms, place);
+    const role = getRole(terms, place);
     if ((role === "seat" && !isMember) || (role === "spare" && isMember)) refuse("BadSet", jobId, place);
     if (!isMember) continue;
     const signature = left.shift();

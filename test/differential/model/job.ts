@@ -65,7 +65,7 @@ export type Job = {
 export type Role = "seat" | "spare" | "shadow";
 
 /** Seats, then spares, then shadows. */
-export function roleOf({ seats, spares }: Pick<Terms, "seats" | "spares">, place: number): Role {
+export function getRole({ seats, spares }: Pick<Terms, "seats" | "spares">, place: number): Role {
   if (place < seats) return "seat";
   return place < seats + spares ? "spare" : "shadow";
 }
@@ -89,7 +89,7 @@ export function firstQuarter({ openedAt, terms }: Pick<Job, "openedAt" | "terms"
 /** Shadows that have neither committed nor declined. */
 export function undecidedShadows(job: Job): number[] {
   return job.terms.places.flatMap((_, place) =>
-    roleOf(job.terms, place) === "shadow" && !hasCommitted(job, place) && !job.declined.has(place) ? [place] : [],
+    getRole(job.terms, place) === "shadow" && !hasCommitted(job, place) && !job.declined.has(place) ? [place] : [],
   );
 }
 
@@ -111,21 +111,21 @@ export function windowStart({ openedAt, promotions }: Job, place: number): numbe
 }
 
 /** A place's commit deadline. */
-export function deadlineOf(job: Job, place: number): number {
+export function getDeadline(job: Job, place: number): number {
   return windowStart(job, place) + job.terms.commitWindow;
 }
 
 /** Seats whose occupant declined, or has not committed at its deadline. */
 export function vacantSeats(job: Job, now: number): number[] {
   return occupants(job).flatMap((place, seat) =>
-    !hasCommitted(job, place) && (job.declined.has(place) || now >= deadlineOf(job, place)) ? [seat] : [],
+    !hasCommitted(job, place) && (job.declined.has(place) || now >= getDeadline(job, place)) ? [seat] : [],
   );
 }
 
 /** Spares that are neither used nor declined. */
 export function sparesLeft({ terms, promotions, declined }: Job): number[] {
   return terms.places.flatMap((_, place) =>
-    roleOf(terms, place) === "spare" && !declined.has(place) && !promotions.some(({ spare }) => spare === place)
+    getRole(terms, place) === "spare" && !declined.has(place) && !promotions.some(({ spare }) => spare === place)
       ? [place]
       : [],
   );
@@ -140,11 +140,11 @@ export function revealAt(job: Job): number {
   if (sparesLeft(job).length === 0) {
     // R2
     const undecided = holding.filter((place) => !hasCommitted(job, place) && !job.declined.has(place));
-    const deadlines = undecided.map((place) => deadlineOf(job, place));
+    const deadlines = undecided.map((place) => getDeadline(job, place));
     return Math.max(job.lastDeclineAt, job.lastCommitAt, shadows, ...deadlines);
   }
   // R3
-  return Math.max(...holding.map((place) => deadlineOf(job, place))) + Math.floor(job.terms.commitWindow / 2);
+  return Math.max(...holding.map((place) => getDeadline(job, place))) + Math.floor(job.terms.commitWindow / 2);
 }
 
 /** S0 to S4. */
@@ -162,30 +162,30 @@ export function revealEnd(job: Job): number {
 }
 
 /** What is recorded. */
-export function phaseOf(job: Job | undefined): number {
+export function getPhase(job: Job | undefined): number {
   if (job === undefined) return Phase.None;
   if (job.settled === undefined) return Phase.Open;
   return job.settled.status === Status.Accepted ? Phase.Accepted : Phase.Inconclusive;
 }
 
 /** How an opening counts. */
-export function classOf(outcome: number, resultHash: Hex): Class {
+export function getVoteClass(outcome: number, resultHash: Hex): Class {
   if (resultHash === ZERO_HASH) return outcome === 3 ? Class.Report : Class.Malformed;
   if (outcome === 1) return Class.Ok;
   return outcome === 2 ? Class.Failed : Class.Malformed;
 }
 
 /** `amount × bps / 10000`, rounded down. */
-export function shareOf(amount: bigint, bps: number): bigint {
+export function computeShare(amount: bigint, bps: number): bigint {
   return (amount * BigInt(bps)) / 10_000n;
 }
 
 /** What the requester pays at `open`. */
-export function escrowOf(terms: Terms): bigint {
+export function computeEscrow(terms: Terms): bigint {
   const priced = (role: Role): bigint[] =>
-    terms.places.flatMap(({ price }, place) => (roleOf(terms, place) === role ? [price] : []));
-  const highest = [...priced("seat"), ...priced("spare")].reduce((most, price) => (price > most ? price : most), 0n);
-  const standby = priced("spare").reduce((sum, price) => sum + shareOf(price, terms.standbyBps), 0n);
+    terms.places.flatMap(({ price }, place) => (getRole(terms, place) === role ? [price] : []));
+  const highest = [...priced("seat"), ...priced("spare")].reduce((max, price) => (price > max ? price : max), 0n);
+  const standby = priced("spare").reduce((sum, price) => sum + computeShare(price, terms.standbyBps), 0n);
   const shadows = priced("shadow").reduce((sum, price) => sum + price, 0n);
   return BigInt(terms.seats) * highest + shadows + standby + terms.carrierFee;
 }
@@ -205,7 +205,7 @@ export type PlaceOutcome = {
 export type Settlement = Omit<Settled, "callbackPending"> & { readonly places: readonly PlaceOutcome[] };
 
 /** M1 to M12. */
-export function settlementOf(job: Job): Settlement {
+export function computeSettlement(job: Job): Settlement {
   const { terms, openings } = job;
   const weighted = occupants(job).flatMap((place) => openings.get(place) ?? []);
   const equal = (vote: Vote): number =>
@@ -218,15 +218,15 @@ export function settlementOf(job: Job): Settlement {
   const hasSets = (terms.flags & Flag.SetVotes) !== 0;
 
   const judge = (place: number, price: bigint): { verdict: Verdict; paid: bigint; bond: BondFate } => {
-    const callout = shareOf(price, terms.calloutBps);
+    const callout = computeShare(price, terms.calloutBps);
     const vote = openings.get(place);
     if (vote === undefined) {
       if (job.declined.has(place) && !hasCommitted(job, place))
         return { verdict: Verdict.Declined, paid: 0n, bond: hasSets ? "returned" : "returned before" }; // M9
-      const role = roleOf(terms, place);
+      const role = getRole(terms, place);
       const isPromoted = job.promotions.some(({ spare }) => spare === place);
       if (role === "spare" && !isPromoted && !hasCommitted(job, place)) {
-        return { verdict: Verdict.Standby, paid: shareOf(price, terms.standbyBps), bond: "returned" }; // M11
+        return { verdict: Verdict.Standby, paid: computeShare(price, terms.standbyBps), bond: "returned" }; // M11
       }
       if (role === "shadow" && !hasCommitted(job, place)) return { verdict: Verdict.None, paid: 0n, bond: "returned" }; // M12
       return { verdict: Verdict.Late, paid: 0n, bond: openings.size > 0 ? "burnt" : "returned" }; // M10

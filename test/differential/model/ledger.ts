@@ -31,12 +31,12 @@ export function copyLedger({ market, accounts, held, burnt, pots }: Ledger): Led
 }
 
 /** Balances of an account. */
-export function accountOf(ledger: Ledger, token: Address, owner: Address): Account {
+export function getAccount(ledger: Ledger, token: Address, owner: Address): Account {
   return ledger.accounts.get(`${token}/${owner}`) ?? { free: 0n, locked: 0n };
 }
 
 /** A sum by token. */
-export function amountOf(sums: ReadonlyMap<Address, bigint>, token: Address): bigint {
+export function getAmount(sums: ReadonlyMap<Address, bigint>, token: Address): bigint {
   return sums.get(token) ?? 0n;
 }
 
@@ -57,7 +57,7 @@ export function deposit(
   if (balance - before !== amount) {
     refuse("UnexpectedTransfer", token, balance < before ? 0n : balance - before, amount);
   }
-  const held = amountOf(ledger.held, token) + amount;
+  const held = getAmount(ledger.held, token) + amount;
   if (held > MAX_AMOUNT) refuse("HeldAboveMaximum", token, held, MAX_AMOUNT);
   if (balance < held) refuse("BalanceBelowHeld", token, balance, held);
   ledger.held.set(token, held);
@@ -128,8 +128,8 @@ export function assertConserved(ledger: Ledger): void {
     add(sums, key.split("/")[0] as Address, free + locked);
   }
   for (const [token, held] of ledger.held) {
-    const pots = amountOf(ledger.pots, token);
-    const parts = amountOf(sums, token) + pots + amountOf(ledger.burnt, token);
+    const pots = getAmount(ledger.pots, token);
+    const parts = getAmount(sums, token) + pots + getAmount(ledger.burnt, token);
     if (pots < 0n || parts !== held) throw new Error(`the model lost money of ${token}: ${parts} of ${held}`);
   }
 }
@@ -139,15 +139,15 @@ function requireUseful(ledger: Ledger, account: Address): void {
 }
 
 function requireFree(ledger: Ledger, token: Address, owner: Address, amount: bigint): void {
-  const { free } = accountOf(ledger, token, owner);
+  const { free } = getAccount(ledger, token, owner);
   if (free < amount) refuse("InsufficientFree", token, owner, free, amount);
 }
 
 function change(ledger: Ledger, token: Address, owner: Address, free: bigint, locked: bigint): void {
-  const account = accountOf(ledger, token, owner);
+  const account = getAccount(ledger, token, owner);
   ledger.accounts.set(`${token}/${owner}`, { free: account.free + free, locked: account.locked + locked });
 }
 
 function add(sums: Map<Address, bigint>, token: Address, amount: bigint): void {
-  sums.set(token, amountOf(sums, token) + amount);
+  sums.set(token, getAmount(sums, token) + amount);
 }

@@ -1,12 +1,12 @@
 // The query market: docs/protocol/queries.md, with the order of checks that IQueryMarket promises.
 import { type Address, datasetIdOf, type Hex, type MarketDomain, type Quote, quoteDigest } from "@quorate/core";
 import {
-  accountOf,
   burn,
   copyLedger,
   createLedger,
   credit,
   escrow,
+  getAccount,
   type Ledger,
   lock,
   seize,
@@ -30,7 +30,7 @@ export const AnswerFault = {
 } as const;
 
 /** How a verifier answers; the order of the test contract's enum. */
-export const Mood = {
+export const VerifierBehavior = {
   Yes: 0,
   No: 1,
   Reverts: 2,
@@ -127,24 +127,24 @@ export function copyQueryMarket(state: QueryMarket): QueryMarket {
 }
 
 /** EIP-712 domain of the market. */
-export function queryDomainOf({ ledger }: Pick<QueryMarket, "ledger">): MarketDomain {
+export function getQueryDomain({ ledger }: Pick<QueryMarket, "ledger">): MarketDomain {
   return { chainId: CHAIN_ID, market: ledger.market };
 }
 
 /** A dataset; nothing but zeros if there is none. */
-export function datasetOf(state: QueryMarket, dataset: Hex): Dataset {
+export function getDataset(state: QueryMarket, dataset: Hex): Dataset {
   return state.datasets.get(dataset) ?? NO_DATASET;
 }
 
 /** A root, and whether it may be asked about. */
-export function rootOf(state: QueryMarket, dataset: Hex, root: bigint, now: number): Root & { askable: boolean } {
+export function getRoot(state: QueryMarket, dataset: Hex, root: bigint, now: number): Root & { askable: boolean } {
   const found = state.roots.get(`${dataset}/${root}`) ?? NO_ROOT;
-  const isInGrace = found.supersededAt === 0 || now <= found.supersededAt + datasetOf(state, dataset).grace;
+  const isInGrace = found.supersededAt === 0 || now <= found.supersededAt + getDataset(state, dataset).grace;
   return { ...found, askable: found.publishedAt !== 0 && !found.revoked && isInGrace };
 }
 
 /** A question as the view shows it. */
-export function questionOf(
+export function getQuestion(
   state: QueryMarket,
   provider: Address,
   query: bigint,
@@ -159,7 +159,7 @@ export function questionOf(
 }
 
 /** How the questions of a provider ended. */
-export function recordOf(state: QueryMarket, provider: Address): { answered: number; expired: number } {
+export function getRecord(state: QueryMarket, provider: Address): { answered: number; expired: number } {
   return state.records.get(provider) ?? { answered: 0, expired: 0 };
 }
 
@@ -223,13 +223,13 @@ export function ask(
   const { now } = context;
   if (context.sender !== asker) refuse("NotAsker", context.sender, asker);
   if (provider === asker) refuse("ProviderIsAsker", provider);
-  const id = quoteDigest(quote, queryDomainOf(state));
+  const id = quoteDigest(quote, getQueryDomain(state));
   if (now >= expiry) refuse("QuoteExpired", id, expiry);
   if (window < state.minWindow || window > state.maxWindow) {
     refuse("WindowOutOfRange", window, state.minWindow, state.maxWindow);
   }
   requireDataset(state, dataset, provider);
-  const { askable, publishedAt, supersededAt, revoked } = rootOf(state, dataset, root, now);
+  const { askable, publishedAt, supersededAt, revoked } = getRoot(state, dataset, root, now);
   if (!askable) refuse("RootNotAskable", dataset, root, publishedAt, supersededAt, revoked);
   const verifier = verifiers.get(quote.verifier);
   if (verifier === undefined) refuse("VerifierWithoutCode", quote.verifier);
@@ -237,9 +237,9 @@ export function ask(
     refuse("VerifierChanged", quote.verifier, verifier.codeHash, quote.verifierCodeHash);
   }
   if (query === 0n || query >= FIELD) refuse("QueryOutOfRange", query);
-  const { status } = questionOf(state, provider, query);
+  const { status } = getQuestion(state, provider, query);
   if (status !== QuestionStatus.None) refuse("AlreadyAsked", provider, query, status);
-  const { free } = accountOf(state.ledger, token, provider);
+  const { free } = getAccount(state.ledger, token, provider);
   const binding = { provider, token, bond, window, free, digest: id, signature };
   const fault = signerFault(state.authorizations, accounts, binding, now);
   if (fault !== undefined) refuse("QuoteNotSigned", id, provider, fault);
@@ -252,7 +252,7 @@ export function ask(
 }
 
 export function answer(context: Context, state: QueryMarket, verifiers: Verifiers, item: ModelAnswer): void {
-  const id = quoteDigest(item.quote, queryDomainOf(state));
+  const id = quoteDigest(item.quote, getQueryDomain(state));
   const fault = answerFault(context, state, verifiers, id, item);
   if (fault !== undefined) refuseAnswer(fault, state, verifiers, id, item);
   requireYes(verifiers, item.quote.verifier);
@@ -267,7 +267,7 @@ function refuseAnswer(
   id: Hex,
   { quote, cipher, nullifier }: ModelAnswer,
 ): never {
-  const { status, deadline } = questionOf(state, quote.provider, quote.query);
+  const { status, deadline } = getQuestion(state, quote.provider, quote.query);
   if (fault === AnswerFault.NotPending) refuse("QuestionNotPending", id, status);
   if (fault === AnswerFault.OtherQuote) refuse("QuoteMismatch", id);
   if (fault === AnswerFault.TooLate) refuse("AnswerTooLate", id, deadline);
@@ -287,7 +287,7 @@ export function answerBatch(
 ): void {
   let verifier: Address | undefined;
   for (const item of answers) {
-    const id = quoteDigest(item.quote, queryDomainOf(state));
+    const id = quoteDigest(item.quote, getQueryDomain(state));
     let cause = answerFault(context, state, verifiers, id, item);
     if (cause === undefined && verifier !== undefined && item.quote.verifier !== verifier) {
       cause = AnswerFault.OtherVerifier;
@@ -305,7 +305,7 @@ export function answerBatch(
 /** Ends a question without an answer. */
 export function expire(context: Context, state: QueryMarket, quote: Quote): void {
   const { asker, provider, query, token, price, bond } = quote;
-  const id = quoteDigest(quote, queryDomainOf(state));
+  const id = quoteDigest(quote, getQueryDomain(state));
   const question = state.questions.get(`${provider}/${query}`);
   if (question?.status !== QuestionStatus.Pending) {
     refuse("QuestionNotPending", id, question?.status ?? QuestionStatus.None);
@@ -317,7 +317,7 @@ export function expire(context: Context, state: QueryMarket, quote: Quote): void
     refuse("NotYetExpirable", id, context.sender, deadline);
   }
   state.questions.set(`${provider}/${query}`, { ...question, status: QuestionStatus.Expired });
-  const record = recordOf(state, provider);
+  const record = getRecord(state, provider);
   state.records.set(provider, { ...record, expired: record.expired + 1 });
   seize(state.ledger, token, provider, bond);
   burn(state.ledger, token, bond);
@@ -334,9 +334,9 @@ export function answerTo(
   hash: (k: bigint, value: bigint) => bigint,
 ): boolean {
   const { provider, query } = quote;
-  const { status, cipher } = questionOf(state, provider, query);
+  const { status, cipher } = getQuestion(state, provider, query);
   if (status !== QuestionStatus.Answered) refuse("NotAnswered", provider, query, status);
-  const id = quoteDigest(quote, queryDomainOf(state));
+  const id = quoteDigest(quote, getQueryDomain(state));
   if (state.used.get(`${provider}/${nullifier}`) !== id) refuse("QuoteMismatch", id);
   if (k >= FIELD) refuse("WrongKey", provider, query);
   const no = hash(k, query);
@@ -346,8 +346,8 @@ export function answerTo(
 }
 
 /** The reader of the first version, which cannot say whose answer it is. */
-export function answerOf(state: QueryMarket, provider: Address, query: bigint): never {
-  const { status } = questionOf(state, provider, query);
+export function getAnswer(state: QueryMarket, provider: Address, query: bigint): never {
+  const { status } = getQuestion(state, provider, query);
   if (status !== QuestionStatus.Answered) refuse("NotAnswered", provider, query, status);
   refuse("UseAnswerTo", provider, query);
 }
@@ -380,7 +380,7 @@ function storeAnswer(
   const question = state.questions.get(key) as Question;
   state.questions.set(key, { ...question, status: QuestionStatus.Answered, cipher });
   state.used.set(`${provider}/${nullifier}`, id);
-  const record = recordOf(state, provider);
+  const record = getRecord(state, provider);
   state.records.set(provider, { ...record, answered: record.answered + 1 });
   unlock(state.ledger, token, provider, bond);
   credit(state.ledger, token, provider, price);
@@ -389,8 +389,8 @@ function storeAnswer(
 
 function requireYes(verifiers: Verifiers, verifier: Address): void {
   const mood = verifiers.get(verifier)?.mood;
-  if (mood === Mood.Yes) return;
-  if (mood === Mood.No) refuse("ProofRefused", verifier);
+  if (mood === VerifierBehavior.Yes) return;
+  if (mood === VerifierBehavior.No) refuse("ProofRefused", verifier);
   refuse("VerifierFailed", verifier);
 }
 

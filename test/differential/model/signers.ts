@@ -18,7 +18,7 @@ export type Authorization = Limits & {
 export type Authorizations = Map<string, Authorization>;
 
 /** How an account with code answers when it is asked about a signature; the order of the test contract's enum. */
-export const Manner = { Honest: 0, BurnsGas: 1, ReturnsBomb: 2, Reverts: 3, ReturnsNothing: 4 } as const;
+export const AccountBehavior = { Honest: 0, BurnsGas: 1, ReturnsBomb: 2, Reverts: 3, ReturnsNothing: 4 } as const;
 
 /** A contract account that accepts its owner's signatures, depending on its configured behavior. */
 export type ContractAccount = { readonly owner: Address; readonly manner: number };
@@ -32,7 +32,12 @@ export const SignerFault = { BadSignature: 0, BondBeyondAgent: 1, WindowBeyondAg
 const NOTHING: Authorization = { maxBondPerSeat: 0n, minCommitWindow: 0, validUntil: 0, reserve: 0n };
 
 /** The limits as they were set. */
-export function authorizationOf(all: Authorizations, provider: Address, agent: Address, token: Address): Authorization {
+export function getAuthorization(
+  all: Authorizations,
+  provider: Address,
+  agent: Address,
+  token: Address,
+): Authorization {
   return all.get(`${provider}/${agent}/${token}`) ?? NOTHING;
 }
 
@@ -48,7 +53,7 @@ export function authorize(
   token: Address,
   limits: Limits,
 ): void {
-  const found = authorizationOf(all, context.sender, agent, token);
+  const found = getAuthorization(all, context.sender, agent, token);
   const before = found.validUntil;
   const isRevoked = limits.validUntil <= context.now;
   const set = { ...limits, validUntil: isRevoked ? Math.min(before, context.now) : limits.validUntil };
@@ -65,7 +70,7 @@ export function setReserve(
   token: Address,
   reserve: bigint,
 ): void {
-  const found = authorizationOf(all, context.sender, agent, token);
+  const found = getAuthorization(all, context.sender, agent, token);
   all.set(`${context.sender}/${agent}/${token}`, { ...found, reserve });
   context.emit(market, "ReserveSet", { provider: context.sender, agent, token, reserve });
 }
@@ -78,7 +83,7 @@ export function actsFor(
   token: Address,
   time: number,
 ): boolean {
-  return account === provider || time < authorizationOf(all, provider, account, token).validUntil;
+  return account === provider || time < getAuthorization(all, provider, account, token).validUntil;
 }
 
 /** What a signature may bind a provider to. */
@@ -104,7 +109,7 @@ export function signerFault(
   if (signer === provider) return undefined;
   let fault: number = SignerFault.BadSignature;
   if (signer !== undefined) {
-    const { validUntil, maxBondPerSeat, minCommitWindow, reserve } = authorizationOf(all, provider, signer, token);
+    const { validUntil, maxBondPerSeat, minCommitWindow, reserve } = getAuthorization(all, provider, signer, token);
     if (validUntil !== 0) {
       if (now >= validUntil) fault = SignerFault.AgentExpired;
       else if (bond > maxBondPerSeat) fault = SignerFault.BondBeyondAgent;
@@ -115,6 +120,6 @@ export function signerFault(
   }
   // Its account, if it has code, may accept what no key signed.
   const account = accounts.get(provider);
-  if (account !== undefined && account.manner === Manner.Honest && signer === account.owner) return undefined;
+  if (account !== undefined && account.manner === AccountBehavior.Honest && signer === account.owner) return undefined;
   return fault;
 }

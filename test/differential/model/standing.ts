@@ -67,18 +67,18 @@ export function copyStandings({ records, quarantine }: Standings): Standings {
 }
 
 /** The record of a provider. */
-export function standingOf(standings: Standings, provider: Address): Standing {
+export function getStanding(standings: Standings, provider: Address): Standing {
   return standings.records.get(provider) ?? UNKNOWN;
 }
 
 /** Whether a probation lasts now. */
 export function onProbation(standings: Standings, provider: Address, now: number): boolean {
-  const { probationSince, lastFaultAt } = standingOf(standings, provider);
+  const { probationSince, lastFaultAt } = getStanding(standings, provider);
   return probationSince !== 0 && now < lastFaultAt + PROBATION_SECONDS;
 }
 
 /** An entry and what will become of it. */
-export function quarantineOf(
+export function getQuarantine(
   standings: Standings,
   provider: Address,
   token: Address,
@@ -87,7 +87,7 @@ export function quarantineOf(
 ): { readonly amount: bigint; readonly state: number } {
   const amount = standings.quarantine.get(`${provider}/${token}/${probation}`) ?? 0n;
   if (amount === 0n) return { amount, state: QuarantineState.None };
-  const lasts = standingOf(standings, provider).probation === probation && onProbation(standings, provider, now);
+  const lasts = getStanding(standings, provider).probation === probation && onProbation(standings, provider, now);
   return { amount, state: lasts ? QuarantineState.Held : QuarantineState.Returnable };
 }
 
@@ -100,7 +100,7 @@ export function claimQuarantine(
   token: Address,
   probation: number,
 ): void {
-  const { amount, state } = quarantineOf(standings, provider, token, probation, context.now);
+  const { amount, state } = getQuarantine(standings, provider, token, probation, context.now);
   if (state !== QuarantineState.Returnable) refuse("NotClaimable", provider, token, probation, state);
   standings.quarantine.delete(`${provider}/${token}/${probation}`);
   credit(ledger, token, provider, amount);
@@ -122,11 +122,11 @@ export function record(context: Context, ledger: Ledger, standings: Standings, r
   const { jobId, openedAt, provider, verdict, token, bond } = recorded;
   const { now } = context;
   const { market } = ledger;
-  const before = standingOf(standings, provider);
+  const before = getStanding(standings, provider);
   const isOn = onProbation(standings, provider, now);
   const counts = isOn && openedAt > before.probationSince;
   const set = (changes: Partial<Standing>): void => {
-    standings.records.set(provider, { ...standingOf(standings, provider), ...changes });
+    standings.records.set(provider, { ...getStanding(standings, provider), ...changes });
   };
   switch (verdict) {
     case Verdict.Aligned: {

@@ -54,7 +54,7 @@ export function balanceOf(token: Token, owner: Address): bigint {
 }
 
 /** What a spender may take. */
-export function allowanceOf(token: Token, owner: Address, spender: Address): bigint {
+export function getAllowance(token: Token, owner: Address, spender: Address): bigint {
   return token.allowances.get(`${owner}/${spender}`) ?? 0n;
 }
 
@@ -74,7 +74,7 @@ export function transferFrom(
   to: Address,
   amount: bigint,
 ): void {
-  const allowance = allowanceOf(token, from, spender);
+  const allowance = getAllowance(token, from, spender);
   if (allowance !== UNLIMITED) {
     if (allowance < amount) refuse("ERC20InsufficientAllowance", spender, allowance, amount);
     token.allowances.set(`${from}/${spender}`, allowance - amount);

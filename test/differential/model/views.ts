@@ -1,12 +1,12 @@
 // The expected return words of both markets' views. The model also decides which views are queried: those for every
 // account, job, question and root that it knows.
 import { chainCommitments, hashTerms } from "@quorate/core";
-import { committedPlaces, type Job, phaseOf, revealAt, revealEnd, Status, statusAt } from "./job.ts";
+import { committedPlaces, getPhase, type Job, revealAt, revealEnd, Status, statusAt } from "./job.ts";
 import { bitmap } from "./job-market.ts";
-import { accountOf, amountOf } from "./ledger.ts";
-import { answerOf, answerTo, datasetOf, type Question, questionOf, recordOf, rootOf } from "./query-market.ts";
-import { authorizationOf } from "./signers.ts";
-import { onProbation, quarantineOf, standingOf } from "./standing.ts";
+import { getAccount, getAmount } from "./ledger.ts";
+import { answerTo, getAnswer, getDataset, getQuestion, getRecord, getRoot, type Question } from "./query-market.ts";
+import { getAuthorization } from "./signers.ts";
+import { getQuarantine, getStanding, onProbation } from "./standing.ts";
 import { balanceOf } from "./tokens.ts";
 import { type Address, type Hex, type ModelError, Refusal, ZERO_HASH } from "./types.ts";
 import type { World } from "./world.ts";
@@ -47,10 +47,10 @@ export function fixedViews(world: World, on: "jobs" | "queries", watched: Watche
     views.push({ at: ledger.market, name, args, words });
   };
   for (const token of watched.tokens) {
-    view("held", [token], amountOf(ledger.held, token));
-    view("burnt", [token], amountOf(ledger.burnt, token));
+    view("held", [token], getAmount(ledger.held, token));
+    view("burnt", [token], getAmount(ledger.burnt, token));
     for (const owner of watched.owners) {
-      const { free, locked } = accountOf(ledger, token, owner);
+      const { free, locked } = getAccount(ledger, token, owner);
       view("accountOf", [token, owner], free, locked);
     }
     const found = world.tokens.get(token);
@@ -59,12 +59,12 @@ export function fixedViews(world: World, on: "jobs" | "queries", watched: Watche
   }
   for (const provider of watched.providers) {
     if (on === "queries") {
-      const { answered, expired } = recordOf(world.queries, provider);
+      const { answered, expired } = getRecord(world.queries, provider);
       view("recordOf", [provider], answered, expired);
       continue;
     }
     const { standings } = world.jobs;
-    const standing = standingOf(standings, provider);
+    const standing = getStanding(standings, provider);
     const { probation, probationSince, lastFaultAt, alignedInRow } = standing;
     const { aligned, late, reported, undecided, declined, faults } = standing;
     const course = [probation, probationSince, lastFaultAt, alignedInRow];
@@ -82,7 +82,7 @@ export function grownViews(world: World, now: number): View[] {
   for (const [provider, { probation }] of standings.records) {
     for (let number = Math.max(1, probation - 2); number <= probation; number++) {
       for (const token of world.tokens.keys()) {
-        const { amount, state } = quarantineOf(standings, provider, token, number, now);
+        const { amount, state } = getQuarantine(standings, provider, token, number, now);
         const args = [provider, token, number];
         views.push({ at: ledger.market, name: "quarantineOf", args, words: [amount, state] });
       }
@@ -91,19 +91,19 @@ export function grownViews(world: World, now: number): View[] {
   for (const job of world.jobs.jobs.values()) views.push(...jobViews(world, job, now));
   const queries = world.queries.ledger.market;
   for (const dataset of world.queries.datasets.keys()) {
-    const { provider, grace, publisher, root } = datasetOf(world.queries, dataset);
+    const { provider, grace, publisher, root } = getDataset(world.queries, dataset);
     views.push({ at: queries, name: "datasetOf", args: [dataset], words: [provider, grace, publisher, root] });
   }
   for (const key of world.queries.roots.keys()) {
     const [dataset, root] = key.split("/") as [Hex, string];
-    const found = rootOf(world.queries, dataset, BigInt(root), now);
+    const found = getRoot(world.queries, dataset, BigInt(root), now);
     const { publishedAt, supersededAt, revoked, askable } = found;
     const words = [publishedAt, supersededAt, revoked, askable];
     views.push({ at: queries, name: "rootOf", args: [dataset, BigInt(root)], words });
   }
   for (const key of world.queries.questions.keys()) {
     const [provider, query] = key.split("/") as [Address, string];
-    const { status, deadline, cipher } = questionOf(world.queries, provider, BigInt(query));
+    const { status, deadline, cipher } = getQuestion(world.queries, provider, BigInt(query));
     const args = [provider, BigInt(query)];
     views.push({ at: queries, name: "questionOf", args, words: [status, deadline, cipher] });
   }
@@ -118,7 +118,7 @@ export function lastViews(world: World, watched: Watched): View[] {
     for (const provider of watched.providers) {
       for (const agent of watched.agents) {
         for (const token of watched.tokens) {
-          const limits = authorizationOf(authorizations, provider, agent, token);
+          const limits = getAuthorization(authorizations, provider, agent, token);
           const { maxBondPerSeat, minCommitWindow, validUntil, reserve } = limits;
           const words = [maxBondPerSeat, minCommitWindow, validUntil];
           views.push({ at: ledger.market, name: "authorizationOf", args: [provider, agent, token], words });
@@ -171,7 +171,7 @@ function answerViews(world: World, { pads }: Watched, { id, quote }: Question, k
   const { provider, query } = quote;
   return [
     ...views,
-    saying({ at, name: "answerOf", args: [provider, query, k] }, () => answerOf(queries, provider, query)),
+    saying({ at, name: "answerOf", args: [provider, query, k] }, () => getAnswer(queries, provider, query)),
   ];
 }
 
@@ -195,13 +195,13 @@ function jobViews(world: World, job: Job, now: number): View[] {
   const status = statusAt(job, now);
   const start = settled === undefined ? revealAt(job) : 0;
   const end = settled === undefined ? revealEnd(job) : 0;
-  const isAccepted = phaseOf(job) === 2;
+  const isAccepted = getPhase(job) === 2;
   const accepted = short(settled ?? { resultHash: ZERO_HASH });
   let classes = 0;
   if (settled === undefined) for (const [place, vote] of openings) classes += vote.class * 4 ** place;
   const open = (value: number): number => (settled === undefined ? value : 0);
   const facts: readonly Word[] = [
-    phaseOf(job),
+    getPhase(job),
     settled?.outcome ?? 0,
     settled === undefined ? 0 : job.terms.seats,
     settled === undefined ? 0 : job.terms.quorum,

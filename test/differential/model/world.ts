@@ -19,7 +19,7 @@ import {
 } from "./types.ts";
 
 /** How a callback behaves; the order of the test contract's enum. */
-export const CallbackManner = { Accepts: 0, Reverts: 1, BurnsGas: 2, ReturnsBomb: 3, Reenters: 4 } as const;
+export const CallbackBehavior = { Accepts: 0, Reverts: 1, BurnsGas: 2, ReturnsBomb: 3, Reenters: 4 } as const;
 
 /** A contract that is told of settlements. When it re-enters, it withdraws one unit of `token` from the market. */
 export type Callback = { readonly manner: number; readonly token: Address };
@@ -328,13 +328,13 @@ function outside(world: World): jobMarket.Outside {
 /** The events of a callback; none if it fails. */
 function attempt(world: World, { now }: Context, job: Job, callback: Address, gas: number): readonly ModelEvent[] {
   const found = world.callbacks.get(callback);
-  const fails: readonly number[] = [CallbackManner.Reverts, CallbackManner.BurnsGas];
+  const fails: readonly number[] = [CallbackBehavior.Reverts, CallbackBehavior.BurnsGas];
   if (found === undefined || gas < CALLBACK_GAS.enough || fails.includes(found.manner)) return [];
   const { jobId, settled } = job;
   const resultHash = settled?.resultHash.slice(0, 2 + 2 * 27);
   const { status, outcome } = settled ?? {};
   const events: ModelEvent[] = [{ at: callback, name: "Told", args: { jobId, status, outcome, resultHash } }];
-  if (found.manner !== CallbackManner.Reenters) return events;
+  if (found.manner !== CallbackBehavior.Reenters) return events;
   const context: Context = { sender: callback, now, emit: (at, name, args) => events.push({ at, name, args }) };
   try {
     withdraw(context, world.jobs.ledger, found.token, world.tokens.get(found.token), callback, 1n);

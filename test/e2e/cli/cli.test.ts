@@ -38,7 +38,7 @@ const newcomers = new Set<unknown>();
 let market: LocalMarket;
 
 /** Default flags for test jobs. */
-const WISHES = ["--price", "150", "--bond", "100", "--commit-window", "10m", "--reveal-window", "10m"];
+const JOB_FLAGS = ["--price", "150", "--bond", "100", "--commit-window", "10m", "--reveal-window", "10m"];
 const work = (): string[] => [
   join(files, "program.js"),
   "--data",
@@ -119,7 +119,9 @@ const countJobs = async (user: User): Promise<number> => ((await ok(["job", "lis
 /** A user whose only job is private and has been accepted. */
 const settledJob = lazy(async () => {
   const { user } = await newUser();
-  const { jobId } = await withAutomine(() => ok(["job", "run", ...work(), ...WISHES, "--offers", "4", "--yes"], user));
+  const { jobId } = await withAutomine(() =>
+    ok(["job", "run", ...work(), ...JOB_FLAGS, "--offers", "4", "--yes"], user),
+  );
   return { user, jobId: jobId as Hex };
 });
 
@@ -328,9 +330,9 @@ test("previews a program locally before paying", async () => {
   writeFileSync(join(files, "broken.js"), "export default function () { throw new Error('no'); }\n");
   const broken = join(files, "broken.js");
   await fails(["job", "preview", broken], { code: "JOB_FAILED", exit: 5 }, user);
-  await fails(["job", "run", broken, ...WISHES, "--yes"], { code: "JOB_FAILED", exit: 5 }, user);
+  await fails(["job", "run", broken, ...JOB_FLAGS, "--yes"], { code: "JOB_FAILED", exit: 5 }, user);
   const nowhere = ["--out", join(files, "no such folder", "result.json")];
-  await fails(["job", "run", ...work(), ...WISHES, "--yes", ...nowhere], { code: "FILE_UNUSABLE", exit: 2 }, user);
+  await fails(["job", "run", ...work(), ...JOB_FLAGS, "--yes", ...nowhere], { code: "FILE_UNUSABLE", exit: 2 }, user);
   assert.deepEqual((await ok(["job", "list"], user)).jobs, []);
 });
 
@@ -346,7 +348,7 @@ test("a job is requested, opened and watched by separate commands, each of them 
     t,
     "a job is requested, its offers are judged, and a request that dies at once is kept",
     async () => {
-      const requesting = startCommand(["job", "request", ...work(), ...WISHES, "--label", "may's median"], user);
+      const requesting = startCommand(["job", "request", ...work(), ...JOB_FLAGS, "--label", "may's median"], user);
       const jobId = (await requesting.says(/requested job (0x[0-9a-f]{64})/))[1] as Hex;
       requesting.child.kill("SIGKILL");
       await requesting.ended();
@@ -486,7 +488,7 @@ test("a program is published and run for each line of a table, stopped, resumed 
   const table = join(files, "sides.csv");
   const out = join(folder, "squares");
   writeFileSync(table, "side\n2\nthre\n4\n5\n");
-  const map = ["job", "map", "square@1.0", "--each", table, "--out", out, ...WISHES, "--public", "--yes"];
+  const map = ["job", "map", "square@1.0", "--each", table, "--out", out, ...JOB_FLAGS, "--public", "--yes"];
   const jobsOfMap = (): Record<string, string> => JSON.parse(readFileSync(join(out, "map.json"), "utf8")).jobs;
   const begun = startFor(t, map, user);
   await begun.says(/job 1 started/);
@@ -515,11 +517,11 @@ test("a program is published and run for each line of a table, stopped, resumed 
   await fails(["check", (await settledJob()).jobId], { code: "JOB_UNKNOWN", exit: 4 }, stranger);
   writeFileSync(table, "side\n2\n2\n");
   const twice = await quorate(
-    ["job", "map", "square@1.0", "--each", table, "--out", `${out} twice`, ...WISHES, "--no-preview"],
+    ["job", "map", "square@1.0", "--each", table, "--out", `${out} twice`, ...JOB_FLAGS, "--no-preview"],
     user,
   );
   assert.match(twice.stderr, /1 line of the table repeats an earlier one[\s\S]*USAGE_CONFIRM/);
-  const tooLow = ["job", "map", "square@1.0", "--each", table, "--out", `${out} low`, ...WISHES, "--max-total", "1"];
+  const tooLow = ["job", "map", "square@1.0", "--each", table, "--out", `${out} low`, ...JOB_FLAGS, "--max-total", "1"];
   await fails(tooLow, { code: "BUDGET_TOO_LOW", exit: 2 }, user);
   assert.equal(await countJobs(user), 2);
 });
@@ -529,7 +531,7 @@ test("a finished batch keeps its results when it's run again without its jobs' k
   const [script, table, out] = [join(files, "echo.js"), join(files, "words.csv"), join(folder, "echoes")];
   writeFileSync(script, "export default ({ args }) => ({ echo: args[0] });\n");
   writeFileSync(table, "city\nParis\nRome\n");
-  const map = ["job", "map", script, "--each", table, "--out", out, ...WISHES, "--yes"];
+  const map = ["job", "map", script, "--each", table, "--out", out, ...JOB_FLAGS, "--yes"];
   assert.equal((await ok([...map, "--header", "1"], user)).done, 2);
   assert.equal((await ok(map, user)).done, 2, "a batch continues with the heading that it began with");
   const results = readFileSync(join(out, "results.csv"), "utf8");
@@ -547,7 +549,7 @@ test("repeats a draw with an unpredictable seed for each month that has a list, 
   const before = new Date(Date.parse(now) - 1).toISOString().slice(0, 10);
   const list = join(files, "list-{period}.csv");
   writeFileSync(list.replace("{period}", now), "name\nAda\nBela\nChidi\n");
-  const repeat = ["job", "repeat", ...WISHES, "--yes", "--publish", site, "--from", before];
+  const repeat = ["job", "repeat", ...JOB_FLAGS, "--yes", "--publish", site, "--from", before];
   const series = [
     ...repeat,
     "--data",
@@ -595,7 +597,7 @@ test("an announced draw is locked once, and options of a draw are refused beside
   const { user } = await newUser();
   const list = join(files, "raffle.csv");
   writeFileSync(list, "name\nAda\nBela\nChidi\n");
-  const request = ["job", "request", "draw", ...WISHES, "--data", list];
+  const request = ["job", "request", "draw", ...JOB_FLAGS, "--data", list];
   await ok([...request, "--announce", "May raffle"], user);
   await fails([...request, "--announce", "MAY  raffle", "--set", "seats=2"], { code: "DRAW_FIXED", exit: 4 }, user);
   const typed = ["--set", `seed=${"7".repeat(64)}`, "from=me"];
@@ -610,7 +612,7 @@ test("a series that a release left stuck after a reported job continues within i
   const program = join(files, "monthly.js");
   writeFileSync(program, "for (;;);");
   const endless = ["--wall-time", "1s", "--fuel", "1000000000000"];
-  const { jobId } = await ok(["job", "request", program, ...endless, ...WISHES], user);
+  const { jobId } = await ok(["job", "request", program, ...endless, ...JOB_FLAGS], user);
   await ok(["job", "open", jobId as string, "--yes"], user);
   writeFileSync(program, "print(42)");
   const now = new Date().toISOString().slice(0, 7);
@@ -622,7 +624,7 @@ test("a series that a release left stuck after a reported job continues within i
   );
   const readRun = (): { state: string; cost: string } => JSON.parse(readFileSync(file, "utf8")).runs[now];
 
-  const repeat = ["job", "repeat", program, ...WISHES, "--publish", site, "--yes", "--budget"];
+  const repeat = ["job", "repeat", program, ...JOB_FLAGS, "--publish", site, "--yes", "--budget"];
   await fails([...repeat, "100"], { code: "BUDGET_EXCEEDED", exit: 4 }, user);
   const reported = readRun();
   assert.equal(reported.state, "no result");
@@ -649,7 +651,7 @@ test("a list that an earlier version locked is finished with that version's prog
     settings: [],
   };
   await fixDraw({ ...market.deployment, public: market.client, wallet, sending }, { draw });
-  const { stderr } = await quorate(["job", "request", "draw", ...WISHES, "--data", list], user);
+  const { stderr } = await quorate(["job", "request", "draw", ...JOB_FLAGS, "--data", list], user);
   assert.match(stderr, /locked before, so the same seed decides.*the seed is from block.*requested job/s);
   assert.equal(await market.client.getTransactionCount({ address }), 1);
 });
@@ -728,7 +730,7 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
       const out = join(folder, "second.json");
       // All five trusted providers offer, and the untrusted one doesn't count. A panel that filled earlier would cost
       // more.
-      const command = ["job", "run", ...work(), ...WISHES, "--offers", "5", "--yes", "--out", out];
+      const command = ["job", "run", ...work(), ...JOB_FLAGS, "--offers", "5", "--yes", "--out", out];
       const paidJobs = async (): Promise<number> =>
         ((await ok(["job", "list"], user)).jobs as { stage: string }[]).filter(
           ({ stage }) => !/drafted|requested/.test(stage),

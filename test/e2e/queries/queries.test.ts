@@ -30,9 +30,9 @@ import { assertMonitored } from "../support/monitoring.ts";
 const HEX32 = /^0x[0-9a-f]{64}$/;
 /** Base units of the token, 6 decimals. */
 const PRICE = 2_500_000n;
-const PAPERS = ["--name", "Ada Sample", "--birth-date", "1990-05-17", "--document", "X-123 456"];
+const ID_DOCUMENT = ["--name", "Ada Sample", "--birth-date", "1990-05-17", "--document", "X-123 456"];
 /** The same document as another data provider spells it. */
-const SAME_PAPERS = ["--name", "SAMPLE, Ada", "--birth-date", "17.05.1990", "--document", "x123456"];
+const SAME_ID_DOCUMENT = ["--name", "SAMPLE, Ada", "--birth-date", "17.05.1990", "--document", "x123456"];
 
 const definition = {
   version: 1,
@@ -149,13 +149,18 @@ after(async () => {
 });
 
 /** What somebody owns of the token, in the wallet and free in the query market. */
-async function wealthOf({ address: account }: Person): Promise<bigint> {
+async function getTotalFunds({ address: account }: Person): Promise<bigint> {
   const reader = { public: chain.public, chainId: 31_337, market };
   return (await chain.balanceOf(account)) + (await getAccount(reader, { token: chain.token, account })).free;
 }
 
 /** Prepares a query as the lender. */
-function prepare(url: string, threshold: string, request: string, papers = PAPERS): Promise<Record<string, unknown>> {
+function prepare(
+  url: string,
+  threshold: string,
+  request: string,
+  papers = ID_DOCUMENT,
+): Promise<Record<string, unknown>> {
   const statement = ["--attribute", "annual income", "--at-least", threshold];
   const rest = ["--asker-name", "Harbor Mortgage", "--out", file(request)];
   return ok(["query", "ask", "--url", url, "--subject", file("card.json"), ...statement, ...papers, ...rest], lender);
@@ -234,8 +239,8 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
 
       const report = await ok(["domain", "import", file("payroll.csv"), "--mapping", file("columns.jsonc")], provider);
       assert.deepEqual([report.rows, report.added, report.subjects], [2, 2, 2]);
-      await fails(["domain", "register", "e1", ...PAPERS], { code: "SUBJECT_SIMILAR", exit: 4 }, provider);
-      const { code } = await ok(["domain", "register", "E-1", ...PAPERS], provider);
+      await fails(["domain", "register", "e1", ...ID_DOCUMENT], { code: "SUBJECT_SIMILAR", exit: 4 }, provider);
+      const { code } = await ok(["domain", "register", "E-1", ...ID_DOCUMENT], provider);
 
       const agent = startCommand(["domain", "start", "--json"], provider);
       t.after(() => agent.child.kill("SIGKILL"));
@@ -246,7 +251,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       const sent = await paidBy();
       await ok(["domain", "setup", "--deposit", "50", "--yes"], provider);
       assert.equal(await paidBy(), sent, "set-up works while the agent runs, and what is paid is not paid again");
-      const enrol = ["subject", "enrol", code as string, ...PAPERS, "--url", url];
+      const enrol = ["subject", "enrol", code as string, ...ID_DOCUMENT, "--url", url];
       const enrolled = await ok([...enrol, "--provider", provider.address], applicant);
       assert.equal(enrolled.provider, provider.address);
       return { agent, url, dataset };
@@ -273,8 +278,8 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     t,
     "a statement that holds is answered true; killed on the way it is paid once",
     async () => {
-      const before_ = await wealthOf(lender);
-      const first = (await prepare(url, "100000", "request.json", SAME_PAPERS)).queryId as Hex;
+      const before_ = await getTotalFunds(lender);
+      const first = (await prepare(url, "100000", "request.json", SAME_ID_DOCUMENT)).queryId as Hex;
       const request = readFileSync(file("request.json"), "utf8");
       assert.doesNotMatch(request, /"k"/, "the answer key stays with the lender");
       assert.match(
@@ -297,7 +302,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       await ok(["query", "ask", first, "--yes"], lender);
       const answered = await ok(["query", "answer", first, "--wait", "60s"], lender);
       assert.deepEqual([answered.stage, answered.answer], ["answered", true]);
-      assert.equal(await wealthOf(lender), before_ - PRICE);
+      assert.equal(await getTotalFunds(lender), before_ - PRICE);
       return first;
     },
   );
@@ -317,7 +322,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
           ...trusted,
           "--expect",
           file("request.json"),
-          ...SAME_PAPERS,
+          ...SAME_ID_DOCUMENT,
           ...words,
           "--signature",
           String(made.signature),
@@ -368,12 +373,12 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       t,
       `the guide's two scripts get a verified answer with ${wallet}, and pay once if run twice at once`,
       async () => {
-        const wealth = await wealthOf(lender);
+        const wealth = await getTotalFunds(lender);
         const queryId = await runExample("ask.mjs", url, wallet);
         await ok(["subject", "consent", file("request.json"), "--out", file("consent.json"), "--yes"], applicant);
         const answers = await Promise.all([0, 1].map(() => runExample("answer.mjs", url, wallet, queryId)));
         assert.deepEqual(answers, ["true", "true"]);
-        assert.equal(await wealthOf(lender), wealth - PRICE);
+        assert.equal(await getTotalFunds(lender), wealth - PRICE);
       },
     );
   }
@@ -389,11 +394,11 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
 
       const consent = JSON.parse(readFileSync(file("consent-2.json"), "utf8"));
       writeFileSync(file("consent-3.json"), JSON.stringify({ ...consent, query: queryId }));
-      const before_ = await wealthOf(lender);
+      const before_ = await getTotalFunds(lender);
       const passedOff = ["query", "ask", queryId as string, "--consent", file("consent-3.json"), "--yes"];
       const { message } = await fails(passedOff, { code: "CANNOT_ANSWER", exit: 4 }, lender);
       assert.match(message, /You haven't paid/);
-      assert.equal(await wealthOf(lender), before_);
+      assert.equal(await getTotalFunds(lender), before_);
       const { queries } = (await ok(["query", "status"], lender)) as { queries: { stage: string }[] };
       assert.deepEqual(
         queries.map(({ stage }) => stage),
@@ -408,7 +413,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     async () => {
       const { queryId } = await prepare(url, "80000", "request-4.json");
       await ok(["subject", "consent", file("request-4.json"), "--out", file("consent-4.json"), "--yes"], applicant);
-      const before_ = await wealthOf(lender);
+      const before_ = await getTotalFunds(lender);
       const asking = startCommand(
         ["query", "ask", queryId as string, "--consent", file("consent-4.json"), "--yes"],
         lender,
@@ -420,7 +425,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       await chain.advance(601);
       const ended = await fails(["query", "answer", queryId as string], { code: "QUERY_EXPIRED", exit: 5 }, lender);
       assert.equal(ended.details?.refunded, PRICE.toString());
-      assert.equal(await wealthOf(lender), before_);
+      assert.equal(await getTotalFunds(lender), before_);
     },
   );
 

@@ -21,7 +21,7 @@ const running: ChildProcess[] = [];
 
 afterEach(async () => {
   for (const child of running.splice(0)) child.kill("SIGKILL");
-  await until(() => processesOf(market).length === 0, { timeoutMs: 30_000, what: "the end of every process" });
+  await until(() => listProcesses(market).length === 0, { timeoutMs: 30_000, what: "the end of every process" });
 });
 after(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -38,7 +38,7 @@ function start(...args: string[]): Run {
 }
 
 /** Processes whose command line names the folder of the market. */
-function processesOf(path: string): number[] {
+function listProcesses(path: string): number[] {
   return readdirSync("/proc")
     .filter((entry) => /^\d+$/.test(entry))
     .filter((pid) => {
@@ -63,7 +63,7 @@ test("a killed market leaves no process behind; the next one starts clean, runs 
   await until(() => /starting the requester/.test(killed.text()), { timeoutMs: 240_000 });
   killed.child.kill("SIGKILL");
   await killed.exit;
-  await until(() => processesOf(market).length === 0, { timeoutMs: 30_000 });
+  await until(() => listProcesses(market).length === 0, { timeoutMs: 30_000 });
 
   const next = start("--port", String(await freePorts(6)));
   await until(() => /the market stays up/.test(next.text()) || next.child.exitCode !== null, { timeoutMs: 240_000 });
@@ -71,7 +71,7 @@ test("a killed market leaves no process behind; the next one starts clean, runs 
   assert.match(next.text(), /the market stays up/);
   const [, web = ""] = /web app +(http:\S+)/.exec(next.text()) ?? assert.fail(next.text());
   assert.match(await (await fetch(web)).text(), /<script type="module"/);
-  assert.ok(processesOf(market).length >= 8, "relays, organizations and requester are processes of their own");
+  assert.ok(listProcesses(market).length >= 8, "relays, organizations and requester are processes of their own");
 
   const [job, question] = await Promise.all([runTutorial("first-job"), runTutorial("first-query")]);
   assert.match(
@@ -95,7 +95,7 @@ test("a killed market leaves no process behind; the next one starts clean, runs 
 
   next.child.kill("SIGINT");
   assert.equal(await next.exit, 0);
-  await until(() => processesOf(market).length === 0, { timeoutMs: 20_000 });
+  await until(() => listProcesses(market).length === 0, { timeoutMs: 20_000 });
   assert.equal(existsSync(join(market, "pid")), false);
 });
 

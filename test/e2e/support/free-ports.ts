@@ -2,8 +2,8 @@ import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 
 /** Below the ephemeral range, so that the system doesn't assign a port between checking and listening. */
-const LOWEST = 20_000;
-const HIGHEST = 32_000;
+const MIN_PORT = 20_000;
+const MAX_PORT = 32_000;
 
 /**
  * Finds `count` consecutive free ports on loopback and returns the first.
@@ -12,7 +12,7 @@ const HIGHEST = 32_000;
  */
 export async function freePorts(count: number): Promise<number> {
   for (let attempt = 0; attempt < 50; attempt += 1) {
-    const first = randomInt(LOWEST, HIGHEST - count);
+    const first = randomInt(MIN_PORT, MAX_PORT - count);
     const free = await Promise.all(Array.from({ length: count }, (_, index) => isFree(first + index)));
     if (free.every((is) => is)) return first;
   }

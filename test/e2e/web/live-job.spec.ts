@@ -4,7 +4,7 @@ import { declineSeat } from "@quorate/sdk";
 import { createTestClient, hexToBytes, http } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { dollars } from "../../../packages/devnet/src/organizations.ts";
-import { placeOf, scriptedProvider } from "../../integration/sdk/scripted-provider.ts";
+import { getPlace, scriptedProvider } from "../../integration/sdk/scripted-provider.ts";
 import { realDraw } from "../../integration/sdk/unfair-jobs.ts";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
@@ -51,7 +51,7 @@ test("a running job shows each provider's steps, a spare that steps in, and a li
   const { record } = await sdk.resume(jobId);
   assert.ok(record.selection);
   const terms = termsOf(request, record.selection.spares, record.selection.offers);
-  const [liarPlace, quitterPlace] = [placeOf(record, liar.address), placeOf(record, quitter.address)];
+  const [liarPlace, quitterPlace] = [getPlace(record, liar.address), getPlace(record, quitter.address)];
 
   const { page, open } = await visit({ user: await user() });
   await open(`#/jobs/${jobId}`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { tryWays } from "./ways.ts";
+import { runAbuseScenarios } from "./ways.ts";
 
 test("a server keeps serving others while eight addresses abuse it", async () => {
-  for (const [way, percent] of Object.entries(await tryWays(5))) assert.equal(percent, 100, way);
+  for (const [way, percent] of Object.entries(await runAbuseScenarios(5))) assert.equal(percent, 100, way);
 });

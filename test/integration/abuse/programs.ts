@@ -34,7 +34,7 @@ const limits: Package["manifest"]["limits"] = {
 /** Timeout for programs that never end. */
 const SHORT_MS = 500;
 
-const limitsOf = (ends: string): typeof limits => ({
+const buildLimits = (ends: string): typeof limits => ({
   ...limits,
   ...(ends.includes("WallTime") && { wallTimeMs: SHORT_MS }),
 });
@@ -42,7 +42,7 @@ const limitsOf = (ends: string): typeof limits => ({
 type Sources = Readonly<Record<string, readonly [ends: string, source: string | ((outside: Outside) => string)]>>;
 type Body = readonly [ends: string, body: string, rest?: string, memory?: string];
 
-const textOf = (source: Sources[string][1], outside: Outside): string =>
+const toText = (source: Sources[string][1], outside: Outside): string =>
   typeof source === "string" ? source : source(outside);
 
 /** Allowed endings for a program that is hard to compile. */
@@ -52,7 +52,7 @@ const javascript = (sources: Sources, memoryBytes = limits.memoryBytes): readonl
   Object.entries(sources).map(([name, [ends, source]]) => ({
     name: `JavaScript: ${name}`,
     ends: ends.split(" "),
-    make: (outside) => quickjsPackage(textOf(source, outside), { limits: { ...limitsOf(ends), memoryBytes } }),
+    make: (outside) => quickjsPackage(toText(source, outside), { limits: { ...buildLimits(ends), memoryBytes } }),
   }));
 
 const python = (sources: Sources): readonly HostileProgram[] =>
@@ -60,8 +60,8 @@ const python = (sources: Sources): readonly HostileProgram[] =>
     name: `Python: ${name}`,
     ends: ends.split(" "),
     make: async (outside) => {
-      const { manifest } = wasiPackage(new Uint8Array(), { limits: limitsOf(ends) });
-      const files = new Map([["main.py", new TextEncoder().encode(textOf(source, outside))]]);
+      const { manifest } = wasiPackage(new Uint8Array(), { limits: buildLimits(ends) });
+      const files = new Map([["main.py", new TextEncoder().encode(toText(source, outside))]]);
       return interpretedBy(await loadRuntime("python"), { manifest: { ...manifest, program: "main.py" }, files });
     },
   }));
@@ -75,7 +75,7 @@ const webAssembly = (bodies: Readonly<Record<string, Body | (() => Body)>>): rea
       ends: ends.split(" "),
       make: () => {
         const [, body, rest, memory] = make();
-        return wasiPackage(command(body, rest, memory), { limits: limitsOf(ends) });
+        return wasiPackage(command(body, rest, memory), { limits: buildLimits(ends) });
       },
     };
   });
@@ -84,7 +84,7 @@ const bytes = (modules: Readonly<Record<string, () => Uint8Array>>, ends: string
   Object.entries(modules).map(([name, make]) => ({
     name: `WebAssembly: ${name}`,
     ends: ends.split(" "),
-    make: () => wasiPackage(make(), { limits: limitsOf(ends) }),
+    make: () => wasiPackage(make(), { limits: buildLimits(ends) }),
   }));
 
 /** Declares extra host imports. Must come before the memory. */
@@ -300,7 +300,7 @@ const instructions = webAssembly({
 });
 
 /** A command whose one function has this body, which text forms would nest too deeply. */
-const commandOf = (body: readonly number[]): Uint8Array => {
+const buildCommand = (body: readonly number[]): Uint8Array => {
   const exports = [2, ...name("memory"), 2, 0, ...name("_start"), 0, 0];
   const code = [1, ...leb(body.length + 2), 0, ...body, 0x0b];
   return binaryModule([3, 2, 1, 0, 5, 3, 1, 0, 1], section(7, exports), section(10, code));
@@ -309,8 +309,8 @@ const commandOf = (body: readonly number[]): Uint8Array => {
 const nested = bytes(
   {
     "50,000 loops in each other": () =>
-      commandOf(Array(50_000).fill([0x03, 0x40]).flat().concat(Array(50_000).fill(0x0b))),
-    "500,000 loops in a row": () => commandOf(Array(500_000).fill([0x03, 0x40, 0x0b]).flat()),
+      buildCommand(Array(50_000).fill([0x03, 0x40]).flat().concat(Array(50_000).fill(0x0b))),
+    "500,000 loops in a row": () => buildCommand(Array(500_000).fill([0x03, 0x40, 0x0b]).flat()),
   },
   HARD,
 );

@@ -30,7 +30,7 @@ type Place = {
   open(from: From, method: string, path: string, headers?: Record<string, string>): ClientRequest;
 };
 /** A way to exhaust a server's resources. */
-type Way = {
+type AbuseScenario = {
   readonly server: "relay" | "domain" | "health";
   /** Settings of the way's own relay. */
   readonly relay?: Partial<RelayConfigInput>;
@@ -114,7 +114,7 @@ const rawBlock = { "content-type": "application/vnd.ipld.raw" };
 const someBlock = `/ipfs/${blocksOf(Buffer.from("x"))[0]?.cid}`;
 
 /** Every known exhaustion scenario, each with the honest request to try during it. */
-export const ways: Readonly<Record<string, Way>> = {
+export const ways: Readonly<Record<string, AbuseScenario>> = {
   "uploads that come drop by drop": {
     server: "relay",
     abuse: (place, from) => hold(place, from, 8, "PUT", someBlock, { ...rawBlock, "content-length": "30000" }),
@@ -214,7 +214,7 @@ export const ways: Readonly<Record<string, Way>> = {
 };
 
 /** Timeout for an honest caller. */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /**
  * Runs each scenario from several addresses alongside honest callers.
@@ -222,7 +222,7 @@ const PATIENCE_MS = 10_000;
  * @param calls - Honest calls per scenario, each from its own address.
  * @returns The percentage of honest calls served, by scenario.
  */
-export async function tryWays(
+export async function runAbuseScenarios(
   calls: number,
   onWay?: (name: string, percent: number) => void,
 ): Promise<Record<string, number>> {
@@ -277,7 +277,7 @@ function placeAt(url: string, servers: Servers, signal: AbortSignal): Place {
       const bytes = body instanceof Uint8Array || body === undefined ? body : Buffer.from(JSON.stringify(body));
       const length = bytes === undefined ? {} : { "content-length": String(bytes.length) };
       const call = open(from, method, path, { ...json, ...headers, ...length });
-      call.setTimeout(PATIENCE_MS, () => call.destroy());
+      call.setTimeout(TIMEOUT_MS, () => call.destroy());
       call.once("response", (answer) => answer.resume().once("end", () => resolve(answer.statusCode ?? 0)));
       call.once("close", () => resolve(0)).end(bytes);
     });

@@ -5,7 +5,7 @@ import { Flag, generatePackageKey, JobStatus, Outcome, utf8, Verdict } from "@qu
 import { recordingLogger, testHash, until } from "@quorate/testkit";
 import type { EnvelopeKind } from "@quorate/wire";
 import { startLocalAgent, testSandbox } from "./in-process.ts";
-import { patiently, patientWindows, TestMarket } from "./market.ts";
+import { longWindows, patiently, TestMarket } from "./market.ts";
 
 describe("agents on a chain", { concurrency: true }, () => {
   let market: TestMarket;
@@ -26,7 +26,7 @@ describe("agents on a chain", { concurrency: true }, () => {
         }),
       ),
     );
-    const job = await market.request(patientWindows);
+    const job = await market.request(longWindows);
     await market.open(job, providers);
     const { settled, committed, openings } = await market.settled(job.jobId);
     assert.equal(settled.status, JobStatus.Accepted);
@@ -71,7 +71,7 @@ describe("agents on a chain", { concurrency: true }, () => {
     const agents = providers.map((provider) =>
       stack.use(startLocalAgent(market, provider, { policy: { carrying: patiently } })),
     );
-    const job = await market.request({ ...patientWindows, shadows: 1, flags: Flag.SetVotes });
+    const job = await market.request({ ...longWindows, shadows: 1, flags: Flag.SetVotes });
     await market.open(job, providers);
     const { settled, commitments } = await market.settled(job.jobId);
     assert.deepEqual(

@@ -19,8 +19,8 @@ import { until } from "@quorate/testkit";
 import { getAbiItem } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { startLocalAgent } from "./in-process.ts";
-import { Machines, type Mishap } from "./machines.ts";
-import { patiently, patientWindows, TestMarket, type TestProvider } from "./market.ts";
+import { type FailureMode, Machines } from "./machines.ts";
+import { longWindows, patiently, TestMarket, type TestProvider } from "./market.ts";
 
 /** The steps at which each scenario kills its agent. A scenario only passes if the agent was killed at all of them. */
 const KILL_AT = {
@@ -131,7 +131,7 @@ class Victim implements AsyncDisposable {
         last = seq as number;
         this.seen.push(step as string);
         if (!this.steps.delete(step as string)) continue;
-        await this.#machines.strike(mishap as Mishap, step as string);
+        await this.#machines.strike(mishap as FailureMode, step as string);
       }
     }
     for (const db of open.values()) db.close();
@@ -166,13 +166,13 @@ class Victim implements AsyncDisposable {
   }
 
   /** Every commitment that this provider ever signed for a job, wherever it shows. */
-  async commitmentsOf(jobId: Hex, provider: string): Promise<string[]> {
+  async listCommitments(jobId: Hex, provider: string): Promise<string[]> {
     const own = provider.toLowerCase();
     const facts = await this.#market.facts(jobId);
     const place = facts?.terms.places.findIndex((candidate) => candidate.provider.toLowerCase() === own);
     const placed = facts?.commitments.filter((commitment) => commitment.place === place) ?? [];
     assert.equal(placed.length, 1, "one commitment of the provider is on chain");
-    const elsewhere = await this.#market.votesOf(jobId, provider, this.#machines.folders);
+    const elsewhere = await this.#market.listVotes(jobId, provider, this.#machines.folders);
     return [...new Set([...elsewhere, ...placed.map(({ commitment }) => commitment)])];
   }
 }
@@ -209,7 +209,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     const { provider } = newbie;
     const places = [0, 1, 2];
     const turns = { commitments: { places, first: 0 }, openings: { places, first: 0 } };
-    const job = await market.request(patientWindows, turns);
+    const job = await market.request(longWindows, turns);
     await using victim = await Victim.start(market, "carrier", newbie, job.jobId, KILL_AT.carrier, {
       carrying: { mode: "rotate", patienceSeconds: 2 },
       retentionSeconds: 900,
@@ -225,7 +225,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     await market.askAgain(job);
     assert.deepEqual(Buffer.from((await market.delivered(job, provider.account.address)) ?? []).toString(), "42\n");
     await victim.reached("result-redelivered");
-    assert.equal((await victim.commitmentsOf(job.jobId, provider.account.address)).length, 1);
+    assert.equal((await victim.listCommitments(job.jobId, provider.account.address)).length, 1);
     await victim.killedEverywhere();
   });
 
@@ -264,14 +264,14 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       settled.results.map(({ verdict }) => verdict),
       [Verdict.Aligned, Verdict.Aligned, Verdict.Late],
     );
-    assert.equal((await victim.commitmentsOf(job.jobId, provider.account.address)).length, 1);
+    assert.equal((await victim.listCommitments(job.jobId, provider.account.address)).length, 1);
     await victim.killedEverywhere();
   });
 
   it("declines a panel that violates its policy once, and gets its bond back", async () => {
     const newbie = await newcomer();
     const { provider } = newbie;
-    const job = await market.request({ ...patientWindows, spares: 1 });
+    const job = await market.request({ ...longWindows, spares: 1 });
     await using victim = await Victim.start(market, "decliner", newbie, job.jobId, KILL_AT.decliner, {
       panel: { unknown: "accept", deny: [peer(1).account.address] },
     });
@@ -296,7 +296,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       commitments: { places, first: 0 },
       openings: { places, first: 0 },
     };
-    const job = await market.request({ ...patientWindows, spares: 1 }, turns);
+    const job = await market.request({ ...longWindows, spares: 1 }, turns);
     await using victim = await Victim.start(market, "spare", newbie, job.jobId, KILL_AT.spare);
     await market.offerByHand(job, leaver);
     await market.open(job, [peer(0), peer(1), leaver, provider], { spares: 1 });
@@ -310,7 +310,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
       [[3, 2]],
     );
     assert.equal(settled.results[3]?.verdict, Verdict.Aligned);
-    assert.equal((await victim.commitmentsOf(job.jobId, provider.account.address)).length, 1);
+    assert.equal((await victim.listCommitments(job.jobId, provider.account.address)).length, 1);
     await victim.killedEverywhere();
   });
 
@@ -330,7 +330,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     const patient = { ...deep, carrying: patiently };
     for (const other of others) agents.use(startLocalAgent(fork, other, { policy: patient }));
     const job = await fork.request(
-      { ...patientWindows, flags: Flag.SetVotes },
+      { ...longWindows, flags: Flag.SetVotes },
       { "reveal-set": { places: [0, 1, 2], first: 0 } },
     );
     await using victim = await Victim.start(fork, "forked", newbie, job.jobId, KILL_AT.forked, deep);
@@ -352,7 +352,7 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     const { settled } = await fork.settled(job.jobId);
     assert.equal(settled.status, JobStatus.Accepted);
     assert.equal(settled.results[0]?.verdict, Verdict.Aligned);
-    assert.equal((await victim.commitmentsOf(job.jobId, provider.account.address)).length, 1);
+    assert.equal((await victim.listCommitments(job.jobId, provider.account.address)).length, 1);
     assert.equal(victim.seen.filter((step) => step === "vote-fixed").length, 1);
     assert.equal(victim.seen.filter((step) => step === "set-fixed").length, 1);
     const sets = (await fork.relays.list(job.jobId)).flatMap((envelope) =>

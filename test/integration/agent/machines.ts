@@ -13,8 +13,8 @@ import { currentPrograms } from "../../../scripts/lib/programs.ts";
 const program = join(await currentPrograms(), "agent", "agent-process.js");
 
 /** A frozen or disconnected agent only comes back once another one leads. */
-export const mishaps = ["kill", "freeze", "cut"] as const;
-export type Mishap = (typeof mishaps)[number];
+export const failureModes = ["kill", "freeze", "cut"] as const;
+export type FailureMode = (typeof failureModes)[number];
 
 type Machine = { readonly folder: string; readonly link?: TcpLink | undefined; child?: ChildProcess };
 type Settings = {
@@ -70,7 +70,7 @@ export class Machines implements AsyncDisposable {
   }
 
   /** Fails the active agent, and restores it once another has taken over. */
-  async strike(mishap: Mishap, when: string): Promise<void> {
+  async strike(mishap: FailureMode, when: string): Promise<void> {
     const machine = this.#leader ?? (this.#all[0] as Machine);
     if (mishap === "kill") await kill(machine.child);
     else if (mishap === "freeze") machine.child?.kill("SIGSTOP");

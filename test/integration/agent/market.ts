@@ -65,7 +65,7 @@ export type TestJob = {
  * Windows so long that an agent waits an hour for earlier turns and never reaches its own fallback in a test. Together
  * with a job's turn order (`request`), this makes who does what independent of timing.
  */
-export const patientWindows = { commitWindow: 57_600, revealWindow: 57_600 } as const;
+export const longWindows = { commitWindow: 57_600, revealWindow: 57_600 } as const;
 
 /** Carrier settings to go with {@link longWindows}. */
 export const patiently = { mode: "rotate", patienceSeconds: 3_600 } as const;
@@ -179,7 +179,7 @@ export class TestMarket implements AsyncDisposable {
   }
 
   /** Commitments of a provider for a job, as the relay and the folders of its agents show them. */
-  async votesOf(jobId: Hex, provider: string, folders: readonly string[]): Promise<readonly string[]> {
+  async listVotes(jobId: Hex, provider: string, folders: readonly string[]): Promise<readonly string[]> {
     const carried = (await this.relays.list(jobId)).flatMap(({ kind, body }) =>
       (kind === "commitment" || kind === "set-commitment") && body.provider.toLowerCase() === provider.toLowerCase()
         ? [body.commitment]

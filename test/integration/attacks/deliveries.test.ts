@@ -7,7 +7,7 @@ import type { Envelope } from "@quorate/wire";
 import { hexToBytes, numberToHex } from "viem";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, requesterOf, smallPackage, startChain, wishes } from "../sdk/fixture.ts";
-import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "../sdk/scripted-provider.ts";
+import { getPlace, placed, RESULT, type ScriptedProvider, scriptedProvider } from "../sdk/scripted-provider.ts";
 
 const FLOOD = 600;
 
@@ -55,7 +55,7 @@ describe("a relay that floods a job's topic", { timeout: 120_000 }, () => {
     const votes: [number, Vote][] = [];
     for (const provider of providers) {
       const vote = provider.vote(job.jobId, hexToBytes(record.packageKey), RESULT);
-      const place = placeOf(record, provider.address);
+      const place = getPlace(record, provider.address);
       await provider.commit(terms, place, vote);
       votes.push([place, vote]);
     }
@@ -69,7 +69,7 @@ describe("a relay that floods a job's topic", { timeout: 120_000 }, () => {
     return {
       jobId: job.jobId,
       ref: { jobId: job.jobId, request: record.request },
-      place: placeOf(record, first.address),
+      place: getPlace(record, first.address),
     };
   }
 

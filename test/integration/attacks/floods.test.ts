@@ -36,7 +36,7 @@ const jobIdOfNonce = (nonce: number): Hex => jobIdOf(request(nonce), testDomain)
 const refusal = (code: string): RequestJudgement => ({ takes: false, reasons: [{ code, message: "" }] });
 
 /** A quote service that accepts the request with nonce zero, and counts its chain reads. */
-function deskOf(onFlood: () => RequestJudgement, policyTakes: (nonce: bigint) => boolean) {
+function createQuoteService(onFlood: () => RequestJudgement, policyTakes: (nonce: bigint) => boolean) {
   const stop = new AbortController();
   const offered: Hex[] = [];
   let asked = 0;
@@ -69,7 +69,7 @@ function deskOf(onFlood: () => RequestJudgement, policyTakes: (nonce: bigint) =>
 
 describe("a flood of requests", () => {
   test("that may be funded later does not keep a new request out", async () => {
-    const { desk, offered, asked, close } = deskOf(
+    const { desk, offered, asked, close } = createQuoteService(
       () => refusal("REQUESTER_UNFUNDED"),
       () => true,
     );
@@ -84,7 +84,7 @@ describe("a flood of requests", () => {
   });
 
   test("whose facts cannot be read does not keep a new request out", async () => {
-    const { desk, offered, asked, close } = deskOf(
+    const { desk, offered, asked, close } = createQuoteService(
       () => {
         throw new Error("the token of this request is no contract");
       },
@@ -101,7 +101,7 @@ describe("a flood of requests", () => {
   });
 
   test("that the policy rejects outright causes no chain reads", async () => {
-    const { desk, offered, asked, close } = deskOf(
+    const { desk, offered, asked, close } = createQuoteService(
       () => refusal("UNREACHABLE"),
       (nonce) => nonce === 0n,
     );
@@ -118,7 +118,7 @@ describe("a flood of requests", () => {
 const JUDGING_MS = 200;
 
 /** A provider with balance for ten bonds and the policy's own limits, on a chain whose time moves with its work. */
-function providerOf(index: number) {
+function makeProvider(index: number) {
   const stop = new AbortController();
   const provider = testAddress(0xb0b0 + index);
   const policy = buildPolicy();
@@ -179,7 +179,7 @@ test("a thousand unopened requests from a hundred accounts still leave others a 
     ...request(index + 10),
     requester: testAddress(0x1d1e00 + (index % 100)),
   }));
-  const providers = [providerOf(0), providerOf(1), providerOf(2)];
+  const providers = [makeProvider(0), makeProvider(1), makeProvider(2)];
   const ask = async (requester: Address): Promise<void> => {
     const asked = { ...request(0), requester };
     const jobId = jobIdOf(asked, testDomain);

@@ -48,7 +48,7 @@ async function proposeSet(stack: AsyncDisposableStack, beforeVote?: (market: Tes
 
   const resultHash = resultHashOf(deriveResultKey(job.packageKey, jobId), Buffer.from("42\n"));
   const openings = seats.map((_, place) => ({ place, outcome: Outcome.Ok, resultHash, salt: testHash(place + 1) }));
-  const shadowVote = await until(async () => (await market.votesOf(jobId, address, [dataDir]))[0] as Hex, WAIT);
+  const shadowVote = await until(async () => (await market.listVotes(jobId, address, [dataDir]))[0] as Hex, WAIT);
   const commitments = seats
     .map(({ account }, place) =>
       commitmentOf(

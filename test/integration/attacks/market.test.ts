@@ -16,7 +16,7 @@ import {
 import { testHash } from "@quorate/testkit";
 import { Wallet as EthersWallet, type Wallet } from "ethers";
 import type { ContractAccount, TestToken } from "../../../types/ethers-contracts/index.js";
-import { errorOf, marketEvents, mined, plain, TestMarket } from "../contracts/support/market.ts";
+import { getRevertError, marketEvents, mined, plain, TestMarket } from "../contracts/support/market.ts";
 
 /** `OpeningFault.WrongOpening` of contracts/types/Job.sol. */
 const WRONG_OPENING = 3;
@@ -24,7 +24,7 @@ const RIGHT = testHash(0xa);
 const WRONG = testHash(0xb);
 const BOND = 500_000n;
 /** EIP-7825 caps a transaction at 16.7 million gas. The target is far below that. */
-const GAS_AIM = 10_000_000n;
+const GAS_TARGET = 10_000_000n;
 
 let chain: TestMarket;
 let snapshot: unknown;
@@ -50,14 +50,14 @@ async function commitAll(opened: JobFacts, answers: readonly Hex[]): Promise<Job
   return facts;
 }
 
-const openingsOf = (facts: JobFacts, answers: readonly Hex[]) =>
+const getOpenings = (facts: JobFacts, answers: readonly Hex[]) =>
   answers.map((answer, place) => openingOf(place, chain.vote(facts, place, Outcome.Ok, answer)));
 
 /** Sends the call that opens every answer. */
 const reveal = (facts: JobFacts, answers: readonly Hex[], by: Wallet = chain.carrier, overrides = {}) =>
   chain.market
     .connect(by)
-    .reveal(facts.jobId, plain(facts.terms), plain(facts.commitments), plain(openingsOf(facts, answers)), overrides);
+    .reveal(facts.jobId, plain(facts.terms), plain(facts.commitments), plain(getOpenings(facts, answers)), overrides);
 
 async function runJob(answers: readonly Hex[], providers: readonly Wallet[], changes: Partial<Request> = {}) {
   const facts = await commitAll(await chain.open(chain.request(changes), { providers }), answers);
@@ -74,7 +74,7 @@ async function rawCall(from: Wallet, data: string): Promise<{ ok: boolean; error
   }
 }
 
-const selectorOf = (name: string): string => (chain.market.interface.getError(name)?.selector ?? "none").slice(2);
+const getSelector = (name: string): string => (chain.market.interface.getError(name)?.selector ?? "none").slice(2);
 
 describe("odd encodings", () => {
   /** Words of a request that have unused high bytes. */
@@ -119,7 +119,7 @@ describe("odd encodings", () => {
     for (const [name, data] of Object.entries({ moved, dirty, huge, cut: good.slice(0, -128) })) {
       const { ok, error } = await rawCall(by, data);
       assert.equal(ok, false, name);
-      if (name !== "cut") assert.match(error ?? "", new RegExp(selectorOf("TermsMismatch")), name);
+      if (name !== "cut") assert.match(error ?? "", new RegExp(getSelector("TermsMismatch")), name);
     }
   });
 });
@@ -139,12 +139,12 @@ describe("foreign terms", () => {
       outsider.reveal(id, plain(terms), [], []),
       outsider.settle(id, plain(terms)),
     ];
-    for (const attempt of attempts(jobId)) assert.equal((await errorOf(attempt)).name, "JobNotOpen");
+    for (const attempt of attempts(jobId)) assert.equal((await getRevertError(attempt)).name, "JobNotOpen");
     const facts = await chain.follow(
       undefined,
       chain.market.connect(chain.requester).open(request, 0, plain(await chain.panel(request))),
     );
-    for (const attempt of attempts(jobId)) assert.equal((await errorOf(attempt)).name, "TermsMismatch");
+    for (const attempt of attempts(jobId)) assert.equal((await getRevertError(attempt)).name, "TermsMismatch");
     assert.equal(await chain.market.commitmentChainOf(jobId, hashTerms(facts.terms)), jobId);
     assert.equal(await chain.market.commitmentChainOf(jobId, hashTerms(terms)), testHash(0));
   });
@@ -163,7 +163,7 @@ describe("foreign terms", () => {
     }
     const sent = chain.market
       .connect(chain.carrier)
-      .reveal(second.jobId, plain(second.terms), plain(copied.commitments), plain(openingsOf(first, answers)));
+      .reveal(second.jobId, plain(second.terms), plain(copied.commitments), plain(getOpenings(first, answers)));
     const skipped = marketEvents(await mined(sent)).map(({ event }) => [event.eventName, event.args.cause]);
     assert.deepEqual(skipped, Array(3).fill(["OpeningSkipped", WRONG_OPENING]));
     const done = await chain.follow(committed, reveal(committed, answers));
@@ -178,11 +178,11 @@ describe("foreign terms", () => {
     await chain.follow(facts, reveal(facts, answers));
     const before = await chain.accounts();
     const market = chain.market.connect(chain.carrier);
-    assert.equal((await errorOf(reveal(facts, answers))).name, "JobNotOpen");
-    assert.equal((await errorOf(market.settle(facts.jobId, plain(facts.terms)))).name, "JobNotOpen");
+    assert.equal((await getRevertError(reveal(facts, answers))).name, "JobNotOpen");
+    assert.equal((await getRevertError(market.settle(facts.jobId, plain(facts.terms)))).name, "JobNotOpen");
     const others = plain(await chain.panel(request, { providers: chain.providers.slice(4) }));
     const again = chain.market.connect(chain.requester).open(request, 1, others);
-    assert.equal((await errorOf(again)).name, "JobAlreadyOpened");
+    assert.equal((await getRevertError(again)).name, "JobAlreadyOpened");
     assert.deepEqual(await chain.accounts(), before);
     await chain.assertConservation();
   });
@@ -200,7 +200,7 @@ describe("a contract account that changes its answer", () => {
     assert.deepEqual([...(await chain.market.checkOffers(request, 0, plain(offers)))], []);
     await mined(account.behave(3));
     const before = await chain.accounts();
-    const refused = await errorOf(chain.market.connect(chain.requester).open(request, 0, plain(offers)));
+    const refused = await getRevertError(chain.market.connect(chain.requester).open(request, 0, plain(offers)));
     assert.equal(refused.name, "BadOffers");
     const [bad] = refused.args as [readonly { place: bigint; fault: bigint }[]];
     assert.deepEqual(
@@ -259,7 +259,7 @@ describe("the worst panel", () => {
       const answers = Array.from({ length: 16 }, (_, place) => (place < 8 ? RIGHT : WRONG));
       const opened = await chain.open(chain.request({ seats: 15, quorum: 8, shadows: 1 }));
       const facts = await commitAll(opened, answers);
-      const openings = plain(openingsOf(facts, answers));
+      const openings = plain(getOpenings(facts, answers));
       const market = chain.market.connect(chain.carrier);
       const commitments = plain(facts.commitments);
       if (isInParts) await mined(market.reveal(facts.jobId, plain(facts.terms), commitments, openings.slice(0, 15)));
@@ -272,7 +272,7 @@ describe("the worst panel", () => {
         verdicts,
         answers.map((answer) => (answer === RIGHT ? Verdict.Aligned : Verdict.Fault)),
       );
-      assert.ok(receipt.gasUsed < GAS_AIM, `${receipt.gasUsed} gas`);
+      assert.ok(receipt.gasUsed < GAS_TARGET, `${receipt.gasUsed} gas`);
       await chain.assertConservation(0n, 8n * BOND);
     });
   }

@@ -12,7 +12,7 @@ const TRANSFER_GAS = 21_000n;
  * Wraps a local RPC endpoint so that it rejects what the real chain would: tips below the minimum, and gas that doesn't
  * cover data.
  */
-export function withRulesOf(rpc: string, { name, leastTipGwei }: ChainProfile): AskNode {
+export function withChainRules(rpc: string, { name, leastTipGwei }: ChainProfile): AskNode {
   const leastTip = BigInt(leastTipGwei) * 10n ** 9n;
   const dataGas = name.startsWith("arbitrum") ? DATA_GAS : 0n;
   const ask: AskNode = async (method, params) => {

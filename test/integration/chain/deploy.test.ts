@@ -38,13 +38,13 @@ import { run } from "../../../packages/cli/src/program.ts";
 import { parseSiteConfig } from "../../../packages/web/src/config.ts";
 import { lazy, step } from "../../support/fixtures.ts";
 import { devKeys, localChain, startAnvil } from "./anvil.ts";
-import { withRulesOf } from "./chain-rules.ts";
+import { withChainRules } from "./chain-rules.ts";
 import { fund, placeTokens } from "./held-tokens.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-deploy-"));
 const anvil = await startAnvil("--chain-id", "137");
 await anvil.rpc("evm_setAutomine", true);
-const polygon = withRulesOf(anvil.url, chainOf("polygon") as ChainProfile);
+const polygon = withChainRules(anvil.url, chainOf("polygon") as ChainProfile);
 /** Runs once a transaction has reached the chain, before its sender hears of that. */
 let onBroadcast = (): void => {};
 const node = await startLimitedNode({ batch: 3, logRange: 10 }, async (method, params) => {
@@ -59,15 +59,15 @@ after(async () => {
 });
 const impostor = { symbol: "USDC", decimals: 6, address: testAddress(0x7001) };
 const tokens = [...tokensOf(137), { symbol: "Mute", decimals: 2, address: testAddress(0x7000) }, impostor];
-const addressOf = (name: string): Address => tokens.find(({ symbol }) => symbol === name)?.address as Address;
+const getTokenAddress = (name: string): Address => tokens.find(({ symbol }) => symbol === name)?.address as Address;
 await placeTokens(anvil.url, tokens);
 
 const ceremony = join(folder, "ceremony");
 writeCeremony(join(ceremony, "final"));
 const passphrase = join(folder, "passphrase");
 writeFileSync(passphrase, "correct horse", { mode: 0o600 });
-const networkFileOf = (who: string): string => join(folder, `${who}-network.json`);
-const publishedBy = (who: string) => JSON.parse(readFileSync(networkFileOf(who), "utf8"));
+const getNetworkFile = (who: string): string => join(folder, `${who}-network.json`);
+const publishedBy = (who: string) => JSON.parse(readFileSync(getNetworkFile(who), "utf8"));
 const sentBy = (address: Address): Promise<number> => anvil.public.getTransactionCount({ address });
 
 /** A command's JSON output and progress messages. */
@@ -86,7 +86,7 @@ const deployAs = (who: string, ...more: readonly string[]) =>
     "--relay",
     node.url.replace(/\d+$/, "9"),
     "--out",
-    networkFileOf(who),
+    getNetworkFile(who),
     ...more,
   );
 
@@ -119,7 +119,7 @@ const deployed = lazy(async () => {
 
 /** Adds the deployed network to somebody's configuration, from a file with these changes. */
 async function joinWith(who: string, changes: object = {}) {
-  const file = networkFileOf(who);
+  const file = getNetworkFile(who);
   writeFileSync(file, JSON.stringify({ ...(await deployed()), ...changes }));
   return await quorate(who, "network", "add", "ours", "--file", file, "--rpc", node.url);
 }
@@ -148,7 +148,7 @@ test("one command deploys a market", async (t) => {
       // What it asks for is enough.
       await anvil.test.setBalance({ address: founder, value: BigInt(error.details.wei) });
       assert.equal((await deploy()).error.code, "USAGE_CONFIRM");
-      assert.deepEqual([await sentBy(founder), existsSync(networkFileOf("founder"))], [0, false]);
+      assert.deepEqual([await sentBy(founder), existsSync(getNetworkFile("founder"))], [0, false]);
       return founder;
     },
   );
@@ -207,7 +207,7 @@ test("others join by the file, which sets neither their trust nor their fees, an
   assert.match((await quorate("victim", "account", "show", testAddress(1))).said, /calls itself USDC, but/);
   assert.equal(
     (await quorate("victim", "account", "show", testAddress(1), "--token", "usdc")).token,
-    addressOf("USDC"),
+    getTokenAddress("USDC"),
   );
 
   const { said: _, ...site } = await quorate("guest", "network", "export", "--web", "--public-rpc", node.url);
@@ -235,9 +235,9 @@ test("deposits and withdraws each token with the approval that it supports, leav
   const wallet = createWalletClient({ account, chain: { ...localChain, id: 137 }, transport: http(anvil.url) });
   const client: MarketClient = { public: anvil.public, wallet, chainId: 137, market };
   await fund(anvil.url, tokens, me);
-  await assertCode(signPermit(client, { token: addressOf("DAI"), value: 1n }), "PERMIT_UNSUPPORTED");
+  await assertCode(signPermit(client, { token: getTokenAddress("DAI"), value: 1n }), "PERMIT_UNSUPPORTED");
   for (const [symbol, transactions] of Object.entries({ USDC: 1, DAI: 2, WETH: 2, Mute: 2, USDT: 3 })) {
-    const token = addressOf(symbol);
+    const token = getTokenAddress(symbol);
     // Left by a payment that was given up.
     await approveToken(client, { token, amount: 3n });
     const before = await sentBy(me);
@@ -255,8 +255,11 @@ test("deposits and withdraws each token with the approval that it supports, leav
   const { free, otherTokens } = await quorate("payer", "account", "show", me);
   assert.deepEqual([free, ...otherTokens.map((each: { free: string }) => each.free)], ["50", "50", "50", "50"]);
 
-  const hash = await wallet.sendTransaction({ to: addressOf("USDC"), data: toFunctionSelector("pause()") });
+  const hash = await wallet.sendTransaction({ to: getTokenAddress("USDC"), data: toFunctionSelector("pause()") });
   await anvil.public.waitForTransactionReceipt({ hash });
-  const paused = await assertCode(depositTokens(client, { token: addressOf("USDC"), amount: 1n }), "TOKEN_REFUSED");
+  const paused = await assertCode(
+    depositTokens(client, { token: getTokenAddress("USDC"), amount: 1n }),
+    "TOKEN_REFUSED",
+  );
   assert.match(paused.message, /Pausable: paused/);
 });

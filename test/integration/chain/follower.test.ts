@@ -73,7 +73,7 @@ function consumer(): { blocks: FollowedBlock[]; onBatch: (batch: Batch) => void;
   return held;
 }
 
-function followerOf(
+function createTestFollower(
   urls: string[],
   onBatch: (batch: Batch) => void,
   extra: Partial<FollowerOptions<undefined>> = {},
@@ -143,7 +143,7 @@ test("a forged field of a header is refused once hashes can be recomputed", asyn
 
 test("follows the chain through reorgs that replace and drop transactions", async () => {
   const held = consumer();
-  const follower = followerOf([anvil.url], held.onBatch);
+  const follower = createTestFollower([anvil.url], held.onBatch);
   for (let round = 0; round < 4; round += 1) {
     await emitNow(3);
     await anvil.mine(1 + round);
@@ -161,7 +161,7 @@ test("follows the chain through reorgs that replace and drop transactions", asyn
 test("loses and duplicates nothing when an endpoint omits logs, drops, delays and rate-limits", async () => {
   const proxy = await proxied();
   const held = consumer();
-  const follower = followerOf([proxy.url], held.onBatch);
+  const follower = createTestFollower([proxy.url], held.onBatch);
   // The order of calls varies, so chance alone may spare the follower a lie.
   proxy.add({ ...emptyLogs, times: 1 });
   proxy.add({ ...emptyLogs, chance: 0.6 });
@@ -190,7 +190,7 @@ test("an endpoint that hangs does not stop the follower while another answers", 
   const proxy = await proxied();
   proxy.add({ do: "hang" });
   const held = consumer();
-  const follower = followerOf([proxy.url, anvil.url], held.onBatch);
+  const follower = createTestFollower([proxy.url, anvil.url], held.onBatch);
   await follower.sync(signal());
   assert.deepEqual(heldView(held.blocks), await truth());
   const timeouts = proxy.struck.get("hang") ?? 0;

@@ -9,7 +9,7 @@ const abi = parseAbi(["function setUp(string, uint8)", "function mint(address, u
 /** Tokens that behave like another one. */
 const kinds: Readonly<Record<string, string>> = { EURC: "USDC", "USDC.e": "USDC", WXDAI: "WETH" };
 
-const clientOf = (url: string) =>
+const makeClient = (url: string) =>
   createTestClient({ mode: "anvil", transport: http(url), pollingInterval: 100 })
     .extend(publicActions)
     .extend(walletActions);
@@ -21,7 +21,7 @@ async function callEach(
   functionName: "setUp" | "mint",
   argsOf: (token: KnownToken) => readonly [string, number] | readonly [Address, bigint],
 ): Promise<void> {
-  const client = clientOf(url);
+  const client = makeClient(url);
   const [account] = (await client.getAddresses()) as [Address];
   const hashes: Hex[] = [];
   for (const token of tokens) {
@@ -44,13 +44,13 @@ export async function placeTokens(url: string, tokens: readonly KnownToken[]): P
   for (const { address, symbol } of tokens) {
     const code = contracts?.[SOURCE]?.[kinds[symbol] ?? symbol]?.evm?.deployedBytecode.object;
     if (code === undefined) throw new Error(`no ${symbol}: ${errors?.map((error) => error.formattedMessage)}`);
-    await clientOf(url).setCode({ address, bytecode: `0x${code}` });
+    await makeClient(url).setCode({ address, bytecode: `0x${code}` });
   }
   await callEach(url, tokens, "setUp", ({ symbol, decimals }) => [symbol, decimals]);
 }
 
 /** Gives an account 100 native coins and 10,000 of each token. */
 export async function fund(url: string, tokens: readonly KnownToken[], account: Address): Promise<void> {
-  await clientOf(url).setBalance({ address: account, value: 10n ** 20n });
+  await makeClient(url).setBalance({ address: account, value: 10n ** 20n });
   await callEach(url, tokens, "mint", ({ decimals }) => [account, 10n ** BigInt(decimals + 4)]);
 }

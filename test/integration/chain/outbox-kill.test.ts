@@ -46,7 +46,7 @@ async function runAndDie(task: ChildTask): Promise<NodeJS.Signals | null> {
   return signal;
 }
 
-async function effectsOf(sender: Address): Promise<Hex[]> {
+async function readEffects(sender: Address): Promise<Hex[]> {
   const logs = await anvil.public.getLogs({ address: emitter, fromBlock: 0n, toBlock: "latest" });
   const owned = await Promise.all(
     logs.map(async (log) => ({
@@ -73,7 +73,7 @@ for (const [index, step] of outboxSteps.entries()) {
       // The node may have lost what it was handed.
       if (occurrence === 2) await anvil.rpc("anvil_dropAllTransactions");
       assert.deepEqual(await mineUntil(work(task)), ["mined", "mined"]);
-      assert.deepEqual((await effectsOf(sender)).map(BigInt), [1n, 2n]);
+      assert.deepEqual((await readEffects(sender)).map(BigInt), [1n, 2n]);
     });
   }
 }

@@ -29,7 +29,7 @@ import {
   reverterDeployment,
   startAnvil,
 } from "./anvil.ts";
-import { withRulesOf } from "./chain-rules.ts";
+import { withChainRules } from "./chain-rules.ts";
 
 let anvil: Anvil;
 let proxy: FaultProxy;
@@ -67,13 +67,13 @@ afterEach(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-const clientOf = (url: string): PublicClient =>
+const makeClient = (url: string): PublicClient =>
   createPublicClient({ chain: localChain, transport: http(url, { fetchFn: postJson }), cacheTime: 0 });
 
-function outboxOf(extra: Partial<OutboxOptions> = {}, urls: string[] = [proxy.url]): Outbox {
+function createTestOutbox(extra: Partial<OutboxOptions> = {}, urls: string[] = [proxy.url]): Outbox {
   return createOutbox({
     db,
-    clients: urls.map(clientOf),
+    clients: urls.map(makeClient),
     account,
     chainId: 31337,
     policy,
@@ -91,7 +91,7 @@ async function effects(): Promise<number> {
   );
   return senders.filter((sender) => sender.toLowerCase() === account.address.toLowerCase()).length;
 }
-const nonceOf = (): Promise<number> => anvil.public.getTransactionCount({ address: account.address });
+const getNonce = (): Promise<number> => anvil.public.getTransactionCount({ address: account.address });
 const item = (outbox: Outbox, key: string): OutboxItem => {
   const found = outbox.status(key);
   assert.ok(found);
@@ -115,7 +115,7 @@ async function drive(outbox: Outbox, rounds = 12): Promise<void> {
 }
 
 test("a call is mined once and confirmed, and its key identifies it permanently", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   const first = await outbox.submit({ ...call("a"), context: { job: 7n } });
   assert.equal(first.status, "queued");
   assert.equal((await outbox.submit(call("a"))).id, first.id);
@@ -142,7 +142,7 @@ test("a call is mined once and confirmed, and its key identifies it permanently"
 
 test("tracks costs to the wei, and gives an upper bound for a database that predates cost tracking", async () => {
   const before = await anvil.public.getBalance({ address: account.address });
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   await drive(outbox);
   const paid = before - (await anvil.public.getBalance({ address: account.address }));
@@ -152,7 +152,7 @@ test("tracks costs to the wei, and gives an upper bound for a database that pred
   db.exec("ALTER TABLE outbox_item DROP COLUMN fee");
   const [atMost] = readGasCosts(db);
   assert.ok(atMost !== undefined && atMost.wei >= paid);
-  const later = outboxOf();
+  const later = createTestOutbox();
   await later.submit(call("b"));
   await drive(later);
   assert.equal(item(later, "a").fee, undefined);
@@ -160,7 +160,7 @@ test("tracks costs to the wei, and gives an upper bound for a database that pred
 });
 
 test("run works until aborted and wakes waiters", async () => {
-  const outbox = outboxOf({
+  const outbox = createTestOutbox({
     policy: { ...policy, confirmations: 0, pollIntervalMs: 20 },
     clock: { now: () => Date.now() },
   });
@@ -178,7 +178,7 @@ test("run works until aborted and wakes waiters", async () => {
 });
 
 test("several calls get consecutive nonces in the order of submission", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   for (const key of ["a", "b", "c", "d"]) await outbox.submit(call(key));
   await drive(outbox);
   assert.deepEqual(
@@ -189,7 +189,7 @@ test("several calls get consecutive nonces in the order of submission", async ()
 });
 
 test("an intent commits atomically with the writes beside it", () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   assert.throws(() =>
     inTransaction(db, () => {
       outbox.enqueue(call("a"));
@@ -202,7 +202,7 @@ test("an intent commits atomically with the writes beside it", () => {
 });
 
 test("after a lost reply, the same transaction is resent and takes effect once", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   proxy.add({ do: "lose-reply", method: "eth_sendRawTransaction", times: 2 });
   await outbox.submit(call("a"));
   await outbox.tick();
@@ -217,19 +217,19 @@ test("after a lost reply, the same transaction is resent and takes effect once",
 });
 
 test("resends a transaction that was dropped or lost with the mempool", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   await outbox.tick();
   await anvil.rpc("anvil_dropTransaction", item(outbox, "a").hashes[0]);
   await anvil.mine(3);
-  assert.equal(await nonceOf(), 0);
+  assert.equal(await getNonce(), 0);
   await drive(outbox);
   assert.equal(item(outbox, "a").status, "mined");
   assert.equal(await effects(), 1);
 });
 
 test("a clock set back stops neither resending nor fee bumps, which happen once per interval", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   await outbox.tick();
   now -= 3_600_000;
@@ -246,7 +246,7 @@ test("a clock set back stops neither resending nor fee bumps, which happen once 
 });
 
 test("the waiting call that expires first gets the next nonce", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   const { timestamp } = await anvil.public.getBlock();
   await outbox.submit(call("any"));
   await outbox.submit({ ...call("late"), validUntil: Number(timestamp) + 9_000 });
@@ -260,7 +260,7 @@ test("the waiting call that expires first gets the next nonce", async () => {
 });
 
 test("a call can be withdrawn until it's signed", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   await outbox.submit(call("b"));
   const waiting = outbox.wait("a", AbortSignal.timeout(10_000));
@@ -276,7 +276,7 @@ test("a call can be withdrawn until it's signed", async () => {
 });
 
 test("queries several calls concurrently, and the priority fee once", async () => {
-  const client = clientOf(anvil.url);
+  const client = makeClient(anvil.url);
   const asked: string[] = [];
   const together = new Map<string, { count: number; all: PromiseWithResolvers<void> }>();
   const node = {
@@ -294,7 +294,7 @@ test("queries several calls concurrently, and the priority fee once", async () =
       return (client.request as (args: unknown, options: unknown) => Promise<unknown>)(args, options);
     },
   } as unknown as PublicClient;
-  const outbox = outboxOf({ clients: [node] });
+  const outbox = createTestOutbox({ clients: [node] });
   for (const key of ["a", "b", "c"]) await outbox.submit({ key, to: emitter, data: emit(1, 2) });
   await outbox.tick();
   assert.deepEqual(
@@ -307,7 +307,7 @@ test("queries several calls concurrently, and the priority fee once", async () =
 });
 
 test("resends on the next pass if the endpoint drops out-of-order transactions", async () => {
-  const client = clientOf(anvil.url);
+  const client = makeClient(anvil.url);
   let refusals = 1;
   const node = {
     ...client,
@@ -317,7 +317,7 @@ test("resends on the next pass if the endpoint drops out-of-order transactions",
       return (client.request as (args: unknown, options: unknown) => Promise<unknown>)(args, options);
     },
   } as unknown as PublicClient;
-  const outbox = outboxOf({ clients: [node] });
+  const outbox = createTestOutbox({ clients: [node] });
   await outbox.submit(call("a"));
   await outbox.tick();
   await outbox.tick();
@@ -326,7 +326,7 @@ test("resends on the next pass if the endpoint drops out-of-order transactions",
 });
 
 test("a transaction dropped by a reorg still takes effect once", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   await outbox.tick();
   await anvil.mine();
@@ -343,7 +343,7 @@ test("a transaction dropped by a reorg still takes effect once", async () => {
 });
 
 test("a rise of the base fee leads to replacements within the cap; whichever is mined counts", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   await outbox.tick();
   await anvil.rpc("anvil_setNextBlockBaseFeePerGas", `0x${parseGwei("60").toString(16)}`);
@@ -363,7 +363,7 @@ test("a rise of the base fee leads to replacements within the cap; whichever is 
 });
 
 test("an older transaction that is mined after a replacement was signed counts as well", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   await outbox.tick();
   // The replacement never arrives, the first one is mined.
@@ -379,19 +379,19 @@ test("an older transaction that is mined after a replacement was signed counts a
 });
 
 test("above the fee cap nothing is signed, the item says why, and goes on when fees fall", async () => {
-  const outbox = outboxOf({ policy: { ...policy, maxFeeCap: 1000n } });
+  const outbox = createTestOutbox({ policy: { ...policy, maxFeeCap: 1000n } });
   await outbox.submit(call("a"));
   await outbox.tick();
   assert.equal(item(outbox, "a").problem?.code, "FEE_CAP_REACHED");
   assert.equal(item(outbox, "a").hashes.length, 0);
-  const generous = outboxOf();
+  const generous = createTestOutbox();
   await drive(generous);
   assert.equal(item(generous, "a").status, "mined");
   assert.equal(item(generous, "a").problem, undefined);
 });
 
 test("cancels an expired call, so that later nonces aren't blocked", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   const { timestamp } = await anvil.public.getBlock();
   proxy.add({ do: "lose-reply", method: "eth_sendRawTransaction", times: 1 });
   await outbox.submit({ ...call("a"), validUntil: Number(timestamp) + 100 });
@@ -413,9 +413,9 @@ test("cancels an expired call, so that later nonces aren't blocked", async () =>
 
 for (const name of ["polygon", "arbitrum"]) {
   test(`under the rules of ${name}, an expired call is canceled and the next one is mined`, async (t) => {
-    const node = await startLimitedNode({}, withRulesOf(anvil.url, chainOf(name) as ChainProfile));
+    const node = await startLimitedNode({}, withChainRules(anvil.url, chainOf(name) as ChainProfile));
     t.after(() => node.close());
-    const outbox = outboxOf({}, [node.url]);
+    const outbox = createTestOutbox({}, [node.url]);
     const { timestamp } = await anvil.public.getBlock();
     await outbox.submit({ ...call("a"), validUntil: Number(timestamp) + 100 });
     await outbox.tick();
@@ -431,7 +431,7 @@ for (const name of ["polygon", "arbitrum"]) {
 }
 
 test("a call mined in time counts, even if the outbox learns of it after the deadline", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   const { timestamp } = await anvil.public.getBlock();
   await outbox.submit({ ...call("a"), validUntil: Number(timestamp) + 100 });
   await outbox.tick();
@@ -444,7 +444,7 @@ test("a call mined in time counts, even if the outbox learns of it after the dea
 });
 
 test("a reverted transaction ends with the contract's error by name", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit({ ...call("a"), to: reverter });
   await drive(outbox);
   assert.equal(item(outbox, "a").status, "reverted");
@@ -453,7 +453,7 @@ test("a reverted transaction ends with the contract's error by name", async () =
 });
 
 test("a simulation that reverts costs nothing and names the error; an endpoint that fails is not a revert", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit({ ...call("a"), to: reverter, simulate: true });
   await outbox.submit({ key: "b", to: reverter, data: "0x01" });
   for (let i = 0; i < 4; i += 1) await outbox.tick();
@@ -462,7 +462,7 @@ test("a simulation that reverts costs nothing and names the error; an endpoint t
     assert.equal(item(outbox, key).reason?.code, "SIMULATION_REVERTED");
     assert.equal(item(outbox, key).reason?.errorName, "Coffee");
   }
-  assert.equal(await nonceOf(), 0);
+  assert.equal(await getNonce(), 0);
   proxy.add({ do: "drop", method: /eth_call|eth_estimateGas/, times: 8 });
   await outbox.submit({ ...call("c"), simulate: true });
   for (let i = 0; i < 9; i += 1) await outbox.tick();
@@ -471,7 +471,7 @@ test("a simulation that reverts costs nothing and names the error; an endpoint t
 });
 
 test("gas is estimated when it is not given", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit({ key: "a", to: emitter, data: emit(3, 4) });
   await drive(outbox);
   assert.equal(item(outbox, "a").status, "mined");
@@ -480,7 +480,7 @@ test("gas is estimated when it is not given", async () => {
 
 test("without funds the transaction waits and says so, then continues once funded", async () => {
   await anvil.rpc("anvil_setBalance", account.address, "0x0");
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   await outbox.tick();
   assert.equal(item(outbox, "a").problem?.code, "INSUFFICIENT_FUNDS");
@@ -492,7 +492,7 @@ test("without funds the transaction waits and says so, then continues once funde
 });
 
 test("if another program uses the nonce, the call gets a new one once every endpoint reports that as final", async () => {
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   proxy.add({ do: "drop", method: "eth_sendRawTransaction", times: 1 });
   await outbox.submit(call("a"));
   await outbox.tick();
@@ -526,7 +526,7 @@ test("an unknown pending transaction of the key is outbid", async () => {
     maxFeePerGas: parseGwei("9"),
     maxPriorityFeePerGas: parseGwei("3"),
   });
-  const outbox = outboxOf();
+  const outbox = createTestOutbox();
   await outbox.submit(call("a"));
   const accepted = async (): Promise<boolean> =>
     (await anvil.rpc("eth_getTransactionByHash", item(outbox, "a").hashes.at(-1))) !== null;
@@ -542,12 +542,12 @@ test("an unknown pending transaction of the key is outbid", async () => {
 });
 
 test("a restarted outbox resumes from its stored state", async () => {
-  const first = outboxOf();
+  const first = createTestOutbox();
   await first.submit(call("a"));
   await first.tick();
   db.close();
   db = openDatabase(join(directory, "state.db"));
-  const second = outboxOf();
+  const second = createTestOutbox();
   assert.equal(item(second, "a").status, "broadcast");
   await drive(second);
   assert.equal(item(second, "a").status, "mined");
@@ -562,7 +562,7 @@ test("one endpoint that hangs and one of another chain do not stop the outbox", 
   foreign.add({ do: "rewrite", method: "eth_chainId", result: () => "0x1" });
   try {
     const impatient = { ...policy, agreement: 1, requestTimeoutMs: 2_000 };
-    const outbox = outboxOf({ policy: impatient }, [hung.url, foreign.url, proxy.url]);
+    const outbox = createTestOutbox({ policy: impatient }, [hung.url, foreign.url, proxy.url]);
     await outbox.submit(call("a"));
     await drive(outbox);
     assert.equal(item(outbox, "a").status, "mined");
@@ -595,7 +595,7 @@ test("one of three endpoints that fakes a failure neither ends nor delays an ite
   });
   liar.add({ do: "refuse", method: "eth_sendRawTransaction", message: "already known" });
   try {
-    const outbox = outboxOf({}, [liar.url, proxy.url, anvil.url]);
+    const outbox = createTestOutbox({}, [liar.url, proxy.url, anvil.url]);
     await outbox.submit(call("a"));
     proxy.add({ do: "drop", method: "eth_getTransactionReceipt" });
     await drive(outbox, 6);

@@ -44,7 +44,7 @@ after(async () => {
 type Points = readonly [a: readonly bigint[], b: readonly (readonly bigint[])[], c: readonly bigint[]];
 
 /** Points as the contract takes them: affine, the halves of B's coordinates the other way round. */
-function pointsOf({ pi_a, pi_b, pi_c }: Groth16Proof): Points {
+function getPoints({ pi_a, pi_b, pi_c }: Groth16Proof): Points {
   const affine = (point: readonly string[]): bigint[] => point.slice(0, 2).map(BigInt);
   return [affine(pi_a), pi_b.slice(0, 2).map((pair) => affine(pair).reverse()), affine(pi_c)];
 }
@@ -86,14 +86,14 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
     test("a proof verifies in JavaScript and on chain, for the signals of the reference", async () => {
       assert.deepEqual(publicSignals.map(BigInt), signals);
       assert.equal(await groth16.verify(key.verificationKey, publicSignals, proof), true);
-      assert.equal(await onChain(pointsOf(proof), signals), true);
+      assert.equal(await onChain(getPoints(proof), signals), true);
     });
 
     test("rejects any changed signal", async () => {
       for (const n of signals.keys()) {
         const changed = signals.with(n, ((signals[n] ?? 0n) + 1n) % P);
         assert.equal(await groth16.verify(key.verificationKey, changed.map(String), proof), false);
-        assert.equal(await onChain(pointsOf(proof), changed), false);
+        assert.equal(await onChain(getPoints(proof), changed), false);
       }
     });
 
@@ -101,19 +101,19 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
       for (const n of signals.keys()) {
         const changed = signals.with(n, (signals[n] ?? 0n) + P);
         assert.equal(await groth16.verify(key.verificationKey, changed.map(String), proof), false);
-        assert.equal(await onChain(pointsOf(proof), changed), false);
+        assert.equal(await onChain(getPoints(proof), changed), false);
       }
     });
 
     test("(−A, −B, C) also verifies, so proof bytes can't serve as an ID", async () => {
       const other = negated(proof);
-      assert.notDeepEqual(pointsOf(other), pointsOf(proof));
+      assert.notDeepEqual(getPoints(other), getPoints(proof));
       assert.equal(await groth16.verify(key.verificationKey, publicSignals, other), true);
-      assert.equal(await onChain(pointsOf(other), signals), true);
+      assert.equal(await onChain(getPoints(other), signals), true);
     });
 
     test("a proof with one negated point, swapped points or points off the curve is refused on chain", async () => {
-      const [a, b, c] = pointsOf(proof);
+      const [a, b, c] = getPoints(proof);
       const [, ay = 0n] = a;
       // snarkjs' own verifier computes q − y modulo 2^256, and takes this y for the other.
       const wrapped = ((ay + 2n ** 256n) % Q) + Q;
@@ -130,7 +130,7 @@ function suite(instance: Instance, { inputs, signals }: Example): void {
 
     test("verification costs the recorded gas", async () => {
       const [sender] = await chain.ethers.getSigners();
-      const data = verifier.interface.encodeFunctionData("verifyProof", [...pointsOf(proof), signals]);
+      const data = verifier.interface.encodeFunctionData("verifyProof", [...getPoints(proof), signals]);
       const sent = await sender?.sendTransaction({ to: await verifier.getAddress(), data });
       const receipt = await sent?.wait();
       assert.equal(receipt?.status, 1);

@@ -16,10 +16,10 @@ import { newDatabase, newFolder, sql } from "./servers.ts";
 const released = newFolder();
 execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released]);
 
-const blocksOf = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
+const listBlocks = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
 const contents = ({ folder, files }: StorageLayout): unknown => [
   files.map((file) => dumpSqlite(join(folder, file))),
-  blocksOf(folder).map((block) => [block, readFileSync(join(folder, block))]),
+  listBlocks(folder).map((block) => [block, readFileSync(join(folder, block))]),
 ];
 
 describe("folders of the first release", () => {
@@ -35,7 +35,7 @@ describe("folders of the first release", () => {
       const moved = await moveToPostgres(holdings, { url: await newDatabase(), name, bucket: s3.bucket });
       assert.ok((moved?.rows ?? 0) > 500);
       // All has to come from there.
-      assert.deepEqual(blocksOf(holdings.folder), []);
+      assert.deepEqual(listBlocks(holdings.folder), []);
       for (const file of holdings.files) rmSync(join(holdings.folder, file));
       assert.deepEqual(await moveToSqlite(holdings), moved);
       assert.deepEqual(contents(holdings), before);
@@ -43,12 +43,12 @@ describe("folders of the first release", () => {
 
   it("move back with a missing block only when forced, keeping all the others", async () => {
     const [url, holdings] = [await newDatabase(), getRelayStorage(newFolder(join(released, "relay")))];
-    const count = blocksOf(holdings.folder).length;
+    const count = listBlocks(holdings.folder).length;
     await moveToPostgres(holdings, { url, name: "relay" });
     await sql(url, "DELETE FROM quorate.block WHERE name = (SELECT min(name) FROM quorate.block)");
     await assert.rejects(moveToSqlite(holdings), { code: "BLOCKS_MISSING" });
     assert.equal((await moveToSqlite(holdings, { force: true }))?.blobs, count - 1);
-    assert.equal(blocksOf(holdings.folder).length, count - 1);
+    assert.equal(listBlocks(holdings.folder).length, count - 1);
   });
 
   it("are upgraded in PostgreSQL as they are in SQLite, with the key that they had", async () => {

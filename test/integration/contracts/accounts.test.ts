@@ -7,7 +7,7 @@ import { Signature, Wallet } from "ethers";
 import { network } from "hardhat";
 import jobMarketModule from "../../../packages/devnet/src/ignition/modules/job-market.ts";
 import type { ContractAccount, JobMarket } from "../../../types/ethers-contracts/index.js";
-import { actorKey, errorOf, FUNDS, mined, plain, TestMarket } from "./support/market.ts";
+import { actorKey, FUNDS, getRevertError, mined, plain, TestMarket } from "./support/market.ts";
 
 let chain: TestMarket;
 describe("contracts accounts", () => {
@@ -133,7 +133,7 @@ describe("contracts accounts", () => {
         assert.equal((await chain.account(provider)).locked % request.bond, 0n);
       }
       const market = chain.market.connect(chain.requester);
-      const error = await errorOf(market.withdraw(chain.token.target, chain.requester.address, after.free + 1n));
+      const error = await getRevertError(market.withdraw(chain.token.target, chain.requester.address, after.free + 1n));
       assert.equal(error.name, "InsufficientFree");
       const held = await chain.token.balanceOf(chain.requester.address);
       await mined(market.withdraw(chain.token.target, chain.requester.address, after.free));

@@ -29,7 +29,7 @@ import {
 } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import { getBytes, keccak256, type Wallet } from "ethers";
-import { errorOf, marketEvents, mined, plain, TestMarket } from "./support/market.ts";
+import { getRevertError, marketEvents, mined, plain, TestMarket } from "./support/market.ts";
 import { OpeningFault } from "./support/model.ts";
 
 let chain: TestMarket;
@@ -91,9 +91,9 @@ describe("contracts attacks", () => {
       await chain.mineAt(statusAt(facts, await chain.now()).revealAt);
       facts = await reveal(facts, [...votes.entries()].slice(0, 1));
       const spare = chain.market.connect(provider(3));
-      assert.equal((await errorOf(spare.promote(facts.jobId, plain(facts.terms)))).name, "WrongStatus");
+      assert.equal((await getRevertError(spare.promote(facts.jobId, plain(facts.terms)))).name, "WrongStatus");
       const copy = chain.commitment({ ...(votes[0] as Vote), provider: provider(3).address as Address });
-      const error = await errorOf(spare.commit(facts.jobId, plain(facts.terms), 3, copy));
+      const error = await getRevertError(spare.commit(facts.jobId, plain(facts.terms), 3, copy));
       assert.equal(error.name, "CommitmentRefused");
       facts = await reveal(facts, [...votes.entries()].slice(1));
       assert.equal(facts.settled?.results[3]?.verdict, Verdict.Standby);
@@ -204,10 +204,10 @@ describe("contracts attacks", () => {
       const rival = chain.market.connect(provider(1));
       for (const market of [stranger, rival]) {
         assert.equal(
-          (await errorOf(market.commit(facts.jobId, plain(facts.terms), 0, testHash(1)))).name,
+          (await getRevertError(market.commit(facts.jobId, plain(facts.terms), 0, testHash(1)))).name,
           "NotProvider",
         );
-        assert.equal((await errorOf(market.decline(facts.jobId, plain(facts.terms), 0))).name, "NotProvider");
+        assert.equal((await getRevertError(market.decline(facts.jobId, plain(facts.terms), 0))).name, "NotProvider");
       }
     });
   });

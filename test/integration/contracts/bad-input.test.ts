@@ -18,7 +18,7 @@ import {
 } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import { Wallet } from "ethers";
-import { actorKey, errorOf, marketEvents, mined, plain, TestMarket } from "./support/market.ts";
+import { actorKey, getRevertError, marketEvents, mined, plain, TestMarket } from "./support/market.ts";
 import { CommitmentFault, OpeningFault } from "./support/model.ts";
 
 let chain: TestMarket;
@@ -52,7 +52,7 @@ describe("contracts bad input", () => {
     const read = (list: Iterable<{ place: bigint; fault: bigint }>): BadOffer[] =>
       [...list].map((each) => ({ place: Number(each.place), fault: Number(each.fault) as BadOffer["fault"] }));
     assert.deepEqual(read(listed), expected, `checkOffers names ${fault}`);
-    const error = await errorOf(market.open(request, request.spares, plain(offers)));
+    const error = await getRevertError(market.open(request, request.spares, plain(offers)));
     assert.equal(error.name, "BadOffers");
     assert.deepEqual(read(error.args[0] as Iterable<{ place: bigint; fault: bigint }>), expected);
     await assertNobodyPaid();
@@ -134,7 +134,7 @@ describe("contracts bad input", () => {
       offers[0] = await chain.offer(request, provider(0), { expiry: 1 });
       offers[2] = { ...(offers[2] as SignedOffer), signature: "0x" };
       offers[3] = await chain.offer(request, provider(1));
-      const error = await errorOf(chain.market.connect(chain.requester).open(request, 1, plain(offers)));
+      const error = await getRevertError(chain.market.connect(chain.requester).open(request, 1, plain(offers)));
       const named = [...(error.args[0] as Iterable<{ place: bigint; fault: bigint }>)].map(
         ({ place, fault }) => `${place} ${nameOf(OfferFault, Number(fault))}`,
       );
@@ -192,7 +192,7 @@ describe("contracts bad input", () => {
       await authorize(500_000n, 600, 2_000_000_000);
       await chain.rpc("hardhat_setBalance", agent.address, "0x56bc75e2d63100000");
       const hot = chain.market.connect(agent.connect(chain.connection.ethers.provider));
-      const error = await errorOf(hot.withdraw(chain.token.target, agent.address, 1n));
+      const error = await getRevertError(hot.withdraw(chain.token.target, agent.address, 1n));
       assert.equal(error.name, "InsufficientFree");
       await assertNobodyPaid();
     });
@@ -206,20 +206,20 @@ describe("contracts bad input", () => {
       const request = chain.request();
       await chain.open(request);
       accounts = await chain.accounts();
-      const error = await errorOf(open(request));
+      const error = await getRevertError(open(request));
       assert.deepEqual([error.name, error.args[0]], ["JobAlreadyOpened", jobIdOf(request, chain.domain)]);
       await assertNobodyPaid();
     });
 
     test("only the requester opens", async () => {
-      assert.equal((await errorOf(open(chain.request(), chain.outsider))).name, "NotRequester");
+      assert.equal((await getRevertError(open(chain.request(), chain.outsider))).name, "NotRequester");
       await assertNobodyPaid();
     });
 
     test("a requester that cannot pay opens nothing", async () => {
       const request = chain.request({ priceCeiling: 10n ** 24n });
       const offers = await chain.panel(request, { price: () => 10n ** 24n });
-      const error = await errorOf(chain.market.connect(chain.requester).open(request, 0, plain(offers)));
+      const error = await getRevertError(chain.market.connect(chain.requester).open(request, 0, plain(offers)));
       assert.equal(error.name, "InsufficientFree");
       await assertNobodyPaid();
     });
@@ -237,7 +237,7 @@ describe("contracts bad input", () => {
     for (const [name, changes, error] of wrong) {
       test(`a request that ${name} fails with ${error}`, async () => {
         const request = chain.request(changes);
-        assert.equal((await errorOf(chain.market.connect(chain.requester).open(request, 0, []))).name, error);
+        assert.equal((await getRevertError(chain.market.connect(chain.requester).open(request, 0, []))).name, error);
         await assertNobodyPaid();
       });
     }
@@ -247,11 +247,14 @@ describe("contracts bad input", () => {
       const offers = plain(await chain.panel(request));
       for (const list of [offers.slice(1), [...offers, offers[0] as (typeof offers)[number]]]) {
         assert.equal(
-          (await errorOf(chain.market.connect(chain.requester).open(request, 0, list))).name,
+          (await getRevertError(chain.market.connect(chain.requester).open(request, 0, list))).name,
           "BadPanelSize",
         );
       }
-      assert.equal((await errorOf(open(chain.request({ spares: 1 }), chain.requester, 2))).name, "TooManySpares");
+      assert.equal(
+        (await getRevertError(open(chain.request({ spares: 1 }), chain.requester, 2))).name,
+        "TooManySpares",
+      );
     });
   });
 
@@ -398,11 +401,14 @@ describe("contracts bad input", () => {
       const openings = votes.map((vote, place) => openingOf(place, vote));
       const good = plain(facts.commitments);
       for (const list of [[], good.slice(1), [...good].reverse(), [...good, good[0] as (typeof good)[number]]]) {
-        const error = await errorOf(market.reveal(facts.jobId, plain(facts.terms), list, plain(openings)));
+        const error = await getRevertError(market.reveal(facts.jobId, plain(facts.terms), list, plain(openings)));
         assert.equal(error.name, "CommitmentsMismatch");
       }
       const other = { ...plain(facts.terms), carrierFee: 0n };
-      assert.equal((await errorOf(market.reveal(facts.jobId, other, good, plain(openings)))).name, "TermsMismatch");
+      assert.equal(
+        (await getRevertError(market.reveal(facts.jobId, other, good, plain(openings)))).name,
+        "TermsMismatch",
+      );
 
       const [first, second, third] = openings as [(typeof openings)[0], (typeof openings)[0], (typeof openings)[0]];
       const poisoned = [

@@ -83,7 +83,7 @@ describe("contracts bytecode", () => {
   }
 
   /** The address of the market's request reader: a constructor's first creation has nonce 1. */
-  function requestsOf(address: Address): Address {
+  function getRequestReader(address: Address): Address {
     return getContractAddress({ from: address, nonce: 1n }).toLowerCase() as Address;
   }
 
@@ -129,7 +129,7 @@ describe("contracts bytecode", () => {
 
     test("is rejected if its request reader differs", async () => {
       const other = await makeJobMarket(6, 604_800);
-      const [own, others] = [market, other.address].map(requestsOf) as [Address, Address];
+      const [own, others] = [market, other.address].map(getRequestReader) as [Address, Address];
       const elsewhere = await withWord(market, word(own), word(others), () => verify(market, ...WINDOWS));
       assert.equal(elsewhere.code, 1, elsewhere.text);
       const { code, text } = await withWord(own, word(5), word(6), () => verify(market, ...WINDOWS));

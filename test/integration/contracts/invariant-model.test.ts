@@ -39,7 +39,7 @@ function read<T>(name: string): readonly T[] {
 }
 
 /** The facts of a vector by place. A vector knows the last commitment and decline only: all others may as well have come then. */
-function historyOf({ terms, openedAt, ...facts }: HistoryCase): unknown {
+function buildHistory({ terms, openedAt, ...facts }: HistoryCase): unknown {
   const isShadow = (place: number): boolean => place >= terms.seats + terms.spares;
   const at = (isThere: boolean, last: number): number => (isThere ? last : 0);
   const places = terms.places.map((_, place) => {
@@ -69,7 +69,7 @@ describe("the invariants' model agrees with core", () => {
 
   for (const vector of read<HistoryCase>("histories")) {
     test(`history "${vector.name}": status at ${vector.statuses.length} moments, escrow and ending`, async () => {
-      const history = historyOf(vector);
+      const history = buildHistory(vector);
       for (const { now, status, revealAt, occupants, vacant } of vector.statuses) {
         const found = await model.getFunction("statusAt")(history, now);
         assert.deepEqual([Number(found.status), Number(found.start)], [status, revealAt], `at ${now}`);

@@ -20,7 +20,7 @@ import {
 import { testHash } from "@quorate/testkit";
 import type { ContractTransactionResponse } from "ethers";
 import fc from "fast-check";
-import { errorOf, marketEvents, mined, plain, TestMarket } from "./support/market.ts";
+import { getRevertError, marketEvents, mined, plain, TestMarket } from "./support/market.ts";
 import {
   CommitmentFault,
   commitFault,
@@ -50,7 +50,7 @@ const jump: fc.Arbitrary<Step["jump"]> = fc.oneof(
     arbitrary: fc.record({ edge: fc.nat(9), offset: fc.constantFrom(-1 as const, 0 as const, 1 as const) }),
   },
 );
-const stepOf = (...actions: readonly Action[]): fc.Arbitrary<Step> =>
+const arbitraryStep = (...actions: readonly Action[]): fc.Arbitrary<Step> =>
   fc.record({ action: fc.constantFrom(...actions), place: fc.nat(9), jump });
 
 /** Mostly actions that fit the current phase, and occasionally any action. */
@@ -58,16 +58,16 @@ const steps: fc.Arbitrary<Step[]> = fc
   .tuple(
     fc.array(
       fc.oneof(
-        { weight: 8, arbitrary: stepOf("commit", "carry", "carry", "decline", "promote") },
-        { weight: 1, arbitrary: stepOf("reveal", "settle") },
+        { weight: 8, arbitrary: arbitraryStep("commit", "carry", "carry", "decline", "promote") },
+        { weight: 1, arbitrary: arbitraryStep("reveal", "settle") },
       ),
       { minLength: 2, maxLength: 14 },
     ),
     fc.record({ action: fc.constant("reveal" as const), place: fc.nat(9), jump: fc.constant("revealing" as const) }),
     fc.array(
       fc.oneof(
-        { weight: 6, arbitrary: stepOf("reveal") },
-        { weight: 1, arbitrary: stepOf("commit", "carry", "decline", "promote", "settle") },
+        { weight: 6, arbitrary: arbitraryStep("reveal") },
+        { weight: 1, arbitrary: arbitraryStep("commit", "carry", "decline", "promote", "settle") },
       ),
       { minLength: 2, maxLength: 8 },
     ),
@@ -130,7 +130,7 @@ describe("random schedules", () => {
     await chain.assertConservation(model.escrow, model.quarantine, accounts);
   }
 
-  function timeOf({ jump }: Step, facts: JobFacts, now: number): number {
+  function pickTime({ jump }: Step, facts: JobFacts, now: number): number {
     if (jump === "revealing") return Math.max(now + 1, statusAt(facts, now).revealAt);
     if ("seconds" in jump) return now + jump.seconds;
     const { revealAt, revealDeadline } = statusAt(facts, now);
@@ -164,7 +164,7 @@ describe("random schedules", () => {
         facts = await chain.follow(facts, call());
         return true;
       }
-      assert.equal((await errorOf(call())).name, predicted);
+      assert.equal((await getRevertError(call())).name, predicted);
       await chain.mineAt(at);
       return false;
     }
@@ -192,7 +192,7 @@ describe("random schedules", () => {
       const terms = plain(facts.terms);
       const places = facts.terms.places.length;
       const place = each.place % places;
-      const at = timeOf(each, facts, await chain.now());
+      const at = pickTime(each, facts, await chain.now());
       switch (each.action) {
         case "commit": {
           const provider = chain.providerAt(facts, place);

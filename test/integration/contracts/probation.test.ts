@@ -14,7 +14,7 @@ import {
 } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
 import type { Wallet } from "ethers";
-import { errorOf, mined, plain, TestMarket } from "./support/market.ts";
+import { getRevertError, mined, plain, TestMarket } from "./support/market.ts";
 
 const BOND = 500_000n;
 const QuarantineState = { None: 0, Held: 1, Returnable: 2 } as const;
@@ -76,7 +76,7 @@ describe("contracts probation", () => {
       const facts = await runJob(asSeat(), [WRONG, RIGHT, RIGHT]);
       assert.equal(facts.settled?.results[0]?.verdict, Verdict.Fault);
       assert.deepEqual(await quarantine(1), { amount: BOND, state: QuarantineState.Held });
-      assert.equal((await errorOf(claim(1))).name, "NotClaimable");
+      assert.equal((await getRevertError(claim(1))).name, "NotClaimable");
       assert.equal(await chain.market.onProbation(culprit.address), true);
       await chain.assertConservation(0n, BOND);
 

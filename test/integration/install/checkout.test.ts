@@ -10,7 +10,7 @@ import { describe, it, type TestContext } from "node:test";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { getInstallCommand } from "../../../scripts/setup/install.mjs";
 import { getPlatform, NODE_PACKAGES } from "../../../scripts/setup/platform.mjs";
-import { install, oldestNodeOf, run } from "../pack/install.ts";
+import { getOldestNode, install, run } from "../pack/install.ts";
 
 function createFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-checkout-"));
@@ -36,7 +36,7 @@ async function npmCi(version: string, cwd: string, flags: readonly string[], pre
   const npm = installNpm(version);
   const node = [`--import=data:text/javascript,${encodeURIComponent(preload)}`];
   const { HOME, PATH, NODE_OPTIONS } = env;
-  const child = spawn(oldestNodeOf(root), [...node, npm, ...args.slice(args.indexOf("ci")), "--offline", ...flags], {
+  const child = spawn(getOldestNode(root), [...node, npm, ...args.slice(args.indexOf("ci")), "--offline", ...flags], {
     cwd,
     env: { HOME, PATH, NODE_OPTIONS },
   });

@@ -18,7 +18,7 @@ import { after, before, beforeEach, describe, it } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import { digestOf } from "../../../scripts/lib/files.ts";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
-import { oldestNodeOf, run } from "./install.ts";
+import { getOldestNode, run } from "./install.ts";
 import { copyGitInstallation, packOnce } from "./packed.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate install "));
@@ -26,7 +26,7 @@ const global = join(folder, "global");
 const installed = join(global, "lib", "node_modules", "quorate");
 const npm = ["--prefer-offline", "--no-audit", "--no-fund"];
 /** Disk footprint of a requester's installation. */
-const MOST_MEGABYTES = 150;
+const MAX_MEGABYTES = 150;
 let node = "";
 let cache = "";
 /** New for each test, so that none sees the settings or downloads of another. */
@@ -35,7 +35,7 @@ let formerName = "";
 let searchPath = process.env.PATH;
 
 /** Files below a folder with their sizes. */
-function filesOf(path: string): readonly string[] {
+function listFileSizes(path: string): readonly string[] {
   return readdirSync(path, { recursive: true, encoding: "utf8" })
     .filter((file) => statSync(join(path, file)).isFile())
     .map((file) => `${file} ${statSync(join(path, file)).size}`)
@@ -56,7 +56,7 @@ function quorate(...args: readonly string[]): { readonly status: number | null; 
 
 describe("the installed command line", () => {
   before(async () => {
-    node = oldestNodeOf(root);
+    node = getOldestNode(root);
     cache = run("npm", ["config", "get", "cache"], folder).trim();
     const packed = await packOnce();
     formerName = packed["@quorate/cli"] ?? "";
@@ -71,8 +71,8 @@ describe("the installed command line", () => {
 
   it("is a single package within the size limit, and runs on its oldest supported Node", () => {
     assert.deepEqual(readdirSync(join(global, "lib", "node_modules")), ["quorate"]);
-    const bytes = filesOf(installed).reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
-    assert.ok(bytes < MOST_MEGABYTES * 1e6, `${bytes} bytes`);
+    const bytes = listFileSizes(installed).reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+    assert.ok(bytes < MAX_MEGABYTES * 1e6, `${bytes} bytes`);
     assert.deepEqual(quorate("--version"), { status: 0, text: `${readManifest(root).version}\n` });
     assert.match(quorate("job", "list").text, /^No job was requested/);
   });
@@ -121,7 +121,7 @@ describe("the installed command line", () => {
 
   it("mentions no missing file in its messages or manual", () => {
     const findings: string[] = [];
-    for (const file of filesOf(installed).map((line) => line.replace(/ \d+$/, ""))) {
+    for (const file of listFileSizes(installed).map((line) => line.replace(/ \d+$/, ""))) {
       const text = () => readFileSync(join(installed, file), "utf8");
       if (/^packages\/\w+\/dist\/.*\.js$/.test(file)) {
         // Users never see comments, or third-party and compiler data.
@@ -187,12 +187,12 @@ describe("the installed command line", () => {
       assert.equal(status, 3);
     }
     assert.deepEqual(parts(), []);
-    const before = filesOf(installed);
+    const before = listFileSizes(installed);
     const { status, text } = quorate("provider", "status");
     assert.match(text, /^Installing Node 24\.[\s\S]*^CONFIG_NO_PROVIDER/m);
     assert.equal(status, 2);
     assert.match(parts().join(), /^[^,]*\/node-24\.[^,]*$/);
-    assert.deepEqual(filesOf(installed), before);
+    assert.deepEqual(listFileSizes(installed), before);
   });
 
   it("is identical when installed from git", async () => {
@@ -200,7 +200,7 @@ describe("the installed command line", () => {
     await copyGitInstallation(prefix);
     assert.deepEqual(readdirSync(join(prefix, "lib", "node_modules")), ["quorate"]);
     const fromGit = join(prefix, "lib", "node_modules", "quorate");
-    assert.deepEqual(filesOf(fromGit), filesOf(installed));
+    assert.deepEqual(listFileSizes(fromGit), listFileSizes(installed));
     assert.equal(digestOf(["*"], fromGit), digestOf(["*"], installed));
     assert.ok(existsSync(join(fromGit, "packages", "web", "site", "index.html")));
     const version = run(node, [join(prefix, "bin", "quorate"), "--version"], folder);

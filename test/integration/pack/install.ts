@@ -67,13 +67,13 @@ export const NPM_VERSIONS = { 10: "10.9.11", 11: "11.19.1", 12: "12.2.3" } as co
 
 /** Runs `npm install` with one of those releases, on the oldest Node that Quorate supports. npm 12 needs a newer one. */
 export function installWithNpm(major: keyof typeof NPM_VERSIONS, args: readonly string[], cwd: string): void {
-  const node = major === 12 ? process.execPath : oldestNodeOf(root);
+  const node = major === 12 ? process.execPath : getOldestNode(root);
   const npm = join(installTool("npm", NPM_VERSIONS[major]), "bin", "npm-cli.js");
   run(node, [npm, "install", "--prefer-offline", "--no-audit", "--no-fund", ...args], cwd, [dirname(node)]);
 }
 
 /** Installs the oldest Node in a package's `engines` from npm, and returns the binary's path. */
-export function oldestNodeOf(folder: string): string {
+export function getOldestNode(folder: string): string {
   const version = minVersion(readManifest(folder).engines?.node ?? "")?.version;
   assert.ok(version !== undefined, folder);
   const platform = `${process.platform}-${process.arch}`;

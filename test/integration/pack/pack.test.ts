@@ -7,12 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it, test } from "node:test";
 import { build } from "esbuild";
-import { installedWith, readLockfile } from "../../../scripts/lib/lockfile.ts";
+import { listTransitiveDependencies, readLockfile } from "../../../scripts/lib/lockfile.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { publicPackages } from "../../../scripts/pack.ts";
 import { runExamples, runReleasedExample } from "../sdk/guide.ts";
 import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
-import { install, oldestNodeOf, run } from "./install.ts";
+import { getOldestNode, install, run } from "./install.ts";
 import { packOnce } from "./packed.ts";
 import { buildPrograms, findNarrower, RELEASES } from "./released.ts";
 
@@ -54,7 +54,7 @@ function installPacked(project: string, packed: Readonly<Record<string, string>>
     JSON.stringify({ ...consumer, lockfileVersion: 3, requires: true, packages }),
   );
   // Copying third-party packages is much faster than unpacking them. npm replaces wrong ones and removes extras.
-  const copies = installedWith(lock, ".", (entry, folder) =>
+  const copies = listTransitiveDependencies(lock, ".", (entry, folder) =>
     Object.keys(folder === "." ? packed : { ...entry.dependencies, ...entry.optionalDependencies }),
   )
     .map(({ way }) => join("node_modules", way.at(-1) ?? ""))
@@ -65,7 +65,7 @@ function installPacked(project: string, packed: Readonly<Record<string, string>>
 }
 
 /** The oldest Node that a package runs on by its `engines`. */
-const oldestNode = (name: string): string => oldestNodeOf(join(root, "packages", name));
+const oldestNode = (name: string): string => getOldestNode(join(root, "packages", name));
 
 /** Packages that a guide tells people to install. */
 function installedBy(guide: string): readonly string[] {

@@ -15,7 +15,7 @@ import { ALL_LIBRARIES, SDK_LIBRARIES } from "../../../scripts/lib/libraries.ts"
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { runExamples } from "../sdk/guide.ts";
 import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
-import { install, oldestNodeOf, run } from "./install.ts";
+import { getOldestNode, install, run } from "./install.ts";
 import { packOnce } from "./packed.ts";
 
 const viem = `viem@${readManifest(join(root, "packages", "sdk")).dependencies?.viem}`;
@@ -52,7 +52,7 @@ for (const { file, libraries, maxMegabytes } of [
     let project = "";
     let installed = "";
     const evaluate = (program: string): string =>
-      run(oldestNodeOf(root), ["--input-type=module", "--eval", program], project);
+      run(getOldestNode(root), ["--input-type=module", "--eval", program], project);
 
     before(async () => {
       // Outside of the repository, so that nothing resolves to the workspace by accident.
@@ -83,7 +83,7 @@ for (const { file, libraries, maxMegabytes } of [
     it("runs the guide's example on the oldest Node", (t) =>
       runExamples(t, [file === "slim" ? "confirm.mjs" : "first-job.mjs"], {
         folder: project,
-        node: oldestNodeOf(root),
+        node: getOldestNode(root),
       }));
 
     it("runs a program in a thread and locks a run, on the oldest Node", () => {
@@ -101,7 +101,7 @@ for (const { file, libraries, maxMegabytes } of [
         [...recordedNames(name, subpath)].sort(),
       ]);
       const specifiers = entries.map(({ specifier }) => specifier);
-      assert.deepEqual(importedNames(project, oldestNodeOf(root), specifiers), Object.fromEntries(wanted));
+      assert.deepEqual(importedNames(project, getOldestNode(root), specifiers), Object.fromEntries(wanted));
     });
 
     it("has types for every entry point, which accept clients of the project's own viem", () => {

@@ -62,7 +62,7 @@ async function compile(source: string, evmVersion = "osaka"): Promise<{ output: 
 }
 
 /** A function, event or error with the types of its parameters. */
-function signatureOf({ type, name, inputs = [] }: AbiItem): string {
+function formatSignature({ type, name, inputs = [] }: AbiItem): string {
   const typeOf = ({ type: word, components }: AbiParameter): string =>
     components === undefined ? word : word.replace("tuple", `(${components.map(typeOf).join(",")})`);
   return `${type} ${name}(${inputs.map(typeOf).join(",")})`;
@@ -152,8 +152,8 @@ describe("interfaces from npm", () => {
       );
       assert.deepEqual(errors, []);
       const abi = output.contracts?.["Consumer.sol"]?.A?.abi ?? [];
-      const real = new Set(market.map(signatureOf));
-      const shared = abi.map(signatureOf).filter((signature) => real.has(signature));
+      const real = new Set(market.map(formatSignature));
+      const shared = abi.map(formatSignature).filter((signature) => real.has(signature));
       assert.deepEqual(
         shared.flatMap((signature) => /^function (\w+)/.exec(signature)?.[1] ?? []),
         views,
@@ -181,9 +181,9 @@ describe("interfaces from npm", () => {
     for (const [name, deployed] of Object.entries(abis)) {
       const items = output.contracts?.[`${OURS}interfaces/${name}.sol`]?.[name]?.abi ?? [];
       assert.ok(items.length > 20, `${name} has ${items.length} items`);
-      const known = new Set(deployed.map(signatureOf));
+      const known = new Set(deployed.map(formatSignature));
       assert.deepEqual(
-        items.map(signatureOf).filter((signature) => !known.has(signature)),
+        items.map(formatSignature).filter((signature) => !known.has(signature)),
         [],
       );
     }

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { lockFile, lockState } from "@quorate/service";
-import { pretendPlatform, replaceBuiltin, systemError } from "./pretend.ts";
+import { mockPlatform, replaceBuiltin, systemError } from "./pretend.ts";
 
 const { openSync } = fs;
 const { spawnSync } = childProcess;
@@ -28,7 +28,7 @@ for (const [platform, flag, code] of [
 ] as const) {
   test(`${platform} locks by opening the file, and ${code} means that it's held`, (t) => {
     const path = newPath(t);
-    pretendPlatform(t, platform);
+    mockPlatform(t, platform);
     hideSqlite(t);
     replaceBuiltin(t, childProcess, "spawnSync", () => assert.fail("started a program"));
     let failure: string | undefined;

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { availableIsolations, checkHost } from "@quorate/sandbox/node";
 import { readRunning, recordRunning } from "../../../packages/cli/src/provider/settings.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
-import { pretendPlatform, replaceBuiltin, systemError } from "./pretend.ts";
+import { mockPlatform, replaceBuiltin, systemError } from "./pretend.ts";
 
 const { accessSync } = fs;
 const { execFileSync, spawn } = childProcess;
@@ -24,7 +24,7 @@ test("programs run without Linux's tools, in bash with macOS's limits", async (t
   );
   // Linux's command fails under these rules, so they do take effect.
   await assert.rejects(checkHost({ isolation: "process" }), { message: /ulimit -H -d/ });
-  pretendPlatform(t, "darwin");
+  mockPlatform(t, "darwin");
   assert.deepEqual(await availableIsolations(), ["process"]);
   await checkHost({ isolation: "process" });
 });
@@ -32,7 +32,7 @@ test("programs run without Linux's tools, in bash with macOS's limits", async (t
 test("a process that has reused a killed agent's ID isn't taken for the agent", (t) => {
   const home = fs.mkdtempSync(join(tmpdir(), "quorate-macos-"));
   t.after(() => fs.rmSync(home, { recursive: true, force: true }));
-  pretendPlatform(t, "darwin");
+  mockPlatform(t, "darwin");
   let started = "Mon Mar  2 09:00:00 2026\n";
   replaceBuiltin(t, childProcess, "execFileSync", (file: string, args: string[]) => {
     assert.deepEqual([file, ...args], ["/bin/ps", "-o", "lstart=", "-p", String(process.pid)]);

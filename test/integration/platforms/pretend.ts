@@ -2,7 +2,7 @@ import { syncBuiltinESMExports } from "node:module";
 import type { TestContext } from "node:test";
 
 /** Makes `process.platform` name another system until the test ends. */
-export function pretendPlatform(t: TestContext, platform: NodeJS.Platform): void {
+export function mockPlatform(t: TestContext, platform: NodeJS.Platform): void {
   const real = process.platform;
   Object.defineProperty(process, "platform", { value: platform });
   t.after(() => Object.defineProperty(process, "platform", { value: real }));

@@ -20,17 +20,17 @@ import { safeWriteFile } from "../../../packages/cli/src/state/atomic-write.ts";
 import { quickjsPackage } from "../../../packages/sandbox/src/testing/build.ts";
 import { sealedFiles } from "../../../packages/sdk/src/internal/sealed-files.ts";
 import { repositoryFiles } from "../../../scripts/lib/files.ts";
-import { pretendPlatform, replaceBuiltin, replaceEnv, systemError } from "./pretend.ts";
+import { mockPlatform, replaceBuiltin, replaceEnv, systemError } from "./pretend.ts";
 
 const { open, rename } = promises;
 const { renameSync } = fs;
 const { signal } = new AbortController();
 
 /** Returns an empty folder. */
-function pretendWindows(t: TestContext): string {
+function mockWindows(t: TestContext): string {
   const folder = fs.mkdtempSync(join(tmpdir(), "quorate-windows-"));
   t.after(() => fs.rmSync(folder, { recursive: true, force: true }));
-  pretendPlatform(t, "win32");
+  mockPlatform(t, "win32");
   replaceBuiltin(t, promises, "open", async (file: string, flags: string, mode?: number) => {
     const handle = await open(file, flags, mode);
     if (flags === "r") handle.sync = () => Promise.reject(systemError("EPERM"));
@@ -40,21 +40,21 @@ function pretendWindows(t: TestContext): string {
 }
 
 test("job records are saved and read", async (t) => {
-  const folder = pretendWindows(t);
+  const folder = mockWindows(t);
   const files = sealedFiles({ directory: folder, what: "job" });
   await files.put(testHash(1), '{"version":1}');
   assert.equal(await files.get(testHash(1)), '{"version":1}');
 });
 
 test("a key file opens although its mode says that everybody can read it", async (t) => {
-  const folder = pretendWindows(t);
+  const folder = mockWindows(t);
   const { address } = await createKeystore(folder, { name: "a.json", passphrase: "secret", scrypt: { N: 1_024 } });
   fs.chmodSync(join(folder, "a.json"), 0o666);
   assert.equal((await loadKeystore(join(folder, "a.json"), "secret")).address, address);
 });
 
 test("a backup is made, and restored into an existing empty folder", async (t) => {
-  const folder = pretendWindows(t);
+  const folder = mockWindows(t);
   replaceBuiltin(t, promises, "rename", async (from: string, to: string) => {
     if (fs.statSync(to, { throwIfNoEntry: false })?.isDirectory()) throw systemError("EPERM");
     await rename(from, to);
@@ -68,7 +68,7 @@ test("a backup is made, and restored into an existing empty folder", async (t) =
 });
 
 test("replacing a file waits for a reader to close it, but not forever", async (t) => {
-  const file = join(pretendWindows(t), "file");
+  const file = join(mockWindows(t), "file");
   let refusals = 0;
   const busyRename = (from: string, to: string): void => {
     if (refusals-- > 0) throw systemError("EPERM");
@@ -87,7 +87,7 @@ test("replacing a file waits for a reader to close it, but not forever", async (
 });
 
 test("a preview runs in a thread and saves its files under valid names; isolation points to WSL 2", async (t) => {
-  const folder = pretendWindows(t);
+  const folder = mockWindows(t);
   replaceBuiltin(t, childProcess, "spawn", () => assert.fail("started a process"));
   const pkg = quickjsPackage('import { writeFileSync } from "node:fs"; writeFileSync("aux.txt", "42");');
   const result = await preview(pkg, signal);
@@ -101,7 +101,7 @@ test("a preview runs in a thread and saves its files under valid names; isolatio
 test("names are adapted in both directions", (t) => {
   assert.equal(toLocalName("nul/12:00."), "nul/12:00.");
   assert.equal(toPackageName("a\\b"), "a\\b");
-  pretendWindows(t);
+  mockWindows(t);
   const names = ["a/b.csv", "NUL/com1.tar.gz", "console.txt", "12:00*.csv", "end."];
   assert.deepEqual(names.map(toLocalName), ["a/b.csv", "_NUL/_com1.tar.gz", "console.txt", "12_00_.csv", "end._"]);
   const separator = t.mock.property(path, "sep", "\\");
@@ -110,7 +110,7 @@ test("names are adapted in both directions", (t) => {
 });
 
 test("printed commands are quoted for cmd and PowerShell", (t) => {
-  pretendWindows(t);
+  mockWindows(t);
   const words = ["a.csv", "C:\\Users\\Ada L\\.quorate", "it's", "@list", "it's $5", ""];
   assert.deepEqual(words.map(shellWord), [
     "a.csv",
@@ -123,13 +123,13 @@ test("printed commands are quoted for cmd and PowerShell", (t) => {
 });
 
 test("interpreters are cached in LOCALAPPDATA", (t) => {
-  const folder = pretendWindows(t);
+  const folder = mockWindows(t);
   replaceEnv(t, "LOCALAPPDATA", folder);
   assert.equal(cacheFolder(), join(folder, "quorate", "interpreters"));
 });
 
 test("bundling starts npm's script with Node, without a shell", (t) => {
-  const folder = pretendWindows(t);
+  const folder = mockWindows(t);
   const script = join(folder, "node_modules", "npm", "bin", "npm-cli.js");
   safeWriteFile(script, "");
   replaceEnv(t, "PATH", folder);

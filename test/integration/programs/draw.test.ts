@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { resultOf, run } from "./run.ts";
+import { getResult, run } from "./run.ts";
 
 type Draw = { readonly winners: readonly { readonly name: string; readonly number: number; readonly of: number }[] };
 
@@ -14,8 +14,8 @@ test("without tickets, the result is that of 1.0, with a note that the seed wasn
     '\ufeffsep=;\r\nNo;Name\r\n1;"Lund; Ada"\r\n2; Be\u0301la \r\n;\r\n3;"Chidi ""C"" Obi"\r\n4;"Da\r\nria"\r\n',
   ];
   for (const [index, table] of tables.entries()) {
-    const { seedNote, ...result } = await resultOf("draw", table, ...seeded(index), "seats=4");
-    assert.deepEqual(result, await resultOf("draw@1.0", table, ...seeded(index), "seats=4"));
+    const { seedNote, ...result } = await getResult("draw", table, ...seeded(index), "seats=4");
+    assert.deepEqual(result, await getResult("draw@1.0", table, ...seeded(index), "seats=4"));
     assert.match(`${seedNote}`, /didn't check where the seed came from/);
   }
 });
@@ -32,7 +32,7 @@ test("with tickets, the winners are those that the instructions give by hand", a
       urn = urn.filter((name) => name !== winner[0]);
       return winner;
     });
-    const { winners } = await resultOf<Draw>("draw", table, ...seeded(round), "seats=4");
+    const { winners } = await getResult<Draw>("draw", table, ...seeded(round), "seats=4");
     assert.deepEqual(
       winners.map(({ name, number, of }) => [name, number, of]),
       expected,

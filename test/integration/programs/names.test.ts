@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { findProgram, newestPrograms } from "@quorate/programs";
-import { exampleSettings, resultOf, run } from "./run.ts";
+import { exampleSettings, getResult, run } from "./run.ts";
 
 const draw = [`seed=${"1".repeat(64)}`, "from=a test"];
 
@@ -57,7 +57,7 @@ test("the sandbox's engine folds the difficult letters too", async () => {
 
 test("a name of only invisible characters counts as empty", async () => {
   assert.match(await run("draw", "name\nAda\n\u200b\u3164\n", ...draw), /line 3: "name" is empty or invisible/);
-  const { elected } = await resultOf("stv", "1,2\n\u200b,Ada\n\u200b,Ada\nBela,\n", "seats=1");
+  const { elected } = await getResult("stv", "1,2\n\u200b,Ada\n\u200b,Ada\nBela,\n", "seats=1");
   assert.deepEqual(elected, ["Ada"]);
 });
 
@@ -68,7 +68,7 @@ test("column names follow the rule, also those of optional columns", async () =>
     const settings = exampleSettings(program);
     assert.equal(await run(name, table, ...settings), await run(name, example.text, ...settings), name);
   }
-  assert.equal((await resultOf("draw", "name,Tickets\u200b\nAda,3\n", ...draw)).tickets, 3);
+  assert.equal((await getResult("draw", "name,Tickets\u200b\nAda,3\n", ...draw)).tickets, 3);
   assert.match(await run("totals", "group,amount,Amount\u2060\nA,1,2\n"), /two columns are called "amount"/);
 });
 

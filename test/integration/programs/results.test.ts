@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
-import { resultOf, run } from "./run.ts";
+import { getResult, run } from "./run.ts";
 
 /** Rows of a result: its one list of objects. */
 async function rows(...given: Parameters<typeof run>): Promise<readonly Record<string, string>[]> {
@@ -242,7 +242,7 @@ test("chart: the largest bar is shown when smaller ones tie, and there is one ba
 });
 
 test("statistics: tiny values aren't rounded to zero", async () => {
-  assert.equal((await resultOf("statistics", "value\n0.0000001\n0.0000002\n")).average, "0.00000015");
+  assert.equal((await getResult("statistics", "value\n0.0000001\n0.0000002\n")).average, "0.00000015");
 });
 
 test("tender: refuses a criterion that is named twice", async () => {

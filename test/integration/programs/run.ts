@@ -38,7 +38,7 @@ export async function runProgram(...[name, table, ...settings]: Parameters<typeo
 }
 
 /** Like {@link run}, for a run that has to give a result. */
-export async function resultOf<Result = Record<string, unknown>>(...given: Parameters<typeof run>): Promise<Result> {
+export async function getResult<Result = Record<string, unknown>>(...given: Parameters<typeof run>): Promise<Result> {
   const text = await run(...given);
   assert.ok(text.startsWith("{"), text);
   return JSON.parse(text) as Result;

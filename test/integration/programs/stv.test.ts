@@ -1,7 +1,7 @@
 // BLT files and the Scottish rule. The counts are small enough to follow by hand.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { resultOf, run } from "./run.ts";
+import { getResult, run } from "./run.ts";
 
 type Count = {
   readonly elected: readonly string[];
@@ -10,7 +10,7 @@ type Count = {
 };
 
 const scottish = (lines: string, ...settings: readonly string[]): Promise<Count> =>
-  resultOf("stv", `ballots,1,2,3\n${lines}\n`, "method=scottish", ...settings);
+  getResult("stv", `ballots,1,2,3\n${lines}\n`, "method=scottish", ...settings);
 
 test("reads the variants of BLT as it reads the same ballots in a table", async () => {
   const ballots = "4 1 2 0\n3 2 0\n2 3 2 0\n0\n";
@@ -30,7 +30,7 @@ test("reads the variants of BLT as it reads the same ballots in a table", async 
 });
 
 test("keeps two candidates of a BLT file apart who share a name", async () => {
-  const { elected } = await resultOf("stv", { "a.blt": "2 1\n1 1 0\n2 2 0\n0\nJo Roth\nJO ROTH\nWard" });
+  const { elected } = await getResult("stv", { "a.blt": "2 1\n1 1 0\n2 2 0\n0\nJo Roth\nJO ROTH\nWard" });
   assert.deepEqual(elected, ["JO ROTH (candidate 2)"]);
 });
 
@@ -66,7 +66,7 @@ test("refuses columns and cells that would be miscounted", async () => {
     ["1,2\n-,A\n-,A\nB,-", /line 2: "-" would count as a candidate.*withdrawn="-"/],
   ] as const;
   for (const [table, said] of refused) assert.match(await run("stv", table, "seats=1"), said);
-  assert.deepEqual((await resultOf("stv", "1,2\n-,A\n-,A\nB,-", "seats=1", 'withdrawn="-"')).elected, ["A"]);
+  assert.deepEqual((await getResult("stv", "1,2\n-,A\n-,A\nB,-", "seats=1", 'withdrawn="-"')).elected, ["A"]);
 });
 
 test("Scottish rule: the quota is whole, blank ballots don't raise it, and transfer values are cut off", async () => {
@@ -97,6 +97,6 @@ test("Scottish rule: following the advice on lots finishes a count with two ties
   const settings = ["method=scottish", "seats=3"];
   assert.match(await run("stv", table, ...settings), /^A and B have the same surplus.*ties="A; B"$/);
   assert.match(await run("stv", table, ...settings, 'ties="B; A"'), /^C and D are tied.*ties="B; A; C; D"$/);
-  const { rounds, elected } = await resultOf<Count>("stv", table, ...settings, 'ties="B; A; c; D"');
+  const { rounds, elected } = await getResult<Count>("stv", table, ...settings, 'ties="B; A; c; D"');
   assert.deepEqual([rounds[1]?.event, elected], ["Surplus of B transferred", ["A", "B", "D"]]);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { newestPrograms, programs } from "@quorate/programs";
-import { exampleSettings, resultOf, run } from "./run.ts";
+import { exampleSettings, getResult, run } from "./run.ts";
 
 const used = async (table: string): Promise<unknown> => {
   const text = await run("settlement", table, "price=1");
@@ -76,12 +76,12 @@ test("every program rejects unknown or repeated settings, and repeated column na
     assert.match(await run(name, example.text, ...settings, `${known}=`, `${known}=`), /is given twice/, name);
     assert.match(await run(name, example.text.repeat(2), ...settings), /repeats the column names/, name);
   }
-  const numbered = await resultOf("stv", "1,2\n1,2\n1,3\n2,1\n", "seats=1");
+  const numbered = await getResult("stv", "1,2\n1,2\n1,3\n2,1\n", "seats=1");
   assert.deepEqual([numbered.ballots, numbered.elected], [3, ["1"]]);
 });
 
 test("a quote inside a cell doesn't swallow the lines up to the next one", async () => {
-  const { lines, total } = await resultOf("totals", 'group,amount\n5" nails,1\nScrews,20\n7" nails,300\n');
+  const { lines, total } = await getResult("totals", 'group,amount\n5" nails,1\nScrews,20\n7" nails,300\n');
   assert.deepEqual([lines, total], [3, "321"]);
 });
 
@@ -94,7 +94,7 @@ test("rejects an ambiguous number and suggests both readings", async () => {
     ["statistics", "value\n1.251\n980\n", "981.251", "2231"],
   ] as const;
   const sum = async (...given: Parameters<typeof run>): Promise<unknown> => {
-    const result = await resultOf(...given);
+    const result = await getResult(...given);
     return result.total ?? result.sum;
   };
   for (const [name, table, point, comma] of unclear) {
@@ -116,7 +116,7 @@ test("rejects an ambiguous number and suggests both readings", async () => {
 test("rejects an ambiguous setting and suggests both readings", async () => {
   const table = "meter,reading\nA,0\nA,1000\n";
   const total = async (...settings: readonly string[]): Promise<unknown> =>
-    (await resultOf("settlement", table, ...settings)).total;
+    (await getResult("settlement", table, ...settings)).total;
   for (const settings of [["total=1.250"], ["total=1.250", "decimal=point"], ["total=1,250"], ["price=1.250"]]) {
     assert.match(await run("settlement", table, ...settings), /can mean .* Write 1.2500 or 1250\.$/, `${settings}`);
   }
@@ -139,9 +139,9 @@ test("a line that looks like a total is refused until a setting says that it's d
   ] as const;
   for (const [name, table, line] of refused) {
     assert.match(await run(name, table), new RegExp(`line ${line}: .* looks like a total.*total-line=data`), table);
-    await resultOf(name, table, "total-line=data");
+    await getResult(name, table, "total-line=data");
   }
-  assert.equal((await resultOf("totals", "group,amount\nShell,10\nTotal,25\n", "total-line=data")).total, "35");
+  assert.equal((await getResult("totals", "group,amount\nShell,10\nTotal,25\n", "total-line=data")).total, "35");
   for (const program of newestPrograms.filter(({ name }) => !["reward-root", "statistics"].includes(name))) {
     const last = program.example.text.trimEnd().split("\n").at(-1) ?? "";
     const table = `${program.example.text}${last.replace(/[A-Z][^,]*/, "Total")}\n`;
@@ -158,6 +158,6 @@ test("people and round numbers aren't taken for totals", async () => {
     "A,50\nTotal Energies,7",
     "Good,3\nAverage,4",
   ];
-  for (const table of tables) await resultOf("totals", `group,amount\n${table}\n`);
-  assert.equal((await resultOf("statistics", "value\n1\n2\n3\n")).sum, "6");
+  for (const table of tables) await getResult("totals", `group,amount\n${table}\n`);
+  assert.equal((await getResult("statistics", "value\n1\n2\n3\n")).sum, "6");
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { beforeEach, describe, test } from "node:test";
 import { id } from "ethers";
-import { AnswerFault, eventsOf, mined, proven, Status, TestQueryMarket } from "./support/market.ts";
+import { AnswerFault, getEvents, mined, proven, Status, TestQueryMarket } from "./support/market.ts";
 
 let chain: TestQueryMarket;
 let rewind: () => Promise<void>;
@@ -31,7 +31,7 @@ describe("queries answers", () => {
           asker: { free: before.asker.free - quote.price, locked: 0n },
           provider: { free: before.provider.free + quote.price, locked: 0n },
         });
-        const [event] = eventsOf(receipt);
+        const [event] = getEvents(receipt);
         assert.deepEqual(
           [event?.name, event?.args.toArray()],
           [
@@ -75,7 +75,7 @@ describe("queries answers", () => {
       const [first] = answers;
       assert.ok(first !== undefined);
       const sent = chain.market.connect(chain.stranger).answerBatch([{ ...first, quote: never }, ...answers, first]);
-      const events = eventsOf(await mined(sent));
+      const events = getEvents(await mined(sent));
       assert.deepEqual(
         events.map(({ name }) => name),
         ["AnswerSkipped", "QuestionAnswered", "QuestionAnswered", "QuestionAnswered", "AnswerSkipped"],

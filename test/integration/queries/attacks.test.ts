@@ -10,8 +10,8 @@ import { Circuit } from "../../circuits/support/witness.ts";
 import { add, type G1, malleated, naiveBatch, negate, Q, R } from "./support/curve.ts";
 import {
   DEFINITION,
-  datasetOf,
   GRACE,
+  getDatasetId,
   mined,
   type Proven,
   proven,
@@ -44,7 +44,7 @@ describe("queries attacks", () => {
   async function rivalDataset(root: bigint): Promise<Hex> {
     const market = chain.market.connect(chain.rival);
     await mined(market.registerDataset(DEFINITION, GRACE, ZeroAddress));
-    const dataset = datasetOf(chain.rival.address);
+    const dataset = getDatasetId(chain.rival.address);
     await mined(market.publishRoot(dataset, root));
     return dataset;
   }

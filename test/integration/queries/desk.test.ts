@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { beforeEach, describe, test } from "node:test";
 import type { Quote } from "@quorate/core";
 import type { MortgageDesk } from "../../../types/ethers-contracts/index.js";
-import { eventsOf, mined, type Proven, proven, TestQueryMarket } from "./support/market.ts";
+import { getEvents, mined, type Proven, proven, TestQueryMarket } from "./support/market.ts";
 import { AS_OF, CHAIN_ID, type Opening } from "./support/parties.ts";
 
 let chain: TestQueryMarket;
@@ -49,7 +49,7 @@ describe("queries desk", () => {
     test("approves the applicant whose income is proved, once, whoever brings the key", async () => {
       const question = await answered("true");
       await registered(question);
-      const [event] = eventsOf(await mined(approve(question.opening)));
+      const [event] = getEvents(await mined(approve(question.opening)));
       assert.deepEqual(
         [event?.name, event?.args.toArray()],
         ["LoanApproved", [chain.stranger.address, question.query]],

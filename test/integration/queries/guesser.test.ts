@@ -5,7 +5,7 @@ import { before, describe, test } from "node:test";
 import { getBytes, hexlify } from "ethers";
 import { hash, publicKey } from "../../circuits/support/reference.ts";
 import { mined, proven, TestQueryMarket } from "./support/market.ts";
-import { AS_OF, contextOf, contractAddress, INCOME, MINIMUM, type Opening } from "./support/parties.ts";
+import { AS_OF, buildContext, contractAddress, INCOME, MINIMUM, type Opening } from "./support/parties.ts";
 import { ALICE, askIncome, BOB } from "./support/scenario.ts";
 
 /** Numbers that the guesser tries where a secret belongs; the words on chain are tried too. */
@@ -23,7 +23,7 @@ const subjects: ReadonlyMap<typeof ALICE, bigint> = new Map(
 function derive(subject: typeof ALICE, minimum: bigint, { nonce, subjectNonce, k, nk }: Secrets): readonly bigint[] {
   const subjectId = subjects.get(subject) ?? 0n;
   const subjectRef = hash(subjectId, subjectNonce);
-  const context = contextOf(contractAddress("SealedAnswerVerifier"), nonce);
+  const context = buildContext(contractAddress("SealedAnswerVerifier"), nonce);
   const atLeast = minimum | (TOP << 64n) | (AS_OF << 128n);
   const below = atLeast | (1n << 168n);
   const queries = [atLeast, below].map((params) => {

@@ -35,7 +35,7 @@ const released = JSON.parse(readFileSync(new URL("../../vectors/released.json", 
   questions: readonly [Question, Question, Question];
 }>;
 const [yes, no, unasked] = released.questions;
-const idOf = ({ record }: Question): Hex => (record as { readonly queryId: Hex }).queryId;
+const getQueryId = ({ record }: Question): Hex => (record as { readonly queryId: Hex }).queryId;
 
 type Connection = Awaited<ReturnType<typeof network.create>>;
 type Request = { readonly method: string; readonly params?: unknown };
@@ -50,7 +50,7 @@ describe("this version's client on a market of the first release", () => {
     const store = memoryQueryStore();
     for (const { record } of released.questions) await store.put(decodeQueryRecord(JSON.stringify(record)));
     const transport = custom({ request });
-    const account = accountOf(1);
+    const account = getAccount(1);
     assert.equal(account.address, released.asker);
     return createAsker({
       client: {
@@ -82,9 +82,9 @@ describe("this version's client on a market of the first release", () => {
   test("opens an existing answer with its proof, and produces the same receipts", async () => {
     const asker = await askerOn();
     for (const question of [yes, no]) {
-      const { answer, isProven } = await asker.answer(idOf(question));
+      const { answer, isProven } = await asker.answer(getQueryId(question));
       assert.deepEqual([answer, isProven], [question.answer, true]);
-      const receipt = receiptToJson(await asker.receipt(idOf(question)));
+      const receipt = receiptToJson(await asker.receipt(getQueryId(question)));
       assert.deepEqual(receipt, question.receipt);
       const { chainId, market, provider, statement, person } = parseReceipt(receipt);
       const checked = await checkReceipt(receipt, {
@@ -98,14 +98,14 @@ describe("this version's client on a market of the first release", () => {
 
   test("asks what was quoted there, pays, and opens the answer", async () => {
     const asker = await askerOn();
-    assert.equal((await asker.resume(idOf(unasked))).stage, "quoted");
-    await asker.ask(idOf(unasked));
+    assert.equal((await asker.resume(getQueryId(unasked))).stage, "quoted");
+    await asker.ask(getQueryId(unasked));
     await rpc({
       method: "eth_sendTransaction",
-      params: [{ from: accountOf(2).address, to: released.market, data: unasked.carries }],
+      params: [{ from: getAccount(2).address, to: released.market, data: unasked.carries }],
     });
-    assert.equal((await asker.wait(idOf(unasked))).stage, "answered");
-    assert.equal((await asker.answer(idOf(unasked))).answer, unasked.answer);
+    assert.equal((await asker.wait(getQueryId(unasked))).stage, "answered");
+    assert.equal((await asker.answer(getQueryId(unasked))).answer, unasked.answer);
   });
 
   test("rejects an answer that one endpoint altered, with or without the proof", async () => {
@@ -122,12 +122,12 @@ describe("this version's client on a market of the first release", () => {
         return `${`${result}`.slice(0, -64)}${toHex(cipher, { size: 32 }).slice(2)}`;
       };
       const asker = await askerOn(lying);
-      await assertCode(asker.answer(idOf(question)), "ANSWER_NOT_FOUND");
-      await assertCode(asker.answer(idOf(question), { withoutProof: true }), "ANSWER_NOT_FOUND");
+      await assertCode(asker.answer(getQueryId(question)), "ANSWER_NOT_FOUND");
+      await assertCode(asker.answer(getQueryId(question), { withoutProof: true }), "ANSWER_NOT_FOUND");
     }
   });
 });
 
-function accountOf(addressIndex: number): HDAccount {
+function getAccount(addressIndex: number): HDAccount {
   return mnemonicToAccount("test test test test test test test test test test test junk", { addressIndex });
 }

@@ -9,7 +9,7 @@ import { startLiar, startRelayProcess, stopAll } from "./processes.ts";
 after(stopAll);
 
 /** Machines that run many tests at once are slow; a wait ends as soon as its condition holds. */
-const patient = { timeoutMs: 60_000 };
+const waitOptions = { timeoutMs: 60_000 };
 
 const signer = (index: number) => privateKeyToAccount(testHash(0x9000 + index));
 
@@ -23,7 +23,7 @@ async function message(topic: Hex, text: string, index = 0): Promise<Envelope> {
 const reasons = (envelopes: readonly Envelope[]): string[] =>
   envelopes.map(({ body }) => (body as { reason: string }).reason).sort();
 
-function clientOf(urls: readonly string[]): RelayClient {
+function makeClient(urls: readonly string[]): RelayClient {
   return createRelayClient({
     urls,
     domain: testDomain,
@@ -34,7 +34,7 @@ function clientOf(urls: readonly string[]): RelayClient {
   });
 }
 
-function blockOf(fill: number, size = 10_000): { cid: string; bytes: Uint8Array } {
+function makeBlock(fill: number, size = 10_000): { cid: string; bytes: Uint8Array } {
   return blocksOf(new Uint8Array(size).fill(fill))[0] as { cid: string; bytes: Uint8Array };
 }
 
@@ -58,10 +58,10 @@ describe("a client of several relay processes", () => {
   it("keeps reading and writing while one relay restarts, and misses nothing", async () => {
     const topic = testHash(1);
     const [stable, mortal] = await Promise.all([startRelayProcess(), startRelayProcess()]);
-    const client = clientOf([stable.url, mortal.url]);
+    const client = makeClient([stable.url, mortal.url]);
     const reader = collect(client, topic);
     assert.equal((await client.publish(await message(topic, "a both"))).accepted.length, 2);
-    await until(() => reader.got.length === 1, patient);
+    await until(() => reader.got.length === 1, waitOptions);
 
     await mortal.kill();
     const report = await client.publish(await message(topic, "b one"));
@@ -70,13 +70,13 @@ describe("a client of several relay processes", () => {
       report.failed.map(({ url, error }) => [url, error.code]),
       [[mortal.url, "RELAY_UNREACHABLE"]],
     );
-    await until(() => reader.got.length === 2, patient);
+    await until(() => reader.got.length === 2, waitOptions);
 
     const port = Number(new URL(mortal.url).port);
     await startRelayProcess({ dataDir: mortal.dataDir, port });
     // what only the revived relay holds arrives too: the subscription reconnects by itself
-    await clientOf([mortal.url]).publish(await message(topic, "c revived"));
-    await until(() => reader.got.length === 3, patient);
+    await makeClient([mortal.url]).publish(await message(topic, "c revived"));
+    await until(() => reader.got.length === 3, waitOptions);
     await reader.stop();
     assert.deepEqual(reasons(reader.got), ["a both", "b one", "c revived"]);
     assert.deepEqual(reasons(await client.list(topic)), ["a both", "b one", "c revived"]);
@@ -89,15 +89,15 @@ describe("a client of several relay processes", () => {
       if (path.startsWith("/ipfs/")) return Buffer.from(body.map((byte) => byte ^ 1));
       return Buffer.from(body.toString().replaceAll('"reason":"', '"reason":"not '));
     });
-    const client = clientOf([liar, honest.url]);
+    const client = makeClient([liar, honest.url]);
     const reader = collect(client, topic);
     await client.publish(await message(topic, "true"));
-    const block = blockOf(1);
+    const block = makeBlock(1);
     assert.equal((await client.putBlock(block.cid, block.bytes)).accepted.length, 2);
     assert.deepEqual(await client.getBlock(block.cid), block.bytes);
-    await until(() => reader.got.length === 1, patient);
+    await until(() => reader.got.length === 1, waitOptions);
     assert.deepEqual(reasons(await client.list(topic)), ["true"]);
-    assert.deepEqual(reasons(await clientOf([liar]).list(topic)), [], "alone, the liar convinces nobody");
+    assert.deepEqual(reasons(await makeClient([liar]).list(topic)), [], "alone, the liar convinces nobody");
     await reader.stop();
     assert.deepEqual(reasons(reader.got), ["true"]);
   });
@@ -105,10 +105,10 @@ describe("a client of several relay processes", () => {
   it("finds a block that a single relay of three has, when another one is dead", async () => {
     const relays = await Promise.all([startRelayProcess(), startRelayProcess(), startRelayProcess()]);
     const [dead, , holder] = relays;
-    const block = blockOf(2, 1_048_576);
-    await clientOf([holder.url]).putBlock(block.cid, block.bytes);
+    const block = makeBlock(2, 1_048_576);
+    await makeClient([holder.url]).putBlock(block.cid, block.bytes);
     await dead.kill();
-    assert.deepEqual(await clientOf(relays.map(({ url }) => url)).getBlock(block.cid), block.bytes);
+    assert.deepEqual(await makeClient(relays.map(({ url }) => url)).getBlock(block.cid), block.bytes);
   });
 });
 
@@ -139,7 +139,7 @@ describe("a relay that is killed while it takes messages and blocks", () => {
               await client.publish(envelope);
               acknowledged.messages.add((envelope.body as { reason: string }).reason);
             } else {
-              const block = blockOf(next.block % 251, 20_000 + next.block++);
+              const block = makeBlock(next.block % 251, 20_000 + next.block++);
               await client.putBlock(block.cid, block.bytes);
               acknowledged.blocks.set(block.cid, block.bytes);
             }
@@ -150,7 +150,7 @@ describe("a relay that is killed while it takes messages and blocks", () => {
       });
       try {
         await until(() => acknowledged.messages.size >= goal.messages && acknowledged.blocks.size >= goal.blocks, {
-          ...patient,
+          ...waitOptions,
           everyMs: 1,
         });
         await relay.kill();
@@ -161,7 +161,7 @@ describe("a relay that is killed while it takes messages and blocks", () => {
       }
       relay = await startRelayProcess({ dataDir: relay.dataDir, limits });
 
-      const revived = clientOf([relay.url]);
+      const revived = makeClient([relay.url]);
       const held = new Set(reasons(await revived.list(topic)));
       for (const reason of acknowledged.messages) assert.ok(held.has(reason), `round ${round}: ${reason} was lost`);
       for (const [cid, bytes] of acknowledged.blocks) assert.deepEqual(await revived.getBlock(cid), bytes);

@@ -31,7 +31,14 @@ import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts"
 type Call = { readonly to: Address; readonly data: Hex };
 
 /** How the wallet handles the next batch. */
-type Mood = "sends" | "sends, answer lost" | "drops, answer lost" | "declines" | "cannot" | "names it" | "undone";
+type WalletBehavior =
+  | "sends"
+  | "sends, answer lost"
+  | "drops, answer lost"
+  | "declines"
+  | "cannot"
+  | "names it"
+  | "undone";
 
 const artifact = JSON.parse(
   readFileSync(
@@ -49,10 +56,10 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   let account: Address;
   let client: MarketClient;
   let requester: Requester;
-  let mood: Mood = "sends";
+  let behavior: WalletBehavior = "sends";
   let knows = true;
   /** Number of status requests that get no reply. */
-  let stammers = 0;
+  let unansweredCalls = 0;
   /** Number of status requests so far. */
   let statusAsked = 0;
   let prompts: string[] = [];
@@ -81,13 +88,13 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
       });
     const failure = (code: number): Error => Object.assign(new Error(`code ${code}`), { code });
     const sendCalls = async ({ id, calls }: { id: string; calls: readonly Call[] }): Promise<unknown> => {
-      if (mood === "declines") throw failure(4001);
-      if (mood === "cannot") throw failure(5760);
-      if (mood === "drops, answer lost") throw new Error("closed");
-      const sent = mood === "undone" ? [...calls, { to: chain.token, data: "0xffffffff" }] : calls;
-      const name = mood === "names it" ? `own-${id}` : id;
+      if (behavior === "declines") throw failure(4001);
+      if (behavior === "cannot") throw failure(5760);
+      if (behavior === "drops, answer lost") throw new Error("closed");
+      const sent = behavior === "undone" ? [...calls, { to: chain.token, data: "0xffffffff" }] : calls;
+      const name = behavior === "names it" ? `own-${id}` : id;
       batches.set(name, await act("executeAll", [sent.map(({ to }) => to), sent.map(({ data }) => data)]));
-      if (mood === "sends, answer lost") throw new Error("closed");
+      if (behavior === "sends, answer lost") throw new Error("closed");
       return { id: name };
     };
     const provider = {
@@ -101,7 +108,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
             return await sendCalls(first as Parameters<typeof sendCalls>[0]);
           case "wallet_getCallsStatus": {
             statusAsked += 1;
-            if (stammers-- > 0) throw new Error("closed");
+            if (unansweredCalls-- > 0) throw new Error("closed");
             const hash = batches.get(first as string);
             if (hash === undefined || !knows) throw failure(5730);
             const receipt = await chain.public.request({ method: "eth_getTransactionReceipt", params: [hash] });
@@ -132,9 +139,9 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   });
   after(() => chain?.stop());
   beforeEach(() => {
-    mood = "sends";
+    behavior = "sends";
     knows = true;
-    stammers = 0;
+    unansweredCalls = 0;
     statusAsked = 0;
     prompts = [];
   });
@@ -183,7 +190,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
 
   test("is asked once for approval, deposit and opening; the opening is stored with its transaction", async () => {
     for (const next of ["sends", "names it"] as const) {
-      mood = next;
+      behavior = next;
       const job = await request();
       const { hash, resumed } = await job.open();
       assert.deepEqual(prompts, ["wallet_sendCalls"]);
@@ -201,7 +208,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   });
 
   test("that lost its reply later reports what it sent, and nothing is sent twice", async () => {
-    mood = "sends, answer lost";
+    behavior = "sends, answer lost";
     const job = await request();
     await chain.test.setAutomine(false);
     let opened: Awaited<ReturnType<typeof job.open>>;
@@ -232,17 +239,17 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   });
 
   test("that doesn't report a batch's status right away is asked again", async () => {
-    stammers = 2;
+    unansweredCalls = 2;
     const job = await request();
     assert.equal((await job.open()).resumed, false);
     assert.deepEqual(prompts, ["wallet_sendCalls"]);
   });
 
   test("that doesn't know a batch is prompted again only after its owner has checked", async () => {
-    mood = "drops, answer lost";
+    behavior = "drops, answer lost";
     const job = await request();
     await assertCode(job.open(), "TRANSACTION_UNKNOWN");
-    mood = "sends";
+    behavior = "sends";
     await assertCode(job.open(), "TRANSACTION_UNKNOWN");
     assert.equal(prompts.length, 1);
     await job.open({ nothingIsPending: true });
@@ -251,7 +258,7 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   });
 
   test("that forgot what it sent cannot make the job be paid twice", async () => {
-    mood = "sends, answer lost";
+    behavior = "sends, answer lost";
     const job = await request();
     await assertCode(job.open(), "TRANSACTION_UNKNOWN");
     knows = false;
@@ -262,19 +269,19 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   });
 
   test("whose owner declines has sent nothing, and may be asked again", async () => {
-    mood = "declines";
+    behavior = "declines";
     const job = await request();
     await assertCode(job.open(), "WALLET_REFUSED");
     const { record, stage } = await requester.resume(job.jobId);
     assert.equal(stage, "published");
     assert.equal(record.askedBatch, undefined);
-    mood = "sends";
+    behavior = "sends";
     await job.open();
     assert.equal(prompts.length, 2);
   });
 
   test("that turns out not to support batches gets one call at a time", async () => {
-    mood = "cannot";
+    behavior = "cannot";
     const job = await request();
     await job.open();
     assert.deepEqual(prompts, ["wallet_sendCalls", ...Array(3).fill("eth_sendTransaction")]);
@@ -282,13 +289,13 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
   });
 
   test("whose batch reverted leaves no money behind, and the next attempt starts over", async () => {
-    mood = "undone";
+    behavior = "undone";
     const job = await request();
     const { free } = await getAccount(client, { token: chain.token, account });
     await assertCode(job.open(), "TRANSACTION_REVERTED");
     assert.equal(await job.spent(), 0n);
     assert.equal((await getAccount(client, { token: chain.token, account })).free, free);
-    mood = "sends";
+    behavior = "sends";
     await job.open();
     assert.equal(await job.spent(), await job.escrow());
   });

@@ -30,7 +30,7 @@ import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts
 import { openResultPage } from "../../../packages/sdk/src/testing/result-page.ts";
 import { launchChromium } from "../../../scripts/lib/chromium.ts";
 import { type Chain, collect, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
-import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
+import { getPlace, placed, RESULT, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 const SECRET = "Ada,104250";
 
@@ -87,7 +87,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const { jobId, record, terms } = await openJob(options);
     const votes: [number, Vote][] = [];
     for (const [index, provider] of providers.entries()) {
-      const place = placeOf(record, provider.address);
+      const place = getPlace(record, provider.address);
       const vote = provider.vote(jobId, hexToBytes(record.packageKey), results[index] as Uint8Array);
       await provider.commit(terms, place, vote);
       votes.push([place, vote]);
@@ -95,7 +95,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
     const openings = votes.map(([place, vote]) => openingOf(place, vote));
     await revealJob(chain.client(6), { jobId, terms, commitments: placed(votes, chain), openings });
     const [first] = providers as [ScriptedProvider];
-    await first.deliver({ jobId, request: record.request }, placeOf(record, first.address), RESULT);
+    await first.deliver({ jobId, request: record.request }, getPlace(record, first.address), RESULT);
     return jobId;
   }
 
@@ -168,7 +168,9 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
 
   test("a missing, silent or wrong chain neither accepts nor refutes a certificate", async () => {
     assert.equal((await check(everything, { rpc: [] })).verdict, "unanchored");
-    const elsewhere = clientOver((args, send) => (args.method === "eth_chainId" ? Promise.resolve("0x1") : send(args)));
+    const elsewhere = clientWithProxy((args, send) =>
+      args.method === "eth_chainId" ? Promise.resolve("0x1") : send(args),
+    );
     const other = await check(everything, { client: elsewhere });
     assert.deepEqual(
       [other.verdict, other.sentence],
@@ -206,7 +208,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   test("an owner can't hide participants by naming other blocks, even on an endpoint without range queries", async () => {
     const { blocks } = everything;
     const honest = await check(everything);
-    const narrow = clientOver((args, send) => {
+    const narrow = clientWithProxy((args, send) => {
       const [{ fromBlock, toBlock } = {}] = (args.params ?? []) as { fromBlock?: Hex; toBlock?: Hex }[];
       return fromBlock === toBlock ? send(args) : Promise.reject(Object.assign(new Error("rate limit"), { code: 429 }));
     }, 0);
@@ -235,7 +237,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   });
 
   test("warns while the settlement could still be reorged", async () => {
-    const young = clientOver((args, send) =>
+    const young = clientWithProxy((args, send) =>
       JSON.stringify(args).includes("finalized")
         ? send({ ...args, params: [(args.params as unknown[])[0], toHex(everything.blocks.opened)] })
         : send(args),
@@ -246,7 +248,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   });
 
   test("a check against an unresponsive endpoint can be aborted", async () => {
-    const silent = clientOver(() => new Promise(() => {}));
+    const silent = clientWithProxy(() => new Promise(() => {}));
     await assert.rejects(
       check(everything, { client: silent, signal: AbortSignal.timeout(50) }),
       (error: Error) => error.name === "TimeoutError",
@@ -254,7 +256,7 @@ describe("a result that others can check", { timeout: 120_000 }, () => {
   });
 
   /** A client whose RPC calls go through an interceptor. */
-  function clientOver(
+  function clientWithProxy(
     request: (args: Call, send: (args: Call) => Promise<unknown>) => Promise<unknown>,
     retryCount = 3,
   ): PublicClient {

@@ -92,7 +92,7 @@ const accounts: HDAccount[] = [];
 const account = (index: number): HDAccount =>
   (accounts[index] ??= mnemonicToAccount(MNEMONIC, { addressIndex: index }));
 
-function clientsOf(url: string): { chain: ViemChain; transport: ReturnType<typeof http>; node: PublicClient } {
+function createClients(url: string): { chain: ViemChain; transport: ReturnType<typeof http>; node: PublicClient } {
   const chain = defineChain({
     id: 31337,
     name: "anvil",
@@ -105,7 +105,7 @@ function clientsOf(url: string): { chain: ViemChain; transport: ReturnType<typeo
 
 /** A chain that runs already, with its market and token. */
 export function connectChain(url: string, market: Address, token: Address): Chain {
-  const { chain, transport, node } = clientsOf(url);
+  const { chain, transport, node } = createClients(url);
   const testClient = createTestClient({ chain, transport, mode: "anvil" });
   const minter = createWalletClient({ account: account(0), chain, transport });
   const domain = { chainId: chain.id, market };
@@ -143,7 +143,7 @@ export function connectChain(url: string, market: Address, token: Address): Chai
 /** Starts anvil with a market and a token on it. */
 export async function startChain(): Promise<Chain> {
   const { child, url } = await spawnAnvil();
-  const { chain, transport, node } = clientsOf(url);
+  const { chain, transport, node } = createClients(url);
   const deployer = createWalletClient({ account: account(0), chain, transport });
   const deploy = async (abi: Abi, bytecode: Hex, args: readonly unknown[]): Promise<Address> => {
     const hash = await deployer.deployContract({ abi, bytecode, args });

@@ -67,7 +67,7 @@ export async function* serveRequests(
 }
 
 /** As {@link serveRequests}, but every request gets its offers at once. Jobs that are never opened hold up nothing. */
-export async function serveSideBySide(
+export async function serveConcurrently(
   chain: Chain,
   relays: RelayClient,
   providers: readonly ScriptedProvider[],

@@ -105,7 +105,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
   test("when it's mined during the lookup, the job is found open", async (t) => {
     const { jobId, directory } = await killAtBroadcast(t);
     let isMined = false;
-    const client = clientOver(async (args, send) => {
+    const client = clientWithProxy(async (args, send) => {
       if (args.method === "eth_getTransactionReceipt" && !isMined) {
         isMined = true;
         await chain.test.mine({ blocks: 1 });
@@ -123,7 +123,7 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
 
   /** A client that loses one kind of RPC message. */
   const lossyClient = (lose: { request?: string; reply?: string }): MarketClient =>
-    clientOver(async (args, send) => {
+    clientWithProxy(async (args, send) => {
       if (args.method === lose.request) throw new TypeError("connection reset");
       const reply = await send(args);
       if (args.method === lose.reply) throw new TypeError("connection reset");
@@ -133,7 +133,9 @@ describe("a requester that dies while it opens a job pays once", { timeout: 120_
   type Call = { readonly method: string; readonly params?: unknown };
 
   /** A client whose RPC calls go through an interceptor. */
-  function clientOver(between: (args: Call, send: (args: Call) => Promise<unknown>) => Promise<unknown>): MarketClient {
+  function clientWithProxy(
+    between: (args: Call, send: (args: Call) => Promise<unknown>) => Promise<unknown>,
+  ): MarketClient {
     const inner = http(chain.rpcUrl, { retryCount: 0 })({ chain: chain.public.chain as never });
     const send = (args: Call): Promise<unknown> => inner.request(args as never);
     const transport = custom({ request: (args: Call) => between(args, send) }, { retryCount: 0 });

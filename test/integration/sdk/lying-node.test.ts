@@ -32,9 +32,9 @@ import {
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, smallPackage, startChain, wishes } from "./fixture.ts";
-import { placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
+import { getPlace, RESULT, type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
-const selectorOf = (name: "open" | "checkOffers" | "authorizationOf" | "jobState"): Hex =>
+const getSelector = (name: "open" | "checkOffers" | "authorizationOf" | "jobState"): Hex =>
   toFunctionSelector(jobMarketAbi.find((item) => item.type === "function" && item.name === name) as never);
 
 describe("an RPC endpoint that lies to a requester", { timeout: 240_000 }, () => {
@@ -65,14 +65,14 @@ describe("an RPC endpoint that lies to a requester", { timeout: 240_000 }, () =>
           const { data } = params[0] as { data: Hex };
           seen.push(data);
           const selector = data.slice(0, 10);
-          if (selector === selectorOf("checkOffers")) {
+          if (selector === getSelector("checkOffers")) {
             return encodeFunctionResult({ abi: jobMarketAbi, functionName: "checkOffers", result: [] });
           }
-          if (selector === selectorOf("authorizationOf")) {
+          if (selector === getSelector("authorizationOf")) {
             const result = [10n ** 12n, 0, 2 ** 40 - 1] as const;
             return encodeFunctionResult({ abi: jobMarketAbi, functionName: "authorizationOf", result });
           }
-          if (forgedResult !== undefined && selector === selectorOf("jobState")) return forgedResult;
+          if (forgedResult !== undefined && selector === getSelector("jobState")) return forgedResult;
           return ask("eth_call", params);
         },
         eth_getLogs: (params) => (forgedLog === undefined ? ask("eth_getLogs", params) : [forgedLog]),
@@ -135,7 +135,7 @@ describe("an RPC endpoint that lies to a requester", { timeout: 240_000 }, () =>
     assert.equal((await by.selectOffers(job.jobId, received)).complete, false);
     seen.length = 0;
     await assertCode(insist(by, job, received), "OFFER_DOUBTFUL");
-    assert.ok(!seen.some((data) => data.startsWith(selectorOf("open"))), "the node saw key wraps");
+    assert.ok(!seen.some((data) => data.startsWith(getSelector("open"))), "the node saw key wraps");
 
     const honest = await offered(by, false);
     assert.deepEqual(reasonsOf(honest.received), ["the provider is on the allow list"]);
@@ -240,23 +240,23 @@ describe("an RPC endpoint that lies to a requester", { timeout: 240_000 }, () =>
     const [bought, honest, other] = providers as [ScriptedProvider, ScriptedProvider, ScriptedProvider];
     const lie = utf8("false\n");
     forgedResult = settledWith(voteOf(bought, lie));
-    await bought.deliver(job, placeOf(record, bought.address), lie);
+    await bought.deliver(job, getPlace(record, bought.address), lie);
     const options = { timeoutMs: 10_000, redelivery: false };
 
     // Nobody else has said anything yet: the result is given, with what is known of it.
     assert.equal((await by.fetchResult(job.jobId, options)).confirmed, false);
-    await honest.publishOpening(placeOf(record, honest.address), voteOf(honest, RESULT));
+    await honest.publishOpening(getPlace(record, honest.address), voteOf(honest, RESULT));
     // A signature reused for two places, or for someone else's seat, doesn't count twice.
-    await honest.publishOpening(placeOf(record, other.address), voteOf(honest, RESULT));
+    await honest.publishOpening(getPlace(record, other.address), voteOf(honest, RESULT));
     assert.equal((await by.fetchResult(job.jobId, options)).confirmed, false);
-    await other.publishOpening(placeOf(record, other.address), voteOf(other, RESULT));
+    await other.publishOpening(getPlace(record, other.address), voteOf(other, RESULT));
     await assertCode(by.fetchResult(job.jobId, options), "RESULT_DISPUTED");
     // Nor can an endpoint turn a successful run into a failure.
     forgedResult = settledWith({ ...voteOf(bought, lie), outcome: Outcome.Failed });
     await assertCode(by.fetchResult(job.jobId, options), "RESULT_DISPUTED");
 
     forgedResult = settledWith(voteOf(honest, RESULT));
-    await honest.deliver(job, placeOf(record, honest.address), RESULT);
+    await honest.deliver(job, getPlace(record, honest.address), RESULT);
     const result = await by.fetchResult(job.jobId, options);
     assert.deepEqual([result.confirmed, result.bytes], [true, RESULT]);
   });

@@ -11,7 +11,7 @@ import {
 } from "@quorate/sdk";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, PRICE, requesterOf, smallPackage, startChain, wishes } from "./fixture.ts";
-import { serveSideBySide } from "./honest-provider.ts";
+import { serveConcurrently } from "./honest-provider.ts";
 import { scriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 describe("one program over many tasks", { timeout: 120_000 }, () => {
@@ -29,7 +29,7 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     const trusted = providers.map(({ address }) => address);
     requesterWith = (options) => requesterOf(chain, relays, trusted, options);
     requester = requesterWith({});
-    serving = serveSideBySide(chain, relays, providers, stop.signal);
+    serving = serveConcurrently(chain, relays, providers, stop.signal);
   });
   after(async () => {
     stop.abort();
@@ -98,7 +98,7 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
   }
 
   /** The transaction of each job that an account has opened. */
-  async function openingsOf(account: number): Promise<readonly Hex[]> {
+  async function listOpenings(account: number): Promise<readonly Hex[]> {
     const market = { address: chain.domain.market, abi: jobMarketAbi, fromBlock: 0n, strict: true } as const;
     const logs = await chain.public.getContractEvents({ ...market, eventName: "JobOpened" });
     const own = logs.filter(({ args }) => args.request.requester === chain.account(account).address);
@@ -108,7 +108,7 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
   test("jobs that have their offers together are paid in and opened by one transaction", async () => {
     await chain.mint(chain.account(5).address, 100n * PRICE);
     assert.deepEqual(await echo(requesterWith({ client: chain.client(5) }), ["a", "b", "c"]), ["a", "b", "c"]);
-    const openings = await openingsOf(5);
+    const openings = await listOpenings(5);
     assert.deepEqual([openings.length, new Set(openings).size], [3, 1]);
   });
 
@@ -116,7 +116,7 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     await chain.mint(chain.account(6).address, 4n * PRICE);
     const found = await echo(requesterWith({ client: chain.client(6) }), ["a", "a"]);
     assert.deepEqual(found.toSorted(), ["TOKEN_BALANCE_TOO_LOW", "a"]);
-    assert.equal((await openingsOf(6)).length, 1);
+    assert.equal((await listOpenings(6)).length, 1);
   });
 
   test("a provider whose balance covers one bond of two is replaced in the other job", async (t) => {
@@ -126,13 +126,13 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     const cheap: typeof poor = { ...poor, offer: (job) => poor.offer(job, { price: PRICE / 2n }) };
     const providers = [cheap, ...(await scriptedProviders(chain, relays, [0, 1, 11]))];
     const end = new AbortController();
-    const served = serveSideBySide(chain, relays, providers, end.signal);
+    const served = serveConcurrently(chain, relays, providers, end.signal);
     t.after(() => Promise.all([end.abort(), served]));
     await chain.mint(chain.account(8).address, 100n * PRICE);
     const trusted = providers.map(({ address }) => address);
     const own = requesterOf(chain, relays, trusted, { client: chain.client(8) });
     assert.deepEqual(await echo(own, ["a", "b"]), ["a", "b"]);
-    assert.equal(new Set(await openingsOf(8)).size, 2);
+    assert.equal(new Set(await listOpenings(8)).size, 2);
   });
 
   test("a crash when only one record has the transaction for both jobs costs neither twice", async () => {
@@ -148,9 +148,9 @@ describe("one program over many tasks", { timeout: 120_000 }, () => {
     const dying = requesterWith({ client: chain.client(7), keyStore: { ...keyStore, put } });
     await assert.rejects(echo(dying, ["a", "b"], jobs, { signal: crash.signal }), /crash/);
     assert.deepEqual((await keyStore.list()).map(({ transactions }) => transactions.length).toSorted(), [0, 1]);
-    assert.deepEqual(await openingsOf(7), []);
+    assert.deepEqual(await listOpenings(7), []);
 
     assert.deepEqual(await echo(requesterWith({ client: chain.client(7), keyStore }), ["a", "b"], jobs), ["a", "b"]);
-    assert.deepEqual([(await openingsOf(7)).length, (await keyStore.list()).length], [2, 2]);
+    assert.deepEqual([(await listOpenings(7)).length, (await keyStore.list()).length], [2, 2]);
   });
 });

@@ -62,7 +62,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   }
 
   /** A client of its own node connection, as another process or computer has it. */
-  function clientOf(options: Partial<MarketClient> = {}): MarketClient {
+  function makeClient(options: Partial<MarketClient> = {}): MarketClient {
     const chainOf = chain.public.chain as NonNullable<typeof chain.public.chain>;
     const transport = http(chain.rpcUrl, { retryCount: 0 });
     return {
@@ -77,13 +77,13 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await chain.mint(me(), 1_000n);
     const helper = privateKeyToAccount(generatePrivateKey());
     const needs = { account: helper.address, token: chain.token, amount: 1_000n, gas: 10n ** 16n };
-    await fundAccount(clientOf(), needs);
+    await fundAccount(makeClient(), needs);
     const nonce = await chain.public.getTransactionCount({ address: me() });
-    await fundAccount(clientOf(), needs);
+    await fundAccount(makeClient(), needs);
     assert.equal(await chain.public.getTransactionCount({ address: me() }), nonce, "what arrived isn't sent again");
     const before = await chain.balanceOf(me());
     const wallet = createWalletClient({ account: helper, chain: chain.public.chain, transport: http(chain.rpcUrl) });
-    assert.equal(await emptyAccount(clientOf({ wallet }), { token: chain.token, to: me() }), 1_000n);
+    assert.equal(await emptyAccount(makeClient({ wallet }), { token: chain.token, to: me() }), 1_000n);
     assert.equal((await chain.balanceOf(me())) - before, 1_000n);
     assert.ok((await chain.public.getBalance({ address: helper.address })) < 10n ** 15n);
   });
@@ -96,7 +96,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     const transport = custom({
       request: (call) => node.request(JSON.parse(JSON.stringify(call).replace(selectors, "0xdeadbeef"))),
     });
-    const client = clientOf({
+    const client = makeClient({
       public: createPublicClient({ chain: chain.public.chain, transport, pollingInterval: 50 }),
     });
     const [had, told] = [await freeOf(), [] as string[]];
@@ -130,30 +130,30 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   }
 
   /** The account's total funds, wherever they are held. */
-  const wealth = async (): Promise<bigint> => (await chain.balanceOf(me())) + (await freeOf());
+  const getTotalFunds = async (): Promise<bigint> => (await chain.balanceOf(me())) + (await freeOf());
 
   /** Opens all at once, and checks that each is open and paid once. */
   async function openAll(jobs: readonly Prepared[]): Promise<void> {
-    const had = await wealth();
+    const had = await getTotalFunds();
     await Promise.all(jobs.map(({ requester, jobId, selection }) => requester.openJob(jobId, selection)));
     let spent = 0n;
     for (const job of jobs) {
       assert.equal((await getJob(chain.client(1), { jobId: job.jobId })).phase, "open");
       spent += await escrowIn(job);
     }
-    assert.equal(had - (await wealth()), spent);
+    assert.equal(had - (await getTotalFunds()), spent);
   }
 
   test("fifteen jobs opened at once are all open, each with money of its own", async () => {
     await chain.mint(me(), 100_000_000n);
     const jobs: Prepared[] = [];
-    for (let each = 0; each < 15; each++) jobs.push(await prepare(clientOf()));
+    for (let each = 0; each < 15; each++) jobs.push(await prepare(makeClient()));
     await openAll(jobs);
   });
 
   test("jobs that the free balance covers do not wait for each other's blocks", async () => {
     await mintAndDeposit(50_000_000n);
-    const jobs = [await prepare(clientOf()), await prepare(clientOf()), await prepare(clientOf())];
+    const jobs = [await prepare(makeClient()), await prepare(makeClient()), await prepare(makeClient())];
     await chain.test.setAutomine(false);
     const opening = openAll(jobs);
     opening.catch(() => {});
@@ -170,7 +170,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await mintAndDeposit(6_000_000n);
     const folder = await temporaryFolder(t);
     const jobs: Prepared[] = [];
-    for (let each = 0; each < 4; each++) jobs.push(await prepare(clientOf({ sending: fileSendingStore(folder) })));
+    for (let each = 0; each < 4; each++) jobs.push(await prepare(makeClient({ sending: fileSendingStore(folder) })));
     await openAll(jobs);
   });
 
@@ -186,8 +186,8 @@ describe("payments of one account", { timeout: 300_000 }, () => {
 
   test("an underpriced payment is re-signed with the same nonce, and paid once", async () => {
     await mintAndDeposit(50_000_000n);
-    const job = await prepare(clientOf({ outbidAfterMs: 200 }));
-    const had = await wealth();
+    const job = await prepare(makeClient({ outbidAfterMs: 200 }));
+    const had = await getTotalFunds();
     await chain.test.setAutomine(false);
     const opening = job.requester.openJob(job.jobId, job.selection, { timeoutMs: 60_000 });
     opening.catch(() => {});
@@ -210,18 +210,18 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.ok(versions.some((version) => version.hash === hash));
     const fees = versions.map(({ raw }) => parseTransaction(raw as `0x02${string}`).maxFeePerGas ?? 0n);
     assert.ok((fees.at(-1) ?? 0n) >= 40n * GWEI && (fees[0] ?? 0n) < 40n * GWEI);
-    assert.equal(had - (await wealth()), await escrowIn(job));
+    assert.equal(had - (await getTotalFunds()), await escrowIn(job));
   });
 
   test("a dead process's stuck transaction is bumped by the key's next payment of any kind", async (t) => {
     await mintAndDeposit(50_000_000n);
     const folder = await temporaryFolder(t);
-    const job = await prepare(clientOf({ sending: fileSendingStore(folder) }));
-    const had = await wealth();
+    const job = await prepare(makeClient({ sending: fileSendingStore(folder) }));
+    const had = await getTotalFunds();
     await chain.test.setAutomine(false);
     await assertCode(job.requester.openJob(job.jobId, job.selection, { timeoutMs: 300 }), "TRANSACTION_UNKNOWN");
     await raiseFees(40n * GWEI);
-    const client = clientOf({ sending: fileSendingStore(folder), outbidAfterMs: 50 });
+    const client = makeClient({ sending: fileSendingStore(folder), outbidAfterMs: 50 });
     const depositing = depositWithPermit(client, { token: chain.token, amount: 7n, timeoutMs: 60_000 });
     depositing.catch(() => {});
     await until(
@@ -234,12 +234,12 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await chain.test.setAutomine(true);
     await depositing;
     assert.equal((await job.requester.openJob(job.jobId)).resumed, true);
-    assert.equal(had - (await wealth()), await escrowIn(job));
+    assert.equal(had - (await getTotalFunds()), await escrowIn(job));
   });
 
   test("reports gas above the client's limit, and signs nothing more expensive", async () => {
     await mintAndDeposit(50_000_000n);
-    const job = await prepare(clientOf({ outbidAfterMs: 50, maxFeePerGas: 20n * GWEI }));
+    const job = await prepare(makeClient({ outbidAfterMs: 50, maxFeePerGas: 20n * GWEI }));
     await chain.test.setAutomine(false);
     const opening = job.requester.openJob(job.jobId, job.selection, { timeoutMs: 1_500 });
     opening.catch(() => {});
@@ -254,7 +254,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   });
 
   /** A wallet that signs and sends by itself, at a fee that the test names. */
-  function walletOf(fee: () => bigint): MarketClient {
+  function makeWallet(fee: () => bigint): MarketClient {
     const chainOf = chain.public.chain as NonNullable<typeof chain.public.chain>;
     const own = createWalletClient({ account: chain.account(1), chain: chainOf, transport: http(chain.rpcUrl) });
     const provider = {
@@ -278,14 +278,14 @@ describe("payments of one account", { timeout: 300_000 }, () => {
       chain: chainOf,
       transport: custom(provider, { retryCount: 0 }),
     });
-    return { ...clientOf(), wallet };
+    return { ...makeClient(), wallet };
   }
 
   test("detects a payment canceled in the wallet while offline, and can resend it", async () => {
     await mintAndDeposit(50_000_000n);
     let fee = 2n * GWEI;
-    const job = await prepare(walletOf(() => fee));
-    const had = await wealth();
+    const job = await prepare(makeWallet(() => fee));
+    const had = await getTotalFunds();
     await chain.test.setAutomine(false);
     const page = new AbortController();
     const opening = job.requester.openJob(job.jobId, job.selection, { signal: page.signal });
@@ -315,14 +315,14 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     assert.equal((await job.requester.resume(job.jobId)).record.transactions.length, 1);
     fee = 50n * GWEI;
     assert.equal((await job.requester.openJob(job.jobId)).resumed, false);
-    assert.equal(had - (await wealth()), await escrowIn(job));
+    assert.equal(had - (await getTotalFunds()), await escrowIn(job));
   });
 
   test("asks a wallet to replace a pending transaction with a higher fee, and pays for the job once", async () => {
     await mintAndDeposit(50_000_000n);
     // Its tip is a hundredth of what blocks ask for.
-    const job = await prepare(walletOf(() => 2n * GWEI));
-    const had = await wealth();
+    const job = await prepare(makeWallet(() => 2n * GWEI));
+    const had = await getTotalFunds();
     await chain.test.setAutomine(false);
     await assertCode(job.requester.openJob(job.jobId, job.selection, { timeoutMs: 500 }), "TRANSACTION_UNKNOWN");
     const sent = async (): Promise<readonly { hash: Hex; nonce?: number | undefined }[]> =>
@@ -336,12 +336,12 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     const [cheap, raised] = await sent();
     assert.equal(raised?.nonce, cheap?.nonce);
     assert.equal((await chain.public.getTransactionReceipt({ hash: raised?.hash as Hex })).status, "success");
-    assert.equal(had - (await wealth()), await escrowIn(job));
+    assert.equal(had - (await getTotalFunds()), await escrowIn(job));
   });
 
   test("reports a deposit above the wallet's balance as such, not as someone else's payment", async () => {
     const amount = (await chain.balanceOf(me())) + 1n;
-    await assertCode(depositWithPermit(clientOf(), { token: chain.token, amount }), "TOKEN_BALANCE_TOO_LOW");
+    await assertCode(depositWithPermit(makeClient(), { token: chain.token, amount }), "TOKEN_BALANCE_TOO_LOW");
   });
 
   test("a deposit whose process was stopped is found again, at whatever fee it was mined, and made once", async () => {
@@ -352,7 +352,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     const transactions: SignedTransaction[] = [];
     const stopped = new AbortController();
     const onSigned = (signed: SignedTransaction): void => void transactions.push(signed);
-    const paying = depositWithPermit(clientOf({ sending: memorySendingStore() }), {
+    const paying = depositWithPermit(makeClient({ sending: memorySendingStore() }), {
       token: chain.token,
       amount,
       signal: stopped.signal,
@@ -364,7 +364,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await assert.rejects(paying, /stopped/);
     // Another process, and gas costs far more by now.
     await raiseFees(50n * GWEI);
-    const client = clientOf({ sending: memorySendingStore() });
+    const client = makeClient({ sending: memorySendingStore() });
     const finishing = finishTransaction(client, { transactions: [...transactions], signedAt: 0, onSigned });
     // It's noted before it's sent.
     const isOut = async (): Promise<boolean> => {
@@ -387,7 +387,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
   test("a transaction whose nonce was taken is known to have no effect", async () => {
     await chain.mint(me(), 8n);
     const transactions: SignedTransaction[] = [];
-    const client = clientOf({ sending: memorySendingStore() });
+    const client = makeClient({ sending: memorySendingStore() });
     const onSigned = (signed: SignedTransaction): never => {
       transactions.push(signed);
       throw new Error("stopped before it was sent");
@@ -403,7 +403,7 @@ describe("payments of one account", { timeout: 300_000 }, () => {
     await chain.mint(me(), 50_000_000n);
     for (let round = 0; round < 3; round++) {
       const had = await freeOf();
-      const computers = [clientOf({ sending: memorySendingStore() }), clientOf({ sending: memorySendingStore() })];
+      const computers = [makeClient({ sending: memorySendingStore() }), makeClient({ sending: memorySendingStore() })];
       const ends = await Promise.allSettled(
         computers.map((client) => depositWithPermit(client, { token: chain.token, amount: 10n })),
       );

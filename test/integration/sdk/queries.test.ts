@@ -291,7 +291,7 @@ describe("asker, subject and data provider on a query market", { timeout: 120_00
     await assertCode((await copyOf()).wait(queryId), "QUERY_NOT_ASKED");
     const { quote } = await asker.quote(queryId, sealed);
     await asker.ask(queryId);
-    const wealth = await wealthOf(1);
+    const getTotalFunds = await wealthOf(1);
     // The provider has quoted once and won't again.
     domain.faults.refuse = true;
     const restored = await copyOf();
@@ -300,7 +300,7 @@ describe("asker, subject and data provider on a query market", { timeout: 120_00
     assert.equal((await restored.resume(queryId)).stage, "pending");
     await domain.answer(BigInt(queryId));
     assert.equal((await (await copyOf()).wait(queryId)).stage, "answered");
-    assert.equal(await wealthOf(1), wealth);
+    assert.equal(await wealthOf(1), getTotalFunds);
   });
 
   for (const [field, change] of [

@@ -6,7 +6,7 @@ import type { NetworkFile } from "@quorate/sdk";
 import { createRelayClient } from "@quorate/wire";
 import { type Address, bytesToHex, type Hex } from "viem";
 import { type Chain, PRICE, startChain } from "./fixture.ts";
-import { type Misbehave, serveSideBySide } from "./honest-provider.ts";
+import { type Misbehave, serveConcurrently } from "./honest-provider.ts";
 import { type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 /** A chain and a real relay, where providers (by default three honest ones) take every job for 0.9 tokens each. */
@@ -41,7 +41,7 @@ export async function startRelayMarket({
     );
   const requester = chain.account(1);
   await chain.mint(requester.address, funds);
-  const serving = serveSideBySide(chain, relays, providers, stop.signal, misbehave);
+  const serving = serveConcurrently(chain, relays, providers, stop.signal, misbehave);
   const foundingProviders = providers.map(({ address }, index) => ({ provider: address, name: `Lab ${index + 1}` }));
   return {
     chain,

@@ -66,7 +66,7 @@ import {
   watchUntil,
   wishes,
 } from "./fixture.ts";
-import { placed, placeOf, RESULT, type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
+import { getPlace, placed, RESULT, type ScriptedProvider, scriptedProvider } from "./scripted-provider.ts";
 
 describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   let chain: Chain;
@@ -128,7 +128,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   ): Promise<void> {
     const made: [number, Vote][] = [];
     for (const [provider, result, outcome] of votes) {
-      const place = placeOf(job.record, provider.address);
+      const place = getPlace(job.record, provider.address);
       const vote = provider.vote(job.jobId, job.key, result, outcome);
       await provider.commit(job.terms, place, vote);
       made.push([place, vote]);
@@ -164,7 +164,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       "funding and opening were one transaction",
     );
     for (const provider of panel) {
-      const wrap = job.record.selection?.offers[placeOf(job.record, provider.address)]?.keyWrap as Hex;
+      const wrap = job.record.selection?.offers[getPlace(job.record, provider.address)]?.keyWrap as Hex;
       assert.deepEqual(await provider.unwrap(job.jobId, wrap), job.key, "each provider opens its own key wrap");
     }
     assert.equal((await watchUntil(requester, job.jobId, () => true)).statusName, "committing");
@@ -190,7 +190,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
 
     await (providers[1] as ScriptedProvider).deliver(
       { jobId: job.jobId, request: job.record.request },
-      placeOf(job.record, (providers[1] as ScriptedProvider).address),
+      getPlace(job.record, (providers[1] as ScriptedProvider).address),
       RESULT,
     );
     const result = await requester.fetchResult(job.jobId, { timeoutMs: 20_000 });
@@ -487,7 +487,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       );
       const [first] = panelOf() as [ScriptedProvider];
       const ref = { jobId: job.jobId, request: job.record.request };
-      await first.deliver(ref, placeOf(job.record, first.address), RESULT);
+      await first.deliver(ref, getPlace(job.record, first.address), RESULT);
       jobs.push(job);
     }
     const [job, old] = jobs as [(typeof jobs)[0], (typeof jobs)[0]];
@@ -544,14 +544,14 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     const [a, b, c] = panelOf() as [ScriptedProvider, ScriptedProvider, ScriptedProvider];
     await assertCode(requester.fetchResult(job.jobId, { timeoutMs: 300 }), "RESULT_NOT_DELIVERED");
     assert.equal(relays.messages.filter(({ kind, topic }) => kind === "redelivery" && topic === job.jobId).length, 1);
-    await a.deliver(ref, placeOf(job.record, a.address), utf8("another answer"));
-    await b.deliver(ref, placeOf(job.record, b.address), RESULT, { recipient: generateEncryptionKeyPair().publicKey });
+    await a.deliver(ref, getPlace(job.record, a.address), utf8("another answer"));
+    await b.deliver(ref, getPlace(job.record, b.address), RESULT, { recipient: generateEncryptionKeyPair().publicKey });
     const error = await assertCode(requester.fetchResult(job.jobId, { timeoutMs: 300 }), "RESULT_MISMATCH");
     assert.match(error.message, /RESULT_MISMATCH/);
     assert.match(error.message, /SEAL_DOES_NOT_OPEN/);
     // A relay that holds the honest delivery back leaves the others' words.
     relays.faults.withhold = ({ sender }) => sender === c.agent.address;
-    await c.deliver(ref, placeOf(job.record, c.address), RESULT);
+    await c.deliver(ref, getPlace(job.record, c.address), RESULT);
     await assertCode(requester.fetchResult(job.jobId, { timeoutMs: 300 }), "RESULT_MISMATCH");
     delete relays.faults.withhold;
     const result = await requester.fetchResult(job.jobId, { timeoutMs: 10_000 });
@@ -570,7 +570,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     let looks = 0;
     relays.faults.withhold = ({ kind }) => kind === "delivery" && ++looks <= 2;
     const [first] = panelOf() as [ScriptedProvider];
-    await first.deliver({ jobId: job.jobId, request: job.record.request }, placeOf(job.record, first.address), RESULT);
+    await first.deliver({ jobId: job.jobId, request: job.record.request }, getPlace(job.record, first.address), RESULT);
     assert.deepEqual((await fetching).bytes, RESULT);
     delete relays.faults.withhold;
     assert.ok(looks > 2, "the first looks found nothing");
@@ -585,8 +585,8 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     );
     const ref = { jobId: job.jobId, request: job.record.request };
     const [a, b] = panelOf() as [ScriptedProvider, ScriptedProvider];
-    await b.deliver(ref, placeOf(job.record, a.address), utf8("junk"), { provider: a.address });
-    await a.deliver(ref, placeOf(job.record, a.address), RESULT);
+    await b.deliver(ref, getPlace(job.record, a.address), utf8("junk"), { provider: a.address });
+    await a.deliver(ref, getPlace(job.record, a.address), RESULT);
     assert.equal((await requester.fetchResult(job.jobId, { timeoutMs: 10_000 })).from, a.address);
 
     // As when a page opens it in a worker: inputs and outputs survive cloning, and the hash is still checked.
@@ -629,7 +629,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       [c, a, ReportCode.HostFailure],
     ] as const) {
       const vote = holder.vote(reported.jobId, reported.key, "report");
-      await speaker.publishOpening(placeOf(reported.record, holder.address), vote, code);
+      await speaker.publishOpening(getPlace(reported.record, holder.address), vote, code);
     }
     const { message, details } = await assertCode(requester.fetchResult(reported.jobId), "JOB_REPORTED");
     assert.match(message, /\. 2 of them ran out of time\..* 1 of them couldn't get the program and data\./);
@@ -669,7 +669,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     const speaker = panelOf()[0] as ScriptedProvider;
     await speaker.deliver(
       { jobId: job.jobId, request: job.record.request },
-      placeOf(job.record, speaker.address),
+      getPlace(job.record, speaker.address),
       RESULT,
     );
     let late = 0;
@@ -706,7 +706,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     await until(() => seen.length > 0, { what: "the first view" });
     const votes: [number, Vote][] = [];
     for (const provider of [a, b, c]) {
-      const place = placeOf(job.record, provider.address);
+      const place = getPlace(job.record, provider.address);
       const vote = provider.vote(job.jobId, job.key, RESULT);
       await provider.commit(job.terms, place, vote);
       votes.push([place, vote]);
@@ -737,7 +737,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     })();
     await until(() => states.length > 0, { what: "the first view" });
     const a = panelOf()[0] as ScriptedProvider;
-    await a.commit(job.terms, placeOf(job.record, a.address), a.vote(job.jobId, job.key, RESULT));
+    await a.commit(job.terms, getPlace(job.record, a.address), a.vote(job.jobId, job.key, RESULT));
     await until(() => states.at(-1)?.includes("committed"), { what: "the commitment" });
     await chain.test.request({ method: "anvil_reorg", params: [1, []] } as never);
     await until(() => states.at(-1) === "waiting,waiting,waiting", { what: "the rollback" });
@@ -797,7 +797,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
   test("the keeper fallback waits for the assigned providers, then submits commitments and reveals", async () => {
     const job = await openJob();
     const votes = panelOf().map((provider) => {
-      const place = placeOf(job.record, provider.address);
+      const place = getPlace(job.record, provider.address);
       return [provider, place, provider.vote(job.jobId, job.key, RESULT)] as const;
     });
     for (const [provider, place, vote] of votes) await provider.publishCommitment(job.terms, place, vote);
@@ -838,7 +838,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
       { selfHelp: "always" },
     );
     const job = await openJob({ by, panel, wish: { spares: 1 } });
-    const places = panel.map((provider) => [provider, placeOf(job.record, provider.address)] as const);
+    const places = panel.map((provider) => [provider, getPlace(job.record, provider.address)] as const);
     const onTime = places.filter(([, place]) => place === 0 || place === 1);
     for (const [provider, place] of onTime) {
       await provider.commit(job.terms, place, provider.vote(job.jobId, job.key, RESULT));

@@ -18,7 +18,7 @@ import { type Abi, type Address, bytesToHex, getAddress, hexToBytes } from "viem
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, collect, requesterOf, startChain, wishes } from "./fixture.ts";
-import { placed, placeOf, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
+import { getPlace, placed, type ScriptedProvider, scriptedProviders } from "./scripted-provider.ts";
 
 /** Accounts of the chain. The providers have 2 to 7. */
 const [SPONSOR, OBJECTOR, ANYBODY] = [8, 9, 10];
@@ -85,7 +85,7 @@ async function call(from: number, functionName: string, args: readonly unknown[]
 }
 
 /** The program with a list, and with the previous list if there is one to compare with. */
-async function packageOf(program: string, list: string, previous?: string): Promise<PreparedPackage> {
+async function buildPackage(program: string, list: string, previous?: string): Promise<PreparedPackage> {
   const source = await findProgram(program)?.source();
   assert.ok(source !== undefined);
   const engine = newestEngine("quickjs");
@@ -122,7 +122,7 @@ async function compute(
   const result = forge?.(run.output) ?? run.output;
   const votes: [number, Vote][] = [];
   for (const provider of panel) {
-    const place = placeOf(record, provider.address);
+    const place = getPlace(record, provider.address);
     const vote = provider.vote(jobId, hexToBytes(record.packageKey), result);
     await provider.commit(terms, place, vote);
     votes.push([place, vote]);
@@ -132,7 +132,7 @@ async function compute(
   return { jobId, packageKey: record.packageKey, result: bytesToHex(result) };
 }
 
-const listOf = (amounts: readonly number[]): string =>
+const makeList = (amounts: readonly number[]): string =>
   `account,amount\n${amounts.map((amount, index) => `${people[index]},${amount}`).join("\n")}\n`;
 
 async function preview(list: string, person: Address | undefined) {
@@ -175,16 +175,16 @@ const units = (...amounts: readonly number[]): readonly bigint[] => amounts.map(
 
 test("people claim what three providers compute from a list, month after month", async () => {
   await deploy(bytecode);
-  const march = listOf([12.5, 30, 7]);
-  await propose(await packageOf("reward-root", march));
+  const march = makeList([12.5, 30, 7]);
+  await propose(await buildPackage("reward-root", march));
   await conclude();
   assert.deepEqual(await claimAll(march), units(12.5, 30, 7, 0));
 
   // In April the first three agree on a lie: everything is for one of them. Others compute the same package again.
-  const april = listOf([20, 30, 8, 50]);
-  const next = await packageOf("reward-root", april, march);
+  const april = makeList([20, 30, 8, 50]);
+  const next = await buildPackage("reward-root", april, march);
   await call(SPONSOR, "agreeOn", [next.contentHash]);
-  const forged = await runPackage((await packageOf("reward-root", listOf([0, 0, 0, 200]))).package);
+  const forged = await runPackage((await buildPackage("reward-root", makeList([0, 0, 0, 200]))).package);
   assert.equal(forged.kind, "ok");
   const lying = await compute(next, providers.slice(0, 3), () => forged.output);
   await call(ANYBODY, "propose", [lying.jobId, lying.packageKey, lying.result]);
@@ -209,13 +209,13 @@ for (const [name, code, status, payable] of [
 ] as const) {
   test(`after a swapped list ${name}, as the preview says, and the next list pays the rest`, async () => {
     await deploy(code);
-    const [swapped, corrected, restored] = [listOf([70, 30]), listOf([30, 70]), listOf([70, 70])];
-    await propose(await packageOf("reward-root", swapped));
+    const [swapped, corrected, restored] = [makeList([70, 30]), makeList([30, 70]), makeList([70, 70])];
+    await propose(await buildPackage("reward-root", swapped));
     await conclude();
-    const refused = await runPackage((await packageOf("reward-root", corrected, swapped)).package);
+    const refused = await runPackage((await buildPackage("reward-root", corrected, swapped)).package);
     assert.notEqual(refused.kind, "ok", "compared with the previous list, the correction is refused");
 
-    await propose(await packageOf("reward-root", corrected));
+    await propose(await buildPackage("reward-root", corrected));
     const nothing = { claimed: 0n, payable: 0n, unpaid: 70_000_000n };
     assert.deepEqual(await preview(corrected, people[1]), { ...nothing, status: "proposed" });
     const { amount, proof } = await rewardOf(swapped, people[0] as Address, ["decimals=6"]);
@@ -229,7 +229,7 @@ for (const [name, code, status, payable] of [
     const exceeded = { status: "total-exceeded", claimed: payable, payable: 0n, unpaid };
     assert.deepEqual(await preview(corrected, people[1]), exceeded);
 
-    await propose(await packageOf("reward-root", restored, corrected));
+    await propose(await buildPackage("reward-root", restored, corrected));
     await conclude();
     assert.deepEqual(await claimAll(restored), units(70, 70, 0, 0));
   });
@@ -237,14 +237,14 @@ for (const [name, code, status, payable] of [
 
 test("a released distributor answers an objection to version 1.0 with that version, and goes on with 1.1", async () => {
   await deploy(released);
-  const march = listOf([12.5, 30]);
-  const agreed = await packageOf("reward-root@1.0", march);
+  const march = makeList([12.5, 30]);
+  const agreed = await buildPackage("reward-root@1.0", march);
   await objectTo(await propose(agreed));
 
   // A copy for each request: the SDK replaces a key that it has used before.
   const withAgreedKey = (prepared: PreparedPackage): PreparedPackage =>
     makePackage({ ...prepared.package, packageKey: Uint8Array.from(agreed.packageKey) });
-  const newest = withAgreedKey(await packageOf("reward-root", march));
+  const newest = withAgreedKey(await buildPackage("reward-root", march));
   const funds = await chain.balanceOf(chain.account(1).address);
   const code = "REWARD_JOB_REFUSED";
   await assert.rejects(compute(newest, providers.slice(3)), { code, message: /same program version/ });
@@ -258,8 +258,8 @@ test("a released distributor answers an objection to version 1.0 with that versi
   await call(ANYBODY, "decide", [second.jobId, second.packageKey, second.result]);
   await conclude();
   assert.deepEqual(await claimAll(march), units(12.5, 30, 0, 0));
-  const april = listOf([20, 30, 8]);
-  await propose(await packageOf("reward-root@1.1", april, march));
+  const april = makeList([20, 30, 8]);
+  await propose(await buildPackage("reward-root@1.1", april, march));
   await conclude();
   assert.deepEqual(await claimAll(april), units(20, 30, 8, 0));
 });

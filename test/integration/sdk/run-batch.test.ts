@@ -17,7 +17,7 @@ import {
 } from "@quorate/sdk/jobs";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, PRICE, smallPackage, startChain, wishes } from "./fixture.ts";
-import { type Misbehave, serveSideBySide } from "./honest-provider.ts";
+import { type Misbehave, serveConcurrently } from "./honest-provider.ts";
 import { scriptedProviders } from "./scripted-provider.ts";
 
 const PROGRAM = `export default ({ args }) => (args[0] === "deep" ? JSON.parse("[".repeat(1e6)) : args[0])`;
@@ -56,7 +56,7 @@ async function setUp(t: TestContext, providerCount: number, words: readonly stri
   const relays = memoryRelays(chain.domain);
   const providers = await scriptedProviders(chain, relays, [2, 3, 4, 5, 6, 7].slice(0, providerCount));
   const stop = new AbortController();
-  const serving = serveSideBySide(chain, relays, providers, stop.signal, misbehave);
+  const serving = serveConcurrently(chain, relays, providers, stop.signal, misbehave);
   t.after(async () => {
     stop.abort();
     await serving;

@@ -109,7 +109,7 @@ describe("runQuery", { timeout: 300_000 }, () => {
     ] as const) {
       const client = createClient();
       const question = await getConsent(client, atLeast);
-      const wealth = await getWealth();
+      const getTotalFunds = await getWealth();
       const seen: string[] = [];
       const options: RunQueryOptions = {
         ...unproven,
@@ -124,7 +124,7 @@ describe("runQuery", { timeout: 300_000 }, () => {
       assert.deepEqual(seen, ["quoting", "quoted", `confirm ${PRICE}`, "paying", "asked", "pending", "answered"]);
       const confirm = (): never => assert.fail("it's paid already");
       assert.deepEqual(await runQuery(client, { queryId: question.queryId }, { ...unproven, confirm }), output);
-      assert.equal(await getWealth(), wealth - PRICE);
+      assert.equal(await getWealth(), getTotalFunds - PRICE);
       await assertCode(finishQuery(client, question.queryId), "VERIFICATION_KEY_MISSING");
     }
   });
@@ -136,7 +136,7 @@ describe("runQuery", { timeout: 300_000 }, () => {
       for (; ; fatalWrite++) {
         const client = createClient();
         const question = await getConsent(client);
-        const wealth = await getWealth();
+        const getTotalFunds = await getWealth();
         let writes = 0;
         const queryStore: QueryStore = {
           ...client.queryStore,
@@ -152,7 +152,7 @@ describe("runQuery", { timeout: 300_000 }, () => {
         const first = await runQuery({ ...client, queryStore }, question, options).catch(() => undefined);
         assert.equal(first === undefined, writes >= fatalWrite);
         assert.equal((await runQuery(client, question, options)).answer, true, `write ${fatalWrite}`);
-        assert.equal(await getWealth(), wealth - PRICE, `write ${fatalWrite}`);
+        assert.equal(await getWealth(), getTotalFunds - PRICE, `write ${fatalWrite}`);
         if (first !== undefined) break;
       }
       assert.ok(fatalWrite > 5, "the question, the quote and three transactions are stored");
@@ -162,7 +162,7 @@ describe("runQuery", { timeout: 300_000 }, () => {
   test("stops at its signal in every step, and resumes afterward", async () => {
     const client = createClient();
     const question = await getConsent(client);
-    const wealth = await getWealth();
+    const getTotalFunds = await getWealth();
     for (const [step, paid] of [
       ["quoting", 0n],
       ["quoted", 0n],
@@ -173,16 +173,16 @@ describe("runQuery", { timeout: 300_000 }, () => {
       const stop = new AbortController();
       const onEvent = ({ type }: QueryEvent): void => (type === step ? stop.abort(new Error("stopped")) : undefined);
       await assert.rejects(runQuery(client, question, { ...unproven, signal: stop.signal, onEvent }), /stopped/, step);
-      assert.equal(await getWealth(), wealth - paid, step);
+      assert.equal(await getWealth(), getTotalFunds - paid, step);
     }
     assert.equal((await runQuery(client, question, { ...unproven, onEvent: whenPending(domain.answer) })).answer, true);
-    assert.equal(await getWealth(), wealth - PRICE);
+    assert.equal(await getWealth(), getTotalFunds - PRICE);
   });
 
   test("pays nothing if it's declined, has another question's consent, or couldn't verify the proof", async () => {
     const client = createClient();
     const [easier, question] = [await getConsent(client, 10), await getConsent(client)];
-    const [wealth, sent] = [await getWealth(), domain.questions.length];
+    const [getTotalFunds, sent] = [await getWealth(), domain.questions.length];
     await assertCode(runQuery(client, question), "VERIFICATION_KEY_MISSING");
     await assertCode(runQuery(client, { ...question, consent: easier.consent }, unproven), "CONSENT_FILE_OTHER_QUERY");
     const unparsed = JSON.stringify(question.consent);
@@ -190,18 +190,18 @@ describe("runQuery", { timeout: 300_000 }, () => {
     assert.equal(domain.questions.length, sent, "the consent isn't used up");
     await assertCode(runQuery(client, question, { ...unproven, confirm: () => false }), "QUERY_DECLINED");
     assert.equal((await getAsker(client).resume(question.queryId)).stage, "quoted");
-    assert.equal(await getWealth(), wealth);
+    assert.equal(await getWealth(), getTotalFunds);
   });
 
   test("reclaims the payment when nobody answers, and never reports that as false", async () => {
     const client = createClient();
     const question = await getConsent(client);
-    const wealth = await getWealth();
+    const getTotalFunds = await getWealth();
     const onEvent = whenPending(() => chain.advance(ANSWER_WINDOW + 1));
     for (const call of ["first", "second"]) {
       const { details } = await assertCode(runQuery(client, question, { ...unproven, onEvent }), "QUERY_EXPIRED");
       assert.equal(details?.refunded, PRICE.toString(), call);
-      assert.equal(await getWealth(), wealth, call);
+      assert.equal(await getWealth(), getTotalFunds, call);
     }
   });
 

@@ -187,7 +187,7 @@ export async function scriptedProvider(
 }
 
 /** Places of providers by the stored panel. */
-export function placeOf(record: Pick<JobRecord, "selection">, provider: Address): number {
+export function getPlace(record: Pick<JobRecord, "selection">, provider: Address): number {
   const place = record.selection?.offers.findIndex((offer: SignedOffer) => offer.provider === provider) ?? -1;
   if (place === -1) throw new Error(`${provider} has no place`);
   return place;

@@ -7,29 +7,29 @@ import { xlsx } from "./workbooks.ts";
 const DRAW = ["seats=1", `seed=${"7".repeat(64)}`, "from=a test"];
 const split = (text: string): string[][] => text.split("|").map((line) => line.split(","));
 
-function resultOf(outcome: Outcome): Record<string, unknown> {
+function getResult(outcome: Outcome): Record<string, unknown> {
   return JSON.parse("result" in outcome ? outcome.result : assert.fail(outcome.refusal));
 }
 
-function summaryOf(outcome: Outcome): string {
+function getSummary(outcome: Outcome): string {
   return describeReport(("report" in outcome ? outcome.report : undefined) ?? assert.fail(JSON.stringify(outcome)));
 }
 
-function adviceOf(outcome: Outcome): readonly string[] {
+function getAdvice(outcome: Outcome): readonly string[] {
   return "advice" in outcome ? outcome.advice.map((pair) => pair.join(" ")) : assert.fail(outcome.result);
 }
 
 it("the last ballots of a workbook count, although they name only one candidate", async () => {
   const rows = split("1,2|Ada Lund,Bela Roth|Ada Lund,Bela Roth|Bela Roth,Ada Lund|Bela Roth|Bela Roth|Bela Roth");
   for (const flags of [[], ["--header", "1"]]) {
-    const { ballots, elected } = resultOf(await preview("stv", xlsx({ rows }), ["seats=1"], flags));
+    const { ballots, elected } = getResult(await preview("stv", xlsx({ rows }), ["seats=1"], flags));
     assert.deepEqual([ballots, elected], [6, ["Bela Roth"]]);
   }
 });
 
 it("entrants without an email address take part, whatever their names", async () => {
   const rows = split("name,email|Ada Lund,a@a.org|Sum Wai Chan|Bela Roth,b@b.org|Chidi Obi");
-  assert.equal(resultOf(await preview("draw", xlsx({ rows }), DRAW)).names, 4);
+  assert.equal(getResult(await preview("draw", xlsx({ rows }), DRAW)).names, 4);
 });
 
 it("1.250 is ambiguous in every file format, and each answer gives the matching sum", async () => {
@@ -42,36 +42,36 @@ it("1.250 is ambiguous in every file format, and each answer gives the matching 
     text.replaceAll(";", ","),
     xlsx({ rows }),
   ]) {
-    assert.deepEqual(adviceOf(await preview("totals", file)), ["--decimal .", "--decimal ,"]);
-    assert.equal(resultOf(await preview("totals", file, [], ["--decimal", ","])).total, "4630");
-    assert.equal(resultOf(await preview("totals", file, ["decimal=comma"])).total, "4630");
-    assert.equal(resultOf(await preview("totals", file, [], ["--decimal", "."])).total, "983.65");
+    assert.deepEqual(getAdvice(await preview("totals", file)), ["--decimal .", "--decimal ,"]);
+    assert.equal(getResult(await preview("totals", file, [], ["--decimal", ","])).total, "4630");
+    assert.equal(getResult(await preview("totals", file, ["decimal=comma"])).total, "4630");
+    assert.equal(getResult(await preview("totals", file, [], ["--decimal", "."])).total, "983.65");
   }
 });
 
 it("second choices count under the headings Choice 1 and Choice 2", async () => {
   const file = `Choice 1,Choice 2\n${"Ada,Bela\n".repeat(4)}${"Bela,Chidi\n".repeat(3)}${"Chidi,Bela\n".repeat(2)}`;
   for (const flags of [[], ["--column", "1=Choice 1"]])
-    assert.deepEqual(resultOf(await preview("stv", file, ["seats=1"], flags)).elected, ["Bela"]);
+    assert.deepEqual(getResult(await preview("stv", file, ["seats=1"], flags)).elected, ["Bela"]);
 });
 
 it("a blank ballot doesn't make the next one a heading", async () => {
   const file = "1,2\nAda,Bela\nAda,Bela\n,\nBela,Ada\nAda,Chidi\n";
-  assert.deepEqual(resultOf(await preview("stv", file, ["seats=1"])).elected, ["Ada"]);
+  assert.deepEqual(getResult(await preview("stv", file, ["seats=1"])).elected, ["Ada"]);
 });
 
 it("neither a title nor a heading takes part in a draw, and the first person of a bare list does", async () => {
-  assert.equal(resultOf(await preview("draw", "May raffle\n\nname\nAda\nBela\n", DRAW)).names, 2);
+  assert.equal(getResult(await preview("draw", "May raffle\n\nname\nAda\nBela\n", DRAW)).names, 2);
   const list = "Ada\nBen\nChloe\nDev\n";
-  assert.deepEqual(adviceOf(await preview("draw", list, DRAW)), ["--header 0", "--header 1"]);
-  assert.equal(resultOf(await preview("draw", list, DRAW, ["--header", "0"])).names, 4);
+  assert.deepEqual(getAdvice(await preview("draw", list, DRAW)), ["--header 0", "--header 1"]);
+  assert.equal(getResult(await preview("draw", list, DRAW, ["--header", "0"])).names, 4);
 });
 
 it("a draw says which columns don't count, and asks about numbers that may be tickets", async () => {
   const list = "name,tickets\nAda,50\nBen,1\n";
-  assert.match(summaryOf(await preview("draw@1.0", list, DRAW)), /column "tickets" not used/);
-  assert.match(summaryOf(await preview("draw", list.replace("tickets", "points"), DRAW)), /column "points" not used/);
-  assert.deepEqual(adviceOf(await preview("draw", list.replace("tickets", "entries"), DRAW)), [
+  assert.match(getSummary(await preview("draw@1.0", list, DRAW)), /column "tickets" not used/);
+  assert.match(getSummary(await preview("draw", list.replace("tickets", "points"), DRAW)), /column "points" not used/);
+  assert.deepEqual(getAdvice(await preview("draw", list.replace("tickets", "entries"), DRAW)), [
     "--column tickets=entries",
     "--column tickets=",
   ]);
@@ -80,9 +80,9 @@ it("a draw says which columns don't count, and asks about numbers that may be ti
 it("a total isn't added to the sum, unless somebody says that it's data", async () => {
   const file = "group,amount\nAda,10\nBela,20\nTotal,30\n";
   const outcome = await preview("totals", file);
-  assert.equal(resultOf(outcome).total, "30");
-  assert.match(summaryOf(outcome), /line 4 left out as a total/);
-  assert.equal(resultOf(await preview("totals", file, [], ["--keep-lines", "4"])).total, "60");
+  assert.equal(getResult(outcome).total, "30");
+  assert.match(getSummary(outcome), /line 4 left out as a total/);
+  assert.equal(getResult(await preview("totals", file, [], ["--keep-lines", "4"])).total, "60");
 });
 
 it("rewards with decimal commas have the root of those with points", async () => {
@@ -101,10 +101,10 @@ it("rewards with decimal commas have the root of those with points", async () =>
 it("hidden rows need a decision, and hidden sheets are pointed out", async () => {
   const rows = split("name|Ada|Ben|Chloe");
   const file = xlsx({ rows, hiddenLines: [3] }, { name: "Old", rows, isHidden: true });
-  assert.deepEqual(adviceOf(await preview("draw", file, DRAW)), ["--hidden-rows keep", "--hidden-rows skip"]);
+  assert.deepEqual(getAdvice(await preview("draw", file, DRAW)), ["--hidden-rows keep", "--hidden-rows skip"]);
   const kept = await preview("draw", file, DRAW, ["--hidden-rows", "keep"]);
   const skipped = await preview("draw", file, DRAW, ["--hidden-rows", "skip"]);
-  assert.deepEqual([resultOf(kept).names, resultOf(skipped).names], [3, 2]);
-  assert.match(summaryOf(kept), /hidden line 3 counted, hidden sheet "Old" not read/);
-  assert.match(summaryOf(skipped), /line 3 left out as hidden/);
+  assert.deepEqual([getResult(kept).names, getResult(skipped).names], [3, 2]);
+  assert.match(getSummary(kept), /hidden line 3 counted, hidden sheet "Old" not read/);
+  assert.match(getSummary(skipped), /line 3 left out as hidden/);
 });

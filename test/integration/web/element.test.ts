@@ -64,7 +64,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
   });
 
   /** Makes the element reach the given verdict for any input. */
-  const findingOf = (verdict: CheckVerdict, answer: boolean): Promise<void> =>
+  const stubVerdict = (verdict: CheckVerdict, answer: boolean): Promise<void> =>
     page.evaluate(
       (found) => {
         const { element, life } = window as unknown as Scope;
@@ -86,7 +86,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
   const lifeOf = (): Promise<Life> => page.evaluate(() => (window as unknown as Scope).life);
 
   test("checks unchanged values once, however often a framework sets them", async () => {
-    await findingOf("accepted", true);
+    await stubVerdict("accepted", true);
     const life = await page.evaluate(async (given) => {
       const { element, life } = window as unknown as Scope;
       const draw = (value: string, maxAgeS: number): void => {
@@ -121,7 +121,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
   });
 
   test("accepts settings as text, and explains how to set them where a framework can't", async () => {
-    await findingOf("accepted", true);
+    await stubVerdict("accepted", true);
     await page.evaluate((options) => {
       const { element } = window as unknown as Scope;
       element.setAttribute("options", options);
@@ -148,7 +148,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
   });
 
   test("shows no answer that the chain didn't confirm, and checks again when settings change in place", async () => {
-    await findingOf("unknown", true);
+    await stubVerdict("unknown", true);
     const checks = await page.evaluate(async (given) => {
       const { element, life } = window as unknown as Scope;
       const options = { accepts: given };
@@ -164,7 +164,7 @@ describe("<quorate-receipt>", { timeout: 120_000 }, () => {
 
   test("is green only for a yes", async () => {
     const colourOf = async (verdict: CheckVerdict, answer: boolean, title: string): Promise<string> => {
-      await findingOf(verdict, answer);
+      await stubVerdict(verdict, answer);
       await page.evaluate((values) => Object.assign((window as unknown as Scope).element, values), {
         options: { accepts },
         receipt: { verdict, answer },

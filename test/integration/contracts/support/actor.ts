@@ -5,7 +5,7 @@ import type { network } from "hardhat";
 type Provider = Awaited<ReturnType<typeof network.create>>["ethers"]["provider"];
 
 /** Gas limit per transaction. */
-const MOST_GAS = 2 ** 24;
+const MAX_GAS = 2 ** 24;
 
 /**
  * A wallet whose transactions are sent by impersonation, because signing, sender recovery and gas estimation would take
@@ -22,7 +22,7 @@ export class Actor extends Wallet {
 
   override async sendTransaction(request: TransactionRequest): Promise<TransactionResponse> {
     const { to, data, value, gasLimit } = await this.populateCall(request);
-    const gas = toQuantity(gasLimit ?? MOST_GAS);
+    const gas = toQuantity(gasLimit ?? MAX_GAS);
     const call = { from: this.address, to: to ?? undefined, data, value: toQuantity(value ?? 0), gas };
     this.#isKnown ||= await this.#node.send("hardhat_impersonateAccount", [this.address]);
     if (gasLimit === undefined) await this.#node.send("eth_call", [call, "pending"]);

@@ -355,7 +355,7 @@ export type MarketError = { readonly name: string; readonly args: readonly unkno
  *
  * @throws AssertionError when it succeeds or fails without a known custom error
  */
-export async function errorOf(failing: Promise<unknown>): Promise<MarketError> {
+export async function getRevertError(failing: Promise<unknown>): Promise<MarketError> {
   let thrown: unknown;
   try {
     const sent = await failing;

@@ -160,7 +160,7 @@ export class TestQueryMarket {
     this.provider = actor("payroll");
     this.rival = actor("rival payroll");
     this.stranger = actor("stranger");
-    this.dataset = datasetOf(this.provider.address);
+    this.dataset = getDatasetId(this.provider.address);
   }
 
   /** Deploys at the scenario's addresses, gives actors coins and deposits, and publishes the scenario's root. */
@@ -316,7 +316,7 @@ export class TestQueryMarket {
   /** Asserts that a call fails with an error, and moves no money. */
   async refused(failing: () => Promise<unknown>, name: string, args?: readonly unknown[]): Promise<void> {
     const before = await this.accounts();
-    const error = await errorOf(failing());
+    const error = await getRevertError(failing());
     assert.equal(error.name, name);
     if (args !== undefined) assert.deepEqual(error.args, args);
     assert.deepEqual(await this.accounts(), before);
@@ -350,7 +350,7 @@ export class TestQueryMarket {
 }
 
 /** Id of the provider's dataset. */
-export function datasetOf(provider: string): Hex {
+export function getDatasetId(provider: string): Hex {
   return keccak256(concat([`0x${"00".repeat(12)}`, provider, DEFINITION])) as Hex;
 }
 
@@ -371,7 +371,7 @@ export async function mined(sending: Promise<ContractTransactionResponse>): Prom
 }
 
 /** Events of the market in a receipt, in order. */
-export function eventsOf(receipt: ContractTransactionReceipt): readonly LogDescription[] {
+export function getEvents(receipt: ContractTransactionReceipt): readonly LogDescription[] {
   return receipt.logs.map((log) => contractInterface.parseLog(log)).filter((log) => log !== null);
 }
 
@@ -380,7 +380,7 @@ export function eventsOf(receipt: ContractTransactionReceipt): readonly LogDescr
  *
  * @throws AssertionError when it succeeds or fails without a known custom error
  */
-export async function errorOf(failing: Promise<unknown>): Promise<{ name: string; args: readonly unknown[] }> {
+export async function getRevertError(failing: Promise<unknown>): Promise<{ name: string; args: readonly unknown[] }> {
   let thrown: unknown;
   try {
     const sent = await failing;

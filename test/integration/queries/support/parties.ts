@@ -19,7 +19,7 @@ export type ContractName = (typeof deploymentOrder)[number];
 
 /** Private key of an actor, the same in every run. */
 export const actorKey = (name: string): string => id(`quorate test actor ${name}`);
-const addressOf = (name: string): string => new Wallet(actorKey(name)).address;
+const getActorAddress = (name: string): string => new Wallet(actorKey(name)).address;
 
 /** Chain of the scenario. */
 export const CHAIN_ID = 31_337;
@@ -27,8 +27,8 @@ export const CHAIN_ID = 31_337;
 export const START = 1_795_305_600;
 /** Who deploys, and nothing else. */
 export const DEPLOYER_KEY: string = actorKey("deployer of queries");
-export const PROVIDER: string = addressOf("payroll");
-export const ASKER: string = addressOf("lender");
+export const PROVIDER: string = getActorAddress("payroll");
+export const ASKER: string = getActorAddress("lender");
 
 /** Address of one of the scenario's contracts. */
 export function contractAddress(name: ContractName): string {
@@ -36,7 +36,7 @@ export function contractAddress(name: ContractName): string {
 }
 
 /** Derives a number below 2^bits from a string. */
-export const numberOf = (text: string, bits: bigint): bigint => BigInt(id(text)) >> (256n - bits);
+export const deriveNumber = (text: string, bits: bigint): bigint => BigInt(id(text)) >> (256n - bits);
 
 /** The parts of a query that a contract needs to make it again. */
 export type Opening = {
@@ -53,7 +53,7 @@ export type Opening = {
  * @param nonce - 128 bits.
  * @param over - Overrides for the scenario's parties.
  */
-export function contextOf(
+export function buildContext(
   verifier: string,
   nonce: bigint,
   over: { readonly asker?: string; readonly provider?: string; readonly market?: string } = {},
@@ -65,7 +65,7 @@ export function contextOf(
 }
 
 /** Number of the attribute. */
-export const INCOME: bigint = numberOf("income", 248n);
+export const INCOME: bigint = deriveNumber("income", 248n);
 /** What the lender asks for. */
 export const MINIMUM = 100_000n;
 /** Date of every statement, unix s. */

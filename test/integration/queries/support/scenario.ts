@@ -2,12 +2,12 @@
 import { type Example, hash, publicKey, scorecard, sealedAnswer } from "../../../circuits/support/reference.ts";
 import {
   AS_OF,
+  buildContext,
   type CircuitName,
-  contextOf,
   contractAddress,
+  deriveNumber,
   INCOME,
   MINIMUM,
-  numberOf,
   type Opening,
 } from "./parties.ts";
 
@@ -34,8 +34,8 @@ export type Person = {
 export const ALICE: Person = {
   name: "alice",
   key: 11,
-  person: numberOf("papers of alice", 248n),
-  nk: numberOf("nk of alice", 250n),
+  person: deriveNumber("papers of alice", 248n),
+  nk: deriveNumber("nk of alice", 250n),
   value: 120_000n,
   index: 0n,
 };
@@ -43,25 +43,25 @@ export const ALICE: Person = {
 export const BOB: Person = {
   name: "bob",
   key: 12,
-  person: numberOf("papers of bob", 248n),
-  nk: numberOf("nk of bob", 250n),
+  person: deriveNumber("papers of bob", 248n),
+  nk: deriveNumber("nk of bob", 250n),
   value: 80_000n,
   index: 1n,
 };
 /** Alice's card is a leaf of its own. */
 const CARD: Person = { ...ALICE, name: "card of alice", index: 2n };
 
-const recordOf = ({ key, person, nk, value }: Person) => ({ key, person, nk, value, attribute: INCOME, budget: 3n });
-const cardOf = ({ key, person, nk }: Person) => ({ key, person, nk, budget: 3n });
+const makeRecord = ({ key, person, nk, value }: Person) => ({ key, person, nk, value, attribute: INCOME, budget: 3n });
+const makeCard = ({ key, person, nk }: Person) => ({ key, person, nk, budget: 3n });
 const leaves: readonly bigint[] = [
-  sealedAnswer(recordOf(ALICE)).leaf,
-  sealedAnswer(recordOf(BOB)).leaf,
-  scorecard(cardOf(CARD)).leaf,
+  sealedAnswer(makeRecord(ALICE)).leaf,
+  sealedAnswer(makeRecord(BOB)).leaf,
+  scorecard(makeCard(CARD)).leaf,
   ...[3, 4, 5, 6, 7].map((n) => hash(BigInt(n))),
 ];
 
 /** Where a leaf is in the tree that all records share. */
-function pathOf(index: bigint): { index: readonly bigint[]; siblings: readonly (readonly bigint[])[] } {
+function getMerklePath(index: bigint): { index: readonly bigint[]; siblings: readonly (readonly bigint[])[] } {
   const { inputs } = sealedAnswer();
   const [, ...upper] = inputs.siblings as readonly (readonly bigint[])[];
   const [, ...digits] = inputs.index as readonly bigint[];
@@ -79,11 +79,11 @@ export type IncomeQuestion = {
   readonly provider?: string;
 };
 
-function secretsOf(name: string) {
+function deriveSecrets(name: string) {
   return {
-    nonce: numberOf(`nonce of ${name}`, 128n),
-    subjectNonce: numberOf(`subject nonce of ${name}`, 248n),
-    k: numberOf(`k of ${name}`, 248n),
+    nonce: deriveNumber(`nonce of ${name}`, 128n),
+    subjectNonce: deriveNumber(`subject nonce of ${name}`, 248n),
+    k: deriveNumber(`k of ${name}`, 248n),
   };
 }
 
@@ -95,37 +95,37 @@ export function askIncome({
   use = 0n,
   ...parties
 }: IncomeQuestion): ScenarioQuestion {
-  const { nonce, subjectNonce, k } = secretsOf(name);
+  const { nonce, subjectNonce, k } = deriveSecrets(name);
   const example = sealedAnswer({
-    ...recordOf(subject),
-    ...pathOf(subject.index),
+    ...makeRecord(subject),
+    ...getMerklePath(subject.index),
     lo: minimum,
     asOf: AS_OF,
-    context: contextOf(contractAddress("SealedAnswerVerifier"), nonce, parties),
+    context: buildContext(contractAddress("SealedAnswerVerifier"), nonce, parties),
     subjectNonce,
     k,
     i: use,
   });
-  return { name, circuit: "sealed-answer", example, opening: openingOf(subject, { nonce, subjectNonce, k }) };
+  return { name, circuit: "sealed-answer", example, opening: makeOpening(subject, { nonce, subjectNonce, k }) };
 }
 
 /** The question to a card. */
 function askCard(name: string): ScenarioQuestion {
-  const { nonce, subjectNonce, k } = secretsOf(name);
-  const context = contextOf(contractAddress("ScorecardVerifier"), nonce);
+  const { nonce, subjectNonce, k } = deriveSecrets(name);
+  const context = buildContext(contractAddress("ScorecardVerifier"), nonce);
   const example = scorecard({
-    ...cardOf(CARD),
-    ...pathOf(CARD.index),
+    ...makeCard(CARD),
+    ...getMerklePath(CARD.index),
     asOf: AS_OF,
     context,
     subjectNonce,
     k,
     i: 0n,
   });
-  return { name, circuit: "scorecard", example, opening: openingOf(CARD, { nonce, subjectNonce, k }) };
+  return { name, circuit: "scorecard", example, opening: makeOpening(CARD, { nonce, subjectNonce, k }) };
 }
 
-function openingOf(
+function makeOpening(
   { key, person }: Person,
   { nonce, subjectNonce, k }: { readonly nonce: bigint; readonly subjectNonce: bigint; readonly k: bigint },
 ): Opening {
