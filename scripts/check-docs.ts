@@ -92,7 +92,7 @@ export function findUndocumented(program: ts.Program, files: readonly string[]):
   });
 }
 
-/** What is undocumented, leads nowhere or doesn't belong here. */
+/** Reports undocumented exports, broken links and forbidden text. */
 export function checkDocs(): readonly string[] {
   const entries = publicEntries().map(({ file }) => file);
   const files = repositoryFiles().filter((file) => TEXT.test(file) && !UNCHECKED.test(file));

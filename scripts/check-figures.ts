@@ -85,7 +85,10 @@ function renderHeadline({ jobs, defaultJob, queries }: MeasuredGas): string {
   return `A job with the defaults (three providers and a spare) takes about **${job} gas** in ${defaultJob.transactions} transactions, each further provider **${seat}**, and a question with its answer **${question}**. That's with money deposited beforehand and providers that have settled a job before; a first job can take a quarter more. [docs/figures.md](docs/figures.md) has all figures.\n`;
 }
 
-/** Puts text between the markers `<!-- name:begin … -->` and `<!-- name:end -->` of a document; throws when they are gone. */
+/**
+ * Puts text between the markers `<!-- name:begin … -->` and `<!-- name:end -->` of a document; throws when they are
+ * gone.
+ */
 export function replaceSection(document: string, name: string, text: string): string {
   const section = new RegExp(`(<!-- ${name}:begin[^\\n]*-->\\n)[\\s\\S]*?(<!-- ${name}:end -->)`);
   if (!section.test(document))

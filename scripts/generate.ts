@@ -13,7 +13,7 @@ Writes packages/abi/src and the verifiers' code hashes of packages/proofs (from 
 
   --check   write nothing; exit with 1 and name the files that are not current`;
 
-/** What the Solidity tests cannot compute: Poseidon's code, and the proofs of test/vectors/proofs.json. */
+/** Generates what the Solidity tests can't compute: Poseidon's code, and the proofs in test/vectors/proofs.json. */
 function generateSolidity(): string {
   const source = "test/vectors/proofs.json";
   const { questions } = JSON.parse(readFileSync(join(root, source), "utf8")) as {

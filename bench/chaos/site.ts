@@ -37,7 +37,7 @@ export type Site = {
 /** RPC endpoints per agent. The guide recommends three, two of which must agree. */
 const ENDPOINTS = 3;
 
-/** What the requester has to spend, base units. */
+/** The requester's funds, in base units. */
 const BUDGET = 1_000_000_000_000n;
 
 /** Starts the market. */

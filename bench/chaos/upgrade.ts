@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { type CliOptions, ok, type Running, startCommand } from "../../test/e2e/cli/quorate.ts";
 import { type HonestMarket, withHonestMarket } from "../lib/honest-market.ts";
 
-/** What became of the jobs. */
+/** The outcome of the jobs. */
 export type Upgrade = { readonly jobs: number; readonly paid: number; readonly secondsAway: number };
 
 /**

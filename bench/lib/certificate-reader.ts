@@ -10,9 +10,12 @@ import type { WebMarket } from "../../test/e2e/web/support/local-market.ts";
 import { contextOptions } from "../../test/e2e/web/support/visitor.ts";
 import type { Said } from "../../test/integration/sdk/unfair-jobs.ts";
 
-/** Somebody who trusts the local market and its providers, and requires nothing else. */
+/** A user who trusts the local market and its providers, and has no other requirements. */
 export type Reader = {
-  /** What each checker displays of a certificate. With `again`, the command line and the web app have to get the same result. */
+  /**
+   * What each checker displays of a certificate. With `again`, the command line and the web app have to get the same
+   * result.
+   */
   ask(certificate: Certificate, options?: { readonly again?: boolean }): Promise<Readonly<Record<string, Said>>>;
 };
 

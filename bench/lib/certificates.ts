@@ -48,7 +48,10 @@ async function check(local: WebMarket, reader: Reader, { title, version }: Progr
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
 
-/** Measures on a local market of its own. `forged` names the forgeries that weren't refused, `misled` each unfair job and checker that misled. */
+/**
+ * Measures on a local market of its own. `forged` names the forgeries that weren't refused, `misled` each unfair job
+ * and checker that misled.
+ */
 export async function measureCertificates() {
   await ensureBuilt(console.error);
   await using local = await startWebMarket();
@@ -58,7 +61,7 @@ export async function measureCertificates() {
   const made: (Omit<Genuine, "another"> & Awaited<ReturnType<typeof check>>)[] = [];
   for (const program of programs) {
     const certificates = await certify(local, program);
-    // The requester starts with too little for every version of every program.
+    // The requester's initial funds don't cover every version of every program.
     await local.fund(certificates.everything.request.requester, 500);
     made.push({ ...certificates, ...(await check(local, reader, program, certificates.everything)) });
     console.log(`${program.title} ${program.version}: accepted, and checked in four ways`);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { listChildren, type Sandbox, startHost } from "../../test/integration/abuse/host.ts";
 import { hostilePrograms } from "../../test/integration/abuse/programs.ts";
 
-/** What the worst program did to a machine. */
+/** The worst values measured across all programs. */
 export type HostileFigures = {
   readonly count: number;
   /** Programs that read or changed something off limits, left a process behind, or ended in a forbidden way. */
@@ -23,7 +23,9 @@ export const BOUNDS: Measured = { memoryOverMebibytes: 64, lateMs: 250, agentDel
 const MEASURES = Object.keys(BOUNDS) as readonly (keyof Measured)[];
 const TICK_MS = 10;
 
-/** Runs each hostile program whose name contains `only` once, and measures its memory and its effect on this process. */
+/**
+ * Runs each hostile program whose name contains `only` once, and measures its memory and its effect on this process.
+ */
 export async function runHostilePrograms(
   sandbox: Sandbox,
   only: string,

@@ -11,7 +11,9 @@ import { type Hex, jobIdOf } from "@quorate/core";
 import { createRelayClient, REQUESTS_TOPIC } from "@quorate/wire";
 import type { LocalMarket } from "../../packages/devnet/src/market.ts";
 
-/** Elapsed time, mined blocks, and processor seconds of the command and of the market's processes, with their children. */
+/**
+ * Elapsed time, mined blocks, and processor seconds of the command and of the market's processes, with their children.
+ */
 export type Usage = {
   readonly seconds: number;
   readonly blocks: number;
@@ -33,7 +35,9 @@ const TIMEOUT_MS = 1_800_000;
 const PROGRAM = "let sum = 0; for (let n = 1; n <= 1000; n += 1) sum += n; print(sum);\n";
 const RESULT = "500500";
 
-/** Each phase ends with the last of its events. Votes by a set are binding once it's signed, before they're on chain. */
+/**
+ * Each phase ends with the last of its events. Votes by a set are binding once it's signed, before they're on chain.
+ */
 const PHASES: Readonly<Record<string, readonly string[]>> = {
   startup: ["local run starts"],
   localRun: ["local run ends"],
@@ -192,7 +196,7 @@ function readCpuSeconds(pid: number): { readonly own: number; readonly reaped: n
   return { own: (user + system) / 100, reaped: (childUser + childSystem) / 100 };
 }
 
-/** Of a process and all its descendants, running or ended. */
+/** CPU seconds of a process and all its descendants, running or exited. */
 function getCpuSeconds(pid: number): number {
   const { own, reaped } = readCpuSeconds(pid);
   return listChildren(pid).reduce((sum, child) => sum + getCpuSeconds(child), own + reaped);

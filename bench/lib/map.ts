@@ -5,7 +5,6 @@ import { observeJobs } from "../../packages/devnet/src/observer.ts";
 import { withHonestMarket } from "./honest-market.ts";
 import { computeExpected, sumPackage } from "./job.ts";
 
-/** What the tasks came to. */
 export type MapFigures = {
   readonly tasks: number;
   /** Tasks whose result matches an independent computation. */

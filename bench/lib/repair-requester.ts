@@ -1,4 +1,4 @@
-// One call of runJob as a process of its own. It prints a JSON line for each event, and kills itself at the step that it's told.
+// Calls runJob in a child process. Prints a JSON line for each event, and kills itself at the requested step.
 import { writeSync } from "node:fs";
 import { join } from "node:path";
 import type { Hex } from "@quorate/core";
@@ -27,7 +27,6 @@ export type RequesterOrder = Pick<RequesterConfig, "rpc" | "chainId" | "market" 
   readonly killAt: string | undefined;
 };
 
-/** What the process prints. */
 export type RequesterLine = {
   readonly jobId?: Hex;
   readonly maxTotal?: string;

@@ -1,4 +1,4 @@
-// Jobs with faults, each from a requester of its own, so that the chain shows what each one paid.
+// Jobs with faults, each from a separate requester, so that the chain shows what each one paid.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -91,7 +91,9 @@ export const ${name}Artifact: ContractArtifact<typeof ${name}Abi> = {
 `;
 }
 
-/** Files of packages/abi/src, and the verifiers' code hashes for packages/proofs: a receipt names its verifier by them. */
+/**
+ * Files of packages/abi/src, and the verifiers' code hashes for packages/proofs: a receipt names its verifier by them.
+ */
 export function generateAbi(): Readonly<Record<string, string>> {
   const artifacts = PUBLISHED.map(readArtifact);
   const verifiers = Object.entries(VERIFIERS).map(([circuit, source]) => ({ circuit, ...readArtifact(source) }));

@@ -1,5 +1,5 @@
-// test/vectors: inputs, each with what core computes for it. Ethers and the contracts replay them, see test/integration/contracts.
-// A new case is written with its inputs alone.
+// test/vectors: inputs, each with what core computes for it. Ethers and the contracts replay them, see
+// test/integration/contracts. A new case is written with its inputs alone.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as core from "@quorate/core";
@@ -79,7 +79,7 @@ const results: Readonly<Record<string, (each: Case) => unknown>> = {
   },
 };
 
-/** Files of test/vectors, computed anew. */
+/** Recomputes the files in test/vectors. */
 export async function generateVectors(): Promise<Readonly<Record<string, string>>> {
   const files = Object.entries(results).map(async ([name, compute]) => {
     const path = `test/vectors/${name}.json`;

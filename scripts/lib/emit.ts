@@ -1,5 +1,5 @@
-// Turns a package's TypeScript into what users install: JavaScript and declarations, file by file. It runs on Node 20 too, when npm
-// installs from git, and needs no type checker because every export has an explicit type.
+// Turns a package's TypeScript into what users install: JavaScript and declarations, file by file. It runs on Node 20
+// too, when npm installs from git, and needs no type checker because every export has an explicit type.
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
 import { build } from "rolldown";
@@ -57,8 +57,8 @@ export function compilePackage(folder: string): ReadonlyMap<string, string> {
 }
 
 /**
- * Points references that the compiler doesn't rewrite to what is packed: `new URL("./worker.ts", import.meta.url)` in JavaScript, and
- * relative imports in declarations.
+ * Points references that the compiler doesn't rewrite to what is packed: `new URL("./worker.ts", import.meta.url)` in
+ * JavaScript, and relative imports in declarations.
  */
 export function rewriteReferences(text: string): string {
   return text

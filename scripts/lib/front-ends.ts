@@ -1,4 +1,5 @@
-// The command line, the web app and the local market collect input and show events. Fees and workflows stand once, in the SDK.
+// The command line, the web app and the local market collect input and show events. Fees and workflows stand once, in
+// the SDK.
 import ts from "typescript";
 
 const FRONT_ENDS = /^packages\/(cli|web|devnet)\/.*\.tsx?$/;
@@ -26,7 +27,8 @@ const RESTRICTED = new Set([...FEE_ARITHMETIC, ...JOB_STEPS]);
 
 /** Restricted names that a file may use. Each needs a reason. */
 const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
-  // A person picks providers from a live table of offers, which has to outlast `gatherOffers`. The SDK selects again before it pays.
+  // A person picks providers from a live table of offers, which has to outlast `gatherOffers`. The SDK selects again
+  // before it pays.
   "packages/web/app/features/request/job/offers/use-offers.ts": ["collectOffers"],
   "packages/web/app/features/request/job/offers/offers.ts": ["selectOffers"],
 };

@@ -1,5 +1,5 @@
-// The packages as TypeScript sees them, for the checks of documentation, exports and errors. TypeScript 5.9 carries the compiler API;
-// 7.0, which checks the types, has none.
+// The packages as TypeScript sees them, for the checks of documentation, exports and errors. TypeScript 5.9 carries the
+// compiler API; 7.0, which checks the types, has none.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";

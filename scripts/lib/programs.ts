@@ -64,7 +64,9 @@ function place(work: string, text: string, name: string, inside: string): string
   return text.replaceAll("import.meta.url", url);
 }
 
-/** This module finds its thread beside the bundle. The SDK's own file needs viem, which only users of the SDK install. */
+/**
+ * This module finds its thread beside the bundle. The SDK's own file needs viem, which only users of the SDK install.
+ */
 export function startsPreviewThread(name: string, inside: string): boolean {
   return name === "sdk" && inside === "load/preview";
 }

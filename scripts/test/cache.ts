@@ -23,7 +23,10 @@ function hashInputs({ argv, inputs = [] }: Command, repository: Repository): str
   return digest.digest("hex");
 }
 
-/** Runs a check, which returns whether it passed, unless it passed before with the same inputs. Returns whether it was run. */
+/**
+ * Runs a check, which returns whether it passed, unless it passed before with the same inputs. Returns whether it was
+ * run.
+ */
 export async function runUnlessCached(
   command: Command,
   check: () => Promise<boolean>,

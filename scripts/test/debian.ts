@@ -42,7 +42,8 @@ function has(machine: Machine, program: string): boolean {
 }
 
 /**
- * Checks that packages are there. With `mayInstall` it installs the missing ones, as root or through a sudo that needs no password.
+ * Checks that packages are there. With `mayInstall` it installs the missing ones, as root or through a sudo that needs
+ * no password.
  *
  * @returns Undefined if all are there, else a message with what is missing and the command that installs it.
  */

@@ -23,7 +23,6 @@ function killGroup(group: number): void {
   }
 }
 
-/** How a program ended: its exit code, or the reason why there is none, and the last part of its output. */
 export type ProcessResult = {
   readonly code: number | undefined;
   readonly reason: string | undefined;

@@ -26,7 +26,10 @@ export function addPrerequisites(all: readonly Step[], chosen: readonly Step[]):
   return all.filter((step) => needed.has(step));
 }
 
-/** Runs steps in their order, `concurrency` at a time. One that throws, or whose prerequisite failed, counts as a failed test. */
+/**
+ * Runs steps in their order, `concurrency` at a time. One that throws, or whose prerequisite failed, counts as a failed
+ * test.
+ */
 export async function schedule(
   steps: readonly Step[],
   concurrency: number,

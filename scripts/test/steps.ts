@@ -19,7 +19,6 @@ export type Command = {
   readonly inputs?: readonly string[];
 };
 
-/** What a step runs. */
 export type Work =
   | { readonly kind: "commands"; readonly commands: readonly Command[] }
   /** With isolation `none` the files share a process, and so their top-level hooks. */

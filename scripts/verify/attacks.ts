@@ -16,8 +16,8 @@ const TARGETS: Readonly<Record<string, string>> = {
 };
 
 /**
- * An attack: its name, as in `test_attack_<name>` and `patches/<name>.patch`, the file of its test without the ending, what the attacker
- * does, and what the market does about it.
+ * An attack: its name, as in `test_attack_<name>` and `patches/<name>.patch`, the file of its test without the ending,
+ * what the attacker does, and what the market does about it.
  */
 export type Attack = Readonly<Record<"name" | "theme" | "attack" | "defence", string>>;
 

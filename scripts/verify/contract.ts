@@ -1,4 +1,5 @@
-// The checks that apply to one contract beside the markets. Coverage isn't measured: a statement that no test runs leaves a mutant alive.
+// The checks that apply to one contract beside the markets. Coverage isn't measured: a statement that no test runs
+// leaves a mutant alive.
 import { existsSync, globSync } from "node:fs";
 import { basename, join } from "node:path";
 import { root } from "../lib/workspace.ts";

@@ -10,8 +10,9 @@ const COPY = join(root, ".cache", "coverage");
 /** Contracts that are written by hand; the verifiers of snarkjs are tested with proofs in test/circuits. */
 const OWN = /^contracts\/(?!generated\/)/;
 /**
- * Tests that cannot pass where code is instrumented: `open` writes its event beyond the free memory pointer, between blocks of assembly
- * that allocate nothing, and Hardhat puts calls between them that do. One measures gas, which those calls cost too.
+ * Tests that cannot pass where code is instrumented: `open` writes its event beyond the free memory pointer, between
+ * blocks of assembly that allocate nothing, and Hardhat puts calls between them that do. One measures gas, which those
+ * calls cost too.
  */
 const UNINSTRUMENTED = "^test_(OpenEscrowsLocksAndEmits|KeyWrapsOfAnyLengthAreLogged|WhoeverSettlesPaysForTheCallback)";
 

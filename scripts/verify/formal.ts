@@ -28,7 +28,7 @@ const PROOFS: readonly (readonly [contract: string, file: string, buggy: string,
   ["VerdictProof", `${FORMAL}/VerdictProof.sol`, TALLY, "if (!agreed && atStake)", "if (!agreed)"],
   ["EnterProof", `${FORMAL}/BooksProof.sol`, BOOKS, "_totals[token].addLower(amount)", "_totals[token]"],
 ];
-/** What the compiler says of an assert. */
+/** The compiler's messages about an assertion. */
 const PROVED = "CHC: Assertion violation check is safe";
 const REFUTED = "CHC: Assertion violation happens here";
 const UNKNOWN = "CHC: Assertion violation might happen here";

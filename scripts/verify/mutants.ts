@@ -175,7 +175,10 @@ function refusedBy({ errors = [] }: Output, planted: Sources): ReadonlySet<numbe
   return new Set(numbers);
 }
 
-/** Writes the sources with mutants in them, in the order of {@link findMutants}; the first is on while `block.coinbase` is 1. */
+/**
+ * Writes the sources with mutants in them, in the order of {@link findMutants}; the first is on while `block.coinbase`
+ * is 1.
+ */
 export function plant(sources: Sources, files: readonly string[], mutants: readonly Mutant[]): Sources {
   const planted = new Map(sources);
   for (const file of files) {

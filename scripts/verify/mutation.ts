@@ -119,7 +119,9 @@ export async function plantAndJudge(plan: {
   return judged;
 }
 
-/** Counts the mutants that a test noticed. A survivor fails unless `equivalent` names it, and so do too many survivors. */
+/**
+ * Counts the mutants that a test noticed. A survivor fails unless `equivalent` names it, and so do too many survivors.
+ */
 export function countKills(
   judged: readonly Judged[],
   equivalent: Readonly<Record<string, readonly string[]>>,
@@ -133,7 +135,7 @@ export function countKills(
   return { mutants: judged.length, killed, failed: unknown.length + (killed < 0.95 * judged.length ? 1 : 0) };
 }
 
-/** Of the markets. `contract.ts` plants every mutant of the draw registry. */
+/** The markets' files. `contract.ts` plants every mutant of the draw registry. */
 const mutatedFiles = (): readonly string[] =>
   globSync("contracts/{,base/,types/}*.sol", { cwd: root, exclude: ["contracts/DrawRegistry.sol"] }).sort();
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
@@ -144,7 +146,7 @@ function codeHash(): string {
   return getHash(code.join("\n").replace(/\s+/g, " "));
 }
 
-/** The page, from which `--check` tells whether it is about the present code and tests. */
+/** Renders the page, from which `--check` can tell whether it matches the current code and tests. */
 export function renderPage(code: string, found: number, judged: readonly Judged[]): string {
   const survivors = judged.filter(({ killer }) => killer === undefined);
   const reasons = Object.entries(EQUIVALENT).flatMap(([reason, names]) => {

@@ -43,7 +43,9 @@ const SCRIPT = relative(root, process.argv[1] ?? "");
 const NAME = basename(SCRIPT, ".ts");
 const KEPT = join(root, ".cache", "verify", NAME);
 
-/** Runs a part if its module is the script that was started. The last line of standard output is its figures as JSON. */
+/**
+ * Runs a part if its module is the script that was started. The last line of standard output is its figures as JSON.
+ */
 export async function runPart(moduleUrl: string, part: Part): Promise<void> {
   if (!isMain(moduleUrl)) return;
   const usage = `${part.about}\n\nusage: node ${SCRIPT} [--again] [<regular expression for names of pieces>]`;

@@ -34,7 +34,9 @@ export type Output = {
 type Code = { readonly object: string };
 type Compiled = { readonly abi: unknown; readonly evm?: { readonly bytecode: Code; readonly deployedBytecode: Code } };
 
-/** Reads files and all that they import, by their paths from a folder; npm packages are always those of the repository. */
+/**
+ * Reads files and all that they import, by their paths from a folder; npm packages are always those of the repository.
+ */
 export function readSources(entries: readonly string[], folder: string = root): Map<string, string> {
   const sources = new Map<string, string>();
   const wanted = [...entries];
@@ -128,8 +130,9 @@ export type Outcome = {
 let context: edr.EdrContext | undefined;
 
 /**
- * Runs the tests that match a regular expression, in test contracts that are wanted by their fully qualified names. The artifacts hold the
- * tests and all that they deploy; `config` is as the runner takes it: `blockCoinbase`, `fuzz`, `invariant`, …
+ * Runs the tests that match a regular expression, in test contracts that are wanted by their fully qualified names. The
+ * artifacts hold the tests and all that they deploy; `config` is as the runner takes it: `blockCoinbase`, `fuzz`,
+ * `invariant`, …
  */
 export async function runTests(
   artifacts: Artifacts,

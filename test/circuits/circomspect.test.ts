@@ -14,7 +14,8 @@ const EXPLAINED: readonly (readonly [file: string, rule: string, source: string]
   // AssertBits and IsAtLeast are made to refuse numbers of more than n bits, n at most 253: nothing wraps.
   ["assert-bits.circom", "CS0010", "component bits = Num2Bits(n);"],
   ["is-at-least.circom", "CS0010", "component shifted = Num2Bits(n + 1);"],
-  // The next lines constrain hot to be 0 or 1 with sum 1 and the index as weighted sum; `ones` is read by that constraint.
+  // The next lines constrain hot to be 0 or 1 with sum 1 and the index as weighted sum; `ones` is read by that
+  // constraint.
   ["insert-at-8.circom", "CS0005", "hot[i] <-- index == i ? 1 : 0;"],
   ["insert-at-8.circom", "CS0008", "ones += hot[i];"],
   ["insert-at-8.circom", "CS0008", "var ones = 0;"],

@@ -75,7 +75,8 @@ function common(name: string, circuit: Circuit, make: (over?: object) => Example
   test("no single wire can change in a witness, except two unused inverses", async () => {
     const witness = await circuit.witness(base.inputs);
     assert.ok(satisfies(circuit.system, witness));
-    // IsZero.inv of the two comparisons that end EdDSAPoseidonVerifier: what they compare is equal, so its inverse is free.
+    // IsZero.inv of the two comparisons that end EdDSAPoseidonVerifier: what they compare is equal, so its inverse is
+    // free.
     const loose = looseWires(circuit.system, witness, 1n);
     assert.equal(loose.length, 2);
     for (const step of [P - 1n, 1n << 64n]) assert.deepEqual(looseWires(circuit.system, witness, step), loose);
@@ -143,7 +144,7 @@ describe("sealed answer", async () => {
   const circuit = await build("sealed-answer");
   common("sealed-answer", circuit, sealedAnswer);
 
-  test("answers at the boundaries as the reference does", async () => {
+  test("matches the reference at the boundaries", async () => {
     const t = 100_000n;
     for (const value of [0n, 1n, t - 1n, t, t + 1n, 1n << 63n, MAX64]) {
       await proves(circuit, sealedAnswer({ value, lo: t }));

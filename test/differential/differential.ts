@@ -1,4 +1,5 @@
-// The long run of the differential model: random histories of calls, both markets against the model of test/differential.
+// The long run of the differential model: random histories of calls, both markets against the model of
+// test/differential.
 
 import { runPart } from "../../scripts/verify/part.ts";
 import { Differential } from "./driver/run.ts";

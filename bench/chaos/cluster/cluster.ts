@@ -1,4 +1,5 @@
-// One organization on many machines: 8 workers, 2 agents and 3 relay processes behind one address, killed at random while jobs run.
+// One organization on many machines: 8 workers, 2 agents and 3 relay processes behind one address, killed at random
+// while jobs run.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, cpSync, mkdtempSync } from "node:fs";

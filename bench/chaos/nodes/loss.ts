@@ -9,7 +9,7 @@ const TIMEOUT_MS = 180_000;
 
 /** Drops one transaction. */
 export type Loss = {
-  /** A node that takes part. */
+  /** Wraps an endpoint so that it takes part in dropping the transaction. */
   before(ask: AskNode): AskNode;
   /** Drops the next transaction. */
   begin(): void;

@@ -17,7 +17,6 @@ export type SiteKind =
 /** A wire that is determined under a condition. */
 export type Site = { readonly wire: number; readonly kind: SiteKind };
 
-/** What {@link propagate} finds. */
 export type Propagation = {
   /** Wires that nothing determines, not even under a condition. */
   readonly loose: readonly number[];
@@ -35,9 +34,9 @@ type Linear = {
 const KNOWN = 1;
 
 /**
- * Marks what the inputs determine.
+ * Marks the wires that the inputs determine.
  *
- * @param system without simplification, so that each signal is a wire
+ * @param system - Compiled without simplification, so that each signal is a wire.
  */
 export function propagate(system: R1cs): Propagation {
   const { rows, wires, publicOutputs, publicInputs, privateInputs } = system;
@@ -186,7 +185,10 @@ function getBit(a: Combination, b: Combination, c: Combination): number | undefi
   return undefined;
 }
 
-/** Whether two choices of these bits never have one sum: each weight exceeds the sum of those below it, and nothing wraps. */
+/**
+ * Whether two choices of these bits never have one sum: each weight exceeds the sum of those below it, and nothing
+ * wraps.
+ */
 function hasUniqueBits(open: Combination): boolean {
   const weights = open.map(([, value]) => (value > P / 2n ? P - value : value));
   weights.sort((x, y) => (x < y ? -1 : x > y ? 1 : 0));

@@ -108,7 +108,7 @@ function example({ common, topic, nullifierTopic, params, answer, leafOf, own }:
 
 const STATEMENT = { attribute: 77n, value: 120_000n, lo: 100_000n, hi: (1n << 64n) - 1n, negate: 0n };
 
-/** A question to a record of one attribute: income of 120,000, at least 100,000 unless told otherwise. */
+/** A question about a single-attribute record. By default, whether an income of 120,000 is at least 100,000. */
 export function sealedAnswer(over: Partial<Common & typeof STATEMENT> = {}): Example {
   const all = { ...COMMON, ...STATEMENT, ...over };
   const { attribute, value, lo, hi, negate, asOf, nk } = all;

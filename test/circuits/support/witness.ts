@@ -49,10 +49,10 @@ export class Circuit {
   }
 
   /**
-   * Runs the circuit. The calculator writes its complaints to the console; they are in the error as well.
+   * Runs the circuit. The calculator logs its errors to the console, and they're in the thrown error too.
    *
-   * @param wires How many of the first are wanted
-   * @throws Error when a constraint does not hold, RangeError for an input that is no field element
+   * @param wires - How many leading wires to return.
+   * @throws Error if a constraint fails, RangeError if an input isn't a field element.
    */
   async witness(inputs: Inputs, wires: number = this.header.wires): Promise<readonly bigint[]> {
     for (const [name, value] of Object.entries(inputs)) assertField(name, value);

@@ -155,7 +155,7 @@ export class Chain {
   /**
    * Deploys everything.
    *
-   * @param replaced other contracts in the place of `JobMarket` or `QueryMarket`
+   * @param replaced - Replacements for `JobMarket` or `QueryMarket`.
    */
   static async create(replaced: Replaced = {}): Promise<Chain> {
     const connection = await network.create({

@@ -12,9 +12,9 @@ const MAX_NUMBERS = 48;
 /** Time limit for shrinking a failing history. */
 const SHRINK_MS = 20_000;
 
-/** What the model side of a history knows. */
+/** The model's state during a history. */
 type Model = { world: World; memory: Memory; now: number };
-/** What happened, over all histories: `name:ok` or `name:Error` and how often. */
+/** Outcome counts across all histories, keyed by `name:ok` or `name:Error`. */
 export type Tally = Map<string, number>;
 
 /** Histories against one deployment. */

@@ -84,7 +84,7 @@ export class Dice {
   }
 }
 
-/** A vote that somebody plans, and its commitment. */
+/** A planned vote and its commitment. */
 type Planned = Opening & { readonly jobId: Hex; readonly commitment: Hex };
 /** A request with a panel, opened or not. */
 type Draft = {
@@ -418,7 +418,7 @@ function bringTerms({ dice }: Scene, { terms }: Job): Terms {
   ]);
 }
 
-/** What a place votes; the same each time, mostly. */
+/** A place's vote, usually the same each time. */
 function planVote(scene: Scene, { jobId, terms }: Job, place: number, isNew = false): Planned {
   const { dice, memory, world } = scene;
   const key = `${jobId}/${place}`;

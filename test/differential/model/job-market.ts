@@ -1,4 +1,5 @@
-// The job market: actions A1 to A8, A11 and A12 of lifecycle.md. Every function changes the draft of a state, or throws a refusal.
+// The job market: actions A1 to A8, A11 and A12 of lifecycle.md. Every function changes the draft of a state, or throws
+// a refusal.
 import {
   chainCommitments,
   commitmentOf,
@@ -109,7 +110,7 @@ export type Outside = {
 
 /** An offer with what is known of its signature. */
 export type ModelOffer = Omit<SignedOffer, "signature"> & { readonly signature: Signature };
-/** A commitment that somebody carries. */
+/** A commitment submitted by a carrier. */
 export type ModelCommitment = PlacedCommitment & { readonly signature: Signature };
 
 export function createJobMarket(market: Address, minWindow: number, maxWindow: number): JobMarket {
@@ -189,7 +190,7 @@ export function open(
   return jobId;
 }
 
-/** What `open` would say about offers: the view. */
+/** The view that predicts how `open` would treat the offers. */
 export function checkOffers(
   context: Pick<Context, "now">,
   state: JobMarket,

@@ -6,20 +6,19 @@ import { type Address, ZERO_HASH } from "./types.ts";
 /** The order of the contract's enum. */
 export const Status = { None: 0, Committing: 1, Revealing: 2, Settleable: 3, Accepted: 4, Inconclusive: 5 } as const;
 export type Status = (typeof Status)[keyof typeof Status];
-/** What is recorded about a job. */
+/** A job's stored phase. */
 export const Phase = { None: 0, Open: 1, Accepted: 2, Inconclusive: 3 } as const;
 
 /** Flags of a request. */
 export const Flag = { AcceptProbation: 1, SetVotes: 2 } as const;
 
-/** What a vote is. */
 export const Class = { Ok: 0, Failed: 1, Report: 2, Malformed: 3 } as const;
 export type Class = (typeof Class)[keyof typeof Class];
 
 /** A spare that holds a seat. */
 export type Promotion = { readonly spare: number; readonly seat: number; readonly promotedAt: number };
 
-/** What was opened. */
+/** A revealed vote. */
 export type Vote = { readonly class: Class; readonly resultHash: Hex };
 
 /** A set that was placed. */
@@ -161,7 +160,7 @@ export function revealEnd(job: Job): number {
   return revealAt(job) + (committedPlaces(job).length === 0 ? 0 : job.terms.revealWindow);
 }
 
-/** What is recorded. */
+/** The stored phase. */
 export function getPhase(job: Job | undefined): number {
   if (job === undefined) return Phase.None;
   if (job.settled === undefined) return Phase.Open;

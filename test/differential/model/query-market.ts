@@ -131,7 +131,7 @@ export function getQueryDomain({ ledger }: Pick<QueryMarket, "ledger">): MarketD
   return { chainId: CHAIN_ID, market: ledger.market };
 }
 
-/** A dataset; nothing but zeros if there is none. */
+/** A dataset, or all zeros if it doesn't exist. */
 export function getDataset(state: QueryMarket, dataset: Hex): Dataset {
   return state.datasets.get(dataset) ?? NO_DATASET;
 }

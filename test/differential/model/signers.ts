@@ -1,4 +1,5 @@
-// Who may sign and act for whom: providers, their agents within limits, and accounts with code. IAgents, lifecycle.md "open".
+// Who may sign and act for whom: providers, their agents within limits, and accounts with code. IAgents, lifecycle.md
+// "open".
 import type { Address, Context, Hex, Signature } from "./types.ts";
 
 /** Limits of an agent that are set together. */
@@ -10,7 +11,7 @@ export type Limits = {
 
 /** All that a provider set for an agent. */
 export type Authorization = Limits & {
-  /** What the agent's signatures leave of the free balance. */
+  /** The part of the free balance that the agent's signatures can't commit. */
   readonly reserve: bigint;
 };
 

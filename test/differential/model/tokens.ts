@@ -23,7 +23,7 @@ export type Token = {
   readonly balances: Map<Address, bigint>;
   /** By `owner/spender`. */
   readonly allowances: Map<string, bigint>;
-  /** Of permits; undefined for a token without. */
+  /** Permit nonces. Undefined for a token without permits. */
   readonly nonces: Map<Address, bigint> | undefined;
   /** Deducted from each transfer. */
   fee: bigint;
@@ -53,7 +53,6 @@ export function balanceOf(token: Token, owner: Address): bigint {
   return token.balances.get(owner) ?? 0n;
 }
 
-/** What a spender may take. */
 export function getAllowance(token: Token, owner: Address, spender: Address): bigint {
   return token.allowances.get(`${owner}/${spender}`) ?? 0n;
 }
@@ -88,7 +87,7 @@ export function approve(context: Context, token: Token, owner: Address, spender:
   context.emit(token.address, "Approval", { owner, spender, value: amount });
 }
 
-/** What a permit's signature is over. */
+/** The digest that a permit signs. */
 export function permitDigest(
   token: Pick<Token, "address" | "name">,
   permit: { owner: Address; spender: Address; value: bigint; nonce: bigint; deadline: bigint },
@@ -124,7 +123,7 @@ export function mint(context: Context, token: Token, to: Address, amount: bigint
   context.emit(token.address, "Transfer", { from: ZERO_ADDRESS, to, value: amount });
 }
 
-/** Takes money away from somebody, as a rebase does. */
+/** Reduces a balance, as a rebase does. */
 export function shrink(context: Context, token: Token, owner: Address, amount: bigint): void {
   const balance = balanceOf(token, owner);
   if (balance < amount) refuse("ERC20InsufficientBalance", owner, balance, amount);

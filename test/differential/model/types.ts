@@ -7,7 +7,9 @@ export type { Address, Hex } from "@quorate/core";
 /** A signature with metadata, so that the model needs no elliptic curve math. */
 export type Signature = {
   readonly raw: Hex;
-  /** Account that signed; undefined when the bytes are no ECDSA signature as the market takes them (65 bytes, low s). */
+  /**
+   * Account that signed; undefined when the bytes are no ECDSA signature as the market takes them (65 bytes, low s).
+   */
   readonly by: Address | undefined;
   /** The signed digest. For any other digest, the signature has no signer. */
   readonly over: Hex;

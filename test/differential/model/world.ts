@@ -21,10 +21,10 @@ import {
 /** How a callback behaves; the order of the test contract's enum. */
 export const CallbackBehavior = { Accepts: 0, Reverts: 1, BurnsGas: 2, ReturnsBomb: 3, Reenters: 4 } as const;
 
-/** A contract that is told of settlements. When it re-enters, it withdraws one unit of `token` from the market. */
+/** A contract that is notified of settlements. When it reenters, it withdraws one unit of `token` from the market. */
 export type Callback = { readonly manner: number; readonly token: Address };
 
-/** With the first the callbacks of the tests fail, with the second and the third they do what they are told. */
+/** The test callbacks run out of gas with the first value, and behave as configured with the other two. */
 export const CALLBACK_GAS = { tooLittle: 2_000, enough: 200_000, most: 1_000_000 } as const;
 
 /** The model's complete state. */
@@ -37,7 +37,6 @@ export type World = {
   readonly callbacks: Map<Address, Callback>;
 };
 
-/** What an action works on. */
 type Scene = { readonly context: Context; readonly world: World; readonly market: Ledger };
 
 /** Actions of both markets. */
@@ -203,7 +202,10 @@ export type Result =
   | { readonly ok: false; readonly error: ModelError };
 export type Outcome = { readonly world: World; readonly result: Result; readonly events: readonly ModelEvent[] };
 
-/** A call that somebody makes. `gas` is set where it is little: enough for a settlement, not for a callback of {@link CALLBACK_GAS}.most. */
+/**
+ * A call and its sender. `gas` is set only when it's low: enough for a settlement, but not for a callback of
+ * {@link CALLBACK_GAS}.most.
+ */
 export type Step = {
   readonly sender: Address;
   readonly call: Call;

@@ -70,7 +70,7 @@ after(async () => {
 
 type User = { readonly home: string; readonly env: { readonly QUORATE_PASSPHRASE: string } };
 
-/** Somebody who has never run a command. */
+/** A user who has never run a command. */
 function newHome(): User {
   return { home: join(mkdtempSync(join(folder, "user ")), "home"), env: { QUORATE_PASSPHRASE: PASSPHRASE } };
 }
@@ -469,7 +469,7 @@ test("a third party without a key or state checks a certificate and reruns the p
   assert.match(refused.message, /accepted a different result/);
 });
 
-test("a program is published and run for each line of a table, stopped, resumed and retried; the public results are read by a stranger", async (t) => {
+test("publishes a program and maps it over a table through a stop, resume and retry; anyone can read the results", async (t) => {
   const { user, address } = await newUser();
   const stranger = { home: newHome().home };
   const source = 'export default ({ args }) => ({ square: Number(BigInt(args[0].split("=")[1])) ** 2 });\n';

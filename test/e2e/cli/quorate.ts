@@ -101,7 +101,9 @@ export function inShell(line: string, args: readonly string[], { home = "", ...o
   return quorate(["-c", line, "sh", process.execPath, binary, "--home", home, ...args], { ...options, program: "sh" });
 }
 
-/** Runs a command in this process, which has loaded its code already. With `isTTY`, it takes its output for a terminal. */
+/**
+ * Runs a command in this process, which has loaded its code already. With `isTTY`, it takes its output for a terminal.
+ */
 export async function runHere(
   args: readonly string[],
   home: string,

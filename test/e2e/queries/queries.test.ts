@@ -148,7 +148,7 @@ after(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** What somebody owns of the token, in the wallet and free in the query market. */
+/** A user's tokens: the wallet plus the free balance in the query market. */
 async function getTotalFunds({ address: account }: Person): Promise<bigint> {
   const reader = { public: chain.public, chainId: 31_337, market };
   return (await chain.balanceOf(account)) + (await getAccount(reader, { token: chain.token, account })).free;

@@ -1,4 +1,5 @@
-// A provider's sandbox with bait around it: a secret in a file, in the environment and on a loopback server. Linux only.
+// A provider's sandbox with bait around it: a secret in a file, in the environment and on a loopback server. Linux
+// only.
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";

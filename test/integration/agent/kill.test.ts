@@ -234,7 +234,8 @@ describe("an agent killed at every step of its journal", { concurrency: true }, 
     await using market = await TestMarket.start();
     const newbie = await newcomer(market);
     const { provider } = newbie;
-    // Two seats without an agent: one agrees, the other never opens. So nobody else opens or settles anything for the victim.
+    // Two seats without an agent: one agrees, the other never opens. So nobody else opens or settles anything for the
+    // victim.
     const agreeing = await market.provider();
     const silent = await market.provider();
     const window = 600;

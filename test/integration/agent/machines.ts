@@ -64,7 +64,7 @@ export class Machines implements AsyncDisposable {
     return `${this.#settings.path}.log`;
   }
 
-  /** Whether an agent has ended without being told to. */
+  /** Whether an agent has exited unexpectedly. */
   get hasCrashed(): boolean {
     return this.#all.some(({ child }) => child?.exitCode !== null || child.signalCode === "SIGABRT");
   }

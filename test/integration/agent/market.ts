@@ -246,8 +246,8 @@ export class TestMarket implements AsyncDisposable {
   /**
    * Publishes a request and its package.
    *
-   * @param changes Fields of the request.
-   * @param first For each duty the place whose turn it shall be.
+   * @param changes - Overrides for the request.
+   * @param first - For each duty, the place that should have the first turn.
    */
   async request(
     changes: Partial<Request> = {},

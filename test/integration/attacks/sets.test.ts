@@ -70,7 +70,8 @@ describe("a seat that signs a set with a guess", () => {
     });
     await publish("set-signature", { provider, place: 2, commitments, signature });
     const [shown] = await read("opening", 2);
-    // With these it could place everybody's commitments and its own copy, and open them all, in one transaction before the set.
+    // With these it could place everybody's commitments and its own copy, and open them all, in one transaction before
+    // the set.
     assert.deepEqual(await read("commitment", 0), [], "nobody gave out a commitment that can be carried");
     const { resultHash } = (shown as EnvelopeBodies["opening"]).opening;
     await market.send(lazy.account, "commit", [jobId, facts.terms, 2, commitTo(resultHash)]);

@@ -37,7 +37,6 @@ export const devKeys: readonly Hex[] = [
   "0x5de4111afa1a4b94908f83103eb1f1706367c2e68ca870fc3fb9a804cdab365a",
 ];
 
-/** A running local node. */
 export type Anvil = {
   readonly url: string;
   readonly public: PublicClient;
@@ -55,11 +54,7 @@ const binary = fileURLToPath(
   new URL(`../../../node_modules/@foundry-rs/anvil-${process.platform}-${machine}/bin/anvil`, import.meta.url),
 );
 
-/**
- * Starts anvil on a free port of loopback; mines only on demand unless told otherwise.
- *
- * @param args Further arguments of the program.
- */
+/** Starts anvil on a free loopback port. By default it mines only on demand. */
 export async function startAnvil(...args: string[]): Promise<Anvil> {
   const child: ChildProcess = spawn(
     binary,
@@ -102,7 +97,10 @@ export async function startAnvil(...args: string[]): Promise<Anvil> {
   };
 }
 
-/** A contract whose every call emits `LOG1`: topic is the first word of the calldata, data the second. By hand, 16 bytes. */
+/**
+ * A contract whose every call emits `LOG1`: topic is the first word of the calldata, data the second. By hand, 16
+ * bytes.
+ */
 export const emitterDeployment: Hex = "0x6010600c60003960106000f36040600060003760003560206020a100";
 
 /** A contract whose every call reverts with the error `Coffee()` of {@link coffeeAbi}. By hand, 13 bytes. */

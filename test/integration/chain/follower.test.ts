@@ -162,7 +162,7 @@ test("loses and duplicates nothing when an endpoint omits logs, drops, delays an
   const proxy = await proxied();
   const held = consumer();
   const follower = createTestFollower([proxy.url], held.onBatch);
-  // The order of calls varies, so chance alone may spare the follower a lie.
+  // The order of calls varies, so the follower might avoid every lie by chance.
   proxy.add({ ...emptyLogs, times: 1 });
   proxy.add({ ...emptyLogs, chance: 0.6 });
   proxy.add({ do: "drop", chance: 0.05 });

@@ -6,7 +6,6 @@ import { openDatabase } from "../../../packages/service/src/database/open.ts";
 import { createJournal } from "../../../packages/service/src/journal/journal.ts";
 import { createOutbox } from "../../../packages/service/src/outbox/outbox.ts";
 
-/** What a process of the kill test is to do. */
 export type ChildTask = {
   readonly path: string;
   readonly url: string;

@@ -70,7 +70,7 @@ for (const [index, step] of outboxSteps.entries()) {
         calls: [1, 2].map((n) => ({ key: `call-${n}`, to: emitter, data: emit(n, index), gas: "100000" })),
       };
       assert.equal(await runAndDie({ ...task, killAt: { step, occurrence } }), "SIGKILL");
-      // The node may have lost what it was handed.
+      // The endpoint may have lost the transaction.
       if (occurrence === 2) await anvil.rpc("anvil_dropAllTransactions");
       assert.deepEqual(await mineUntil(work(task)), ["mined", "mined"]);
       assert.deepEqual((await readEffects(sender)).map(BigInt), [1n, 2n]);

@@ -68,7 +68,7 @@ test("three contributors produce verifiable keys, and tampered keys are rejected
   await assert.rejects(checkClosed(folder, [small]), /small\.verifier\.json isn't what follows/);
   rmSync(final, { recursive: true });
 
-  // Somebody passes on keys that they made alone.
+  // A contributor passes on keys that they generated alone.
   const { zkey } = await makeDevelopmentKeys(await compileCircuit(mainOf({ ...small, parameters: [5n] })), setup);
   copyFileSync(zkey, join(folder, "small/0004.zkey"));
   await assert.rejects(contribute(folder, [small], "the next one"), /isn't a key of this checkout's small/);

@@ -1,4 +1,4 @@
-// One real proof of each circuit, verified in JavaScript and by the generated contract, with its gas on record.
+// Verifies one real proof per circuit in JavaScript and with the generated contract, and checks its recorded gas.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -401,7 +401,7 @@ describe("a receipt is refused", () => {
 describe("an asker with a single RPC endpoint", () => {
   type Answering = (method: string, params: readonly unknown[], result: unknown) => unknown;
 
-  /** The asker's client with its record, on a node that may say other things than the chain. */
+  /** The asker's client and record, on an endpoint that may misreport the chain. */
   async function answerBy(answering: Answering, options?: OpenAnswerOptions): Promise<OpenedAnswer> {
     const { question, quote } = asked;
     const { verifier, verifierCodeHash, token, price, bond, window } = quote;
@@ -460,7 +460,7 @@ describe("an asker with a single RPC endpoint", () => {
       await assertCode(answerBy(storing(changed)), "ANSWER_NOT_FOUND");
       await assertCode(answerBy(storing(changed), { withoutProof: true }), "ANSWER_UNREADABLE");
     }
-    // Together with the provider, which has the key, the node can make the other cipher. It has no proof.
+    // Colluding with the provider, which has the key, the endpoint can forge the other cipher, but not a proof.
     await assertCode(answerBy(storing(cipherOf(false, k, queryOfReceipt(receipt)))), "ANSWER_NOT_FOUND");
   });
 
@@ -645,7 +645,7 @@ describe("a relying party's check", () => {
     const alone = await at(unpaidReceipt, liar);
     assert.deepEqual([alone.verdict, alone.confirmed], ["accepted", false]);
     assert.match(alone.steps[1]?.words ?? "", /Only one node says so/);
-    // Somebody who can lie for one node may well keep the other from answering.
+    // An attacker who controls one endpoint may be able to silence the other.
     const cutOff = await at(unpaidReceipt, liar, "http://127.0.0.1:9");
     assert.deepEqual([cutOff.verdict, cutOff.isYes, codesOf(cutOff).chain], ["unknown", false, "NODES_SILENT"]);
     assert.equal(codesOf(await at(unpaidReceipt, liar, one)).chain, "NODES_DISAGREE");

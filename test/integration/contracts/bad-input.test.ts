@@ -259,7 +259,9 @@ describe("contracts bad input", () => {
   });
 
   describe("calldata words that are out of range for their types", () => {
-    /** Width in bits of the fields of a request that are narrower than a word and are numbers or addresses, by index. */
+    /**
+     * Width in bits of the fields of a request that are narrower than a word and are numbers or addresses, by index.
+     */
     const widths: ReadonlyMap<number, number> = new Map([
       ...[0, 1, 18].map((index) => [index, 160] as const),
       ...[6, 7, 8].map((index) => [index, 96] as const),

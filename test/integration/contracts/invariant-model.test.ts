@@ -38,7 +38,10 @@ function read<T>(name: string): readonly T[] {
   return (JSON.parse(text) as { cases: T[] }).cases;
 }
 
-/** The facts of a vector by place. A vector knows the last commitment and decline only: all others may as well have come then. */
+/**
+ * The facts of a vector by place. A vector knows the last commitment and decline only: all others may as well have come
+ * then.
+ */
 function buildHistory({ terms, openedAt, ...facts }: HistoryCase): unknown {
   const isShadow = (place: number): boolean => place >= terms.seats + terms.spares;
   const at = (isThere: boolean, last: number): number => (isThere ? last : 0);

@@ -36,7 +36,7 @@ const RUNS = 80;
 
 type Action = "commit" | "carry" | "decline" | "promote" | "reveal" | "settle";
 
-/** What somebody does, and how far ahead of the last block. `edge` picks a deadline to hit, before, at or after it. */
+/** An action and its time after the last block. `edge` picks a deadline and lands before, at or after it. */
 type Step = {
   readonly action: Action;
   readonly place: number;

@@ -1,5 +1,5 @@
-// Both markets against the model of test/differential: the same random calls, and the same results, errors, events and views after each.
-// The long run is test/differential/differential.ts.
+// Both markets against the model of test/differential: the same random calls, and the same results, errors, events and
+// views after each. The long run is test/differential/differential.ts.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Differential } from "../../differential/driver/run.ts";

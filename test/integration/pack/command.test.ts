@@ -1,4 +1,5 @@
-// The command line as people install it, outside of any checkout: from one file, and from git. test/e2e/start runs jobs and questions with both.
+// The command line as people install it, outside of any checkout: from one file, and from git. test/e2e/start runs jobs
+// and questions with both.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import {

@@ -21,7 +21,7 @@ export function importedNames(
   return JSON.parse(printed) as Readonly<Record<string, readonly string[] | string>>;
 }
 
-/** Value names on record, which scripts/check-exports.ts keeps equal to the source. */
+/** The recorded value exports, which scripts/check-exports.ts keeps in sync with the source. */
 export function recordedNames(name: string, subpath: string): readonly string[] {
   const file = join(root, "test", "vectors", "exports", `${name}.json`);
   const surface = JSON.parse(readFileSync(file, "utf8")) as Record<string, string[]>;

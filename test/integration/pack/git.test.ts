@@ -1,5 +1,5 @@
-// The guides' install lines with each npm. The repository has the real package.json, .npmrc and prepare.mjs, and a build that takes no
-// time. command.test.ts checks the real build, which npm 10 runs once.
+// The guides' install lines with each npm. The repository has the real package.json, .npmrc and prepare.mjs, and a
+// build that takes no time. command.test.ts checks the real build, which npm 10 runs once.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { cpSync, globSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";

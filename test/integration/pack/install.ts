@@ -1,4 +1,4 @@
-// What a user does: npm and Node outside of the workspace.
+// Runs npm and Node outside the workspace, as a user would.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -65,7 +65,9 @@ export function publish(draft: string, folder: string): void {
 /** One release of each npm that users have. */
 export const NPM_VERSIONS = { 10: "10.9.11", 11: "11.19.1", 12: "12.2.3" } as const;
 
-/** Runs `npm install` with one of those releases, on the oldest Node that Quorate supports. npm 12 needs a newer one. */
+/**
+ * Runs `npm install` with one of those releases, on the oldest Node that Quorate supports. npm 12 needs a newer one.
+ */
 export function installWithNpm(major: keyof typeof NPM_VERSIONS, args: readonly string[], cwd: string): void {
   const node = major === 12 ? process.execPath : getOldestNode(root);
   const npm = join(installTool("npm", NPM_VERSIONS[major]), "bin", "npm-cli.js");

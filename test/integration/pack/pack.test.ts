@@ -1,5 +1,6 @@
-// The packages as users get them: packed, installed into an empty project, imported by the oldest Node that their engines name and by
-// the newest, type-checked by a consumer and bundled for the browser. Nothing here sees the workspace's TypeScript.
+// The packages as users get them: packed, installed into an empty project, imported by the oldest Node that their
+// engines name and by the newest, type-checked by a consumer and bundled for the browser. Nothing here sees the
+// workspace's TypeScript.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -235,7 +236,7 @@ describe("packed packages", () => {
       });
       const [output] = Object.values(result.metafile.outputs);
       assert.deepEqual([...(output?.exports ?? [])].sort(), [...recordedNames(name, ".")].sort());
-      // @hpke/common asks Node's crypto behind a check for globalThis.crypto, which every browser has.
+      // @hpke/common imports Node's crypto only if globalThis.crypto is missing, and every browser has it.
       const outside = output?.imports.filter(
         ({ external, kind, path }) => external && !(kind === "dynamic-import" && path === "crypto"),
       );

@@ -75,7 +75,10 @@ export function commitAll(repository: string): string {
   return `git+${pathToFileURL(repository)}`;
 }
 
-/** Has the oldest npm and Node build and install a repository with the files of this checkout, outside of it, and keeps a copy. */
+/**
+ * Has the oldest npm and Node build and install a repository with the files of this checkout, outside of it, and keeps
+ * a copy.
+ */
 function installFromGit(copy: string): void {
   const folder = mkdtempSync(join(tmpdir(), "quorate from git "));
   try {

@@ -1,4 +1,5 @@
-// Stores what a commit exports as released/<commit>.tgz. Run it once for each release, and add the commit to released.ts.
+// Stores what a commit exports as released/<commit>.tgz. Run it once for each release, and add the commit to
+// released.ts.
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -21,7 +21,8 @@ type Exceptions = {
 /** Each release by its commit. */
 export const RELEASES: Readonly<Record<string, Exceptions>> = {
   a7a4c89: {
-    // ABIs, events, effects, advice, mappings and messages have new members. A receipt isn't `ok` if nobody said what it must say.
+    // ABIs, events, effects, advice, mappings and messages have new members. A receipt isn't `ok` if nobody said what
+    // it must say.
     changed: {
       core: ["commitmentSetTypes", "signedCommitmentTypes"],
       abi: ["jobMarketAbi", "mortgageDeskAbi", "queryMarketAbi"],
@@ -33,8 +34,8 @@ export const RELEASES: Readonly<Record<string, Exceptions>> = {
       sdk: ["createRequester", "decodeQueryMarketLog", "jobViewOf"],
       wire: ["createRelayClient", "envelopeSchema", "hashBody", "parseEnvelope", "signEnvelope"],
     },
-    // Digests name the terms of the job as well: newer contracts ask for it. A check of receipts tells `onStep` of one more step.
-    // The last two take the market that `startLocalMarket` returns, which has new members.
+    // Digests name the terms of the job as well: newer contracts ask for it. A check of receipts tells `onStep` of one
+    // more step. The last two take the market that `startLocalMarket` returns, which has new members.
     takeMore: ["commitmentSetDigest", "signedCommitmentDigest", "checkReceipt", "listenToRequester", "runStories"],
   },
   "01d8f3d9": { changed: {}, takeMore: [] },
@@ -61,7 +62,10 @@ function compile(folder: string, files: readonly string[], more: object = {}): s
   return spawnSync(process.execPath, [...TSC, folder], { cwd: folder, encoding: "utf8" }).stdout;
 }
 
-/** Puts the declarations of a release into a folder of a project, where they come before what is installed. Returns the folder. */
+/**
+ * Puts the declarations of a release into a folder of a project, where they come before what is installed. Returns the
+ * folder.
+ */
 function unpackRelease(project: string, release: string): string {
   const packages = join(project, release, "node_modules/@quorate");
   mkdirSync(packages, { recursive: true });

@@ -1,5 +1,5 @@
-// The SDK and the Solidity interfaces from one install, as docs/integrate/sdk.md describes it. command.test.ts checks that git gives the
-// same files as the whole packed file.
+// The SDK and the Solidity interfaces from one install, as docs/integrate/sdk.md describes it. command.test.ts checks
+// that git gives the same files as the whole packed file.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -137,7 +137,7 @@ for (const { file, libraries, maxMegabytes } of [
       );
       for (const name of new Set(used))
         assert.equal(readManifest(join(installed, "packages", name)).license, "MIT", name);
-      // @hpke/common asks Node's crypto behind a check for globalThis.crypto, which every browser has.
+      // @hpke/common imports Node's crypto only if globalThis.crypto is missing, and every browser has it.
       const outside = Object.values(metafile.outputs).flatMap(({ imports }) =>
         imports.filter(({ path }) => path !== "crypto"),
       );

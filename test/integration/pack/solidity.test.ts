@@ -1,4 +1,5 @@
-// The interfaces as integrators get them: packed, installed into an empty project, imported by contracts that the compiler takes from there.
+// The interfaces as integrators get them: packed, installed into an empty project, imported by contracts that the
+// compiler takes from there.
 import assert from "node:assert/strict";
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";

@@ -1,5 +1,5 @@
-// Providers on ARM and x64 must agree, or one of them loses a bond. Needs qemu-user and Debian's libc6-, libstdc++6- and
-// libatomic1-arm64-cross.
+// Providers on ARM and x64 must agree, or one of them loses a bond. Needs qemu-user and Debian's libc6-, libstdc++6-
+// and libatomic1-arm64-cross.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";

@@ -98,7 +98,8 @@ test("quadratic-funding: matches Gitcoin's example, with and without a cap", asy
 });
 
 test("retro-funding: matches the payouts of Optimism's third round", async () => {
-  // Votes and results of some projects in rpgf/rpgf3/results of github.com/ethereum-optimism/op-analytics; the quorum was 17, the least 1500.
+  // Votes and results of some projects in rpgf/rpgf3/results of github.com/ethereum-optimism/op-analytics; the quorum
+  // was 17, the least 1500.
   const votes: Readonly<Record<string, readonly [published: number, votes: string]>> = {
     "Bankless Africa": [
       14906.892646669992,
@@ -132,7 +133,8 @@ test("retro-funding: matches the payouts of Optimism's third round", async () =>
 });
 
 test("price-index: the index numbers of the Producer Price Index Manual", async () => {
-  // Chapter 19 of the manual of ILO, IMF, OECD, UNECE and World Bank, 2004: tables 19.1 and 19.2, and what follows from them.
+  // Chapter 19 of the manual of ILO, IMF, OECD, UNECE and World Bank, 2004: tables 19.1 and 19.2, and what follows from
+  // them.
   const prices = ["1 1 1 1 1 1", "1.2 3 1.3 .7 1.4 .8", "1 1 1.5 .5 1.7 .6", ".8 .5 1.6 .3 1.9 .4", "1 1 1.6 .1 2 .2"];
   const amounts = [
     "1 1 2 1 4.5 .5",

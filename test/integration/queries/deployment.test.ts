@@ -1,4 +1,5 @@
-// Deployment by Ignition: the market with its hash anywhere, verifiers under the keys for development on local chains only.
+// Deployment by Ignition: the market with its hash anywhere, verifiers under the keys for development on local chains
+// only.
 import assert from "node:assert/strict";
 import { after, describe, test } from "node:test";
 import { network } from "hardhat";

@@ -36,7 +36,7 @@ function derive(subject: typeof ALICE, minimum: bigint, { nonce, subjectNonce, k
 
 let words: ReadonlySet<bigint>;
 let bytes: readonly string[];
-/** Without the root, which is no word of one person. */
+/** Excludes the root, which isn't specific to one person. */
 let signals: readonly bigint[];
 
 describe("queries guesser", () => {
@@ -57,7 +57,7 @@ describe("queries guesser", () => {
       const block = await node.getBlock(number);
       for (const txHash of block?.transactions ?? []) {
         const [transaction, receipt] = [await node.getTransaction(txHash), await node.getTransactionReceipt(txHash)];
-        // Code of contracts holds constants, which are the same for everybody.
+        // Contract code contains constants, which are the same for everyone.
         if (transaction?.to != null) found.push(transaction.data);
         for (const { topics, data } of receipt?.logs ?? []) found.push(...topics, data);
       }

@@ -45,7 +45,7 @@ describe("this version's client on a market of the first release", () => {
   const rpc = ({ method, params }: Request): Promise<unknown> =>
     connection.provider.request({ method, params: params as unknown[] });
 
-  /** An asker that finds what the first release stored, on a node that may change its answers. */
+  /** An asker with the first release's stored data, on an endpoint that may alter its responses. */
   async function askerOn(request: (call: Request) => Promise<unknown> = rpc): Promise<Asker> {
     const store = memoryQueryStore();
     for (const { record } of released.questions) await store.put(decodeQueryRecord(JSON.stringify(record)));

@@ -22,11 +22,7 @@ export type RelayProcess = {
 const started: ChildProcess[] = [];
 const folders: string[] = [];
 
-/**
- * Starts a relay on loopback.
- *
- * @param settings What differs from the defaults; give `dataDir` and `port` to start one again.
- */
+/** Starts a relay on loopback. To restart one, pass its `dataDir` and `port` in `settings`. */
 export async function startRelayProcess(settings: Partial<RelayConfigInput> = {}): Promise<RelayProcess> {
   const dataDir = settings.dataDir ?? (await mkdtemp(join(tmpdir(), "quorate-relay-")));
   if (settings.dataDir === undefined) folders.push(dataDir);
@@ -63,7 +59,7 @@ export async function stopAll(): Promise<void> {
 
 const proxies: Server[] = [];
 
-/** What a lying proxy does with an answer of its relay. */
+/** How a lying proxy alters its relay's response. */
 export type Lie = (path: string, body: Buffer) => Buffer;
 
 /** A proxy for the honest relay at `target` that tampers with its responses. */

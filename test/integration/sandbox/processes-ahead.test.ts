@@ -83,7 +83,7 @@ for (const isolation of await availableIsolations()) {
       assert.match(limits, new RegExp(`^Max data size +${dataBytes} +${dataBytes} `, "m"));
       assert.ok(probe.kind === "ok", JSON.stringify(probe));
       const outcomes = Object.values(JSON.parse(new TextDecoder().decode(probe.output)) as Record<string, string>);
-      // A process of the same user can be signalled where there is no process namespace.
+      // Without a PID namespace, it can signal other processes of the same user.
       assert.equal(outcomes.filter((outcome) => outcome === "done").length, isolation === "process" ? 1 : 0);
       assert.equal(existsSync("/tmp/escaped"), false);
     });

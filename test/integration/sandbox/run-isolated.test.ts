@@ -250,7 +250,7 @@ for (const isolation of isolations) {
           const result = await hostile("probe", `${process.pid}/${port}`);
           assert.ok(result.kind === "ok", JSON.stringify(result));
           const outcomes = JSON.parse(new TextDecoder().decode(result.output)) as Record<string, string>;
-          // A process of the same user can be signalled where there is no process namespace.
+          // Without a PID namespace, it can signal other processes of the same user.
           if (isolation === "bubblewrap") assert.equal(outcomes.kill, "ESRCH");
           for (const attempt of [
             "readPasswd",
@@ -312,7 +312,7 @@ for (const isolation of isolations) {
       });
 
       it("leaves no process behind", async () => {
-        // A length of its own tells these sleepers from any other on the machine.
+        // A unique duration distinguishes these sleep processes from any others on the machine.
         const seconds = `60.${randomInt(2 ** 40)}`;
         await hostile("spawns", seconds, { wallTimeMs: 500 });
         assert.deepEqual(childrenAlive(), []);

@@ -21,7 +21,10 @@ import { placed, type ScriptedProvider } from "./scripted-provider.ts";
 /** What a provider does in every job: any other text is the result that it claims and delivers. */
 export type Behavior = "report" | "fail" | "offline" | { readonly withholds: string } | (string & {});
 
-/** Serves every request on the relays until the signal aborts. Provider n asks n + 1 base units, and behaves as `behaviors[n]`. */
+/**
+ * Serves every request on the relays until the signal aborts. Provider n asks n + 1 base units, and behaves as
+ * `behaviors[n]`.
+ */
 export async function serveWithFaults(
   chain: Chain,
   relays: RelayClient,

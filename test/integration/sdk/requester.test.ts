@@ -857,7 +857,8 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     const settled = await watchUntil(by, job.jobId, ({ money }) => money.refunded !== undefined);
     assert.equal(settled.status, JobStatus.Inconclusive);
     assert.equal(settled.money.paid, 0n);
-    // The chain may show the settlement before its receipt is here, so `help` need not tell it yet. Who sent it shows in the block.
+    // The chain may show the settlement before its receipt is here, so `help` need not tell it yet. Who sent it shows
+    // in the block.
     const [log] = await chain.public.getContractEvents({
       address: chain.domain.market,
       abi: jobMarketAbi,
@@ -954,7 +955,8 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     assert.equal(record.askedWalletAt, undefined);
     const logs = await chain.public.getLogs({ address: chain.domain.market, fromBlock: 0n });
     assert.ok(logs.some(({ topics }) => topics[1] === job.jobId));
-    // An announcement names its requirements by their hash: the document lies on the relays, and nothing that this wallet signed.
+    // An announcement names its requirements by their hash: the document lies on the relays, and nothing that this
+    // wallet signed.
     const messages = await relays.list(REQUESTS_TOPIC);
     const documents = messages.filter((message) => message.kind === "requirements");
     assert.equal(documents.length, 1);

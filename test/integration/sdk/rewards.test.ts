@@ -96,7 +96,9 @@ async function buildPackage(program: string, list: string, previous?: string): P
   return makePackage({ manifest, files });
 }
 
-/** A job that three providers compute, registered while it is open. `forge`: what they all say in place of the result. */
+/**
+ * A job that three providers compute, registered while it is open. `forge`: what they all say in place of the result.
+ */
 async function compute(
   prepared: PreparedPackage,
   panel: readonly ScriptedProvider[],

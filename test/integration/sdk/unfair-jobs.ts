@@ -20,12 +20,14 @@ export type UnfairJob = {
   readonly isRealDraw?: true;
 };
 
-/** What a checker showed: its first sentence, and all its own text without the job's result, files, settings and title. */
+/**
+ * What a checker showed: its first sentence, and all its own text without the job's result, files, settings and title.
+ */
 export type Said = { readonly sentence: string; readonly text: string };
 
 /**
- * How a checker misleads its reader about an unfair job. It does unless its first sentence names that job's flaw, as a caveat or as the
- * reason for a refusal. It also does if it names the draw program although that didn't run unchanged.
+ * How a checker misleads its reader about an unfair job. It does unless its first sentence names that job's flaw, as a
+ * caveat or as the reason for a refusal. It also does if it names the draw program although that didn't run unchanged.
  *
  * @returns Undefined if it doesn't.
  */

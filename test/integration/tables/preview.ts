@@ -11,7 +11,9 @@ import { withPreparedTables } from "../../../packages/sdk/src/load/ready-tables.
 
 const limits = { fuel: 10_000_000_000, memoryBytes: 268_435_456, outputBytes: 4_194_304, wallTimeMs: 60_000 };
 
-/** What `quorate job preview` makes of a table: the program's result, or a refusal with the options that it suggests. */
+/**
+ * What `quorate job preview` makes of a table: the program's result, or a refusal with the options that it suggests.
+ */
 export type Outcome =
   | { readonly result: string; readonly sent: Uint8Array; readonly report: FileReport | undefined }
   | { readonly refusal: string; readonly advice: readonly (readonly [flag: string, value: string])[] };

@@ -29,7 +29,6 @@ import { Actor } from "./actor.ts";
 
 type Connection = Awaited<ReturnType<typeof network.create>>;
 
-/** What a panel of tests may be. */
 export type PanelOptions = {
   readonly spares?: number;
   readonly price?: (place: number) => bigint;
@@ -92,7 +91,7 @@ export class TestMarket {
     return created;
   }
 
-  /** A raw call of the node. */
+  /** A raw JSON-RPC call. */
   async rpc(method: string, ...params: unknown[]): Promise<unknown> {
     return this.connection.provider.request({ method, params });
   }

@@ -93,7 +93,7 @@ export class Model {
   quarantine = 0n;
   /** Quarantined, by provider and number of the probation. */
   readonly #entries: Map<string, bigint> = new Map<string, bigint>();
-  /** Of open jobs. */
+  /** Total escrow of open jobs. */
   escrow = 0n;
 
   constructor(accounts: Readonly<Record<string, Balance>>) {

@@ -1,4 +1,5 @@
-// A query market on Hardhat's in-process network, with the scenario's addresses and the proofs of test/vectors/proofs.json.
+// A query market on Hardhat's in-process network, with the scenario's addresses and the proofs of
+// test/vectors/proofs.json.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { mortgageDeskAbi, queryMarketAbi } from "@quorate/abi";
@@ -199,7 +200,7 @@ export class TestQueryMarket {
     return created;
   }
 
-  /** A raw call of the node. */
+  /** A raw JSON-RPC call. */
   rpc(method: string, ...params: unknown[]): Promise<unknown> {
     return this.connection.provider.request({ method, params });
   }
@@ -284,7 +285,7 @@ export class TestQueryMarket {
     return mined(this.market.connect(asker).ask(quote, await this.sign(quote, signer)));
   }
 
-  /** Answers with a proof, as somebody who is no party. */
+  /** Submits a proof as a third party. */
   answer(
     quote: Quote,
     { cipher, nullifier, proof }: Pick<Proven, "cipher" | "nullifier" | "proof">,
