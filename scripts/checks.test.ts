@@ -12,7 +12,7 @@ import { findTooNew, LINES } from "./check-engines.ts";
 import { findErrorUses, findUnexplained, renderPage } from "./check-errors.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
 import { checkImports } from "./check-imports.ts";
-import { checkLicenses, isAllowed } from "./check-licences.ts";
+import { checkLicenses, isAllowed } from "./check-licenses.ts";
 import { compareTree } from "./check-trees.ts";
 import { keepFiles } from "./lib/check.ts";
 import { rewriteReferences } from "./lib/emit.ts";

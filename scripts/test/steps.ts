@@ -157,7 +157,7 @@ export function listSteps(): readonly Step[] {
         script("the lockfile is complete", "scripts/lockfile.ts"),
         script("imports point one way", "scripts/check-imports.ts", ["packages/"]),
         script("packages run on every Node of their engines", "scripts/check-engines.ts", ["packages/"]),
-        script("licenses are those allowed", "scripts/check-licences.ts"),
+        script("licenses are those allowed", "scripts/check-licenses.ts"),
         script("figures in the documentation are those on record", "scripts/check-figures.ts"),
         script("branch trees name the Solidity tests", "scripts/check-trees.ts"),
         script("every attack has its test, patch and row", "scripts/check-attacks.ts"),
