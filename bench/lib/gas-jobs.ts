@@ -1,9 +1,9 @@
 import {
   commitmentSetTypes,
   Flag,
+  getMinQuorum,
   type Hex,
   hashTerms,
-  leastQuorum,
   Outcome,
   openingOf,
   packSetSignature,
@@ -44,7 +44,7 @@ export async function measureJobs(): Promise<{ codeBytes: number; jobs: Measurem
 
   /** Runs one job with a unanimous panel and adds up its gas. */
   async function measure(way: VotingMode, seats: number, spares = 0): Promise<Measurement> {
-    const quorum = leastQuorum(seats);
+    const quorum = getMinQuorum(seats);
     const steps: { name: string; gas: number }[] = [];
     const send = async (name: string, sending: Promise<ContractTransactionResponse>): Promise<void> => {
       steps.push({ name, gas: Number((await mined(sending)).gasUsed) });

@@ -1,6 +1,6 @@
 // Worst-case settlements of the largest panels on Hardhat's in-process network: no provider has a standing or
 // quarantine entry yet, and every reveal was stored in advance.
-import { type Hex, leastQuorum, Outcome, openingOf } from "@quorate/core";
+import { getMinQuorum, type Hex, Outcome, openingOf } from "@quorate/core";
 import { id } from "ethers";
 import { mined, plain, TestMarket } from "../../test/integration/contracts/support/market.ts";
 
@@ -19,7 +19,7 @@ export async function measureWorst(): Promise<Record<string, number>> {
   for (const [name, [seats, vote]] of Object.entries(PANELS)) {
     const market = await TestMarket.create();
     const contract = market.market.connect(market.carrier);
-    const request = market.request({ seats, quorum: leastQuorum(seats), shadows: PLACES - seats });
+    const request = market.request({ seats, quorum: getMinQuorum(seats), shadows: PLACES - seats });
     let facts = await market.open(request);
     const { jobId } = facts;
     const terms = plain(facts.terms);

@@ -1,7 +1,7 @@
 // At any endpoint, the follower and a first visit to the web app must reach the head without gaps and keep up with it.
 import "fake-indexeddb/auto";
 import { setTimeout as wait } from "node:timers/promises";
-import { type ChainProfile, createFollower, memoryStore, pollMsOf, viemBlockSource } from "@quorate/chain";
+import { type ChainProfile, createFollower, getPollIntervalMs, memoryStore, viemBlockSource } from "@quorate/chain";
 import { QuorateError } from "@quorate/core";
 import { type LimitedNode, type NodeRules, startLimitedNode } from "@quorate/testkit";
 import { MarketHub } from "../../../packages/web/app/market/hub.ts";
@@ -97,7 +97,7 @@ async function follow(
     fromBlock,
     confirmations: profile.confirmations,
     sparse: true,
-    pollIntervalMs: pollMsOf(profile),
+    pollIntervalMs: getPollIntervalMs(profile),
     onBatch: ({ blocks }) => {
       found.push(...blocks.flatMap(({ logs }) => logs.map(({ blockNumber }) => blockNumber)));
     },

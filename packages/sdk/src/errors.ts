@@ -1,5 +1,5 @@
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { quorateErrorIn, revertDataIn } from "@quorate/chain";
+import { findQuorateError, revertDataIn } from "@quorate/chain";
 import { FatalError, OfferFault, QuorateError, RetryableError } from "@quorate/core";
 import { type Abi, type AbiParameter, BaseError, decodeErrorResult, type Hex, parseAbi } from "viem";
 import { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
@@ -173,7 +173,7 @@ function findTokenError(words: string): string {
  *   `NODE_UNREACHABLE` if there was no response.
  */
 export function toContractError(error: unknown, options: { readonly hash?: Hex } = {}): QuorateError {
-  const own = quorateErrorIn(error);
+  const own = findQuorateError(error);
   if (own !== undefined) return own;
   const data = getRevertData(error);
   if (data !== undefined) return decodeContractError(data, { cause: error, ...options });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { type ExpectedStatement, type Papers, personOf } from "@quorate/proofs";
+import { type ExpectedStatement, type IdentityDocument, personOf } from "@quorate/proofs";
 import { returnedConsent } from "@quorate/sdk/queries";
 import type { CheckedReceipt, CheckReceiptOptions } from "@quorate/web/receipt-check";
 import { build } from "esbuild";
@@ -156,7 +156,7 @@ type Embedded = {
 async function checkEmbedded(
   { network }: WebMarket,
   { context }: Visitor,
-  papers: Papers,
+  papers: IdentityDocument,
   receipt: string,
 ): Promise<void> {
   const entry = fileURLToPath(import.meta.resolve("@quorate/web/receipt-check"));

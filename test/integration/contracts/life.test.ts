@@ -4,11 +4,11 @@ import { before, describe, test } from "node:test";
 import {
   chainCommitments,
   Flag,
+  getMinQuorum,
   type Hex,
   hashTerms,
   type JobFacts,
   JobStatus,
-  leastQuorum,
   type Opening,
   Outcome,
   openingOf,
@@ -90,7 +90,7 @@ const schedule = fc
     first: fc.nat(15),
     steps,
   })
-  .map((drawn) => ({ ...drawn, quorum: drawn.strict ? drawn.seats : leastQuorum(drawn.seats) }));
+  .map((drawn) => ({ ...drawn, quorum: drawn.strict ? drawn.seats : getMinQuorum(drawn.seats) }));
 type Schedule = typeof schedule extends fc.Arbitrary<infer Drawn> ? Drawn : never;
 
 const answers: readonly { outcome: number; resultHash: Hex }[] = [

@@ -17,7 +17,7 @@ import {
   type AttributeDefinition,
   type DatasetDefinition,
   generateSubjectSecret,
-  type Papers,
+  type IdentityDocument,
   type ScorecardDefinition,
   type Statement,
   verifyReceipt,
@@ -77,7 +77,7 @@ const definition: DatasetDefinition = {
   attributes: [income],
   scorecards: [credit],
 };
-const papers: Papers = { name: "Ada Sample", birthDate: "1990-05-17", documentNumber: "X 123-456" };
+const papers: IdentityDocument = { name: "Ada Sample", birthDate: "1990-05-17", documentNumber: "X 123-456" };
 const PRICE = 2_000_000n;
 const BOND = 5_000_000n;
 
@@ -253,7 +253,7 @@ describe("a data provider's agent on a chain, with real proofs", { timeout: 600_
 
   async function asked(
     statement: Statement,
-    seen: Papers = papers,
+    seen: IdentityDocument = papers,
   ): Promise<{ asker: ReturnType<typeof createAsker>; queryId: Hex }> {
     const asker = createAsker({ client: client(1), store: memoryQueryStore(), verifiers, pollIntervalMs: 100 });
     const { queryId, consentRequest } = await asker.prepare({

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, describe, test } from "node:test";
 import { generateEncryptionKeyPair, QuestionStatus, type Quote } from "@quorate/core";
-import { type AttributeRecord, generateSubjectSecret, type Papers } from "@quorate/proofs";
+import { type AttributeRecord, generateSubjectSecret, type IdentityDocument } from "@quorate/proofs";
 import {
   authorizeAgent,
   getAccount,
@@ -72,7 +72,11 @@ describe("asker, subject and data provider on a query market", { timeout: 120_00
     });
   const askerOf = (store: QueryStore, client: MarketClient = queries.client(1)): Asker =>
     createAsker({ client, store, verifiers, pollIntervalMs: 50, fetch: domain.fetch });
-  const prepare = (asker: Asker, value = "100000", changes: { papers?: Papers } = {}): ReturnType<Asker["prepare"]> =>
+  const prepare = (
+    asker: Asker,
+    value = "100000",
+    changes: { papers?: IdentityDocument } = {},
+  ): ReturnType<Asker["prepare"]> =>
     asker.prepare({
       providerUrl: domain.url,
       statement: atLeast(value),

@@ -17,8 +17,8 @@ import {
   type DatasetDefinition,
   definitionHash,
   evaluateStatement,
+  type IdentityDocument,
   leafOf,
-  type Papers,
   parseStatement,
   personOf,
   type Question,
@@ -67,7 +67,7 @@ export const definition: DatasetDefinition = {
   attributes: [income],
   scorecards: [],
 };
-export const papers: Papers = { name: "Ada Sample", birthDate: "1990-05-17", documentNumber: "X 123-456" };
+export const papers: IdentityDocument = { name: "Ada Sample", birthDate: "1990-05-17", documentNumber: "X 123-456" };
 export const CODE = "ABCD-EFGH-2345";
 
 /** "Yearly income is at least so much", today. */

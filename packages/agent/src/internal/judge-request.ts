@@ -1,8 +1,8 @@
 import {
   type Address,
   escrowOf,
+  evaluateProviderTerms,
   Flag,
-  judgeByTerms,
   longestLock,
   MAX_PLACES,
   type Request,
@@ -124,7 +124,7 @@ export function judgeRequest(
     );
   const { packageBytes } = facts;
   const terms = facts.engineSupported ? policy : { ...policy, engines: [] };
-  const { price = 0n, objections } = judgeByTerms(terms, { ...request, requirements, packageBytes }, format);
+  const { price = 0n, objections } = evaluateProviderTerms(terms, { ...request, requirements, packageBytes }, format);
   reasons.push(...objections.map(({ code, message }) => ({ code, message })));
 
   if (facts.wasOpened)

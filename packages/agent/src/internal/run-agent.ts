@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { jobMarketAbi } from "@quorate/abi";
-import { nodeTransport, rhythmOf, viemBlockSource } from "@quorate/chain";
+import { nodeTransport, resolvePollingProfile, viemBlockSource } from "@quorate/chain";
 import { connectWorkers, type StateFolder, type StorageLayout, type Workers, whileLeading } from "@quorate/cluster";
 import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
@@ -104,7 +104,7 @@ async function lead(
     const { rpcLimits: limits } = config;
     const clients = config.rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
     const sources = config.rpcUrls.map((url) => viemBlockSource(url, { limits }));
-    const { chain, pollIntervalMs } = await rhythmOf(chainId, sources, config.pollIntervalMs, inner);
+    const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, config.pollIntervalMs, inner);
     const reader = createChainReader(clients, domain, policy.finality.endpoints);
     const relays = createRelayClient({ urls: config.relays, domain, clock, logger, signal: inner });
     const agent = createAgent({

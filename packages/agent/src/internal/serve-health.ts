@@ -1,4 +1,4 @@
-import { formatGasMoney, quorateErrorIn } from "@quorate/chain";
+import { findQuorateError, formatGasMoney } from "@quorate/chain";
 import { type Workers, watchWorkers } from "@quorate/cluster";
 import type { Address, Clock, Logger } from "@quorate/core";
 import { createFundGauges, createMetrics, type FundGauges, startHealthServer } from "@quorate/service";
@@ -133,7 +133,7 @@ export async function serveHealth(
 /** Extracts the cause of a failed read from viem's error, such as too few responding endpoints. */
 function withCause<T>(reading: Promise<T>): Promise<T> {
   return reading.catch((error: unknown) => {
-    throw quorateErrorIn(error) ?? error;
+    throw findQuorateError(error) ?? error;
   });
 }
 

@@ -1,4 +1,4 @@
-import { nodeTransport, refusalOf } from "@quorate/chain";
+import { nodeTransport, parseRpcLimitError } from "@quorate/chain";
 import type { NodeLimits } from "@quorate/core";
 import { endpointName } from "@quorate/service";
 import type { HttpTransport } from "viem";
@@ -36,7 +36,7 @@ export function interactiveTransport(
       return response;
     }
     const now = performance.now();
-    const { waitMs = 0 } = refusalOf({ status: response.status, headers: response.headers }) ?? {};
+    const { waitMs = 0 } = parseRpcLimitError({ status: response.status, headers: response.headers }) ?? {};
     refusedSince ??= now;
     const totalMs = now - refusedSince + waitMs;
     if (totalMs > TIMEOUT_MS[hasNext ? "other" : "last"]) {

@@ -1,5 +1,5 @@
 import { FatalError, programHashOf } from "@quorate/core";
-import { numberFromElsewhere, programOfHash } from "@quorate/programs";
+import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { type DrawProgress, drawSeed, findNotedProgram, parseDrawName, toFixedDraw } from "@quorate/sdk";
 import type { Context } from "../framework/context.ts";
 import { type DrawnSeed, getSeedSettings, type ReadyPackage } from "../package/load-package.ts";
@@ -30,7 +30,7 @@ export function checkDrawOptions({ isRehearsal }: ReadyPackage, { announce, seed
 /** Warnings for a draw whose seed was typed in. */
 export function typedSeedWarnings(pkg: ReadyPackage): readonly string[] {
   const program = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
-  if (program === undefined || numberFromElsewhere(program, pkg.manifest.args) === undefined) return [];
+  if (program === undefined || getUnverifiedSeedSource(program, pkg.manifest.args) === undefined) return [];
   return [
     "You typed the seed, and nothing checks where it comes from. A certificate will say that you could have " +
       "chosen who wins. For a draw that others can verify, leave out seed and from.",

@@ -1,5 +1,5 @@
 import { addresses } from "@quorate/abi";
-import { chainOf, isLocalChain, keepsUp, rhythmOf, tokensOf, viemBlockSource } from "@quorate/chain";
+import { chainOf, isLocalChain, keepsUp, resolvePollingProfile, tokensOf, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, type NodeLimits, RetryableError, readNumber } from "@quorate/core";
 import type { NetworkFile } from "@quorate/sdk";
 import { endpointName } from "@quorate/service";
@@ -115,7 +115,7 @@ export async function describeNetwork(
   // With an explicit ID for an unknown chain, this also works offline.
   const isMeasured = saved === undefined && options.chainId === undefined && !isLocalChain(chainId);
   const profile = isMeasured
-    ? (await rhythmOf(chainId, [viemBlockSource(first, { limits: rpcLimits })], 0, signal)).chain
+    ? (await resolvePollingProfile(chainId, [viemBlockSource(first, { limits: rpcLimits })], 0, signal)).chain
     : chainOf(chainId);
   const market = parseOptionalAddress(options.market, "--market") ?? known?.market;
   const deployed = addresses[chainId];

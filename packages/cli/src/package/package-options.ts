@@ -1,5 +1,5 @@
 import { FatalError, MAX_MEMORY_BYTES, MAX_OUTPUT_BYTES, type Package } from "@quorate/core";
-import { cautionsOf } from "@quorate/runtimes";
+import { findScriptWarnings } from "@quorate/runtimes";
 import {
   findGarbledTexts,
   findUnsetValues,
@@ -40,7 +40,7 @@ export const FLAG_SPELLING: OptionSpelling = {
 
 /** Warnings to show before a package runs. */
 export function getPackageWarnings(pkg: LoadedProgram): readonly string[] {
-  return [...(pkg.notes ?? []), ...findGarbledTexts(pkg, FLAG_SPELLING), ...cautionsOf(pkg)];
+  return [...(pkg.notes ?? []), ...findGarbledTexts(pkg, FLAG_SPELLING), ...findScriptWarnings(pkg)];
 }
 
 /** Warns about each value that a single run's SQL script uses but doesn't get. */

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { chainOf, isLocalChain, rhythmOf, viemBlockSource } from "@quorate/chain";
+import { chainOf, isLocalChain, resolvePollingProfile, viemBlockSource } from "@quorate/chain";
 import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core";
 import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox/node";
 import { loadPolicyFile, parsePolicy } from "@quorate/service";
@@ -141,7 +141,7 @@ export async function getFinalityDepth({
 }: Pick<Context, "network" | "output" | "signal">): Promise<number> {
   const { chainId, rpc, rpcLimits: limits } = network().network;
   const sources = rpc.map((url) => viemBlockSource(url, { limits }));
-  const chain = chainOf(chainId) ?? (await rhythmOf(chainId, sources, 0, signal)).chain;
+  const chain = chainOf(chainId) ?? (await resolvePollingProfile(chainId, sources, 0, signal)).chain;
   signal.throwIfAborted();
   if (chain === undefined && !isLocalChain(chainId))
     output.warn(

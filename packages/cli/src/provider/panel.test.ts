@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { judgePanel, type Policy, policySchema } from "@quorate/agent";
-import { leastQuorum } from "@quorate/core";
+import { getMinQuorum } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
 import { buildPlaces, buildTerms, testAddress } from "@quorate/testkit";
 import { createToken } from "../chain/token.ts";
@@ -31,7 +31,7 @@ test("a new policy lists the other founders, by organization", () => {
 test("a new policy accepts panels with founders, and none where strangers could hold a majority", () => {
   const policy = createPolicy(founders);
   for (let seats = 2; seats <= 7; seats++)
-    for (let quorum = leastQuorum(seats); quorum <= seats; quorum++)
+    for (let quorum = getMinQuorum(seats); quorum <= seats; quorum++)
       for (let spares = 0; spares <= 2; spares++)
         for (let strangers = 0; strangers < seats + spares; strangers++) {
           // Strangers take the last places, so that the spares are theirs.

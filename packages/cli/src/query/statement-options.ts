@@ -1,5 +1,5 @@
 import { FatalError, isQuorateError } from "@quorate/core";
-import type { Papers, Statement } from "@quorate/proofs";
+import type { IdentityDocument, Statement } from "@quorate/proofs";
 import type { StatementInput } from "@quorate/sdk/queries";
 import type { Command } from "commander";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -86,7 +86,7 @@ export function withIdentityOptions(command: Command): Command {
  *
  * @throws FatalError `USAGE_PAPERS` if a field is missing.
  */
-export function parseIdentityDocument({ name, birthDate, document }: IdentityOptions): Papers | undefined {
+export function parseIdentityDocument({ name, birthDate, document }: IdentityOptions): IdentityDocument | undefined {
   if (name === undefined && birthDate === undefined && document === undefined) return undefined;
   if (name === undefined || birthDate === undefined || document === undefined) {
     throw new FatalError("USAGE_PAPERS", "ID details are a name, a birth date and a document number. Give all three.");

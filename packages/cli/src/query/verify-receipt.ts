@@ -1,4 +1,4 @@
-import { askNodes } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain";
 import { type Address, FatalError, type Hex, RetryableError } from "@quorate/core";
 import type { Receipt } from "@quorate/proofs";
 import { numberToHex } from "viem";
@@ -59,7 +59,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   const { value: verified, sure } =
     options.offline === true
       ? { value: await proofs.verifyReceipt(receipt, accepted), sure: false }
-      : await askNodes(
+      : await quorumRead(
           await connect(network, context),
           (client) => proofs.verifyReceipt(receipt, { ...accepted, client }),
           { agreement },

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Address, Hex } from "@quorate/core";
-import { attributeOf, encodeValue, type Papers, type PublicKey } from "@quorate/proofs";
+import { attributeOf, encodeValue, type IdentityDocument, type PublicKey } from "@quorate/proofs";
 import { depositWithPermit } from "@quorate/sdk";
 import { keyAccountFrom } from "@quorate/service";
 import type { PublicClient } from "viem";
@@ -31,7 +31,7 @@ export type ApplicantEventQueue = EventQueue<ApplicantCommand, ApplicantEvent>;
 export type Applicant = {
   readonly person: Person;
   /** What the lender gets to see. */
-  readonly shown: { readonly papers: Papers };
+  readonly shown: { readonly papers: IdentityDocument };
   /** One for each provider that they've enrolled with. */
   readonly subjectKeys: readonly PublicKey[];
   readonly wallet: Address;

@@ -1,5 +1,5 @@
 import type { Address, Hex } from "@quorate/core";
-import type { ConsentRequest, Papers, Statement } from "@quorate/proofs";
+import type { ConsentRequest, IdentityDocument, Statement } from "@quorate/proofs";
 import type { FailedEvent } from "../channel.ts";
 
 /** How to reach the local query market. */
@@ -24,7 +24,7 @@ export type LenderCommand =
       readonly providerUrl: string;
       readonly statement: Statement;
       /** As presented by the applicant. */
-      readonly papers: Papers;
+      readonly papers: IdentityDocument;
       readonly subjectKey: readonly [bigint, bigint];
       readonly label: string;
     }
@@ -48,7 +48,7 @@ export type ApplicantConfig = QuerySite & {
   readonly home: string;
   /** 32 bytes in hex, which stand in for the applicant's wallet. */
   readonly secretFile: string;
-  readonly papers: Papers;
+  readonly papers: IdentityDocument;
 };
 
 /** A data provider as a subject knows it. */

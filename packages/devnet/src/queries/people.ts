@@ -1,4 +1,4 @@
-import type { Papers } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { readDataset } from "../programs/program.ts";
@@ -21,7 +21,7 @@ export type Person = {
 };
 
 /** A person's identity document. */
-export function getIdentityDocument({ name, birthDate, documentNumber }: Person): Papers {
+export function getIdentityDocument({ name, birthDate, documentNumber }: Person): IdentityDocument {
   return { name, birthDate, documentNumber };
 }
 

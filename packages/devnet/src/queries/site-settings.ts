@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Address, Hex } from "@quorate/core";
-import type { ExpectedStatement, Papers } from "@quorate/proofs";
+import type { ExpectedStatement, IdentityDocument } from "@quorate/proofs";
 import type { LocalMarket } from "../market.ts";
 import { getIdentityDocument } from "./people.ts";
 import { getStatement, VISITOR } from "./scenarios.ts";
@@ -27,7 +27,7 @@ export type SiteSettings = {
   /** A statement that the payroll provider can prove. */
   readonly statement: ExpectedStatement;
   /** The identity document of the person who can enroll there. */
-  readonly papers: Papers;
+  readonly papers: IdentityDocument;
 };
 
 /**

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import {
   developmentVerifiers,
+  type IdentityDocument,
   nullifierOf,
   openCipher,
-  type Papers,
   pathRoot,
   personOf,
   subjectFromSecret,
@@ -216,7 +216,7 @@ describe("a subject", () => {
     await assertCode(world.register("E2", { ...written, birthDate: "1992-01-12" }), "PAPERS_DIFFER");
     await world.open();
     const other = subjectFromSecret(new Uint8Array(32).fill(10), world.identity.provider);
-    const enrol = (changes: Partial<Papers>): Promise<SubjectReply> =>
+    const enrol = (changes: Partial<IdentityDocument>): Promise<SubjectReply> =>
       world.speak("enrol", { code, nk: other.nk, papers: { ...written, ...changes } }, other);
     for (const [changes, message] of [
       [{ birthDate: "01.12.1992" }, /YYYY-MM-DD/],

@@ -9,7 +9,7 @@ import {
 } from "@quorate/chain";
 import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
 import { type Clock, type Hex, type Logger, Pulse, unixSeconds, untilAborted } from "@quorate/core";
-import { isCipherFirm } from "@quorate/proofs";
+import { isNonMalleable } from "@quorate/proofs";
 import { encodePublishRoot } from "@quorate/sdk";
 import { checkpointWal, type Outbox, throttleInfoLogs } from "@quorate/service";
 import type {
@@ -345,7 +345,7 @@ class DomainAgent implements Domain {
     for (const { circuit, verifier } of config.offers) {
       const hash = await reader.codeHash(verifier);
       if (hash === undefined) logger.error("verifier_without_code", { verifier });
-      else if (!isCipherFirm(circuit, hash)) logger.error("verifier_of_first_release", { verifier });
+      else if (!isNonMalleable(circuit, hash)) logger.error("verifier_of_first_release", { verifier });
       else hashes.set(verifier, hash);
     }
     this.#codeHashes = hashes;

@@ -10,7 +10,7 @@ import {
   systemClock,
   unixSeconds,
 } from "@quorate/core";
-import { definitionHash, type Papers, parseDatasetDefinition } from "@quorate/proofs";
+import { definitionHash, type IdentityDocument, parseDatasetDefinition } from "@quorate/proofs";
 import { encodePublishRoot } from "@quorate/sdk";
 import { type KeyAccount, type Outbox, type OutboxResult, parsePolicy } from "@quorate/service";
 import { type AdminCommand, callAdmin } from "./admin.ts";
@@ -153,7 +153,7 @@ export type RegisterSubjectOptions = StateAccess & {
   /** The provider's identifier for the subject, as used in the records. */
   readonly reference: string;
   /** The identity document that the provider has checked. */
-  readonly papers?: Papers | undefined;
+  readonly papers?: IdentityDocument | undefined;
   /** Accepts a renewed or corrected identity document. An enrolled subject enrolls again with the code. */
   readonly correct?: boolean | undefined;
   /** Confirms a new person whose reference resembles another's, such as `E1` and `E-1`. */

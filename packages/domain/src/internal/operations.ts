@@ -1,7 +1,7 @@
 import { inTransaction } from "@quorate/chain/sqlite";
 import type { Hex } from "@quorate/core";
 import { FatalError, systemClock, unixSeconds } from "@quorate/core";
-import type { DatasetDefinition, Papers } from "@quorate/proofs";
+import type { DatasetDefinition, IdentityDocument } from "@quorate/proofs";
 import { findDataset, readDatasets } from "./context.ts";
 import type { MaintenanceWindow } from "./import/maintenance-window.ts";
 import type { ImportMapping } from "./import/mapping.ts";
@@ -49,7 +49,7 @@ export function applyImport(
 /** Who to register. */
 export type RegisterCommand = {
   readonly reference: string;
-  readonly papers?: Papers | undefined;
+  readonly papers?: IdentityDocument | undefined;
   /** Accepts a changed identity document. */
   readonly correct?: boolean | undefined;
   /** Confirms a new person despite a similar reference. */

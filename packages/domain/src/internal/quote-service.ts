@@ -20,7 +20,7 @@ import {
   buildInputs,
   checkStatement,
   encodeStatement,
-  isCipherFirm,
+  isNonMalleable,
   parseStatement,
   queryOfQuestion,
   type Statement,
@@ -321,7 +321,7 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
     const offer = offerOf(dataset, statement, content.verifier);
     const verifierCodeHash = await pinnedCodeHash(offer.verifier);
     // That verifier would reject every proof from this version's circuits, and the bond would be lost.
-    if (!isCipherFirm(offer.circuit, verifierCodeHash)) {
+    if (!isNonMalleable(offer.circuit, verifierCodeHash)) {
       throw refusal("VERIFIER_OUTDATED", "The verifier is from the first release. Deploy this version's verifier.");
     }
     const balances = await liabilities.readBalances(offer.token);

@@ -1,5 +1,5 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { formatGasMoney, nodeTransport, rhythmOf, viemBlockSource } from "@quorate/chain";
+import { formatGasMoney, nodeTransport, resolvePollingProfile, viemBlockSource } from "@quorate/chain";
 import { connectWorkers, type StateFolder, watchWorkers, whileLeading } from "@quorate/cluster";
 import { type Clock, type Logger, Mutex, silentLogger, systemClock } from "@quorate/core";
 import { createProver } from "@quorate/proofs/node";
@@ -109,7 +109,7 @@ async function lead(
     }
     const clients = createClients(settings);
     const sources = settings.rpcUrls.map((url) => viemBlockSource(url, { limits }));
-    const { chain, pollIntervalMs } = await rhythmOf(chainId, sources, settings.pollIntervalMs, inner);
+    const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, settings.pollIntervalMs, inner);
     const config = { ...settings, chain, pollIntervalMs };
     const reader = createChainReader(clients, { chainId, market });
     let onCaughtUp = (): void => {};

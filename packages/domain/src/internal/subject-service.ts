@@ -1,6 +1,6 @@
 import { inTransaction } from "@quorate/chain/sqlite";
 import { FatalError, isQuorateError, type Logger } from "@quorate/core";
-import { isPublicKey, NOBODY, type Papers, personLike, personOf, verifySignature } from "@quorate/proofs";
+import { type IdentityDocument, isPublicKey, NOBODY, personLike, personOf, verifySignature } from "@quorate/proofs";
 import {
   domainError,
   MAX_REPLY_AUDIT,
@@ -194,7 +194,7 @@ function refused(code: string, message: string): SubjectReply {
 /** Explains why a valid code's identity document doesn't match. A malformed document doesn't count as a guess. */
 function describeMismatch(
   { person, papers: known }: StoredSubject,
-  papers: Papers | undefined,
+  papers: IdentityDocument | undefined,
 ): { readonly message: string; readonly isGuess: boolean } | undefined {
   if (papers === undefined) {
     if (person === NOBODY) return undefined;

@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { FatalError } from "@quorate/core";
 import {
-  comparePapers,
+  compareIdentities,
+  type IdentityDocument,
+  type IdentityField,
   NOBODY,
-  type Papers,
-  type PapersPart,
   type PublicKey,
   personLike,
   personOf,
@@ -22,14 +22,14 @@ export type StoredSubject = {
   /** 0 if no identity document was checked. */
   readonly person: bigint;
   /** The identity document as entered. `person` is derived from it. The first release only stored that number. */
-  readonly papers?: Papers | undefined;
+  readonly papers?: IdentityDocument | undefined;
   /** Present since the subject enrolled. */
   readonly keys?: SubjectKeys | undefined;
   /** The enrollment from before the identity document was replaced. If that was a mistake, its key is restored. */
   readonly former?: Former | undefined;
 };
 
-type Former = { readonly person: bigint; readonly papers?: Papers | undefined; readonly keys: SubjectKeys };
+type Former = { readonly person: bigint; readonly papers?: IdentityDocument | undefined; readonly keys: SubjectKeys };
 
 /** The keys that a subject supplies at enrollment. */
 export type SubjectKeys = {
@@ -60,7 +60,7 @@ export type Upserted = {
   /** More than one part of the document changed, so the subject's keys and codes are void and they need a new code. */
   readonly isCutOff: boolean;
   /** The parts of the document that changed. All of them if there was none to compare with. */
-  readonly changes: readonly PapersPart[];
+  readonly changes: readonly IdentityField[];
 };
 
 /** Subjects of a provider. */
@@ -79,7 +79,7 @@ export type Subjects = {
    */
   upsert(
     reference: string,
-    papers?: Papers,
+    papers?: IdentityDocument,
     options?: {
       readonly correct?: boolean | "samePerson" | undefined;
       readonly respell?: boolean | undefined;
@@ -102,7 +102,7 @@ export type Subjects = {
   /** Determines who owns the keys presented with a subject's valid code. */
   checkKeyClaim(subjectId: number, publicKey: PublicKey, nk: bigint): KeyClaim;
   /** Assigns unused keys to a subject, consumes their codes, and returns the updated subject. */
-  enroll(subjectId: number, publicKey: PublicKey, nk: bigint, papers?: Papers): StoredSubject;
+  enroll(subjectId: number, publicKey: PublicKey, nk: bigint, papers?: IdentityDocument): StoredSubject;
   /** Enrolled subjects whose identity document is now a different person's. Each needs a new code. */
   cutOff(): readonly StoredSubject[];
   /** Groups of subjects who share a nullifier key, which earlier versions allowed. */
@@ -174,7 +174,10 @@ export function createSubjects({ db, vault }: State): Subjects {
   };
 
   /** Restores the former keys if the identity document is back to the one that enrolled with them. */
-  const restoreFormerKeys = ({ id, keys, former }: StoredSubject, papers: Papers): SubjectKeys | undefined => {
+  const restoreFormerKeys = (
+    { id, keys, former }: StoredSubject,
+    papers: IdentityDocument,
+  ): SubjectKeys | undefined => {
     if (keys !== undefined || former === undefined) return undefined;
     const isBack =
       former.papers === undefined
@@ -244,7 +247,7 @@ export function createSubjects({ db, vault }: State): Subjects {
       };
       write(subject);
       if (hasNewPapers && (!isKnown || old !== undefined)) dropCodes.run(id);
-      const changes = existing.person === NOBODY ? [] : (differing ?? (Object.keys(partLabels) as PapersPart[]));
+      const changes = existing.person === NOBODY ? [] : (differing ?? (Object.keys(partLabels) as IdentityField[]));
       return { subject, isNew: false, hasNewPapers, isCutOff, changes };
     },
     rename(subject, reference) {
@@ -294,8 +297,8 @@ export function createSubjects({ db, vault }: State): Subjects {
 }
 
 /** Lists the parts in which two identity documents differ. Handles Chinese names too. */
-export function differingParts(one: Papers, other: Papers): readonly PapersPart[] {
-  return comparePapers(one, other, { romanize: romanizeChinese });
+export function differingParts(one: IdentityDocument, other: IdentityDocument): readonly IdentityField[] {
+  return compareIdentities(one, other, { romanize: romanizeChinese });
 }
 
 /** A lookup tag for a reference that ignores case, hyphens, spaces and leading zeros. */
@@ -308,7 +311,7 @@ export function getFuzzyTag(vault: Pick<Vault, "tag">, reference: string): Uint8
   return vault.tag("near-reference", plain);
 }
 
-const partLabels: Readonly<Record<PapersPart, string>> = {
+const partLabels: Readonly<Record<IdentityField, string>> = {
   name: "name",
   birthDate: "birth date",
   documentNumber: "document number",
@@ -319,7 +322,7 @@ const partLabels: Readonly<Record<PapersPart, string>> = {
  *
  * @param parts Undefined if there is no stored document to compare with.
  */
-export function describeDifference(parts: readonly PapersPart[] | undefined): string {
+export function describeDifference(parts: readonly IdentityField[] | undefined): string {
   const named = (parts ?? []).map((part) => partLabels[part]);
   if (named.length === 0) return "Name, birth date or document number are";
   return `The ${named.join(" and the ")} ${named.length === 1 ? "is" : "are"}`;

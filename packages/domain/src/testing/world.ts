@@ -23,8 +23,8 @@ import {
   generateAnswerKey,
   generateNonce,
   generateSubjectNonce,
+  type IdentityDocument,
   keyHashOf,
-  type Papers,
   personOf,
   queryOfQuestion,
   type Statement,
@@ -84,7 +84,7 @@ export const payroll: DatasetDefinition = {
   ],
 };
 /** The subject's identity document. */
-export const papers: Papers = { name: "Ada Lovelace", birthDate: "1985-12-10", documentNumber: "X 123-456" };
+export const papers: IdentityDocument = { name: "Ada Lovelace", birthDate: "1985-12-10", documentNumber: "X 123-456" };
 /** When tests start, in Unix seconds. */
 export const startS = 1_790_000_000;
 /** Verifier of the offers. */
@@ -180,7 +180,7 @@ export class World implements Disposable {
     rmSync(path);
   }
 
-  register(reference: string, withPapers?: Papers): Promise<{ code: string; person: bigint }> {
+  register(reference: string, withPapers?: IdentityDocument): Promise<{ code: string; person: bigint }> {
     return registerSubject({
       dataDir: this.dataDir,
       account,

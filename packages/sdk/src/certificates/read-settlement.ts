@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import { askNodes } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain";
 import { FatalError, Outcome, type PlaceRole, RetryableError, resultHashOf, Verdict } from "@quorate/core";
 import { type Address, type Hex, hexToBytes, type PublicClient } from "viem";
 import type { MarketClient } from "../client.ts";
@@ -46,9 +46,11 @@ export async function readSettlement(
   jobId: Hex,
   known: readonly Address[],
 ): Promise<Settlement> {
-  const { value, sure } = await askNodes(client, (reader) => readState(reader, certificate, jobId));
+  const { value, sure } = await quorumRead(client, (reader) => readState(reader, certificate, jobId));
   // Acceptance doesn't depend on events, because RPC endpoints prune them.
-  const panel = await askNodes(client, (reader) => readPanel(reader, certificate, jobId, known)).catch(() => undefined);
+  const panel = await quorumRead(client, (reader) => readPanel(reader, certificate, jobId, known)).catch(
+    () => undefined,
+  );
   return { ...value, ...panel?.value, confirmed: sure && panel?.sure !== false };
 }
 

@@ -1,6 +1,6 @@
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, type Package, programHashOf } from "@quorate/core";
-import { numberFromElsewhere, programOfHash } from "@quorate/programs";
+import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { drawSeed } from "../draws/draw-seed.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { requireDistinctFiles } from "../jobs/batch/files.ts";
@@ -162,7 +162,7 @@ async function load(
     ...findGarbledTexts(pkg),
     ...(await findSandboxWarnings(pkg)),
     ...(hasTasks ? [] : findUnsetValues(pkg)),
-    ...(ready && numberFromElsewhere(ready, pkg.manifest.args) !== undefined
+    ...(ready && getUnverifiedSeedSource(ready, pkg.manifest.args) !== undefined
       ? [
           "Nothing checks where your seed comes from, so a certificate will say that you could have chosen who wins. For a draw that others can verify, leave out seed and from.",
         ]

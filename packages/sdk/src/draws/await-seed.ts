@@ -1,4 +1,4 @@
-import { askNodes } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import type { DrawId, SeedSource } from "@quorate/programs";
 import type { MarketClient } from "../client.ts";
@@ -64,7 +64,7 @@ export async function awaitBlock(
       for (; await isLate(late - step); step *= 2n) late -= step;
       for (step /= 2n; step > 0n; step /= 2n) if (await isLate(late - step)) late -= step;
       const { value } = await read(
-        askNodes(publicClient, (reader) => reader.getBlock({ blockNumber: late }), { agreement }),
+        quorumRead(publicClient, (reader) => reader.getBlock({ blockNumber: late }), { agreement }),
       );
       return { seed: value.hash, source: { id, block: late } };
     }

@@ -1,4 +1,4 @@
-import { askNodes } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import type { FixedDraw, SeedSource } from "@quorate/programs";
 import type { Address, PublicClient } from "viem";
@@ -60,7 +60,7 @@ export async function checkCommitment(
 
 async function isFirstBlock(client: PublicClient, block: bigint, time: number, hash: string): Promise<boolean> {
   const { value } = await read(
-    askNodes(client, (reader) =>
+    quorumRead(client, (reader) =>
       Promise.all([reader.getBlock({ blockNumber: block - 1n }), reader.getBlock({ blockNumber: block })]),
     ),
   );

@@ -1,4 +1,4 @@
-import { askNodes } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
 import { DRAW_LATER, type DrawSource, drawNote, type FixedDraw, readDrawSource } from "@quorate/programs";
 import { type Address, isAddressEqual, type PublicClient, stringToHex, TransactionNotFoundError } from "viem";
@@ -50,7 +50,7 @@ export async function checkDraw(
   publicClient: PublicClient,
   { drawn: { source, from }, draw, requester, chainId, seedName }: CheckDrawParameters,
 ): Promise<void> {
-  const { value } = await askNodes(publicClient, async (reader) => {
+  const { value } = await quorumRead(publicClient, async (reader) => {
     const [fixed, decides] = await Promise.all([
       reader.getTransaction({ hash: source.note }),
       reader.getBlock({ blockNumber: source.block }),

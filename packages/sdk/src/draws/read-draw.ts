@@ -1,4 +1,4 @@
-import { askNodes } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain";
 import { pause } from "@quorate/core";
 import { DRAW_LATER, drawSource } from "@quorate/programs";
 import type { Hex } from "viem";
@@ -52,7 +52,7 @@ export async function readDraw(
     const head = await read(publicClient.getBlockNumber({ cacheTime: 0 }));
     if (block !== undefined && head + 1n >= block + BigInt(confirmations)) {
       const { value } = await read(
-        askNodes(
+        quorumRead(
           publicClient,
           (reader) => reader.getBlock({ blockNumber: block }),
           agreement === undefined ? {} : { agreement },

@@ -1,5 +1,5 @@
 import { drawRegistryAbi } from "@quorate/abi";
-import { askNodes } from "@quorate/chain";
+import { quorumRead } from "@quorate/chain";
 import type { BeaconName, DrawId, FixedDraw } from "@quorate/programs";
 import { type Address, type Hex, keccak256, type PublicClient, stringToHex } from "viem";
 import { read } from "../internal/read.ts";
@@ -49,5 +49,5 @@ export async function readCommitment(
     const drawCount = Math.max(Number(count), Number(number));
     return { digest, committedAt: Number(committedAt), seedTime: Number(seedTime), drawCount };
   };
-  return (await read(askNodes(client, ask, { agreement }))).value;
+  return (await read(quorumRead(client, ask, { agreement }))).value;
 }

@@ -1,4 +1,4 @@
-import { judgeBroadcast } from "@quorate/chain";
+import { classifyBroadcastError } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import { BaseError, type Hex, type RpcRequestError } from "viem";
 import type { MarketClient } from "../client.ts";
@@ -14,7 +14,7 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
   try {
     await client.public.sendRawTransaction({ serializedTransaction: raw });
   } catch (cause) {
-    const verdict = judgeBroadcast(cause);
+    const verdict = classifyBroadcastError(cause);
     // An internal error isn't a rejection either: the endpoint may have forwarded the transaction.
     if (!isRpcResponse(cause) || verdict === "known" || (verdict === "unknown" && isInternalError(cause))) return;
     // An endpoint that has just mined it also says "nonce too low", and the next server behind the same URL may not

@@ -1,4 +1,4 @@
-import { logRangeOf, refusalOf } from "@quorate/chain";
+import { logRangeOf, parseRpcLimitError } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import { BaseError, type Hex, numberToHex, type RpcLog } from "viem";
 import type { MarketClient } from "../client.ts";
@@ -88,7 +88,7 @@ export async function* findLogs(
       const filter = { address: client.market, topics: [...topics], ...blocks };
       logs = await client.public.request({ method: "eth_getLogs", params: [filter] });
     } catch (error) {
-      const { kind, most: max } = refusalOf(error) ?? {};
+      const { kind, most: max } = parseRpcLimitError(error) ?? {};
       const isOfSize = error instanceof BaseError && kind !== "rate" && kind !== "plan" && kind !== "missing";
       answers = 0;
       if (kind === "pruned" && isForward) isForward = false;

@@ -1,4 +1,4 @@
-import { askNodes, type SureReading } from "@quorate/chain";
+import { askNodes, type QuorumReadResult } from "@quorate/chain";
 import type { MarketClient } from "../client.ts";
 
 /**
@@ -10,7 +10,7 @@ import type { MarketClient } from "../client.ts";
 export function quorumRead<T>(
   client: MarketClient,
   reading: (client: MarketClient) => Promise<T>,
-): Promise<SureReading<T>> {
+): Promise<QuorumReadResult<T>> {
   const { agreement } = client;
   return askNodes(
     client.public,

@@ -1,5 +1,5 @@
 import { jobMarketAbi } from "@quorate/abi";
-import type { SureReading } from "@quorate/chain";
+import type { QuorumReadResult } from "@quorate/chain";
 import { recoverSigner } from "@quorate/core";
 import { type Profile, verifyProfile } from "@quorate/wire";
 import {
@@ -69,7 +69,7 @@ const ERC1271_MAGIC = "0x1626ba7e";
 export async function verifySigner(
   client: MarketClient,
   given: ProviderSignature,
-  marketVerdict?: SureReading<boolean>,
+  marketVerdict?: QuorumReadResult<boolean>,
 ): Promise<ProviderSigner> {
   const { provider, digest, signature } = given;
   const address = await recoverSigner(digest, signature);

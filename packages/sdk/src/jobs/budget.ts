@@ -1,4 +1,4 @@
-import { leastQuorum } from "@quorate/core";
+import { getMinQuorum } from "@quorate/core";
 import { completeJobOptions, getMaxEscrow } from "../requester/build-request.ts";
 import type { JobOptions } from "./options.ts";
 
@@ -21,7 +21,7 @@ export function getSecondPanelOptions(first: JobOptions, seats?: number): JobOpt
   return {
     ...first,
     seats: size,
-    quorum: Math.max(terms.quorum, leastQuorum(size)),
+    quorum: Math.max(terms.quorum, getMinQuorum(size)),
     spares: Math.min(terms.spares, MAX_PANEL - size),
     shadows: 0,
   };

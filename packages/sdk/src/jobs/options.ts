@@ -3,7 +3,7 @@ import {
   DEFAULT_STANDBY_BPS,
   defaultCarrierFee,
   defaultWindowLimits,
-  leastQuorum,
+  getMinQuorum,
   MAX_CALLBACK_GAS,
   MAX_CALLOUT_BPS,
   MAX_PLACES,
@@ -118,7 +118,7 @@ export const JOB_LIMITS: Readonly<Record<Exclude<FixedOption, `${string}Window`>
 
 /** The quorums that can decide among this many seats: more than half, so that two results can't both win. */
 export function getQuorumBounds(seats: number): Bounds {
-  return { min: leastQuorum(seats), max: seats };
+  return { min: getMinQuorum(seats), max: seats };
 }
 
 /** The shortest commit window that providers accept by default, in seconds. */

@@ -3,11 +3,11 @@ import {
   type ConsentRequest,
   type ConsentReview,
   consentRequestToJson,
+  describeIdentityChanges,
+  type IdentityDocument,
   type KnownVerifiers,
   leafOf,
   NOBODY,
-  type Papers,
-  papersChanges,
   pathRoot,
   personLike,
   personOf,
@@ -15,7 +15,7 @@ import {
   type RecordData,
   recordChanges,
   reviewConsent,
-  sealPapers,
+  sealIdentity,
   signConsent,
   subjectFromSecret,
   subjectIdOf,
@@ -151,7 +151,7 @@ function createKeyedSubject(options: SubjectOptions, others: () => Promise<reado
       const { dataset } = await channel.dataset();
       const { providerUrl } = options;
       const written = (await store.get(stateId))?.papers?.[dataset];
-      const papers = written === undefined ? {} : { papers: await sealPapers(written) };
+      const papers = written === undefined ? {} : { papers: await sealIdentity(written) };
       return { version: 1, ...domain, provider, providerUrl, dataset, subjectKey: publicKey, ...papers };
     },
     async enrol({ code, papers }) {
@@ -298,23 +298,28 @@ function createKeyedSubject(options: SubjectOptions, others: () => Promise<reado
 /** A change that the provider made to the identity document since the subject enrolled or last accepted one. */
 type IdentityChange = {
   readonly person: bigint;
-  readonly papers: Papers | undefined;
+  readonly papers: IdentityDocument | undefined;
   readonly changes: readonly string[];
 };
 
 function findIdentityChange(
   { person, papers }: Extract<SubjectReply, { readonly kind: "records" }>,
   own: bigint,
-  before: Papers | undefined,
+  before: IdentityDocument | undefined,
 ): IdentityChange | undefined {
   if (person === undefined || person === own) return undefined;
   // Without the document behind the identity hash, the records can't be attributed, so they show as foreign.
   if (person !== NOBODY && (papers === undefined || personOf(papers) !== person)) return undefined;
   const now = person === NOBODY ? undefined : papers;
-  return { person, papers: now, changes: papersChanges(before, now, person) };
+  return { person, papers: now, changes: describeIdentityChanges(before, now, person) };
 }
 
-function withPerson(state: SubjectState, dataset: Hex, person: bigint, papers: Papers | undefined): SubjectState {
+function withPerson(
+  state: SubjectState,
+  dataset: Hex,
+  person: bigint,
+  papers: IdentityDocument | undefined,
+): SubjectState {
   const { [dataset]: _, ...others } = state.papers ?? {};
   return {
     ...state,

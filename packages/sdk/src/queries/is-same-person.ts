@@ -1,11 +1,11 @@
-import { comparePapers, type Papers } from "@quorate/proofs";
+import { compareIdentities, type IdentityDocument } from "@quorate/proofs";
 
 /**
  * Whether two transcriptions of an identity document describe the same person. The large table for Chinese names is
  * only loaded when needed.
  */
-export async function isSamePerson(one: Papers, other: Papers): Promise<boolean> {
+export async function isSamePerson(one: IdentityDocument, other: IdentityDocument): Promise<boolean> {
   const isChinese = /\p{Script=Han}/u.test(one.name + other.name);
   const romanize = isChinese ? (await import("@quorate/proofs/chinese")).romanizeChinese : undefined;
-  return comparePapers(one, other, { romanize }).length === 0;
+  return compareIdentities(one, other, { romanize }).length === 0;
 }

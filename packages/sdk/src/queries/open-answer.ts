@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import { isCipherFirm, openCipher } from "@quorate/proofs";
+import { isNonMalleable, openCipher } from "@quorate/proofs";
 import type { Hex } from "viem";
 import { requireQuote } from "./ask-query.ts";
 import { type AskerContext, requireQuery } from "./context.ts";
@@ -58,7 +58,7 @@ async function findProof(
   try {
     return await findAnswer(context, record);
   } catch (error) {
-    const isFirm = isCipherFirm(circuit, requireQuote(record).quote.verifierCodeHash);
+    const isFirm = isNonMalleable(circuit, requireQuote(record).quote.verifierCodeHash);
     if (!withoutProof || !isFirm || !isQuorateError(error, "ANSWER_NOT_FOUND")) throw error;
     return unproven();
   }

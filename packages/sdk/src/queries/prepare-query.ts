@@ -9,10 +9,10 @@ import {
   generateAnswerKey,
   generateNonce,
   generateSubjectNonce,
+  type IdentityDocument,
   keyHashOf,
   NOBODY,
-  openPapers,
-  type Papers,
+  openIdentity,
   parseDatasetDefinition,
   parseStatement,
   personOf,
@@ -45,7 +45,7 @@ export type PrepareQueryParameters = {
    * The subject's identity document, as you saw it. Pass either this or `person`, or neither for records that aren't
    * tied to a document.
    */
-  readonly papers?: Papers | undefined;
+  readonly papers?: IdentityDocument | undefined;
   /**
    * The `papers` from the subject's card. They hold the provider's spelling, so that yours can differ and still match.
    */
@@ -164,9 +164,9 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
 }
 
 /** Uses the provider's spelling of the identity document, if the card has it. */
-async function resolvePerson(seen: Papers, sealed: string | undefined): Promise<bigint> {
+async function resolvePerson(seen: IdentityDocument, sealed: string | undefined): Promise<bigint> {
   const person = personOf(seen);
-  const written = sealed === undefined ? undefined : await openPapers(sealed, seen);
+  const written = sealed === undefined ? undefined : await openIdentity(sealed, seen);
   return written !== undefined && (await isSamePerson(written, seen)) ? personOf(written) : person;
 }
 

@@ -1,5 +1,5 @@
 import { type Clock, FatalError, generateEncryptionKeyPair, type MarketDomain, unixSeconds } from "@quorate/core";
-import type { Papers, Subject } from "@quorate/proofs";
+import type { IdentityDocument, Subject } from "@quorate/proofs";
 import {
   createDomainClient,
   openSubjectReply,
@@ -43,7 +43,7 @@ export type SubjectChannel = {
    */
   send(
     action: SubjectAction,
-    more?: { readonly code?: string; readonly nk?: bigint; readonly papers?: Papers },
+    more?: { readonly code?: string; readonly nk?: bigint; readonly papers?: IdentityDocument },
   ): Promise<Exclude<SubjectReply, { readonly kind: "refused" }>>;
 };
 

@@ -1,4 +1,4 @@
-import type { ConsentRequest, ConsentReview, Papers } from "@quorate/proofs";
+import type { ConsentRequest, ConsentReview, IdentityDocument } from "@quorate/proofs";
 import type { SubjectAuditEntry, SubjectKey } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { OwnRecordView } from "./own-records.ts";
@@ -55,7 +55,10 @@ export type SubjectClient = {
    * @throws FatalError `SUBJECT_REFUSED` with the provider's reason; `ENROLMENT_MISMATCH` if the provider has a
    *   different identity document.
    */
-  enrol(parameters: { readonly code: string; readonly papers?: Papers | undefined }): Promise<EnrolledSubject>;
+  enrol(parameters: {
+    readonly code: string;
+    readonly papers?: IdentityDocument | undefined;
+  }): Promise<EnrolledSubject>;
   /** Fetches the subject's records, and remembers them to detect later changes. */
   records(): Promise<readonly OwnRecordView[]>;
   /**

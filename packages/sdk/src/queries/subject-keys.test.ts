@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { FatalError } from "@quorate/core";
-import { type ConsentRequest, type Papers, personOf, type Subject, subjectFromSecret } from "@quorate/proofs";
+import { type ConsentRequest, type IdentityDocument, personOf, type Subject, subjectFromSecret } from "@quorate/proofs";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import type { EnrolledSubject } from "./subject-client.ts";
 import { combineKeyedSubjects, type KeyedSubject } from "./subject-keys.ts";
@@ -9,10 +9,10 @@ import type { GivenConsent, SubjectState } from "./subject-store.ts";
 
 const provider = testAddress(5);
 const secret = new Uint8Array(32).fill(3);
-const papers: Papers = { name: "Ada Byron", birthDate: "1985-12-10", documentNumber: "X1" };
-const married: Papers = { ...papers, name: "Ada King", documentNumber: "Z7" };
+const papers: IdentityDocument = { name: "Ada Byron", birthDate: "1985-12-10", documentNumber: "X1" };
+const married: IdentityDocument = { ...papers, name: "Ada King", documentNumber: "Z7" };
 
-type Reference = { readonly name: string; readonly papers?: Papers; code: string; key?: string };
+type Reference = { readonly name: string; readonly papers?: IdentityDocument; code: string; key?: string };
 
 /** A provider that binds each key to one reference, like the real one, and can be told to lose replies. */
 class FakeProvider {
@@ -20,7 +20,7 @@ class FakeProvider {
   losesReply = false;
   messages = 0;
 
-  register(name: string, seen?: Papers): string {
+  register(name: string, seen?: IdentityDocument): string {
     const code = `CODE-${name}`;
     this.references.push({ name, code, ...(seen === undefined ? {} : { papers: seen }) });
     return code;

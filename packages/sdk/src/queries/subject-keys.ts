@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import { furtherSubjectSecret } from "@quorate/proofs";
+import { deriveAdditionalSubjectSecret } from "@quorate/proofs";
 import type { SubjectKey } from "@quorate/wire";
 import type { SubjectClient } from "./subject-client.ts";
 import type { GivenConsent, SubjectState } from "./subject-store.ts";
@@ -32,7 +32,7 @@ export function combineKeyedSubjects(
     if (known !== undefined) return known;
     const others = async (): Promise<readonly GivenConsent[]> =>
       (await inUse()).flatMap(({ client, state }) => (client === made[number] ? [] : state.consents));
-    const client = make(furtherSubjectSecret(secret, number), others);
+    const client = make(deriveAdditionalSubjectSecret(secret, number), others);
     made[number] = client;
     return client;
   };

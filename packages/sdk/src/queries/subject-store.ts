@@ -1,4 +1,4 @@
-import type { Papers } from "@quorate/receipt-check/questions";
+import type { IdentityDocument } from "@quorate/receipt-check/questions";
 import type { JsonObject, SubjectKey } from "@quorate/wire";
 import { type Address, encodeAbiParameters, type Hex, keccak256 } from "viem";
 import * as z from "zod";
@@ -49,7 +49,7 @@ export type SubjectState = {
   /** By dataset: the identity hash that the provider put in the records. */
   readonly persons: Readonly<Record<Hex, bigint>>;
   /** By dataset: the identity document behind that hash, as the provider spelled it. */
-  readonly papers?: Readonly<Record<Hex, Papers>> | undefined;
+  readonly papers?: Readonly<Record<Hex, IdentityDocument>> | undefined;
   readonly seen: readonly SeenRecord[];
   readonly consents: readonly GivenConsent[];
 };

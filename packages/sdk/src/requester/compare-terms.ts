@@ -1,7 +1,7 @@
 import {
   type AskedTerms,
+  evaluateProviderTerms,
   fuelFor,
-  judgeByTerms,
   type Requirements,
   type TermsFigure,
   type TermsObjection,
@@ -86,7 +86,7 @@ function applyTerms(provider: KnownProvider, job: PlannedJob): TermsAnswer {
   const bond = priceCeiling === undefined ? wishes.bond : request.bond;
   const asked: AskedTerms = { ...request, priceCeiling, bond, requirements, packageBytes };
   const { profile, terms } = provider;
-  if (terms !== undefined) return { provider, ...judgeByTerms(terms, asked) };
+  if (terms !== undefined) return { provider, ...evaluateProviderTerms(terms, asked) };
   // Without published terms, fall back to the profile.
   const { engines, prices = [] } = profile.body;
   const { engine } = requirements;

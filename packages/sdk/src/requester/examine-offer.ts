@@ -1,4 +1,4 @@
-import type { SureReading } from "@quorate/chain";
+import type { QuorumReadResult } from "@quorate/chain";
 import {
   type Address,
   checkEncryptionKey,
@@ -146,7 +146,7 @@ export function readFaults(
   { client }: RequesterContext,
   { request }: JobRecord,
   offer: SignedOffer,
-): Promise<SureReading<Faults>> {
+): Promise<QuorumReadResult<Faults>> {
   return quorumRead(client, (reader) => checkSingleOffer(reader, request, offer));
 }
 
@@ -171,7 +171,7 @@ export async function readBacking(
   context: RequesterContext,
   record: JobRecord,
   offer: SignedOffer,
-  check: SureReading<Faults>,
+  check: QuorumReadResult<Faults>,
 ): Promise<OfferBacking> {
   const { client, domain, relays, fromBlock, clock } = context;
   const { jobId, request } = record;

@@ -7,7 +7,7 @@ import {
   type StatusView,
   statusAt,
   type Terms,
-  tallyOf,
+  tallyVotes,
   type Verdict,
   type VoteCount,
 } from "@quorate/core";
@@ -150,7 +150,7 @@ export function buildJobView(input: {
     revealAt: status.revealAt,
     revealDeadline: status.revealDeadline,
     panel: facts.terms.places.map((_, place) => buildSeatView(place, facts, status, head.timestamp)),
-    tally: tallyOf(facts),
+    tally: tallyVotes(facts),
     money: {
       escrow: escrowOf(facts.terms),
       ...(settled === undefined

@@ -1,4 +1,4 @@
-import { FatalError, leastQuorum } from "@quorate/core";
+import { FatalError, getMinQuorum } from "@quorate/core";
 import type { TrustedHistory } from "./history.ts";
 import type { TrustPolicy } from "./policy.ts";
 
@@ -43,7 +43,7 @@ export function planReplication(history: TrustedHistory, policy: Pick<TrustPolic
   const unknown = { answers: 0.5, aligned: 0.5 };
   let best: ReplicationPlan | undefined;
   for (let seats = leastSeats; seats <= mostSeats; seats++) {
-    const quorum = leastQuorum(seats);
+    const quorum = getMinQuorum(seats);
     for (let spares = 0; spares <= Math.min(mostSpares, 16 - seats); spares++) {
       const panel = Array.from({ length: seats + spares }, (_, index) => ranked[index] ?? unknown);
       const chance = getQuorumProbability(panel, seats, quorum);

@@ -1,4 +1,4 @@
-import { errorText, judgeBroadcast, leastTipIn } from "@quorate/chain";
+import { errorText, judgeBroadcast, parseMinPriorityFee } from "@quorate/chain";
 import type { OutboxContext } from "./context.ts";
 import { type Endpoint, hasElapsed } from "./endpoints.ts";
 import { isExpired, type Pass } from "./read-chain.ts";
@@ -104,7 +104,7 @@ async function sendToEndpoint(
       signal.throwIfAborted();
       const verdict = judgeBroadcast(error);
       logger.debug("outbox.broadcast-answer", { endpoint: endpoint.name, hash, verdict, error });
-      const least = leastTipIn(error) ?? 0n;
+      const least = parseMinPriorityFee(error) ?? 0n;
       // Trust one endpoint's minimum only up to the most that is ever offered for a call.
       if (least > context.minTip && least <= context.policy.maxFeeCap / 2n) context.minTip = least;
       // Some nodes drop a transaction that arrives before its predecessor.

@@ -1,4 +1,4 @@
-import { judgeBroadcast, revertData } from "@quorate/chain";
+import { classifyBroadcastError, revertData } from "@quorate/chain";
 import { type Hex, hexToBigInt, numberToHex } from "viem";
 import type { OutboxContext } from "./context.ts";
 import type { ReceiptView } from "./endpoints.ts";
@@ -29,7 +29,7 @@ export async function findGasLimit(context: OutboxContext, item: StoredItem, pas
       return gas ?? (hexToBigInt(answer) * 6n) / 5n;
     } catch (error) {
       pass.signal.throwIfAborted();
-      if (judgeBroadcast(error) === "insufficient-funds")
+      if (classifyBroadcastError(error) === "insufficient-funds")
         context.waitFor(item, {
           code: "INSUFFICIENT_FUNDS",
           message: `${context.address} cannot pay for the call. Send it some of the chain's own currency.`,

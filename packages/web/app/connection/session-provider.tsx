@@ -1,4 +1,10 @@
-import { type BlockSource, nodeTransport, pollMsOf, chainOf as profileOf, viemBlockSource } from "@quorate/chain";
+import {
+  type BlockSource,
+  getPollIntervalMs,
+  nodeTransport,
+  chainOf as profileOf,
+  viemBlockSource,
+} from "@quorate/chain";
 import { canBatchCalls, isContractAccount, type MarketClient } from "@quorate/sdk";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import { useQuery } from "@tanstack/react-query";
@@ -200,7 +206,7 @@ function chainOf(network: NetworkConfig): Chain {
 
 const pollMsOfNetwork = ({ chainId }: NetworkConfig): number => {
   const profile = profileOf(chainId);
-  return profile === undefined ? 1_000 : pollMsOf(profile);
+  return profile === undefined ? 1_000 : getPollIntervalMs(profile);
 };
 
 function buildTransport(network: NetworkConfig): Transport {

@@ -5,9 +5,9 @@ import {
   createFollower,
   type Follower,
   type FollowerSnapshot,
+  getPollIntervalMs,
   isLocalChain,
   type LogFilter,
-  pollMsOf,
   sleep,
 } from "@quorate/chain";
 import { type Address, isQuorateError } from "@quorate/core";
@@ -256,7 +256,7 @@ export class MarketHub {
     this.#set({ since: fromBlock });
     const store = followerStore(key);
     const chain = chainOf(chainId);
-    const pollMs = chain === undefined ? POLL_MS : pollMsOf(chain);
+    const pollMs = chain === undefined ? POLL_MS : getPollIntervalMs(chain);
     let batch: Batch | undefined;
     const follower: Follower = createFollower<IndexTransaction>({
       sources,

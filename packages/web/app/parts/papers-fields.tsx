@@ -1,12 +1,12 @@
-import { type Papers, personOf } from "@quorate/proofs";
+import { type IdentityDocument, personOf } from "@quorate/proofs";
 import type { ReactNode } from "react";
 import { TextField } from "../ui/index.ts";
 
 /** Empty ID details. */
-export const noPapers: Papers = { name: "", birthDate: "", documentNumber: "" };
+export const noPapers: IdentityDocument = { name: "", birthDate: "", documentNumber: "" };
 
 /** Says what to do if ID details are incomplete or invalid. */
-export function findPapersProblem(papers: Papers): string | undefined {
+export function findPapersProblem(papers: IdentityDocument): string | undefined {
   try {
     personOf(papers);
     return;
@@ -20,8 +20,8 @@ export function PapersFields({
   papers,
   onChange,
 }: {
-  readonly papers: Papers;
-  readonly onChange: (papers: Papers) => void;
+  readonly papers: IdentityDocument;
+  readonly onChange: (papers: IdentityDocument) => void;
 }): ReactNode {
   return (
     <div className="grid-3">

@@ -1,13 +1,13 @@
 // Steps through the forms for a question.
 import assert from "node:assert/strict";
 import { expect, type Page } from "@playwright/test";
-import type { Papers } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs";
 
 /** The button that pays for a question on the local market. */
 export const PAY: RegExp = /^Pay 25\.00\stUSD for the answer$/;
 
 /** Fills in papers where the page asks for them. */
-export async function fillPapers(page: Page, papers: Papers): Promise<void> {
+export async function fillPapers(page: Page, papers: IdentityDocument): Promise<void> {
   await page.getByLabel("Name", { exact: true }).fill(papers.name);
   await page.getByLabel("Birth date").fill(papers.birthDate);
   await page.getByLabel("Document number").fill(papers.documentNumber);

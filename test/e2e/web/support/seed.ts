@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { fuelFor, toDenseLinkPart } from "@quorate/core";
 import { importRecords, registerSubject } from "@quorate/domain";
-import { deriveSubjectSecret, type KnownVerifiers, type Papers, toJson } from "@quorate/proofs";
+import { deriveSubjectSecret, type IdentityDocument, type KnownVerifiers, toJson } from "@quorate/proofs";
 import { engines } from "@quorate/sandbox";
 import {
   createRequester,
@@ -130,7 +130,7 @@ function stockExample(): ReturnType<typeof makePackage> {
 }
 
 /** Somebody on the payroll who has an enrollment code. */
-export type Employee = { readonly papers: Papers; readonly code: string };
+export type Employee = { readonly papers: IdentityDocument; readonly code: string };
 
 /** Adds a person who earns 150,000 a year to the running payroll provider, as its operator would. */
 export async function seedEmployee({ folder }: WebMarket): Promise<Employee> {
@@ -173,7 +173,7 @@ export async function seedEmployee({ folder }: WebMarket): Promise<Employee> {
 export type SeededSubject = {
   readonly sdk: SubjectClient;
   readonly address: Address;
-  readonly papers: Papers;
+  readonly papers: IdentityDocument;
   /** The app's address for asking about them. */
   readonly cardLink: string;
   /** The subject as a user of the app, with what they have seen and agreed to so far. */

@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
 import { FatalError } from "@quorate/core";
-import { documentNumberOf, type Papers, personOf } from "@quorate/proofs";
+import { type IdentityDocument, normalizeDocumentNumber, personOf } from "@quorate/proofs";
 import { differingParts, type StoredSubject, type Subjects } from "../subjects.ts";
 
 /** An existing subject who may be the same person as a new reference. */
@@ -14,7 +14,7 @@ export type Lookalike = { readonly reference: string; readonly by: "reference" |
 export function createKnownPeople(
   subjects: Pick<Subjects, "byId" | "near">,
   last: number,
-): { like(reference: string, papers: Papers | undefined): Lookalike | undefined } {
+): { like(reference: string, papers: IdentityDocument | undefined): Lookalike | undefined } {
   let index: BigUint64Array | undefined;
   // All subjects are loaded once, and only if someone is new. Each takes eight bytes: a checksum and an ID.
   const withMark = (mark: string): readonly StoredSubject[] => {
@@ -34,15 +34,17 @@ export function createKnownPeople(
       if (papers === undefined) return undefined;
       const same =
         withMark(String(personOf(papers)))[0] ??
-        withMark(getStableFields(papers)).find((one) => differingParts(one.papers as Papers, papers).length === 0);
+        withMark(getStableFields(papers)).find(
+          (one) => differingParts(one.papers as IdentityDocument, papers).length === 0,
+        );
       return same === undefined ? undefined : { reference: same.reference, by: "papers" };
     },
   };
 }
 
 /** The identity fields that don't depend on how the name is spelled. */
-const getStableFields = ({ birthDate, documentNumber }: Papers): string =>
-  `${birthDate}/${documentNumberOf(documentNumber)}`;
+const getStableFields = ({ birthDate, documentNumber }: IdentityDocument): string =>
+  `${birthDate}/${normalizeDocumentNumber(documentNumber)}`;
 
 const computeChecksum = ({ papers, person }: StoredSubject): string =>
   papers === undefined ? String(person) : getStableFields(papers);

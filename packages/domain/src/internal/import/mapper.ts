@@ -3,9 +3,9 @@ import {
   type AttributeDefinition,
   checkRecord,
   type DatasetDefinition,
+  type IdentityDocument,
   NO_END,
-  normalPapers,
-  type Papers,
+  normalizeIdentity,
   type RecordData,
   SCORECARD_FIELDS,
   type ScorecardDefinition,
@@ -20,7 +20,7 @@ import type { Row } from "./row.ts";
 export type MappedRow = {
   readonly line: number;
   readonly reference: string;
-  readonly papers: Papers | undefined;
+  readonly papers: IdentityDocument | undefined;
   readonly records: readonly RecordBody[];
 };
 
@@ -159,14 +159,14 @@ function readName(row: Row, from: FromColumn | FromColumns): string {
   return columns.flatMap((column) => readText(row, column) ?? []).join(" ");
 }
 
-function readIdentity(row: Row, papers: NonNullable<ImportMapping["papers"]>, said: Notation): Papers {
+function readIdentity(row: Row, papers: NonNullable<ImportMapping["papers"]>, said: Notation): IdentityDocument {
   const found = {
     name: readName(row, papers.name),
     birthDate: readBirthDateCell(row, papers.birthDate.column, said),
     documentNumber: readIdentifier(row, papers.documentNumber.column, "PAPERS_INVALID") ?? "",
   };
   // Throws with its own code if the value is invalid.
-  normalPapers(found);
+  normalizeIdentity(found);
   return found;
 }
 

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { inTransaction } from "@quorate/chain/sqlite";
 import { FatalError, isQuorateError } from "@quorate/core";
-import { attributeOf, type DatasetDefinition, type PapersPart, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
+import { attributeOf, type DatasetDefinition, type IdentityField, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
 import type { LeftOut } from "@quorate/tables";
 import { type Dataset, readDatasets } from "../context.ts";
 import { computeLeaf, type RecordBody, type Records, type StoredRecord } from "../records.ts";
@@ -31,7 +31,7 @@ export type ImportReport = {
   /** Records that already existed unchanged. */
   readonly unchanged: number;
   /** People whose identity document was replaced, with the changed parts. Omitted if there are none. */
-  readonly newPapers?: readonly { readonly reference: string; readonly parts: readonly PapersPart[] }[];
+  readonly newPapers?: readonly { readonly reference: string; readonly parts: readonly IdentityField[] }[];
   /**
    * People who were enrolled or had a code, but whose identity document is now a different person's. Each needs a new
    * code. Omitted if there are none.
@@ -282,7 +282,7 @@ function commitStaged(
   const problems: RowProblem[] = [];
   const toEnrol: string[] = [];
   const similar: { reference: string; known: string }[] = [];
-  const changed: { reference: string; parts: readonly PapersPart[] }[] = [];
+  const changed: { reference: string; parts: readonly IdentityField[] }[] = [];
   const said = normalizeReferences(newPapers);
   const newOnes = typeof isNew === "boolean" ? undefined : normalizeReferences(isNew);
   const report = { rows, subjects: 0, added: 0, corrected: 0, unchanged: 0 };

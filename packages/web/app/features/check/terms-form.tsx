@@ -1,4 +1,4 @@
-import { drawChallenge, type Papers, type Receipt } from "@quorate/proofs";
+import { drawChallenge, type IdentityDocument, type Receipt } from "@quorate/proofs";
 import { type ReactNode, useState } from "react";
 import { type Address, isAddressEqual, isHex } from "viem";
 import { challengeFor } from "../../../src/receipt-check/index.ts";
@@ -8,7 +8,7 @@ import { Button, Card, Checkbox, CopyButton, Select, TextField } from "../../ui/
 /** What the reader accepts of a receipt. */
 export type Terms = {
   readonly days: (typeof ages)[number]["id"];
-  readonly papers: Papers;
+  readonly papers: IdentityDocument;
   readonly challenge: string;
   readonly signature: string;
 };

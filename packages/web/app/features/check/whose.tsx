@@ -1,4 +1,4 @@
-import type { Papers } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs";
 import type { ReactNode } from "react";
 import { findPapersProblem, PapersFields } from "../../parts/papers-fields.tsx";
 import { Card } from "../../ui/index.ts";
@@ -10,8 +10,8 @@ export function WhoseReceipt({
   onChange,
   whose,
 }: {
-  readonly papers: Papers;
-  readonly onChange: (papers: Papers) => void;
+  readonly papers: IdentityDocument;
+  readonly onChange: (papers: IdentityDocument) => void;
   readonly whose: Whose;
 }): ReactNode {
   const name = papers.name.trim();

@@ -1,4 +1,4 @@
-import { cautionsOf, runtimeOf } from "@quorate/runtimes";
+import { findScriptWarnings, runtimeOf } from "@quorate/runtimes";
 import { hitLimit, identifyProgram } from "@quorate/sdk";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
@@ -37,7 +37,7 @@ export function ResultPane({
   readonly live: ReturnType<typeof useLiveRun>;
 }): ReactNode {
   const { state, isAutomatic, start, stop } = live;
-  const cautions = useMemo(() => (parts === undefined ? [] : cautionsOf(parts)), [parts]);
+  const cautions = useMemo(() => (parts === undefined ? [] : findScriptWarnings(parts)), [parts]);
   const isBusy = state.kind === "loading" || state.kind === "running";
   return (
     <div className={styles.preview}>
