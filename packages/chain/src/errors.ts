@@ -99,7 +99,7 @@ export class ChainResetError extends FatalError {
     super(
       "CHAIN_RESET",
       `The chain was replaced: block 0 is ${found}, this state was made on ${stored}. ` +
-        "Delete the state of this chain and start again, or connect to the old chain.",
+        "Check the RPC URL. Delete this chain's state only if the old chain is gone, as after restarting a local one.",
       {
         details: { stored, found },
       },
@@ -126,7 +126,8 @@ export class ReorgTooDeepError extends FatalError {
     super(
       "REORG_TOO_DEEP",
       `The chain was reorganized below block ${oldest}, the oldest header kept here (new head ${head}). Check ` +
-        "the endpoints. If the chain really changed, delete this follower's state so it reads the chain again.",
+        "the endpoints. If the chain really changed, reset this follower's cursor. " +
+        "Don't delete a server's data folder, which also holds its votes or records.",
       {
         details: { oldest, head },
       },

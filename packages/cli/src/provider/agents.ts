@@ -79,7 +79,7 @@ export function agentCommand(): Command {
   command.command("list").description("list the keys that can sign for you").action(action(list));
   command
     .command("revoke [agent]")
-    .description("stop a key from signing for you. What it signed no longer counts")
+    .description("stop a key from signing for you in one token. What it signed in that token no longer counts")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(
       action(async (context, agent: string | undefined, options: { token?: string }) => {
@@ -91,7 +91,7 @@ export function agentCommand(): Command {
           revokeAgent(client, { agent: address, token: token.address, signal: context.signal }),
         );
         context.output.result({ hash, agent: address }, [
-          `Agent ${address} is revoked for ${token.symbol}.`,
+          `Agent ${address} is revoked for ${token.symbol}. If you authorized it for other tokens, revoke those too.`,
           `Transaction ${hash}`,
         ]);
       }),
