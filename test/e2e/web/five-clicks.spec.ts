@@ -42,7 +42,9 @@ for (const size of ["desktop", "phone"] as const) {
     await pressInView(checkout.getByRole("button", { name: "Use a test wallet" }));
     await expect(getPayButton(page)).toBeEnabled();
 
-    const providers = await readAmounts(checkout.getByRole("list", { name: "Selected providers" }));
+    const selected = checkout.getByRole("list", { name: "Selected providers" });
+    await expect(selected).toContainText(/Spare: 110\.00\stUSD if it steps in/);
+    const providers = await readAmounts(selected.locator("li > .numeric"));
     const fee = await readAmounts(checkout.getByRole("region", { name: "Likely price" }).getByRole("definition"));
     expect(sum([...providers, ...fee]), "the lines above the likely price").toBe(likely);
     const lines = await readAmounts(checkout.getByRole("region", { name: "Maximum" }).getByRole("definition"));

@@ -11,7 +11,7 @@ import { checkPage } from "./support/looks.ts";
 import { seedSampleQuestions } from "./support/samples.ts";
 import { seedRequester } from "./support/seed.ts";
 
-const MATCHES = "These entries add up to your balance on the chain.";
+const MATCHES = "These entries add up to your market balance on the chain.";
 
 test("the ledger adds up to the chain's balance after a job with a refund, a failed job and a question", async ({
   visit,
@@ -27,8 +27,8 @@ test("the ledger adds up to the chain's balance after a job with a refund, a fai
   await open("#/account");
   await expect(page.getByText(MATCHES)).toBeVisible();
 
-  const forJob = (jobId: string) => ["Deposit", "Payment", "Refund"].map((type) => [type, `#/jobs/${jobId}`]);
-  const forQuestion = ["Deposit", "Payment"].map((type) => [type, `#/questions/${answered}`]);
+  const forJob = (jobId: string) => ["From your wallet", "Payment", "Refund"].map((type) => [type, `#/jobs/${jobId}`]);
+  const forQuestion = ["From your wallet", "Payment"].map((type) => [type, `#/questions/${answered}`]);
   await expect
     .poll(async () => (await readLedger(page)).map(({ type, link }) => [type, link]))
     .toStrictEqual([...forJob(done), ...forJob(failed), ...forQuestion]);

@@ -45,7 +45,7 @@ const withJobs: Record<string, (jobs: SampleJobs, market: WebMarket) => View> = 
   account: ({ requester }) => ({
     address: "#/account",
     user: requester,
-    shows: "These entries add up to your balance",
+    shows: "These entries add up to your market balance",
   }),
   trust: ({ requester }) => ({ address: "#/trust", user: requester, shows: "Only the 3 providers on your list" }),
 };

@@ -29,7 +29,9 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await visitor.connect();
   await fillInRequest(page, "150");
   await selectProviders(page);
-  await expect(page.getByRole("region", { name: "Maximum" })).toContainText(/Second round, only if needed757\.50/);
+  await expect(page.getByRole("region", { name: "Maximum" })).toContainText(
+    /Larger second round, only if needed757\.50/,
+  );
   await page.getByRole("button", { name: "Advanced" }).click();
   await savePicture(page, "second-round-price");
   await page.getByRole("button", { name: /^Pay up to 1,215\.00\stUSD and start$/ }).click();

@@ -14,6 +14,8 @@ export type Series<Name extends string> = {
 };
 
 const HEIGHT = 220;
+const MARGIN_LEFT = 56;
+const MAX_BAR_WIDTH = 32;
 
 /** Bars over time, stacked by series. */
 export function TimeBars<Name extends string>({
@@ -49,9 +51,11 @@ export function TimeBars<Name extends string>({
       const end = Math.max(...times);
       const first = since === undefined ? Number.POSITIVE_INFINITY : Math.floor(since / size) * size * 1000;
       const start = Math.min(first, Math.min(...times), end - MIN_BARS * size * 1000);
+      const slot = ((width - MARGIN_LEFT) * size * 1000) / (end - start);
+      const inset = Math.max(1, (slot - MAX_BAR_WIDTH) / 2);
       return {
         height: HEIGHT,
-        marginLeft: 56,
+        marginLeft: MARGIN_LEFT,
         x: {
           type: "time",
           domain: [new Date(start), new Date(end)],
@@ -63,6 +67,7 @@ export function TimeBars<Name extends string>({
         y: {
           grid: true,
           label: unit,
+          labelArrow: "none",
           nice: true,
           ticks: Math.min(4, Math.max(1, highest(bars))),
           tickFormat: numbers.format,
@@ -75,8 +80,8 @@ export function TimeBars<Name extends string>({
             y: "value",
             fill: "series",
             order: series.map(({ id }) => id),
-            insetLeft: 1,
-            insetRight: 1,
+            insetLeft: inset,
+            insetRight: inset,
             title: ({ at, series: id, value }: Counted<Name>) =>
               `${formatMoment(at)}: ${numbers.format(value)} ${unit}, ${series.find((each) => each.id === id)?.title}`,
           }),

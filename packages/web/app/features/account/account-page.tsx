@@ -104,7 +104,17 @@ function Money({ token, account }: { readonly token: Address; readonly account: 
           </div>
           <div className="grid-3">
             <Stat label="In your wallet" value={show(wallet)} />
-            <Stat label="Market balance" value={show(jobs && jobs.free + (questions?.free ?? 0n))} />
+            <Stat
+              label="Market balance"
+              value={show(jobs && jobs.free + (questions?.free ?? 0n))}
+              note={
+                jobs && questions && jobs.free + questions.free > 0n ? (
+                  <>
+                    {show(jobs.free)} for jobs, {show(questions.free)} for questions
+                  </>
+                ) : undefined
+              }
+            />
             {others.map(({ label, value }) =>
               value ? <Stat key={label} label={label} value={show(value)} /> : undefined,
             )}

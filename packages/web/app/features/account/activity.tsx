@@ -12,13 +12,13 @@ import styles from "./account.module.css";
 import type { Ledger } from "./use-ledger.ts";
 
 const titles: Readonly<Record<EntryKind, string>> = {
-  deposited: "Deposit",
+  deposited: "Deposited",
   withdrawn: "Withdrawal",
   escrow: "Held by the contract",
   payment: "Payment",
   refund: "Refund",
   earning: "Earnings",
-  fee: "Fee for finishing a job",
+  fee: "Settlement fee",
   bondLocked: "Bond locked",
   bondPosted: "Bond posted",
   bondReturned: "Bond returned",
@@ -31,15 +31,15 @@ const titles: Readonly<Record<EntryKind, string>> = {
 type Row = Entry & { readonly index: number; readonly token: Address; readonly balance: bigint | undefined };
 
 const columns: readonly Column<Row>[] = [
-  { title: "Type", cell: ({ kind }) => titles[kind] },
+  { title: "Type", cell: ({ kind, subject }) => (kind === "deposited" && subject ? "From your wallet" : titles[kind]) },
   { title: "For", cell: (row) => <Subject row={row} /> },
   { title: "Date", cell: ({ at }) => <Moment at={at} /> },
   { title: "Transaction", cell: ({ transaction }) => <Hash value={transaction} label="transaction hash" /> },
   {
     title: "Amount",
     isNumber: true,
-    cell: ({ amount, token }) => (
-      <span className={amount > 0n ? styles.credit : undefined}>
+    cell: ({ kind, amount, token }) => (
+      <span className={amount > 0n && kind !== "deposited" ? styles.credit : undefined}>
         {amount > 0n && "+"}
         <Amount value={amount} token={token} />
       </span>
@@ -106,7 +106,7 @@ export function Activity({ ledger, token }: { readonly ledger: Ledger; readonly 
             {readAgain}
           </div>
         ) : check.difference === 0n && rows.length > 0 ? (
-          <p className="soft small">These entries add up to your balance on the chain.</p>
+          <p className="soft small">These entries add up to your market balance on the chain.</p>
         ) : undefined}
       </div>
     </Card>

@@ -68,7 +68,7 @@ export default function HomePage(): ReactNode {
                   </>
                 )}
               </span>
-              <a href={routes.askDemo}>Ask a real question</a>
+              <a href={routes.askDemo}>Try it on a made-up person</a>
             </p>
           </section>
         </div>

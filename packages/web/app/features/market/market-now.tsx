@@ -1,6 +1,6 @@
 import { type ReactNode, useMemo } from "react";
 import { type Address, isAddressEqual } from "viem";
-import { AddressName, Amount, useProfiles, useSession, useToken } from "../../connection/index.ts";
+import { AddressName, Amount, useSession, useToken } from "../../connection/index.ts";
 import { count, formatAmount, formatNumber } from "../../lib/format.ts";
 import {
   chooseBucket,
@@ -9,13 +9,12 @@ import {
   jobOutcomes,
   payments,
   sumMoney,
-  useChainTime,
   useMarket,
 } from "../../market/index.ts";
 import { JobTable } from "../../parts/job-table.tsx";
-import { isOnline } from "../../parts/online.ts";
 import { type Series, TimeBars } from "../../parts/time-bars.tsx";
 import { TokenChoice, useTokenChoice } from "../../parts/token-choice.tsx";
+import { useProviders } from "../../parts/use-providers.ts";
 import { routes } from "../../routes.ts";
 import { Card, Empty, ErrorNote, Stat, Wait } from "../../ui/index.ts";
 import styles from "./home.module.css";
@@ -59,14 +58,11 @@ export default function MarketNow(): ReactNode {
 
 function Figures({ token }: { readonly token: Address }): ReactNode {
   const { model } = useMarket("model");
-  const { profiles, isLoaded } = useProfiles();
-  // Rerenders as heartbeats expire, even if nothing else changes.
-  useChainTime("calm");
+  const { providers, online, isLoaded } = useProviders();
   const figures = useMemo(() => countActivity(model), [model]);
   const money = useMemo(() => sumMoney(model, token), [model, token]);
   const { jobs, questions } = figures;
   const settled = jobs.accepted + jobs.inconclusive;
-  const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000)).length;
   const others = new Set([...model.jobs.values()].map(({ facts }) => facts.terms.token.toLowerCase()));
   others.delete(token.toLowerCase());
   return (
@@ -90,8 +86,8 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
           <Stat label="Questions answered" value={questions.answered} note={`${questions.asked} asked`} />
           <Stat
             label="Providers online"
-            value={isLoaded ? online : "–"}
-            note={isLoaded ? `of ${profiles.size} in all` : "asking who is there"}
+            value={isLoaded ? online.length : "–"}
+            note={isLoaded ? `of ${providers.length} in all` : "asking who is there"}
           />
         </div>
         {others.size === 0 ? undefined : (
@@ -156,9 +152,7 @@ function Charts({ token }: { readonly token: Address }): ReactNode {
 }
 
 function Online({ token }: { readonly token: Address }): ReactNode {
-  const { profiles, isLoaded, error } = useProfiles();
-  useChainTime("calm");
-  const online = [...profiles.values()].filter((record) => isOnline(record, Date.now() / 1000));
+  const { online, isLoaded, error } = useProviders();
   return (
     <Card isPlain title="Providers online" aside={<a href={routes.providers}>All of them</a>}>
       {error ? (

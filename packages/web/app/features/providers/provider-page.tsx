@@ -64,6 +64,9 @@ function Provider({ provider }: { readonly provider: Address }): ReactNode {
           <DataProvider info={domain.info} url={domain.url} />
         </Suspense>
       )}
+      {runsJobs && !isOwn && (
+        <p className="soft small">The app picks from the providers you trust, and leaves out those you block.</p>
+      )}
       {runsJobs && (
         <div className="grid-2">
           <Card title="Track record">

@@ -38,7 +38,8 @@ export function TrustButtons({ provider, name }: { readonly provider: Address; r
     <>
       {state !== "allowed" && button(allow, "Trust", `Trust ${name}`)}
       {state !== "denied" && button(deny, "Block", `Block ${name}`)}
-      {state !== undefined && button(forget, "Take off the list", `Take off the list: ${name}`)}
+      {state === "allowed" && button(forget, "Stop trusting", `Stop trusting ${name}`)}
+      {state === "denied" && button(forget, "Unblock", `Unblock ${name}`)}
       {error ? <ErrorNote error={error} /> : undefined}
     </>
   );

@@ -12,7 +12,7 @@ import { Card, ErrorNote, Stat } from "../../../ui/index.ts";
 const incomeSeries: readonly Series<string>[] = [
   { id: "job", title: "for jobs", color: "var(--chart-1)" },
   { id: "question", title: "for answers", color: "var(--chart-3)" },
-  { id: "fee", title: "for finishing jobs", color: "var(--chart-5)" },
+  { id: "fee", title: "settlement fees", color: "var(--chart-5)" },
 ];
 
 /** What a provider earned, including the settlement fees of its agents, and what it has at stake. */
@@ -29,11 +29,12 @@ export function Money({
   const unit = useToken(token);
   const { balances } = useBalances(provider, token);
   const held = useHeldBonds(provider, token);
-  const { total, events } = useMemo(() => {
+  const { total, fees, events } = useMemo(() => {
     const entries = getLedger(model, [provider, ...(agents ?? [])], token);
     const income = entries.filter(({ kind }) => kind === "earning" || kind === "fee");
     return {
       total: sumEntries(income),
+      fees: sumEntries(income, "fee"),
       events: income.map(({ at, kind, subject, amount }) => ({
         at,
         series: kind === "fee" ? kind : String(subject?.kind),
@@ -48,7 +49,11 @@ export function Money({
       <div className="stack">
         <TokenChoice label="Show amounts in" token={token} onChange={onChange} />
         <div className="grid-3">
-          <Stat label={isPartial ? "Earned recently" : "Earned"} value={show(total)} />
+          <Stat
+            label={isPartial ? "Earned recently" : "Earned"}
+            value={show(total)}
+            note={fees === 0n ? undefined : `${formatAmount(fees, unit)} of it in settlement fees`}
+          />
           <Stat
             label="Locked in bonds"
             value={show(balances && balances.jobs.locked + (balances.questions?.locked ?? 0n))}

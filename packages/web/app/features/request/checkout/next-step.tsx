@@ -70,7 +70,7 @@ function Pay({
   isReviewing,
   isPolicyOpen,
 }: Props & { readonly isReviewing: boolean; readonly isPolicyOpen: boolean }): ReactNode {
-  const { stored, parts, batch, paying } = order;
+  const { stored, parts, batch, paying, ready } = order;
   const { account, jobs } = useSession();
   const secret = useSecret();
   const startJob = useStartJob(order);
@@ -78,11 +78,13 @@ function Pay({
   if (account === undefined || parts === undefined) return undefined;
   const needsSecret = batch === undefined && stored.draft.derivedKeys && !account.isContract && secret === undefined;
   const isConnected = !account.isOnWrongNetwork && account.isContract !== undefined && jobs.wallet !== undefined;
+  const isTyped = ready?.isFixed === false && ready.program.options.some(({ comesLater }) => comesLater !== undefined);
   const start = (): Promise<void> =>
     batch === undefined ? startJob(parts, quote, isReviewing) : startBatch(account, parts, batch, quote);
   return (
     <>
       {paying.error === undefined ? undefined : <ErrorNote error={paying.error} />}
+      {isTyped ? <p className="small">A typed number can't show that the draw was fair.</p> : undefined}
       <Button
         kind="primary"
         isDisabled={!isConnected || needsSecret || paying.isBusy}

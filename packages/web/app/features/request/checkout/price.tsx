@@ -12,10 +12,10 @@ export function Price({ quote, unit }: { readonly quote: Quote; readonly unit: U
   const [held, returned] = parts === undefined ? [] : [parts.escrow, parts.escrow - parts.total].map(format);
   const lines = [
     [`${options.seats * jobs} × ${ceiling} price limit`, max.seats],
-    ["Standby fee", max.standby],
+    ["Standby fee at that limit", max.standby],
     ["Non-voting providers", max.shadows],
     ["Settlement fee", max.settlementFee],
-    ["Second round, only if needed", max.secondPanel],
+    ["Larger second round, only if needed", max.secondPanel],
   ] as const;
   return (
     <>
@@ -29,7 +29,7 @@ export function Price({ quote, unit }: { readonly quote: Quote; readonly unit: U
             ? `That's for ${count(jobs, "job")}. You get back what providers don't earn.`
             : parts === undefined || parts.escrow === parts.total
               ? "The contract holds your money until the job ends. You get back what providers don't earn."
-              : `The contract holds ${held}. If all agree, ${returned} comes back.`}
+              : `The contract holds ${held}, as if each charged the highest price above. If all agree, ${returned} comes back.`}
         </p>
       </section>
       <section className={styles.maximum} aria-label="Maximum">

@@ -1,6 +1,6 @@
 import { type ReactNode, useState } from "react";
 import { useTrust } from "../../../connection/index.ts";
-import { count } from "../../../lib/format.ts";
+import { count, formatAmount } from "../../../lib/format.ts";
 import { locale } from "../../../lib/locale.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { type Candidate, hasProvider } from "../../../parts/supply.ts";
@@ -10,8 +10,6 @@ import type { Terms } from "../terms/use-terms.ts";
 import { describeNeed } from "../terms/warnings.ts";
 import type { StoredDraft } from "../use-draft.ts";
 import { ProviderRow } from "./provider-row.tsx";
-
-const roles = { seat: undefined, spare: "On standby", shadow: "Doesn't vote" } as const;
 
 /** The providers that would run the job, and the list to change them. */
 export function Providers({
@@ -47,6 +45,12 @@ export function Providers({
     needs?.length
       ? `It needs other settings. ${needs.map((need) => describeNeed(need, context)).join(", ")}.`
       : needs && "It won't take the job with these settings.";
+  const describeRole = (role: Quote["panel"][number]["role"], { provider }: Candidate): string | undefined => {
+    if (role !== "spare") return role === "shadow" ? "Doesn't vote" : undefined;
+    // The panel lists a spare with its standby fee.
+    const price = candidates.find((candidate) => candidate.provider === provider)?.price;
+    return price === undefined ? "Spare" : `Spare: ${formatAmount(price, context)} if it steps in`;
+  };
   return (
     <div className="stack-tight">
       <div className="row-apart">
@@ -96,10 +100,12 @@ export function Providers({
         <>
           <ul className="stack-tight" aria-label="Selected providers">
             {panel.map(({ role, ...candidate }) => (
-              <ProviderRow key={candidate.provider} {...candidate} token={token} note={roles[role]} />
+              <ProviderRow key={candidate.provider} {...candidate} token={token} note={describeRole(role, candidate)} />
             ))}
           </ul>
-          {reserve.length === 0 ? undefined : <p className="soft small">In reserve: {listNames(reserve)}.</p>}
+          {reserve.length === 0 ? undefined : (
+            <p className="soft small">Next in line if one is unavailable: {listNames(reserve)}.</p>
+          )}
         </>
       )}
       {candidates.length >= seats ? undefined : (

@@ -47,7 +47,7 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
     if (judgement.onAllowList && role === undefined) {
       return reasons.map((reason) => sentence(reasonInUnits(reason, (value) => formatAmount(value, unit)))).join(" ");
     }
-    return facts.onProbation ? "On probation" : role === "spare" ? "On standby" : undefined;
+    return facts.onProbation ? "On probation" : role === "spare" ? "Spare" : undefined;
   };
   const offers = (
     <ul className="stack-tight" aria-label="Offers">

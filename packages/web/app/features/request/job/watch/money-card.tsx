@@ -1,13 +1,14 @@
+import { isSettled } from "@quorate/core";
 import type { JobView } from "@quorate/sdk";
 import { type BondFate, getBondFates } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { AddressName, Amount } from "../../../../connection/index.ts";
-import { Card, Table } from "../../../../ui/index.ts";
+import { Card, Sums, Table } from "../../../../ui/index.ts";
 
 const bondWords: Readonly<Record<BondFate, string>> = { returned: "Returned", burnt: "Lost", quarantined: "On hold" };
 
 /** Each provider's price and, once the job is settled, its pay and bond. */
-export function MoneyCard({ view: { terms, panel } }: { readonly view: JobView }): ReactNode {
+export function MoneyCard({ view: { terms, panel, status } }: { readonly view: JobView }): ReactNode {
   if (terms === undefined) return;
   const fates = getBondFates(panel);
   const amount = (value: bigint | undefined): ReactNode =>
@@ -33,6 +34,7 @@ export function MoneyCard({ view: { terms, panel } }: { readonly view: JobView }
           { title: "Paid", isNumber: true, cell: ({ paid }) => amount(paid) },
         ]}
       />
+      {isSettled(status) ? <Sums rows={[["Settlement fee", amount(terms.carrierFee)]]} /> : undefined}
     </Card>
   );
 }

@@ -1,7 +1,8 @@
 import { type JobFacts, ZERO_ADDRESS } from "@quorate/core";
 import type { JobView } from "@quorate/sdk";
 import type { ReactNode } from "react";
-import { AddressName, Amount } from "../../../../connection/index.ts";
+import { type Address, isAddressEqual } from "viem";
+import { AddressName, Amount, useProfiles } from "../../../../connection/index.ts";
 import { formatDuration, formatPercent, shortHex } from "../../../../lib/format.ts";
 import { Term } from "../../../../parts/term.tsx";
 import { Card, Facts, Hash, Moment } from "../../../../ui/index.ts";
@@ -67,7 +68,7 @@ export function TermsCard({
           ],
           ...(facts?.settled === undefined
             ? []
-            : [["Settled by", <AddressName key="carrier" address={facts.settled.carrier} />] as const]),
+            : [["Settled by", <Settler key="carrier" address={facts.settled.carrier} view={view} />] as const]),
           ...(terms.callback === ZERO_ADDRESS
             ? []
             : [["Contract to notify", <AddressName key="callback" address={terms.callback} />] as const]),
@@ -84,5 +85,19 @@ export function TermsCard({
         ]}
       />
     </Card>
+  );
+}
+
+/** Who settled a job. An agent's key goes by its provider, if exactly one on the panel lists it. */
+function Settler({ address, view }: { readonly address: Address; readonly view: JobView }): ReactNode {
+  const { profiles } = useProfiles();
+  const [owner, another] = view.panel.filter(({ provider }) =>
+    profiles.get(provider.toLowerCase())?.profile.body.agents.some((agent) => isAddressEqual(agent, address)),
+  );
+  if (owner === undefined || another !== undefined) return <AddressName address={address} />;
+  return (
+    <>
+      <AddressName address={owner.provider} /> <code className="soft small">{shortHex(address)}</code>
+    </>
   );
 }
