@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title Agents of providers
-/// @notice Hot keys that sign for a provider within limits: offers and commitments at a job market, quotes at a query market. They never
-/// touch money. A place of a job and a question are alike here: each has a bond and a window.
+/// @title Providers' agents
+/// @notice An agent is a hot key that signs for a provider within limits: offers and commitments in the job market, and
+/// quotes in the query market. It can't withdraw or transfer funds. The same limits apply to a place in a job and to a
+/// question, since each has a bond and a window.
 interface IAgents {
-    /// @notice `provider` set the limits of `agent` for what is paid in `token`; `validUntil` not in the future revokes.
-    /// @param provider whose bonds are at stake
-    /// @param agent the hot key
-    /// @param token of price and bond
-    /// @param maxBondPerSeat highest bond of a place or question that the agent may sign for, base units
-    /// @param minCommitWindow shortest commit window, or window of a question, that the agent may sign for, seconds
-    /// @param validUntil the authorization is in force before this time, unix s
+    /// @notice A provider set an agent's limits for one token. A `validUntil` that isn't in the future revokes the
+    /// agent.
+    /// @param provider the provider's account
+    /// @param agent the hot key's address
+    /// @param token the ERC-20 token
+    /// @param maxBondPerSeat maximum bond per place or question, in base units
+    /// @param minCommitWindow minimum commit window or answer window, in seconds
+    /// @param validUntil the authorization is valid before this time, in Unix seconds
     event AgentAuthorized(
         address indexed provider,
         address indexed agent,
@@ -20,33 +22,36 @@ interface IAgents {
         uint32 minCommitWindow,
         uint40 validUntil
     );
-    /// @notice `provider` keeps `reserve` of its free balance in `token` out of reach of `agent`.
-    /// @param provider whose money it is
-    /// @param agent the hot key
-    /// @param token of the balance
-    /// @param reserve base units, zero for none
+    /// @notice A provider set how much of its available balance an agent can't lock as bonds.
+    /// @param provider the provider's account
+    /// @param agent the hot key's address
+    /// @param token the ERC-20 token
+    /// @param reserve in base units, or zero for none
     event ReserveSet(address indexed provider, address indexed agent, address indexed token, uint88 reserve);
 
-    /// @notice An account with code did not accept a signature, and had less gas for it than the market grants. Send more gas.
-    /// @param account who was asked
-    /// @param found gas that was left
-    /// @param required gas that has to be left, so that a refusal counts
+    /// @notice An ERC-1271 account rejected a signature, but had less gas than the market guarantees it. Retry with a
+    /// higher gas limit.
+    /// @param found gas left
+    /// @param required gas that must be left for a rejection to count
     error SignatureNeedsGas(address account, uint256 found, uint256 required);
 
-    /// @notice Authorizes `agent` to act for the caller in what is paid in `token`, in place of what was set before.
-    /// @dev Revoking (`validUntil` zero or past) is the only revocation of what the agent has signed: it holds for `open`, `ask` and
-    /// for commitments from then on, not for places and questions that are open already, nor for sets of commitments of jobs that are. An
-    /// authorization in force ends now at the earliest, one that has ended stays ended when it did.
+    /// @notice Authorizes `agent` to act for the caller in jobs and questions paid in `token`. It replaces any previous
+    /// limits.
+    /// @dev Revoking the agent (`validUntil` zero or in the past) is the only way to cancel its signatures. Revocation
+    /// applies to later calls of `open` and `ask`, and to later commitments. It doesn't affect places and questions
+    /// that are already open, or commitment sets for jobs that are already open. It can't be backdated: an active
+    /// authorization ends now at the earliest, and one that has ended keeps its end time.
     ///
-    /// The agent's reserve stays as it is.
+    /// The agent's reserve is unchanged.
     ///
-    /// Warning: `maxBondPerSeat` bounds each place and question, {setReserve} their sum. Without a reserve an agent can bind the caller's whole
-    /// free balance in `token`, at any price, and whoever has its key can lose every bond that is bound.
-    /// @param agent the hot key
-    /// @param token of price and bond
-    /// @param maxBondPerSeat highest bond of a place or question that the agent may sign for, base units
-    /// @param minCommitWindow shortest commit window, or window of a question, that the agent may sign for, seconds
-    /// @param validUntil the authorization is in force before this time, unix s
+    /// Warning: `maxBondPerSeat` limits each bond, and only {setReserve} limits their total. Without a reserve, an
+    /// agent can lock the caller's entire available balance in `token`, at any price, and anyone with its key can
+    /// forfeit every locked bond.
+    /// @param agent the hot key's address
+    /// @param token the ERC-20 token
+    /// @param maxBondPerSeat maximum bond per place or question, in base units
+    /// @param minCommitWindow minimum commit window or answer window, in seconds
+    /// @param validUntil the authorization is valid before this time, in Unix seconds
     function authorize(
         address agent,
         address token,
@@ -55,32 +60,32 @@ interface IAgents {
         uint40 validUntil
     ) external;
 
-    /// @notice Keeps a part of the caller's free balance in `token` out of reach of `agent`, in place of what was set before: no bond that the
-    /// agent signs for is taken from it. Set it before {authorize}, or in one call with it (`multicall`).
-    /// @dev So the most that a stolen agent key can lose of a balance is what lies above the reserve, with the bonds that are locked already.
-    /// The reserve itself is lost by no signature but the caller's.
+    /// @notice Sets how much of the caller's available balance in `token` the agent can't lock as bonds. It replaces
+    /// any previous reserve. Set it before {authorize}, or together with it through `multicall`.
+    /// @dev A stolen agent key can then lose at most the balance above the reserve, plus the bonds that are already
+    /// locked. Only the caller's own signature can put the reserve at risk.
     ///
-    /// Warning: payments and returned bonds that come in later lie above the reserve.
-    /// @param agent the hot key
-    /// @param token of the balance
-    /// @param reserve base units, zero for none
+    /// Warning: later payments and returned bonds add to the balance above the reserve.
+    /// @param agent the hot key's address
+    /// @param token the ERC-20 token
+    /// @param reserve in base units, or zero for none
     function setReserve(address agent, address token, uint88 reserve) external;
 
-    /// @notice What an agent's signatures leave untouched, see {setReserve}.
-    /// @param provider whose agent it is
-    /// @param agent the hot key
-    /// @param token of the balance
-    /// @return base units, zero if none was set
+    /// @notice Returns the balance that an agent can't lock as bonds. See {setReserve}.
+    /// @param provider the provider's account
+    /// @param agent the hot key's address
+    /// @param token the ERC-20 token
+    /// @return the reserve in base units, or zero if none was set
     function reserveOf(address provider, address agent, address token) external view returns (uint88);
 
-    /// @notice The limits of an agent, all zero if none were set.
-    /// @dev They are returned as they were set, also after `validUntil`; see {authorize} for when an authorization ends.
-    /// @param provider whose agent it is
-    /// @param agent the hot key
-    /// @param token of price and bond
-    /// @return maxBondPerSeat highest bond of a place or question that the agent may sign for, base units
-    /// @return minCommitWindow shortest commit window, or window of a question, that the agent may sign for, seconds
-    /// @return validUntil the authorization is in force before this time, unix s
+    /// @notice Returns an agent's limits, or zeros if none were set.
+    /// @dev The limits are returned even after `validUntil`. See {authorize} for when an authorization ends.
+    /// @param provider the provider's account
+    /// @param agent the hot key's address
+    /// @param token the ERC-20 token
+    /// @return maxBondPerSeat maximum bond per place or question, in base units
+    /// @return minCommitWindow minimum commit window or answer window, in seconds
+    /// @return validUntil the authorization is valid before this time, in Unix seconds
     function authorizationOf(
         address provider,
         address agent,

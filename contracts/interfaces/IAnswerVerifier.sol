@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title A verifier of answers
-/// @notice One circuit under one key. The market asks the verifier that a question names, and takes its word: a new kind of question
-/// is a new verifier, no new market.
-/// @dev Public signals are `[cipher, nullifier, root, query]`, each below the modulus of the scalar field of BN254. Proof words are the
-/// points A, B and C in the order of EIP-197: `a0 a1 b00 b01 b10 b11 c0 c1`, where the first word of a pair in B is the imaginary part.
+/// @title Verifier of answers' zero-knowledge proofs
+/// @notice Verifies proofs for one circuit and verification key. The market calls the verifier that a quote names and
+/// trusts its result, so a new kind of question needs only a new verifier.
+/// @dev The public signals are `[cipher, nullifier, root, query]`, each an element of the BN254 scalar field. A proof
+/// is the points A, B and C in EIP-197 order: `a0 a1 b00 b01 b10 b11 c0 c1`. In B, the first word of each pair is the
+/// imaginary part.
 ///
-/// Warning: a verifier that says yes to anything lets its provider earn without an answer. Askers and subjects compare the hash of its
-/// code with the one that they know.
+/// Warning: a verifier that accepts everything lets its provider get paid without answering. Askers and subjects must
+/// compare its code hash with one that they know.
 interface IAnswerVerifier {
-    /// @notice Whether a proof holds for its public signals.
-    /// @dev Anything but one word, 0 or 1, counts as a failure of the verifier.
-    /// @param a point of G1
-    /// @param b point of G2
-    /// @param c point of G1
+    /// @notice Verifies a proof against its public signals.
+    /// @dev The market treats any return value other than a single word of 0 or 1 as a verifier failure.
+    /// @param a a point in G1
+    /// @param b a point in G2
+    /// @param c a point in G1
     /// @param signals cipher, nullifier, root and query
-    /// @return whether it holds
+    /// @return whether the proof is valid
     function verifyProof(
         uint256[2] calldata a,
         uint256[2][2] calldata b,
@@ -24,10 +25,10 @@ interface IAnswerVerifier {
         uint256[4] calldata signals
     ) external view returns (bool);
 
-    /// @notice Whether every one of these proofs holds for its public signals.
-    /// @dev False without any, and for different numbers of proofs and signals.
-    /// @param proofs words of the points of each proof
-    /// @param signals cipher, nullifier, root and query of each proof
-    /// @return whether all hold
+    /// @notice Verifies a batch of proofs against their public signals.
+    /// @dev Returns false if the batch is empty, or if the arrays differ in length.
+    /// @param proofs each proof's points A, B and C
+    /// @param signals each proof's cipher, nullifier, root and query
+    /// @return whether every proof is valid
     function verifyProofs(uint256[8][] calldata proofs, uint256[4][] calldata signals) external view returns (bool);
 }

@@ -7,18 +7,20 @@ import {ILedger} from "./ILedger.sol";
 import {IAgents} from "./IAgents.sol";
 import {IWindows} from "./IWindows.sol";
 
-/// @title A market of sealed answers
-/// @notice A domain provider answers a question about its records with an encrypted true or false and a proof, and is paid by the same
-/// call. Nobody but the two of them learns question or answer. Rules: docs/protocol/queries.md; what a proof says: docs/protocol/circuits.md.
-/// @dev The market has no owner, no upgrade, no pause and no fee. A question lies under provider and query in one word; its quote travels
-/// in calldata, and anybody takes it from {QuestionAsked}.
+/// @title Market for encrypted answers with zero-knowledge proofs
+/// @notice A data provider answers a yes/no question about its records with an encrypted answer and a zero-knowledge
+/// proof, and is paid in the same call. The chain reveals neither the question nor the answer. A question's `id` is its
+/// quote's EIP-712 digest, and `query` is the hash that hides what is asked. See docs/protocol/queries.md for the
+/// protocol, and docs/protocol/circuits.md for what a proof shows.
+/// @dev The market has no owner, upgrades, pause or protocol fee. It stores one word per question, keyed by provider
+/// and query, so later calls pass the quote as calldata. Anyone can read it from {QuestionAsked}.
 interface IQueryMarket is ILedger, IAgents, IWindows {
-    /// @notice `provider` has a dataset, whose roots `publisher` publishes too.
+    /// @notice A data provider registered a dataset.
     /// @param dataset `keccak256(abi.encode(provider, definition))`
-    /// @param provider who answers for it
-    /// @param definition hash of what the records mean
-    /// @param grace seconds for which a superseded root may still be asked about
-    /// @param publisher hot key that publishes and revokes, zero if there is none
+    /// @param provider the provider's account
+    /// @param definition hash of the dataset's definition, which says what its records mean
+    /// @param grace how long a superseded root still accepts questions, in seconds
+    /// @param publisher hot key that can also publish and revoke roots, or zero for none
     event DatasetRegistered(
         bytes32 indexed dataset,
         address indexed provider,
@@ -26,24 +28,24 @@ interface IQueryMarket is ILedger, IAgents, IWindows {
         uint32 grace,
         address publisher
     );
-    /// @notice Another hot key publishes and revokes.
-    /// @param dataset whose roots
-    /// @param publisher the key, zero if there is none
+    /// @notice The dataset's publisher changed.
+    /// @param dataset the ID from {registerDataset}
+    /// @param publisher hot key that can also publish and revoke roots, or zero for none
     event PublisherSet(bytes32 indexed dataset, address publisher);
-    /// @notice `root` is the current one; the one before is superseded.
-    /// @param dataset whose root
-    /// @param root of the tree of records
+    /// @notice `root` is now the Merkle root of the dataset's records, and supersedes the previous one.
+    /// @param dataset the ID from {registerDataset}
+    /// @param root Merkle root of the dataset's records
     event RootPublished(bytes32 indexed dataset, uint256 indexed root);
-    /// @notice Nobody can ask about `root` any more. What was asked stays answerable.
-    /// @param dataset whose root
-    /// @param root of the tree of records
+    /// @notice The Merkle root no longer accepts questions. Pending questions can still be answered.
+    /// @param dataset the ID from {registerDataset}
+    /// @param root Merkle root of the dataset's records
     event RootRevoked(bytes32 indexed dataset, uint256 indexed root);
-    /// @notice A question waits for its answer: price in escrow, bond locked.
+    /// @notice A question was asked: its price is escrowed, and the provider's bond is locked.
     /// @param id EIP-712 digest of the quote
-    /// @param provider who has to answer
-    /// @param asker who paid
-    /// @param quote all of it, for whoever answers or expires
-    /// @param deadline last time for the answer, unix s
+    /// @param provider the provider's account
+    /// @param asker the account that paid for the question
+    /// @param quote the full quote, which {answer} and {expire} need
+    /// @param deadline the last second in which an answer is accepted, in Unix seconds
     event QuestionAsked(
         bytes32 indexed id,
         address indexed provider,
@@ -51,13 +53,13 @@ interface IQueryMarket is ILedger, IAgents, IWindows {
         Quote quote,
         uint40 deadline
     );
-    /// @notice The proof of an answer was accepted: the provider has price and bond.
+    /// @notice An answer's proof was accepted. The provider was paid, and its bond was released.
     /// @param id EIP-712 digest of the quote
-    /// @param provider who was paid
-    /// @param asker who can decrypt
-    /// @param query what was asked
-    /// @param cipher the answer, encrypted
-    /// @param nullifier use of the record
+    /// @param provider the provider's account
+    /// @param asker the account that paid for the question
+    /// @param query the hash that hides what is asked
+    /// @param cipher the encrypted answer, which the asker can decrypt
+    /// @param nullifier identifies this use of the record
     event QuestionAnswered(
         bytes32 indexed id,
         address indexed provider,
@@ -66,11 +68,11 @@ interface IQueryMarket is ILedger, IAgents, IWindows {
         uint256 cipher,
         uint256 nullifier
     );
-    /// @notice Nobody answered: the asker has its price back, the bond is burnt.
+    /// @notice A question ended without an answer. The asker was refunded, and the provider's bond was burned.
     /// @param id EIP-712 digest of the quote
-    /// @param provider whose bond it was
-    /// @param asker who has its price back
-    /// @param query what was asked
+    /// @param provider the provider's account
+    /// @param asker the account that paid for the question
+    /// @param query the hash that hides what is asked
     /// @param early whether the provider gave up before the deadline had passed
     event QuestionExpired(
         bytes32 indexed id,
@@ -79,294 +81,260 @@ interface IQueryMarket is ILedger, IAgents, IWindows {
         uint256 query,
         bool early
     );
-    /// @notice An item of `answerBatch` had no effect.
+    /// @notice `answerBatch` skipped an item.
     /// @param id EIP-712 digest of the item's quote
-    /// @param cause why, the first that was found
+    /// @param cause the first check that failed
     event AnswerSkipped(bytes32 indexed id, AnswerFault cause);
 
-    /// @notice The contract given as Poseidon of two inputs is another one.
-    /// @param poseidon2 what was given
+    /// @notice The contract at `poseidon2` isn't the two-input Poseidon hash.
     error NotPoseidon(address poseidon2);
-    /// @notice The provider has registered this definition already.
-    /// @param dataset that exists
+    /// @notice The provider has already registered this definition.
     error DatasetExists(bytes32 dataset);
-    /// @notice Nobody registered this dataset.
-    /// @param dataset that was named
+    /// @notice The dataset isn't registered.
     error UnknownDataset(bytes32 dataset);
-    /// @notice Only the provider of the dataset may do this, or it is another provider's dataset.
-    /// @param dataset that was named
-    /// @param found caller, or provider of the quote
-    /// @param provider of the dataset
+    /// @notice The dataset belongs to a different provider.
+    /// @param found the caller, or the quote's provider
+    /// @param provider the dataset's provider
     error NotDatasetProvider(bytes32 dataset, address found, address provider);
-    /// @notice Only provider and publisher of the dataset may do this.
-    /// @param dataset that was named
-    /// @param caller who called
+    /// @notice Only the dataset's provider or publisher can make this call.
     error NotPublisher(bytes32 dataset, address caller);
-    /// @notice A root is neither zero nor a number that no tree has.
-    /// @param root that was named
+    /// @notice A Merkle root must be a nonzero field element.
     error RootOutOfRange(uint256 root);
-    /// @notice The root is current already.
-    /// @param dataset whose root
-    /// @param root that was to be published
+    /// @notice The root is already the current one.
     error RootIsCurrent(bytes32 dataset, uint256 root);
-    /// @notice The root was revoked, for good.
-    /// @param dataset whose root
-    /// @param root that was to be published or revoked
+    /// @notice The root was permanently revoked, so it can't be published or revoked again.
     error RootIsRevoked(bytes32 dataset, uint256 root);
     /// @notice The root was never published.
-    /// @param dataset whose root
-    /// @param root that was to be revoked
     error UnknownRoot(bytes32 dataset, uint256 root);
-    /// @notice Nobody can ask about this root: it is unknown, revoked, or superseded for longer than the grace of its dataset.
-    /// @param dataset of the quote
-    /// @param root of the quote
-    /// @param publishedAt unix s, zero if it is unknown
-    /// @param supersededAt unix s, zero if it is current or unknown
-    /// @param revoked whether it was revoked
+    /// @notice The root doesn't accept questions: it's unknown, revoked, or superseded and past the dataset's grace
+    /// period.
+    /// @param publishedAt in Unix seconds, or zero if the root is unknown
+    /// @param supersededAt in Unix seconds, or zero if the root is current or unknown
     error RootNotAskable(bytes32 dataset, uint256 root, uint40 publishedAt, uint40 supersededAt, bool revoked);
-    /// @notice Only the asker of the quote may ask.
-    /// @param caller who called
-    /// @param asker of the quote
+    /// @notice Only the quote's asker can ask the question.
     error NotAsker(address caller, address asker);
-    /// @notice Nobody asks itself.
-    /// @param provider of the quote, also its asker
+    /// @notice The quote's asker and provider must be different accounts.
     error ProviderIsAsker(address provider);
-    /// @notice The quote expired at `expiry`.
-    /// @param id EIP-712 digest of the quote
-    /// @param expiry `ask` had to come before, unix s
+    /// @notice The quote has expired.
+    /// @param expiry `ask` had to be mined before this time, in Unix seconds
     error QuoteExpired(bytes32 id, uint40 expiry);
-    /// @notice The verifier of the quote is no contract.
-    /// @param verifier that was named
+    /// @notice The quote's verifier address has no code.
     error VerifierWithoutCode(address verifier);
-    /// @notice The verifier has other code than the quote says.
-    /// @param verifier of the quote
-    /// @param found hash of its code
-    /// @param required hash of the code in the quote
+    /// @notice The verifier's code hash doesn't match the quote.
+    /// @param found the current code hash
+    /// @param required the code hash in the quote
     error VerifierChanged(address verifier, bytes32 found, bytes32 required);
-    /// @notice A query is neither zero nor a number that no circuit has.
-    /// @param query of the quote
+    /// @notice A query must be a nonzero field element.
     error QueryOutOfRange(uint256 query);
-    /// @notice A query is asked once per provider.
-    /// @param provider of the quote
-    /// @param query of the quote
-    /// @param status where that question stands
+    /// @notice A query can only be asked once per provider.
+    /// @param status the earlier question's status
     error AlreadyAsked(address provider, uint256 query, QuestionStatus status);
-    /// @notice Nobody who may sign the quote has signed it.
-    /// @param id EIP-712 digest of the quote
-    /// @param provider of the quote
-    /// @param cause why, the first that was found
+    /// @notice The quote has no valid signature from an authorized signer.
+    /// @param cause the first check that failed
     error QuoteNotSigned(bytes32 id, address provider, SignerFault cause);
-    /// @notice The question was never asked, or has ended.
-    /// @param id EIP-712 digest of the quote
-    /// @param status where the question under its provider and query stands
+    /// @notice The question was never asked, or has already ended.
+    /// @param status the status stored for the quote's provider and query
     error QuestionNotPending(bytes32 id, QuestionStatus status);
-    /// @notice The question was asked by another quote, or its answer had another nullifier.
-    /// @param id EIP-712 digest of the quote that came
+    /// @notice The question was asked with a different quote, or answered with a different nullifier.
+    /// @param id EIP-712 digest of the submitted quote
     error QuoteMismatch(bytes32 id);
-    /// @notice The last time for an answer was `deadline`.
-    /// @param id EIP-712 digest of the quote
-    /// @param deadline unix s
+    /// @notice The deadline for the answer has passed.
+    /// @param deadline the last second in which an answer was accepted, in Unix seconds
     error AnswerTooLate(bytes32 id, uint40 deadline);
-    /// @notice The cipher is no field element.
-    /// @param cipher that came
+    /// @notice The encrypted answer isn't a field element.
     error CipherOutOfRange(uint256 cipher);
-    /// @notice The nullifier is no field element.
-    /// @param nullifier that came
+    /// @notice The nullifier isn't a field element.
     error NullifierOutOfRange(uint256 nullifier);
-    /// @notice The provider has used this nullifier before.
-    /// @param provider of the question
-    /// @param nullifier that came
+    /// @notice The provider has already used this nullifier.
     error NullifierUsed(address provider, uint256 nullifier);
-    /// @notice The verifier said no.
-    /// @param verifier that was asked
+    /// @notice The verifier rejected the proof.
     error ProofRefused(address verifier);
-    /// @notice The verifier reverted, or answered with something else than one word of 0 or 1.
-    /// @param verifier that was asked
+    /// @notice The verifier reverted, or returned something other than a single word of 0 or 1.
     error VerifierFailed(address verifier);
-    /// @notice Before the deadline has passed only the provider and its agents may expire a question.
-    /// @param id EIP-712 digest of the quote
-    /// @param caller who called
-    /// @param deadline last time for the answer, unix s
+    /// @notice Until the deadline has passed, only the provider or its agents can expire a question.
+    /// @param deadline the last second in which an answer is accepted, in Unix seconds
     error NotYetExpirable(bytes32 id, address caller, uint40 deadline);
     /// @notice The question has no answer.
-    /// @param provider who was asked
-    /// @param query what was asked
-    /// @param status where the question stands
     error NotAnswered(address provider, uint256 query, QuestionStatus status);
-    /// @notice The key does not open the answer.
-    /// @param provider who answered
-    /// @param query what was asked
+    /// @notice The key doesn't decrypt the answer.
     error WrongKey(address provider, uint256 query);
 
-    /// @notice The question is answered, but nothing in this call says to whom and by which proof. Call {answerTo} with quote and nullifier.
-    /// @param provider who answered
-    /// @param query what was asked
+    /// @notice The question is answered, but this call can't authenticate the asker or the verifier. Call {answerTo}
+    /// with the quote and nullifier.
     error UseAnswerTo(address provider, uint256 query);
 
-    /// @notice Registers a dataset of the caller.
-    /// @dev Requirement: the caller has not registered this definition before.
+    /// @notice Registers a dataset with the caller as its provider.
+    /// @dev Requirement: the caller hasn't registered this definition before.
     ///
-    /// Warning: the grace is for good. A long one lets an asker ask about records that were corrected since; {revokeRoot} ends it for a root.
-    /// @param definition hash of what the records mean
-    /// @param grace seconds for which a superseded root may still be asked about
-    /// @param publisher hot key that publishes and revokes besides the caller, zero for none
+    /// Warning: the grace period can't be changed. A long one lets askers query records that have since been corrected.
+    /// {revokeRoot} ends it early for one root.
+    /// @param definition hash of the dataset's definition, which says what its records mean
+    /// @param grace how long a superseded root still accepts questions, in seconds
+    /// @param publisher hot key that can also publish and revoke roots, or zero for none
     /// @return dataset `keccak256(abi.encode(caller, definition))`
     function registerDataset(bytes32 definition, uint32 grace, address publisher) external returns (bytes32 dataset);
 
-    /// @notice Sets the hot key that publishes and revokes besides the provider.
-    /// @dev Requirement: the caller is the provider of the dataset.
-    /// @param dataset of the caller
-    /// @param publisher the key, zero for none
+    /// @notice Sets the hot key that can publish and revoke roots in addition to the provider.
+    /// @dev Requirement: the caller is the dataset's provider.
+    /// @param dataset the ID from {registerDataset}
+    /// @param publisher the key's address, or zero for none
     function setPublisher(bytes32 dataset, address publisher) external;
 
-    /// @notice Makes `root` the current one, and starts the grace of the one before.
+    /// @notice Makes `root` the current Merkle root of the dataset's records, and starts the previous root's grace
+    /// period.
     /// @dev Requirements:
-    /// - the caller is provider or publisher of the dataset;
-    /// - `root` is a field element other than zero;
-    /// - it is not current, and was never revoked.
+    /// - the caller is the dataset's provider or publisher;
+    /// - `root` is a nonzero field element;
+    /// - `root` isn't current, and has never been revoked.
     ///
-    /// A superseded root may become current again, when the records are again what they were: its times begin anew.
-    /// @param dataset whose root
-    /// @param root of the tree of records
+    /// If the records return to an earlier state, its superseded root can be republished. That resets the root's
+    /// timestamps.
+    /// @param dataset the ID from {registerDataset}
+    /// @param root Merkle root of the dataset's records
     function publishRoot(bytes32 dataset, uint256 root) external;
 
-    /// @notice Ends the use of `root` for new questions, for good. If it is current, the dataset has no current root until the next.
+    /// @notice Permanently stops new questions about a Merkle root. Revoking the current root leaves the dataset
+    /// without one until the next is published.
     /// @dev Requirements:
-    /// - the caller is provider or publisher of the dataset;
-    /// - the root was published, and not revoked.
+    /// - the caller is the dataset's provider or publisher;
+    /// - the root is published and not revoked.
     ///
-    /// Questions that were asked about it stay answerable.
-    /// @param dataset whose root
-    /// @param root of the tree of records
+    /// Pending questions about the root can still be answered.
+    /// @param dataset the ID from {registerDataset}
+    /// @param root Merkle root of the dataset's records
     function revokeRoot(bytes32 dataset, uint256 root) external;
 
-    /// @notice Asks a question: escrows its price from the caller's free balance and locks the provider's bond.
+    /// @notice Asks a question: escrows its price from the caller's available balance, and locks the provider's bond.
     /// @dev Requirements, checked in this order:
-    /// - the caller is `quote.asker`, and another account than `quote.provider`;
-    /// - it is before `quote.expiry`;
-    /// - `quote.window` lies in {minWindow} to {maxWindow};
-    /// - `quote.dataset` is registered by `quote.provider`;
-    /// - `quote.root` is askable, see {rootOf};
-    /// - `quote.verifier` has code, with the hash `quote.verifierCodeHash`;
-    /// - `quote.query` is a field element other than zero, and was never asked at this provider;
-    /// - the signature is the provider's, or of an agent of it in force for `quote.token` whose limits cover bond and window, or the
-    ///   provider's account accepts it (ERC-1271);
-    /// - the free balances cover price and bond.
+    /// - the caller is `quote.asker`, and isn't `quote.provider`;
+    /// - the time is before `quote.expiry`;
+    /// - `quote.window` is between {minWindow} and {maxWindow};
+    /// - `quote.provider` registered `quote.dataset`;
+    /// - `quote.root` accepts questions (see {rootOf});
+    /// - `quote.verifier` has code whose hash is `quote.verifierCodeHash`;
+    /// - `quote.query` is a nonzero field element that this provider has never been asked;
+    /// - the quote is signed by the provider, by a currently authorized agent for `quote.token` whose limits cover the
+    ///   bond and window, or through the provider's ERC-1271 account;
+    /// - the available balances cover the price and the bond.
     ///
-    /// Warning: nothing here says that an answer will be about anything. Make the query from parts that you know, read root and verifier,
-    /// and ask only what you can check: whoever signed the quote chose them.
-    /// @param quote of the provider
-    /// @param signature of the quote: 65 bytes, or what the provider's account takes
+    /// Warning: these checks don't guarantee a meaningful answer, because the quote's signer chose the query, root and
+    /// verifier. Compute the query from inputs that you know, check the root and verifier, and only ask what you can
+    /// verify.
+    /// @param quote the provider's quote for the question
+    /// @param signature the quote's signature: 65 bytes of ECDSA, or whatever the provider's ERC-1271 account accepts
     /// @return id EIP-712 digest of the quote
     function ask(Quote calldata quote, bytes calldata signature) external returns (bytes32 id);
 
-    /// @notice Answers a question with a proof, and pays its provider. Anybody may call.
+    /// @notice Answers a question with a zero-knowledge proof, and pays its provider. Anyone can call.
     /// @dev Requirements, checked in this order:
-    /// - the question is Pending and was asked by this quote;
-    /// - it is not after the deadline;
-    /// - cipher and nullifier are field elements;
-    /// - the provider has not used the nullifier;
-    /// - the verifier still has the code of the quote, and says yes to `[cipher, nullifier, quote.root, quote.query]`.
+    /// - the question is Pending, and was asked with this quote;
+    /// - the deadline hasn't passed;
+    /// - `cipher` and `nullifier` are field elements;
+    /// - the provider hasn't used the nullifier;
+    /// - the verifier's code hash still matches the quote, and it accepts the proof for
+    ///   `[cipher, nullifier, quote.root, quote.query]`.
     ///
-    /// Whether the root was superseded or revoked since is no matter. What the proof binds decides who is paid, so a copied one serves.
-    /// @param quote of the question
-    /// @param cipher the answer, encrypted
-    /// @param nullifier use of the record
-    /// @param proof points A, B and C as {IAnswerVerifier} takes them
+    /// It doesn't matter if the root has since been superseded or revoked. The proof determines who is paid, so
+    /// front-running with a copy still pays the provider.
+    /// @param quote the provider's quote for the question
+    /// @param cipher the encrypted answer
+    /// @param nullifier identifies this use of the record
+    /// @param proof points A, B and C, encoded as for {IAnswerVerifier}
     function answer(Quote calldata quote, uint256 cipher, uint256 nullifier, uint256[8] calldata proof) external;
 
-    /// @notice Answers many questions of one verifier for less gas than one by one. Anybody may call.
-    /// @dev Items that {answer} would refuse before it asks the verifier are skipped with {AnswerSkipped}, and so are those with another
-    /// verifier than the first that is not. The verifier is asked once about the rest.
+    /// @notice Answers several questions that share a verifier, for less gas than separate calls. Anyone can call.
+    /// @dev An item is skipped with {AnswerSkipped} if {answer} would reject it before verifying its proof, or if its
+    /// verifier differs from that of the first item that isn't skipped. The remaining proofs are verified in one call.
     ///
-    /// Warning: one bad proof fails the call.
-    /// @param answers quote, cipher, nullifier and proof of each
+    /// Warning: one invalid proof reverts the whole call.
+    /// @param answers each answer's quote, cipher, nullifier and proof
     function answerBatch(Answer[] calldata answers) external;
 
-    /// @notice Ends a question without an answer: the price goes back to the asker, the bond is burnt. Anybody may call after the deadline; the
-    /// provider, and its agents in force for the token, at any time.
+    /// @notice Ends a question without an answer: refunds the asker and burns the provider's bond.
     /// @dev Requirements:
-    /// - the question is Pending and was asked by this quote;
-    /// - the deadline has passed, or the caller acts for the provider.
-    /// @param quote of the question
+    /// - the question is Pending, and was asked with this quote;
+    /// - the deadline has passed (then anyone can call), or the caller is the provider or its currently authorized
+    ///   agent for the token.
+    /// @param quote the provider's quote for the question
     function expire(Quote calldata quote) external;
 
-    /// @notice What is known of a dataset, all zero if it is not registered.
-    /// @param dataset that is asked for
-    /// @return provider who answers for it
-    /// @return grace seconds for which a superseded root may still be asked about
-    /// @return publisher hot key that publishes and revokes, zero if there is none
-    /// @return root the current one, zero if there is none
+    /// @notice Returns a dataset's details, or zeros if it isn't registered.
+    /// @param dataset the ID from {registerDataset}
+    /// @return provider the account that answers questions about it
+    /// @return grace how long a superseded root still accepts questions, in seconds
+    /// @return publisher hot key that can also publish and revoke roots, or zero for none
+    /// @return root the current Merkle root, or zero for none
     function datasetOf(
         bytes32 dataset
     ) external view returns (address provider, uint32 grace, address publisher, uint256 root);
 
-    /// @notice What is known of a root, all zero if it was never published.
-    /// @param dataset whose root
-    /// @param root of the tree of records
-    /// @return publishedAt unix s
-    /// @return supersededAt since when another root is current, or since when this one, revoked, is not; unix s, zero while it is current
+    /// @notice Returns a Merkle root's state, or zeros if it was never published.
+    /// @param dataset the ID from {registerDataset}
+    /// @param root Merkle root of the dataset's records
+    /// @return publishedAt in Unix seconds
+    /// @return supersededAt when it stopped being current, by replacement or revocation, in Unix seconds. Zero while
+    /// it's current
     /// @return revoked whether it was revoked
-    /// @return askable whether `ask` takes it now: current, or superseded and not after `supersededAt` and the grace
+    /// @return askable whether `ask` accepts it now: it isn't revoked, and it's current or the time is at most
+    /// `supersededAt` plus the grace period
     function rootOf(
         bytes32 dataset,
         uint256 root
     ) external view returns (uint40 publishedAt, uint40 supersededAt, bool revoked, bool askable);
 
-    /// @notice Where a question stands.
-    /// @param provider who was asked
-    /// @param query what was asked
+    /// @notice Returns a question's state.
+    /// @param provider the provider's account
+    /// @param query the hash that hides what is asked
     /// @return status None if it was never asked
-    /// @return deadline last time for the answer while Pending, else zero; unix s
-    /// @return cipher the answer, encrypted, if Answered, else zero
+    /// @return deadline while Pending, the last second in which an answer is accepted, in Unix seconds. Otherwise zero
+    /// @return cipher the encrypted answer if Answered, otherwise zero
     function questionOf(
         address provider,
         uint256 query
     ) external view returns (QuestionStatus status, uint40 deadline, uint256 cipher);
 
-    /// @notice The answer to a question, for whoever has its key. Free of charge off chain.
+    /// @notice Decrypts a question's answer with its key. An off-chain call costs nothing.
     /// @dev Requirements:
-    /// - the question is Answered, to this quote and with this nullifier;
-    /// - the key opens the answer.
+    /// - the question is Answered, with this quote and this nullifier;
+    /// - the key decrypts the answer.
     ///
-    /// So the answer was proved to `quote.verifier` with the code of `quote.verifierCodeHash`, from a record below `quote.root` of
-    /// `quote.dataset`. Whoever signs for the provider chose all of them: compare each with what you expect, `quote.asker` too. And the answer
-    /// belongs to what `quote.query` commits to, so make the query again from your own statement. contracts/examples/MortgageDesk.sol does both.
+    /// Success means that `quote.verifier`, with code hash `quote.verifierCodeHash`, accepted a proof about a record
+    /// under `quote.root` in `quote.dataset`. The provider's signer chose all of these, so compare each one, and
+    /// `quote.asker`, with what you expect. The answer applies to whatever `quote.query` commits to, so recompute the
+    /// query from your own statement. contracts/examples/MortgageDesk.sol does both.
     ///
-    /// Warning: a transaction that calls this publishes the key, and with it the answer.
-    /// @param quote that asked the question, from {QuestionAsked}
-    /// @param nullifier of the answer, from {QuestionAnswered}
-    /// @param k the key, below the modulus
-    /// @return whether the statement holds
+    /// Warning: calling this in a transaction publishes the key, and therefore the answer.
+    /// @param quote the question's quote, from {QuestionAsked}
+    /// @param nullifier the answer's nullifier, from {QuestionAnswered}
+    /// @param k the answer key, a field element
+    /// @return whether the statement is true
     function answerTo(Quote calldata quote, uint256 nullifier, uint256 k) external view returns (bool);
 
-    /// @notice Tells no answer: it could not say who asked, and which verifier took the proof. Use {answerTo}.
-    /// @dev Fails with {NotAnswered} while there is no answer, and with {UseAnswerTo} from then on.
-    /// @param provider who was asked
-    /// @param query what was asked
-    /// @param k the key
-    /// @return never
+    /// @notice Always reverts, because it can't authenticate the asker or the verifier. Use {answerTo}.
+    /// @dev Reverts with {NotAnswered} until the question is answered, and with {UseAnswerTo} afterward.
+    /// @param provider the provider's account
+    /// @param query the hash that hides what is asked
+    /// @param k the answer key (ignored)
     function answerOf(address provider, uint256 query, uint256 k) external view returns (bool);
 
-    /// @notice Id of the question that a quote asks.
-    /// @param quote any
-    /// @return EIP-712 digest of the quote at this market
+    /// @notice Computes the question ID for a quote.
+    /// @param quote the provider's quote for the question
+    /// @return EIP-712 digest of the quote for this market
     function quoteDigest(Quote calldata quote) external view returns (bytes32);
 
-    /// @notice Whether a provider has used a nullifier.
-    /// @param provider whose answers
-    /// @param nullifier use of a record
-    /// @return whether an answer had it
+    /// @notice Returns whether one of the provider's answers has used this nullifier.
+    /// @param provider the provider's account
+    /// @param nullifier identifies one use of a record
     function isUsed(address provider, uint256 nullifier) external view returns (bool);
 
-    /// @notice How the questions of a provider ended.
-    /// @dev Raw facts: questions to oneself through another account count too.
-    /// @param provider whose questions
-    /// @return answered how many were answered
-    /// @return expired how many were not
+    /// @notice Counts how a provider's questions ended.
+    /// @dev These are raw counts, which a provider can inflate by asking itself from another account (Sybil).
+    /// @param provider the provider's account
+    /// @return answered number of answered questions
+    /// @return expired number of expired questions
     function recordOf(address provider) external view returns (uint32 answered, uint32 expired);
 
-    /// @notice The contract that hashes two field elements.
-    /// @return address of circomlibjs' Poseidon of two inputs
+    /// @notice Returns the contract that hashes two field elements.
+    /// @return address of the two-input Poseidon contract from circomlibjs
     function poseidon2() external view returns (address);
 }

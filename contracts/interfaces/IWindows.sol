@@ -1,26 +1,21 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @title Windows of a market
-/// @notice Every window that a requester or a provider names lies between two bounds, set for good at deployment.
+/// @title A market's window limits
+/// @notice Every commit, reveal and answer window must be within two limits that are fixed at deployment.
 interface IWindows {
-    /// @notice A window is shorter or longer than the market allows, seconds.
-    /// @param window that was named, seconds
-    /// @param minimum see {minWindow}, seconds
-    /// @param maximum see {maxWindow}, seconds
+    /// @notice A window is shorter than {minWindow} or longer than {maxWindow}. All values are in seconds.
     error WindowOutOfRange(uint32 window, uint32 minimum, uint32 maximum);
-    /// @notice The windows of the market itself are out of range, seconds.
-    /// @param minimum shortest window that the market was to allow, seconds
-    /// @param maximum longest window that the market was to allow, seconds
-    /// @param lowest the minimum may not be below, seconds
-    /// @param highest the maximum may not be above, seconds
+    /// @notice The window limits passed to the constructor are out of range. All values are in seconds.
+    /// @param minimum the requested {minWindow}
+    /// @param maximum the requested {maxWindow}
+    /// @param lowest the lowest allowed `minimum`
+    /// @param highest the highest allowed `maximum`
     error MarketWindowsOutOfRange(uint32 minimum, uint32 maximum, uint32 lowest, uint32 highest);
 
-    /// @notice Shortest window that may be named, seconds.
-    /// @return seconds
+    /// @notice Returns the shortest allowed window, in seconds.
     function minWindow() external view returns (uint32);
 
-    /// @notice Longest window that may be named, seconds.
-    /// @return seconds
+    /// @notice Returns the longest allowed window, in seconds.
     function maxWindow() external view returns (uint32);
 }

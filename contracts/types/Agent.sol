@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @notice Why a signature does not bind its provider.
+/// @notice Why a signature isn't valid for a provider.
 enum SignerFault {
-    BadSignature, // neither of the provider, nor of an agent, nor accepted by the provider's account
-    BondBeyondAgent, // above the limit of the agent, or it would touch the reserve
+    BadSignature, // not signed by the provider or an agent, and not accepted through ERC-1271
+    BondBeyondAgent, // the bond exceeds the agent's limit, or would dip into the reserve
     WindowBeyondAgent,
     AgentExpired
 }

@@ -1,72 +1,72 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @dev Flag of a request: providers on probation may take seats and places of spares.
+/// @dev Request flag: providers on probation can be seats and spares.
 uint32 constant ACCEPT_PROBATION = 1;
-/// @dev Flag of a request: its seats may vote by a set that all of them signed, see {IJobMarket-revealSet}.
+/// @dev Request flag: the seats can vote with a commitment set that they all sign. See {IJobMarket-revealSet}.
 uint32 constant SET_VOTES = 2;
 
-/// @dev Roles that an offer accepts, one bit each.
+/// @dev The roles that an offer accepts, one bit each.
 uint8 constant ROLE_SEAT = 1;
 uint8 constant ROLE_SPARE = 2;
 uint8 constant ROLE_SHADOW = 4;
 
-/// @dev Outcomes of an opening; every other value is malformed.
+/// @dev The outcomes of a revealed vote. Any other value is malformed.
 uint8 constant OUTCOME_OK = 1;
 uint8 constant OUTCOME_FAILED = 2;
 uint8 constant OUTCOME_REPORT = 3;
 
-/// @dev Most places of one job: seats, spares and shadows together.
+/// @dev Maximum panel size, counting seats, spares and shadows.
 uint8 constant MAX_PLACES = 16;
 
-/// @dev Most gas that a request may promise its callback.
+/// @dev Maximum `callbackGas` of a request.
 uint32 constant MAX_CALLBACK_GAS = 1_000_000;
 
-/// @notice What a requester asks for. Its EIP-712 digest is the job id.
+/// @notice A job request. Its EIP-712 digest is the job ID.
 struct Request {
-    address requester; // pays; the only account that may open the job
-    address token; // every amount of the job is in base units of this token
+    address requester; // pays for the job, and is the only account that can open it
+    address token; // ERC-20 token; all of the job's amounts are in its base units
     bytes32 packageHash; // SHA-256 digest inside the package's root CID
     bytes32 contentHash; // keccak256(contentKey ‖ package), see docs/protocol/keys.md
     bytes32 requirementsHash; // keccak256 of the canonical requirements document
-    bytes32 encryptionKey; // X25519 key of the requester: offers and results are sealed to it
-    uint96 priceCeiling; // highest price of any place
-    uint96 bond; // what each provider locks per place
-    uint96 carrierFee; // earned by the account whose call settles
-    uint8 seats; // n
-    uint8 quorum; // q, 2 <= q <= n and q > n/2
-    uint8 spares; // at most so many spares are opened
-    uint8 shadows; // at most so many shadows are opened
-    uint16 calloutBps; // call-out fee as a share of the price, at most 5000
-    uint16 standbyBps; // standby fee of an unused spare as a share of its price, at most 10000
-    uint32 commitWindow; // seconds
-    uint32 revealWindow; // seconds
-    uint32 flags; // sum of ACCEPT_PROBATION and SET_VOTES
-    address callback; // told of the settlement, see {IJobCallback}; zero for nobody
-    uint32 callbackGas; // what the callback gets, at most {MAX_CALLBACK_GAS}; zero without one
-    uint40 expiry; // `open` must come before this time (unix s)
-    uint256 nonce; // chosen by the requester
+    bytes32 encryptionKey; // the requester's X25519 public key, which offers and results are encrypted to
+    uint96 priceCeiling; // maximum price per provider
+    uint96 bond; // locked by each provider
+    uint96 carrierFee; // settlement fee, paid to the account whose call settles the job
+    uint8 seats; // n, the number of providers whose votes count
+    uint8 quorum; // q, the matching votes needed: 2 <= q <= n and q > n/2
+    uint8 spares; // maximum number of spares
+    uint8 shadows; // maximum number of shadows
+    uint16 calloutBps; // no-result fee, in basis points of the price, at most 5000
+    uint16 standbyBps; // an unused spare's standby fee, in basis points of its price, at most 10000
+    uint32 commitWindow; // time to commit, in seconds
+    uint32 revealWindow; // time to reveal, in seconds
+    uint32 flags; // bitmask of ACCEPT_PROBATION and SET_VOTES
+    address callback; // called after settlement (see IJobCallback), or zero for none
+    uint32 callbackGas; // the callback's gas limit, at most MAX_CALLBACK_GAS; zero without a callback
+    uint40 expiry; // `open` must be mined before this time, in Unix seconds
+    uint256 nonce; // chosen by the requester to make the job ID unique
 }
 
-/// @notice An offer as `open` receives it. The typed data that the provider signs has `jobId` as first field and
-/// neither `signature` nor `keyWrap`.
+/// @notice An offer as passed to `open`. The typed data that the provider signs starts with `jobId`, and omits
+/// `signature` and `keyWrap`.
 struct SignedOffer {
     address provider;
     uint96 price;
-    bytes32 encryptionKey; // X25519 key of the provider: the package key is sealed to it
+    bytes32 encryptionKey; // the provider's X25519 public key, which the package key is encrypted to
     uint8 roles; // bitmap of accepted roles: ROLE_SEAT, ROLE_SPARE, ROLE_SHADOW
-    uint40 expiry; // unix s, counts at `open` only
-    bytes signature; // by the provider, by its agent, or ERC-1271
-    bytes keyWrap; // package key sealed to `encryptionKey`; emitted, never read by the contract
+    uint40 expiry; // in Unix seconds; only checked by `open`
+    bytes signature; // by the provider, by its agent, or through ERC-1271
+    bytes keyWrap; // the package key, encrypted to `encryptionKey`; the contract emits it but never reads it
 }
 
-/// @notice One place of the panel: seats first, then spares, then shadows.
+/// @notice A panel member. A panel lists its seats, then its spares, then its shadows.
 struct Place {
     address provider;
     uint96 price;
 }
 
-/// @notice The facts that `open` fixed and every later call repeats; only their hash is stored.
+/// @notice A job's parameters, fixed by `open`. Only their hash is stored, so later calls pass them as calldata.
 struct Terms {
     address requester;
     address token;
@@ -74,7 +74,7 @@ struct Terms {
     uint96 carrierFee;
     uint8 seats;
     uint8 quorum;
-    uint8 spares; // spares opened, not the request's maximum
+    uint8 spares; // the actual number of spares, not the request's maximum
     uint16 calloutBps;
     uint16 standbyBps;
     uint32 commitWindow;
@@ -82,29 +82,30 @@ struct Terms {
     uint32 flags;
     address callback;
     uint32 callbackGas;
-    Place[] places; // places.length - seats - spares shadows at the end
+    Place[] places; // the last `places.length - seats - spares` entries are shadows
 }
 
-/// @notice A commitment somebody carries for a provider.
+/// @notice A signed commitment that anyone can submit for a provider.
 struct CarriedCommitment {
     uint8 place;
     bytes32 commitment;
-    bytes signature; // ECDSA over SignedCommitment by the provider or its agent
+    bytes signature; // ECDSA signature of SignedCommitment, by the provider or its agent
 }
 
-/// @notice A commitment as it landed; the list in the order of landing rebuilds the stored chain of commitments.
+/// @notice A commitment that is recorded on chain. Listing them in their on-chain order reproduces the job's hash
+/// chain.
 struct PlacedCommitment {
     uint8 place;
     bytes32 commitment;
 }
 
-/// @notice An ECDSA signature over a set of commitments, as EIP-2098 packs it into two words.
+/// @notice An ECDSA signature of a commitment set, in the compact form of EIP-2098.
 struct SetSignature {
     bytes32 r;
-    bytes32 vs; // the parity of v in the highest bit, s below
+    bytes32 vs; // s, with the parity of v in the highest bit
 }
 
-/// @notice What opens a commitment.
+/// @notice A reveal: the vote and salt behind a commitment.
 struct Opening {
     uint8 place;
     uint8 outcome; // 1 Ok, 2 Failed, 3 Report; anything else is malformed
@@ -112,13 +113,13 @@ struct Opening {
     bytes32 salt;
 }
 
-/// @notice How a seat came out of its job.
+/// @notice A panel member's verdict and payment.
 struct PlaceResult {
     Verdict verdict;
-    uint96 paid; // compensation, without the returned bond
+    uint96 paid; // excludes the returned bond
 }
 
-/// @notice Why an offer cannot be opened.
+/// @notice An invalid offer, and why it was rejected.
 struct BadOffer {
     uint8 place;
     OfferFault fault;
@@ -128,21 +129,21 @@ enum JobStatus {
     None,
     Committing,
     Revealing,
-    Settleable, // the reveal window is over, nobody has settled yet
+    Settleable, // the reveal window is over, but nobody has settled the job yet
     Accepted,
     Inconclusive
 }
 
 enum Verdict {
-    None, // spare never used and not paid, shadow that did not commit
-    Aligned, // computed, equals the accepted computed answer
-    Reported, // report or malformed opening
-    Overruled, // computed, while the accepted answer is a report
-    Undecided, // computed, no decision, no fault
-    Dissent, // computed against an accepted computed answer with no bond at stake
-    Fault, // computed against more than n/2 equal computed answers
+    None, // an unused and unpaid spare, or a shadow that didn't commit
+    Aligned, // computed a vote that matches the accepted result
+    Reported, // reported that it couldn't run the job, or revealed a malformed vote
+    Overruled, // computed a vote, but reports were accepted
+    Undecided, // computed a vote in an inconclusive job, without a fault
+    Dissent, // computed a vote against the accepted result, with no bond at stake
+    Fault, // computed a vote against more than n/2 matching computed votes
     Declined,
-    Late, // not committed in time, or committed and not opened
+    Late, // missed the commitment or the reveal
     Standby // unused spare
 }
 
@@ -161,21 +162,21 @@ enum OfferFault {
     ZeroKey
 }
 
-/// @notice Why a commitment is refused by `commit` or skipped by `commitBySig`.
+/// @notice Why `commit` rejects a commitment, or `commitBySig` skips it.
 enum CommitmentFault {
     NoSuchPlace,
     NotSeated, // a spare that was never promoted
     Declined,
-    AlreadyCommitted, // the first commitment stands
+    AlreadyCommitted, // only the first commitment counts
     Late,
     ZeroCommitment,
-    BadSignature // neither by the provider nor by an agent in force
+    BadSignature // not signed by the provider or a currently authorized agent
 }
 
-/// @notice Why `reveal` skips an opening.
+/// @notice Why `reveal` skips a reveal (`Opening`).
 enum OpeningFault {
     NoSuchPlace,
     NotCommitted,
     AlreadyOpened,
-    WrongOpening // does not hash to the commitment of its place
+    WrongOpening // doesn't hash to the provider's commitment
 }

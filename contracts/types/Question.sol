@@ -1,34 +1,35 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @dev Modulus of the scalar field of BN254: public signals are below it.
+/// @dev Modulus of the BN254 scalar field. Every public signal is less than it.
 uint256 constant FIELD_MODULUS = 21888242871839275222246405745257275088548364400416034343698204186575808495617;
 
-/// @notice What a provider signs for an asker, EIP-712 with fields in this order; the digest is the question's id.
+/// @notice A data provider's signed offer to answer a question. Its EIP-712 digest, with the fields in this order, is
+/// the question's ID.
 struct Quote {
     address asker;
     address provider;
-    uint256 query; // what is asked, hidden in a hash
+    uint256 query; // a hash that hides what is asked
     bytes32 dataset;
-    uint256 root; // of the records that the proof is about
+    uint256 root; // Merkle root of the records that the proof is about
     address verifier;
     bytes32 verifierCodeHash;
-    address token; // of price and bond
+    address token; // ERC-20 token for the price and bond
     uint96 price;
     uint96 bond;
-    uint32 window; // seconds from `ask`
-    uint40 expiry; // `ask` has to come before
+    uint32 window; // time to answer, in seconds after `ask`
+    uint40 expiry; // `ask` must be mined before this time, in Unix seconds
 }
 
-/// @notice The answer to a question, as {IQueryMarket-answerBatch} takes it.
+/// @notice An answer as passed to {IQueryMarket-answerBatch}.
 struct Answer {
     Quote quote;
     uint256 cipher;
     uint256 nullifier;
-    uint256[8] proof; // A, B, C as verifiers take them
+    uint256[8] proof; // points A, B and C, encoded as for IAnswerVerifier
 }
 
-/// @notice Where a question stands.
+/// @notice A question's on-chain state.
 enum QuestionStatus {
     None,
     Pending,
@@ -36,69 +37,69 @@ enum QuestionStatus {
     Expired
 }
 
-/// @notice Why an answer is refused by `answer` or skipped by `answerBatch`.
+/// @notice Why `answer` rejects an answer, or `answerBatch` skips it.
 enum AnswerFault {
     NotPending,
-    OtherQuote, // the question was asked by another quote
+    OtherQuote, // the question was asked with a different quote
     TooLate,
     CipherOutOfRange,
     NullifierOutOfRange,
     NullifierUsed,
     VerifierChanged,
-    OtherVerifier // than the first answer of the batch that is not skipped
+    OtherVerifier // differs from the verifier of the batch's first answer that isn't skipped
 }
 
-/// @notice A question in one word: status (2 bits), then what the status keeps.
-/// - Pending: deadline (40 bits), first 208 bits of the quote's digest;
-/// - Answered: cipher (254 bits);
+/// @notice A question packed into one storage word: a 2-bit status, then fields that depend on the status.
+/// - Pending: the deadline (40 bits) and the first 208 bits of the quote's digest;
+/// - Answered: the encrypted answer (254 bits);
 /// - Expired: nothing.
 type QuestionWord is uint256;
 
 using QuestionWords for QuestionWord global;
 
-/// @title Reading and writing of question words
+/// @title Packing and unpacking of question words
 library QuestionWords {
     uint256 private constant STATUS = 3;
     uint256 private constant DEADLINE_AT = 2;
-    uint256 private constant DIGEST_AT = 48; // to 256: the digest keeps its first 208 bits where they are
+    uint256 private constant DIGEST_AT = 48; // the digest's first 208 bits stay in place, in bits 48 to 255
     uint256 private constant CIPHER_AT = 2;
 
-    /// @notice A question that was asked just now.
+    /// @notice Packs a newly asked question.
     function pending(bytes32 id, uint40 deadline_) internal pure returns (QuestionWord) {
         uint256 digest = (uint256(id) >> DIGEST_AT) << DIGEST_AT;
         return QuestionWord.wrap(digest | (uint256(deadline_) << DEADLINE_AT) | uint256(QuestionStatus.Pending));
     }
 
-    /// @notice A question with its answer.
-    /// @dev Requires a cipher below {FIELD_MODULUS}: it has 254 bits.
+    /// @notice Packs an answered question.
+    /// @dev The cipher must be less than {FIELD_MODULUS}, so that it fits in 254 bits.
     function answered(uint256 cipher_) internal pure returns (QuestionWord) {
         return QuestionWord.wrap((cipher_ << CIPHER_AT) | uint256(QuestionStatus.Answered));
     }
 
-    /// @notice A question that nobody answered.
+    /// @notice Packs an expired question.
     function expired() internal pure returns (QuestionWord) {
         return QuestionWord.wrap(uint256(QuestionStatus.Expired));
     }
 
-    /// @notice Where the question stands.
+    /// @notice Unpacks the status.
     function status(QuestionWord word) internal pure returns (QuestionStatus) {
         return QuestionStatus(QuestionWord.unwrap(word) & STATUS);
     }
 
-    /// @notice Last time for an answer, unix s.
-    /// @dev Requires Pending.
+    /// @notice The last second in which an answer is accepted, in Unix seconds.
+    /// @dev The question must be Pending.
     function deadline(QuestionWord word) internal pure returns (uint40) {
-        return uint40(QuestionWord.unwrap(word) >> DEADLINE_AT); // 40 bits, the digest is cut off
+        return uint40(QuestionWord.unwrap(word) >> DEADLINE_AT); // the cast drops the digest
     }
 
-    /// @notice Whether the question was asked by the quote with this digest.
-    /// @dev Requires Pending.
+    /// @notice Whether the question was asked with the quote that has this digest.
+    /// @dev The question must be Pending.
     function isAskedBy(QuestionWord word, bytes32 id) internal pure returns (bool) {
         return QuestionWord.unwrap(word) >> DIGEST_AT == uint256(id) >> DIGEST_AT;
     }
 
-    /// @notice The answer, encrypted.
-    /// @dev Requires Answered.
+    /// @notice The encrypted answer.
+    /// @dev The question must be Answered.
     function cipher(QuestionWord word) internal pure returns (uint256) {
         return QuestionWord.unwrap(word) >> CIPHER_AT;
     }

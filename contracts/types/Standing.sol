@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
-/// @notice What the market recorded about a provider: exactly one word. Counters stop at their highest value.
-/// @dev Raw facts: jobs of one's own making count too, so nobody should plan on the counters alone.
+/// @notice A provider's track record, packed into one storage word. The counters saturate at their maximum.
+/// @dev These are raw counts, which a provider can inflate with its own jobs (Sybil). Don't rely on them alone.
 struct Standing {
-    uint32 probation; // number of the last probation, zero if there was none
-    uint40 probationSince; // zero when the last probation was ended by alignments
+    uint32 probation; // number of the latest probation, or zero if there was none
+    uint40 probationSince; // zero if Aligned verdicts ended the latest probation
     uint40 lastFaultAt;
-    uint8 alignedInRow; // alignments in a row during the probation
+    uint8 alignedInRow; // consecutive Aligned verdicts during the probation
     uint24 aligned;
     uint24 late;
     uint24 reported;
@@ -16,10 +16,10 @@ struct Standing {
     uint16 faults;
 }
 
-/// @notice What will become of a quarantined bond.
+/// @notice The state of a quarantined bond.
 enum QuarantineState {
-    None, // nothing quarantined under this number
-    Held, // the probation lasts
-    Returnable, // the probation ended well: `claimQuarantine` credits the provider
-    Burnable // not in use: what a later fault burns, its settlement burns
+    None, // nothing is quarantined under this probation number
+    Held, // the probation hasn't ended
+    Returnable, // the probation has ended, so `claimQuarantine` credits the provider
+    Burnable // unused: a later fault burns quarantined bonds when its job is settled
 }
