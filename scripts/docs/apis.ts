@@ -2,6 +2,7 @@
 // servers use, and the compiler demands an entry for every route.
 import * as wire from "@quorate/wire";
 import * as z from "zod";
+import { readStructComments } from "./contracts.ts";
 import type { Api, Operation } from "./http.ts";
 import { type JsonSchema, toJsonSchema } from "./schema.ts";
 
@@ -11,10 +12,28 @@ const RAW_BLOCK = "application/vnd.ipld.raw";
 const CONVENTIONS = `Bodies are JSON unless a route says otherwise. Amounts are decimal strings in base units, and times
 are Unix seconds. There are no API keys or cookies, and any origin may call (CORS).`;
 
+/** Fills in what the type `Envelope` can't describe: its body is generic, and a request's fields come from its ABI. */
+function describeEnvelope(): JsonSchema {
+  const envelope = fromWire(wire.envelopeSchema, "Envelope");
+  const bodies = fromWire(z.object(wire.bodySchemas), "EnvelopeBodies").properties ?? {};
+  const comments = readStructComments("contracts/types/Job.sol", "Request");
+  for (const [name, field] of Object.entries(bodies.request?.properties?.request?.properties ?? {})) {
+    const comment = comments[name];
+    if (comment === undefined) throw new Error(`Request.${name} has no comment in Job.sol`);
+    field.description = comment;
+  }
+  for (const { properties = {} } of envelope.oneOf ?? []) {
+    const { kind, topic } = properties;
+    Object.assign(properties, { body: bodies[String(kind?.const)] });
+    if (topic) topic.description += ` \`REQUESTS_TOPIC\` is \`${wire.REQUESTS_TOPIC}\`.`;
+  }
+  return envelope;
+}
+
 /** The relay's HTTP API. */
 export function describeRelayApi(): Api {
   const schemas = {
-    Envelope: fromWire(wire.envelopeSchema, "Envelope"),
+    Envelope: describeEnvelope(),
     PostedMessage: fromWire(wire.postedMessageSchema, "PostedMessage"),
     MessagePage: fromWire(wire.messagePageSchema, "MessagePage"),
     Profile: fromWire(wire.profileSchema, "Profile"),
@@ -56,7 +75,11 @@ again is safe.`,
     getMessages: {
       summary: "Read a topic's messages",
       description: `Returns up to ${wire.MAX_PAGE_MESSAGES} messages, oldest first. Verify each one yourself: a relay
-isn't trusted.`,
+isn't trusted. For example, to read the job requests on a local relay:
+
+\`\`\`sh
+curl http://127.0.0.1:7400/v1/topics/${wire.REQUESTS_TOPIC}/messages
+\`\`\``,
       query: {
         after: cursor,
         waitMs: {
@@ -133,7 +156,7 @@ ${CONVENTIONS}`,
     operations,
     pathParameters: {
       topic: {
-        description: `A job ID in lowercase hex, or \`${wire.REQUESTS_TOPIC}\` for all requests.`,
+        description: `A job ID in lowercase hex, or \`${wire.REQUESTS_TOPIC}\` (\`REQUESTS_TOPIC\`) for all requests.`,
         schema: { type: "string", pattern: "^0x[0-9a-f]{64}$" },
       },
       provider: { description: "The provider's address.", schema: ADDRESS },

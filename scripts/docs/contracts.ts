@@ -128,3 +128,10 @@ export function readContracts(): Readonly<Record<string, string>> {
   const files = globSync("contracts/{DrawRegistry,interfaces/*,types/*}.sol", { cwd: root }).sort();
   return Object.fromEntries(files.map((file) => [file, readFileSync(join(root, file), "utf8")]));
 }
+
+/** The trailing comments of a struct's fields, by field name. */
+export function readStructComments(file: string, struct: string): Readonly<Record<string, string>> {
+  const [body = ""] =
+    new RegExp(`^struct ${struct} \\{.*?^\\}`, "ms").exec(readFileSync(join(root, file), "utf8")) ?? [];
+  return Object.fromEntries(Array.from(body.matchAll(/(\w+); \/\/ (.*)/g), ([, name = "", text = ""]) => [name, text]));
+}

@@ -143,9 +143,13 @@ export type CarriedCommitment = PlacedCommitment & {
 
 /** Reveals a commitment. `outcome` is a plain number, since a third party may reveal any value. */
 export type Opening = {
+  /** The provider's index in the job's panel. */
   readonly place: number;
+  /** 1 Ok, 2 Failed or 3 Report. Any other value is malformed. */
   readonly outcome: number;
+  /** `keccak256(resultKey ‖ result)`, or zero for a report. */
   readonly resultHash: Hex;
+  /** The salt that hid the vote in the commitment. */
   readonly salt: Hex;
 };
 

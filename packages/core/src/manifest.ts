@@ -11,6 +11,7 @@ const engineNames = Object.keys(programs) as (keyof typeof programs)[];
 
 /** An engine that runs programs. */
 export type Engine = {
+  /** `wasi-p1` runs WebAssembly, and `quickjs` runs JavaScript. */
   readonly name: keyof typeof programs;
   /** Exact version: providers agree byte for byte only on the same one. */
   readonly version: string;
@@ -26,9 +27,9 @@ export function engineOf(file: string): Engine["name"] | undefined {
 export type RunLimits = {
   /** Compute limit, in the engine's units. */
   readonly fuel: number;
-  /** Maximum memory of the program. */
+  /** Maximum memory of the program, in bytes. */
   readonly memoryBytes: number;
-  /** Maximum size of its output. */
+  /** Maximum size of its output, in bytes. */
   readonly outputBytes: number;
   /** Maximum run time. It isn't deterministic, so a provider reports a timeout instead of voting for a failure. */
   readonly wallTimeMs: number;
@@ -78,8 +79,11 @@ export type Manifest = {
 
 /** Public part of a manifest: what a provider prices before it can see the package. */
 export type Requirements = {
+  /** The format's version. */
   readonly version: 1;
+  /** The sandbox engine that runs the program. */
   readonly engine: Engine;
+  /** The run's resource limits. */
   readonly limits: RunLimits;
 };
 

@@ -26,8 +26,8 @@ export type RequestBody = {
 };
 
 /**
- * Body of kind `requirements`: the document of a request that is announced on chain. Its hash stands in the request, so
- * it proves itself and may come from anybody.
+ * Body of kind `requirements`: the requirements of a request that was announced on chain. The request contains their
+ * hash, so anyone can send them.
  */
 export type RequirementsBody = Omit<RequestBody, "request">;
 
@@ -37,7 +37,7 @@ export type OfferBody = {
   readonly sealed: string;
 };
 
-/** Body of kind `commitment`: lets anybody carry it to the chain. */
+/** Body of kind `commitment`: a signed commitment that anyone can submit on chain. */
 export type CommitmentBody = {
   /** The provider's account. */
   readonly provider: Address;
@@ -50,8 +50,8 @@ export type CommitmentBody = {
 };
 
 /**
- * Body of kind `set-commitment`: what a place would vote by in a set. It counts by the signature of its envelope, so
- * that nobody can carry it to the chain.
+ * Body of kind `set-commitment`: a provider's commitment for a commitment set. Only the envelope is signed, so nobody
+ * can submit it on chain by itself.
  */
 export type SetCommitmentBody = {
   /** The provider's account. */
@@ -62,7 +62,7 @@ export type SetCommitmentBody = {
   readonly commitment: Hex;
 };
 
-/** Body of kind `set-signature`: a member of a set agrees to vote by it. */
+/** Body of kind `set-signature`: a member's signature of a commitment set. */
 export type SetSignatureBody = {
   /** The provider's account. */
   readonly provider: Address;
@@ -74,17 +74,21 @@ export type SetSignatureBody = {
   readonly signature: Hex;
 };
 
-/** Body of kind `opening`: proves itself against the commitment on chain, or in a signed set. */
+/** Body of kind `opening`: a reveal, which is checked against the commitment on chain or in a signed set. */
 export type OpeningBody = {
   /** The provider's account. */
   readonly provider: Address;
   /** The revealed vote, as the contract's `Opening` struct. */
   readonly opening: Opening;
-  /** Why the provider couldn't run the job. For diagnosis only. */
+  /**
+   * Why the provider couldn't run the job, for diagnosis only: 1 the package couldn't be fetched in time, 2 it doesn't
+   * decrypt or match its content hash, 3 it exceeds the requirements, 4 the run timed out, 5 the host failed, 6 the
+   * engine isn't installed, 7 the run may not be deterministic.
+   */
   readonly reportCode?: ReportCode | undefined;
 };
 
-/** Body of kind `delivery`: where the sealed result lies. */
+/** Body of kind `delivery`: where to download the encrypted result. */
 export type DeliveryBody = {
   /** The provider's account. */
   readonly provider: Address;
@@ -96,19 +100,19 @@ export type DeliveryBody = {
   readonly size: number;
 };
 
-/** Body of kind `redelivery`: the requester asks for the result once more. */
+/** Body of kind `redelivery`: the requester asks for the result again. */
 export type RedeliveryBody = {
   /** Why the requester needs the result again, in one line. */
   readonly reason: string;
 };
 
-/** Body of kind `handover`: what two people hand to each other by a short link, sealed under its secret. */
+/** Body of kind `handover`: content shared through a short link, encrypted with the link's secret. */
 export type HandoverBody = {
   /** Encrypted content in base64, as `handOver` creates it. */
   readonly sealed: string;
 };
 
-/** Body of kind `program`: a program that somebody published. It proves itself, and may come from anybody. */
+/** Body of kind `program`: a published program. It has its own signature, so anyone can send it. */
 export type ProgramBody = {
   /** The program's signed file, as `findPrograms` reads it. */
   readonly packed: string;
