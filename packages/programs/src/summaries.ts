@@ -1,5 +1,7 @@
 // The web app's build translates this file, so each sentence is written whole.
 import { programOfHash } from "./catalog.ts";
+import { readDrawSource } from "./draw-note.ts";
+import { parseSeedSource } from "./seed-source.ts";
 
 /** A ready program's result for people. Every string may contain text from the input, so show it as text. */
 export type ResultSummary = {
@@ -68,11 +70,14 @@ const summaries: Readonly<Record<string, (result: Fields, format: Format) => Res
     const won = list(winners).map(({ name }) => name);
     const who = won.length > MAX_NAMES ? count(won.length, "name") : names(won);
     const source = text(seedFrom).replace(/, signature \w+$/, "");
+    const isTyped = (parseSeedSource(text(seedFrom)) ?? readDrawSource(text(seedFrom))) === undefined;
     return {
       headline: `${who} won, out of ${count(total, "name")}. Stated source of the seed: ${source}`,
       lead: {
         answer: `${who} ${won.length === 1 ? "wins" : "win"}.`,
-        note: `Drawn from ${count(total, "name")}. Stated source of the seed: ${source}`,
+        note: isTyped
+          ? `Drawn from ${count(total, "name")}. The random number was typed in, so the certificate can't prove a fair draw.`
+          : `Drawn from ${count(total, "name")}. Stated source of the random number: ${source}`,
       },
       table: table(winners, { place: "Place", name: "Name", tickets: "Tickets" }),
     };

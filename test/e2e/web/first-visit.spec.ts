@@ -30,7 +30,7 @@ for (const look of looks({ size: "phone", colorScheme: "light" })) {
     await sees("example");
     await press("link", "Let three providers check it");
     await expect(page.getByRole("region", { name: "Result: winners" }).getByText("Fola")).toBeVisible();
-    await expect(page.getByText("The number that decides was typed.")).toBeVisible();
+    await expect(page.getByText("The random number was typed.")).toBeVisible();
     await expect(page.getByText("typed by the organizer, not checked: an example").first()).toBeVisible();
   });
 }

@@ -19,6 +19,7 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
   await owner.open(`#/jobs/${settledJob}`);
   await owner.page.getByRole("button", { name: "Share" }).click();
   await expect(owner.page.getByRole("radio", { name: /^Only the result/ })).toBeChecked();
+  await owner.page.getByLabel("Title (optional)").clear();
   const link = await owner.page.getByRole("link", { name: "Open the certificate" }).getAttribute("href");
   assert.ok(link);
   await owner.page.getByRole("button", { name: "Show a QR code" }).click();
@@ -84,6 +85,7 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
 
   await agreement.getByRole("button", { name: "Share" }).click();
   await expect(page.getByRole("radio", { name: /^Result and program/ })).toBeChecked();
+  await expect(page.getByLabel("Title (optional)")).toHaveValue("Who wins the three tickets?");
   await page.getByRole("button", { name: "Copy the link" }).click();
   await expect(page.getByRole("button", { name: /^Copied/ })).toBeVisible();
   const stranger = await visit();

@@ -85,8 +85,11 @@ test("formats names and numbers for the reader, and leaves names that look like 
   const draw = summarizeJson("draw", { names: 7, seedFrom: "a die", winners });
   assert.deepEqual(draw?.lead, {
     answer: "Ada, Fola and Chloe win.",
-    note: "Drawn from 7 names. Stated source of the seed: a die",
+    note: "Drawn from 7 names. The random number was typed in, so the certificate can't prove a fair draw.",
   });
+  const seedFrom = 'block 5, for the draw "May"';
+  const locked = summarizeJson("draw", { names: 7, seedFrom, winners });
+  assert.equal(locked?.lead?.note, `Drawn from 7 names. Stated source of the random number: ${seedFrom}`);
   assert.equal(draw?.chart, undefined);
   const tender = summarizeJson("tender", { bids: [{ rank: 1, bidder: "1.5", points: "9.50", for: { points: "4" } }] });
   assert.equal(tender?.headline, "1.5 ranks first, with 9,50 points.");

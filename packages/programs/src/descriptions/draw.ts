@@ -12,10 +12,10 @@ export const draw: ProgramDescription = {
     {
       name: "seed",
       about:
-        "The number that decides: 64 digits of 0 to 9 and a to f. If you type it, nothing checks where it comes from, and the certificate says so.",
+        "The random number: 64 digits of 0 to 9 and a to f. If you type it, nothing checks where it comes from, and the certificate says so.",
       comesLater: "number",
     },
-    { name: "from", about: "Where a typed seed comes from, so that others can look it up.", comesLater: "source" },
+    { name: "from", about: "Where a typed number comes from, so that others can look it up.", comesLater: "source" },
     { name: "seats", about: "How many win.", otherwise: "1" },
   ],
   example: {

@@ -22,7 +22,7 @@ export type Findings = {
 };
 
 /** Lists the caveats, most serious first. */
-export function listCaveats(findings: Findings, wording: CertificateWording): readonly CertificateCaveat[] {
+export function listCaveats(findings: Findings, wording: Required<CertificateWording>): readonly CertificateCaveat[] {
   return [
     ...listProgramCaveats(findings, wording),
     ...listDrawCaveats(findings, wording),
@@ -33,7 +33,7 @@ export function listCaveats(findings: Findings, wording: CertificateWording): re
 
 function* listProgramCaveats(
   { accepts, shows, pkg, program }: Findings,
-  { caveats, alterations }: CertificateWording,
+  { caveats, alterations }: Required<CertificateWording>,
 ): Generator<CertificateCaveat> {
   if (program.kind === "hidden") yield { id: "programHidden", ...caveats.programHidden };
   else if (program.kind === "unidentified")
@@ -57,18 +57,22 @@ function* listProgramCaveats(
   }
 }
 
-function* listDrawCaveats({ accepts, draw }: Findings, { caveats }: CertificateWording): Generator<CertificateCaveat> {
+function* listDrawCaveats(
+  { accepts, draw }: Findings,
+  wording: Required<CertificateWording>,
+): Generator<CertificateCaveat> {
   if (draw?.caveat !== undefined) {
-    const label = draw.seed === "typed" ? "typed seed" : "draw not proven fair";
+    const label = draw.seed === "typed" ? wording.draw.typed.label : wording.draw.unprovenLabel;
     yield { id: "draw", label, clause: draw.caveat, words: draw.words };
   }
   // One commitment per account and name only rules out repeated draws if the reader knows both.
-  if (draw?.name !== undefined && accepts.draw === undefined) yield { id: "drawAccount", ...caveats.drawAccount };
+  if (draw?.name !== undefined && accepts.draw === undefined)
+    yield { id: "drawAccount", ...wording.caveats.drawAccount };
 }
 
 function* listProviderCaveats(
   { accepts, settlement }: Findings,
-  { caveats }: CertificateWording,
+  { caveats }: Required<CertificateWording>,
 ): Generator<CertificateCaveat> {
   if (settlement === undefined) return;
   const { providers, agreeing } = settlement;
@@ -88,11 +92,11 @@ export function formatAcceptedSentence(
   { agreeing, seats, settledAt }: Settlement,
   { accepts, program }: Pick<Findings, "accepts" | "program">,
   caveats: readonly CertificateCaveat[],
-  wording: CertificateWording,
+  wording: Required<CertificateWording>,
 ): string {
   const days = new Intl.DateTimeFormat(wording.locale, { dateStyle: "long", timeZone: "UTC" });
   let text = wording.accepted(agreeing, seats, settledAt === undefined ? undefined : days.format(settledAt * 1_000));
-  if (program.kind === "ready") text = wording.resultOf(text, `${program.title} ${program.version}`);
+  if (program.kind === "ready") text = wording.resultOf(text, wording.readyProgram(program));
   // A hash doesn't say which language a file is in.
   if (program.kind === "custom" && accepts.program !== undefined)
     text = wording.resultOf(text, wording.programs.required(program.language));

@@ -10,7 +10,7 @@ import {
 import { programOfHash } from "@quorate/programs";
 import { type Address, createPublicClient, fallback, type Hex, http, type PublicClient } from "viem";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
-import type { VerifiedDraw } from "../draws/verify-draw.ts";
+import type { VerifiedDraw, VerifyDrawParameters } from "../draws/verify-draw.ts";
 import { type PackageRunner, previewPackage } from "../requester/preview-package.ts";
 import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, validateOptions } from "./accepts.ts";
 import { type CertificateCaveat, formatAcceptedSentence, listCaveats } from "./caveats.ts";
@@ -41,7 +41,7 @@ export type CheckCertificateOptions = {
    * example. Default false.
    */
   readonly again?: boolean | PackageRunner | undefined;
-  /** A translation of the verdict's texts. Rejection reasons and the description of a seed stay in English. */
+  /** A translation of the verdict's texts. The rarer reasons for a rejection stay in English. */
   readonly wording?: CertificateWording | undefined;
   readonly signal?: AbortSignal | undefined;
 };
@@ -117,13 +117,14 @@ export async function checkCertificate(
   options: CheckCertificateOptions,
 ): Promise<CheckedCertificate> {
   validateOptions(options);
-  const { accepts, knownProviders = [], wording = certificateWording } = options;
+  const { accepts, knownProviders = [] } = options;
+  const wording = { ...certificateWording, ...options.wording };
   const steps: CertificateStep[] = [];
   let found: Pick<CheckedCertificate, "certificate" | "jobId" | "package" | "shows" | "settlement" | "draw"> = {};
   /** Ends the check at a step that failed. Nothing that the certificate claims is repeated. */
   const stop = (id: CertificateStep["id"], state: "refused" | "unknown", words: string): CheckedCertificate => {
     steps.push({ id, state, words });
-    const sentence = `${state === "refused" ? "Not accepted." : "Not known yet."} ${words}`;
+    const sentence = wording[state](words);
     return { ...found, verdict: state, sentence, caveats: [], explanation: [], facts: [], steps };
   };
 
@@ -133,7 +134,7 @@ export async function checkCertificate(
     // After a plain JSON.parse, byte fields are still strings.
     const isRead = typeof given === "object" && given?.result instanceof Uint8Array;
     certificate = isRead ? given : parseCertificate(typeof given === "string" ? given : JSON.stringify(given ?? null));
-    pkg = await openShown(certificate);
+    pkg = await openShown(certificate, wording);
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     // That message quotes the manifest's keys, which an attacker controls.
@@ -157,16 +158,13 @@ export async function checkCertificate(
   else {
     try {
       settlement = await Promise.race([
-        readSettlement(client, certificate, jobId, [...knownProviders, ...(accepts.providers ?? [])]),
+        readSettlement(client, certificate, jobId, [...knownProviders, ...(accepts.providers ?? [])], wording),
         untilAborted(signal).then(() => Promise.reject(signal.reason)),
       ]);
     } catch (error) {
       options.signal?.throwIfAborted();
       if (error instanceof FatalError) return stop("chain", "refused", error.message);
-      const silence = isQuorateError(error)
-        ? error.message
-        : "The chain did not answer. Try again, or use another RPC endpoint.";
-      return stop("chain", "unknown", silence);
+      return stop("chain", "unknown", isQuorateError(error) ? error.message : wording.reasons.silent);
     }
     found = { ...found, settlement };
     if (accepts.providers !== undefined) {
@@ -180,7 +178,7 @@ export async function checkCertificate(
     steps.push({ id: "chain", state: "passed", words: describeSettlement(settlement, wording) });
   }
 
-  const draw = pkg && (await checkSeed(certificate, pkg, program, { client, signal }));
+  const draw = pkg && (await checkSeed(certificate, pkg, program, { client, signal, wording }));
   options.signal?.throwIfAborted();
   if (draw !== undefined) {
     found = { ...found, draw };
@@ -200,7 +198,7 @@ export async function checkCertificate(
   return {
     ...found,
     ...(settlement === undefined
-      ? { verdict: "unanchored", sentence: "Not known: the chain was not asked whether this result was accepted." }
+      ? { verdict: "unanchored", sentence: wording.unanchored }
       : { verdict: "accepted", sentence: formatAcceptedSentence(settlement, { accepts, program }, caveats, wording) }),
     caveats,
     explanation: [...new Set([...caveats, ...steps].map(({ words }) => words)), wording.disclaimer],
@@ -234,7 +232,7 @@ async function checkSeed(
   certificate: Certificate,
   pkg: Package,
   identified: IdentifiedProgram,
-  chain: { readonly client: PublicClient | undefined; readonly signal: AbortSignal },
+  options: Pick<VerifyDrawParameters, "client" | "signal" | "wording">,
 ): Promise<VerifiedDraw | undefined> {
   const program = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
   if (program === undefined || !program.options.some(({ comesLater }) => comesLater !== undefined)) return undefined;
@@ -248,7 +246,7 @@ async function checkSeed(
     listHash,
     requester: request.requester,
     chainId,
-    ...chain,
+    ...options,
   });
 }
 

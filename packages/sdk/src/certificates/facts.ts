@@ -15,7 +15,7 @@ export function listFacts(
   request: Request,
   pkg: Package | undefined,
   program: IdentifiedProgram,
-  wording: CertificateWording,
+  wording: Required<CertificateWording>,
 ): readonly CertificateFact[] {
   const { args = [], env = {}, stdin = "", tasks = [] } = pkg?.manifest ?? {};
   const texts: Readonly<Record<CertificateFact["id"], string>> = {
@@ -32,10 +32,10 @@ export function listFacts(
     .map((id) => ({ id, label: wording.facts[id], text: texts[id] }));
 }
 
-function describeProgram(program: IdentifiedProgram, { programs }: CertificateWording): string {
+function describeProgram(program: IdentifiedProgram, { programs, readyProgram }: Required<CertificateWording>): string {
   switch (program.kind) {
     case "ready":
-      return `${program.title} ${program.version}, SHA-256 ${program.sha256}`;
+      return `${readyProgram(program)}, SHA-256 ${program.sha256}`;
     case "custom":
       return `${programs.custom(program.language, program.file)}, SHA-256 ${program.sha256}`;
     default:

@@ -5,6 +5,7 @@ import { type Address, type Hex, hexToBytes, type PublicClient } from "viem";
 import type { MarketClient } from "../client.ts";
 import { findJobLogNear } from "../requester/job-logs.ts";
 import type { Certificate } from "./certificate.ts";
+import type { CertificateWording } from "./wording.ts";
 
 /** A provider that took part in a job. */
 export type CertificateProvider = {
@@ -45,8 +46,9 @@ export async function readSettlement(
   certificate: Certificate,
   jobId: Hex,
   known: readonly Address[],
+  wording: Required<CertificateWording>,
 ): Promise<Settlement> {
-  const { value, sure } = await quorumRead(client, (reader) => readState(reader, certificate, jobId));
+  const { value, sure } = await quorumRead(client, (reader) => readState(reader, certificate, jobId, wording));
   // Acceptance doesn't depend on events, because RPC endpoints prune them.
   const panel = await quorumRead(client, (reader) => readPanel(reader, certificate, jobId, known)).catch(
     () => undefined,
@@ -58,6 +60,7 @@ async function readState(
   client: PublicClient,
   { chainId, market, resultKey, result }: Certificate,
   jobId: Hex,
+  { reasons }: Required<CertificateWording>,
 ): Promise<Pick<Settlement, "agreeing" | "seats" | "isFinal">> {
   const served = await client.getChainId();
   if (served !== chainId) {
@@ -68,17 +71,9 @@ async function readState(
   }
   const read = { address: market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
   const { phase, outcome, resultHash, agreeing, seats } = await client.readContract(read);
-  if (phase === 0) {
-    throw contradiction(
-      "The market has no such job. If it's only minutes old, your RPC endpoint may be behind. Ask another one.",
-    );
-  }
-  if (phase !== ACCEPTED || outcome !== Outcome.Ok) {
-    throw contradiction("The market hasn't accepted a result for this job.");
-  }
-  if (!resultHashOf(hexToBytes(resultKey), result).startsWith(resultHash)) {
-    throw contradiction("The market accepted a different result for this job.");
-  }
+  if (phase === 0) throw contradiction(reasons.noJob);
+  if (phase !== ACCEPTED || outcome !== Outcome.Ok) throw contradiction(reasons.noResult);
+  if (!resultHashOf(hexToBytes(resultKey), result).startsWith(resultHash)) throw contradiction(reasons.otherResult);
   const isFinal = await client.readContract({ ...read, blockTag: "finalized" }).then(
     (state) => state.phase === ACCEPTED,
     () => undefined,

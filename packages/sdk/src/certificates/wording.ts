@@ -12,7 +12,7 @@ export type CaveatWords = {
   readonly words: string;
 };
 
-/** The texts of a verdict. Pass a translation as `wording` to `checkCertificate`. */
+/** The texts of a verdict. Pass a translation as `wording` to `checkCertificate`. What it omits stays English. */
 export type CertificateWording = {
   /** For dates. */
   readonly locale: string;
@@ -20,6 +20,14 @@ export type CertificateWording = {
   resultOf(accepted: string, program: string): string;
   but(accepted: string, caveats: string): string;
   and(first: string, last: string): string;
+  refused?(reason: string): string;
+  unknown?(reason: string): string;
+  readonly unanchored?: string;
+  /** Why a check stopped. */
+  readonly reasons?: Readonly<
+    Record<"silent" | "noJob" | "noResult" | "otherResult" | "foreignFiles" | "noProgram" | "newerProgram", string>
+  >;
+  readyProgram?(program: { readonly title: string; readonly version: string; readonly sha256: string }): string;
   readonly shows: Readonly<Record<"result" | "partial" | "everything", string>>;
   readonly chain: Readonly<Record<"settled" | "notFinal" | "oneNode" | "skipped", string>>;
   readonly again: Readonly<Record<"same" | "different" | "hidden" | "unfinished", string>>;
@@ -40,6 +48,27 @@ export type CertificateWording = {
     readonly knownDissent: CaveatWords;
     readonly notRunAgain: CaveatWords;
   };
+  /** What a check found out about a draw's seed. `others` is a text of `otherDraws`. */
+  readonly draw?: {
+    readonly typed: CaveatWords;
+    readonly unprovenLabel: string;
+    lockedAs(account: string, name: string, time: string): string;
+    lockedUnnamed(account: string, time: string): string;
+    lockedByNote(account: string, block: bigint, maker: string): string;
+    byBlock(block: bigint, maker: string): string;
+    byDrand(round: number): string;
+    byTestBeacon(round: number): string;
+    bySequencer(chain: string): string;
+    readonly makers: Readonly<Record<"local" | "builder" | "other", string>>;
+    otherDraws(count: number): string;
+    lockedOthers(others: string): string;
+    named(chainId: number): string;
+    readonly unnamed: string;
+    readonly clauses: Readonly<Record<"block" | "note" | "testBeacon", string>> & {
+      unnamed(others: string): string;
+      others(others: string): string;
+    };
+  };
   readonly facts: Readonly<
     Record<"program" | "settings" | "environment" | "stdin" | "tasks" | "files" | "requester", string>
   >;
@@ -57,7 +86,7 @@ export type CertificateWording = {
 const programLabel = "Program";
 
 /** The English texts. */
-export const certificateWording: CertificateWording = {
+export const certificateWording: Required<CertificateWording> = {
   locale: "en-GB",
   accepted: (agreeing, seats, day) =>
     day === undefined
@@ -66,6 +95,19 @@ export const certificateWording: CertificateWording = {
   resultOf: (accepted, program) => `${accepted} as the result of ${program}`,
   but: (accepted, caveats) => `${accepted}, but ${caveats}`,
   and: (first, last) => `${first}, and ${last}`,
+  refused: (reason) => `Not accepted. ${reason}`,
+  unknown: (reason) => `Not known yet. ${reason}`,
+  unanchored: "Not known: the chain was not asked whether this result was accepted.",
+  reasons: {
+    silent: "The chain did not answer. Try again, or use another RPC endpoint.",
+    noJob: "The market has no such job. If it's only minutes old, your RPC endpoint may be behind. Ask another one.",
+    noResult: "The market hasn't accepted a result for this job.",
+    otherResult: "The market accepted a different result for this job.",
+    foreignFiles: "The program or data shown don't belong to this job.",
+    noProgram: "It shows files of the job without the program.",
+    newerProgram: "It names a ready program that this version of Quorate doesn't have. Update, and try again.",
+  },
+  readyProgram: ({ title, version }) => `${title} ${version}`,
   shows: {
     result: "The certificate shows only a result.",
     partial: "The files that the certificate shows belong to this job. The job may have others.",
@@ -74,7 +116,7 @@ export const certificateWording: CertificateWording = {
   chain: {
     settled: "The market settled the job with this exact result.",
     notFinal: "That's recent, and the chain could still undo it. Check again in half an hour.",
-    oneNode: "Only one node says so. Ask a second one if a lot depends on it.",
+    oneNode: "Only one RPC endpoint says so. Ask a second one if a lot depends on it.",
     skipped: "The chain was not asked whether this result was accepted.",
   },
   again: {
@@ -170,6 +212,44 @@ export const certificateWording: CertificateWording = {
       label: "not run again",
       clause: "it couldn't be run again here",
       words: "You asked to run the program again, and that didn't happen. Only the providers vouch for the result.",
+    },
+  },
+  draw: {
+    typed: {
+      label: "typed seed",
+      clause: "the organizer typed the seed and could have chosen who wins",
+      words: "The organizer typed the seed, and nothing checked where it comes from. They could have chosen who wins.",
+    },
+    unprovenLabel: "draw not proven fair",
+    lockedAs: (account, name, time) =>
+      `Account ${account} locked the list and the settings as "${name}" on ${time} UTC.`,
+    lockedUnnamed: (account, time) =>
+      `Account ${account} locked the list and the settings without a name on ${time} UTC.`,
+    lockedByNote: (account, block, maker) =>
+      `Account ${account} locked the list before block ${block}, whose hash is the seed. ${maker} It was locked without an announced name, so other tries can't be ruled out.`,
+    byBlock: (block, maker) => `The seed is the hash of block ${block}, which came later. ${maker}`,
+    byDrand: (round) => `The seed is round ${round} of drand quicknet, which came later, and its signature is valid.`,
+    byTestBeacon: (round) =>
+      `The seed is round ${round} of the test beacon, which came later, and its signature is valid. Anybody can predict a test beacon.`,
+    bySequencer: (chain) => `The sequencer of ${chain} could have chosen that hash.`,
+    makers: {
+      local: "Whoever runs this local chain could have chosen that hash.",
+      builder:
+        "The block's builder could have chosen that hash, and anybody can bid to be the builder, the organizer too.",
+      other: "The validator or sequencer that made the block could have chosen that hash.",
+    },
+    otherDraws: (count) => (count === 0 ? "no other draws" : `${count} other ${count === 1 ? "draw" : "draws"}`),
+    lockedOthers: (others) => `The account has locked ${others} on this chain.`,
+    named: (chainId) =>
+      `It can use this name only once on chain ${chainId}. Check that this chain, account and name were announced before the list was locked: with others, the organizer could have tried again.`,
+    unnamed: "Without an announced name, other tries can't be ruled out.",
+    clauses: {
+      block: "whoever made a block could have chosen the seed",
+      note: "whoever made a block could have chosen the seed, and other tries can't be ruled out",
+      testBeacon: "the seed is from a test beacon, which anybody can predict",
+      unnamed: (others) =>
+        `the draw has no announced name, so other tries can't be ruled out (the account locked ${others})`,
+      others: (others) => `the account locked ${others}`,
     },
   },
   facts: {

@@ -1,6 +1,7 @@
 import { chainOf, isLocalChain } from "@quorate/chain";
 import type { SeedSource } from "@quorate/programs";
 import type { Address } from "viem";
+import type { CertificateWording } from "../certificates/wording.ts";
 import type { Commitment } from "./registry.ts";
 
 /** The description of a verified draw. See `VerifiedDraw`. */
@@ -13,13 +14,11 @@ export type DrawFacts = {
 };
 
 /** A sentence that says who can choose the hash of a block on a chain. */
-export function describeBlockMaker(chainId: number): string {
-  const { name = "", title } = chainOf(chainId) ?? {};
-  if (isLocalChain(chainId)) return "Whoever runs this local chain could have chosen that hash.";
-  if (/^(base|optimism|arbitrum)/.test(name)) return `The sequencer of ${title} could have chosen that hash.`;
-  if (/^(ethereum|sepolia|hoodi)/.test(name))
-    return "The block's builder could have chosen that hash, and anybody can bid to be the builder, the organizer too.";
-  return "The validator or sequencer that made the block could have chosen that hash.";
+export function describeBlockMaker(chainId: number, { draw }: Required<CertificateWording>): string {
+  const { name = "", title = "" } = chainOf(chainId) ?? {};
+  if (isLocalChain(chainId)) return draw.makers.local;
+  if (/^(base|optimism|arbitrum)/.test(name)) return draw.bySequencer(title);
+  return /^(ethereum|sepolia|hoodi)/.test(name) ? draw.makers.builder : draw.makers.other;
 }
 
 /** Describes a draw whose commitment and seed were verified. */
@@ -28,36 +27,34 @@ export function describeCommitted(
   source: SeedSource,
   { committedAt, drawCount }: Commitment,
   chainId: number,
+  wording: Required<CertificateWording>,
 ): DrawFacts {
+  const { draw, locale } = wording;
   const name = "name" in source.id ? source.id.name : undefined;
   const otherDraws = drawCount - 1;
-  const others = `${otherDraws === 0 ? "no" : otherDraws} other ${otherDraws === 1 ? "draw" : "draws"}`;
-  const time = new Intl.DateTimeFormat("en-GB", { dateStyle: "long", timeStyle: "short", timeZone: "UTC" });
-  const [seed, seedCaveat] = describeSeed(source, chainId);
+  const others = draw.otherDraws(otherDraws);
+  const times = new Intl.DateTimeFormat(locale, { dateStyle: "long", timeStyle: "short", timeZone: "UTC" });
+  const time = times.format(committedAt * 1_000);
+  const [seed, seedCaveat] = describeSeed(source, chainId, wording);
   const triesCaveat =
-    name === undefined
-      ? `the draw has no announced name, so other tries can't be ruled out (the account locked ${others})`
-      : otherDraws > 0 && `the account locked ${others}`;
-  const caveat = [seedCaveat, triesCaveat].filter(Boolean).join(", and ");
+    name === undefined ? draw.clauses.unnamed(others) : otherDraws > 0 ? draw.clauses.others(others) : undefined;
+  const caveat = seedCaveat && triesCaveat ? wording.and(seedCaveat, triesCaveat) : (seedCaveat ?? triesCaveat);
   const words = [
-    `Account ${account} locked the list and the settings ${name === undefined ? "without a name" : `as "${name}"`} on ${time.format(committedAt * 1_000)} UTC.`,
+    name === undefined ? draw.lockedUnnamed(account, time) : draw.lockedAs(account, name, time),
     seed,
-    `The account has locked ${others} on this chain.`,
-    name === undefined
-      ? "Without an announced name, other tries can't be ruled out."
-      : `It can use this name only once on chain ${chainId}. ` +
-        "Check that this chain, account and name were announced before the list was locked: with others, " +
-        "the organizer could have tried again.",
+    draw.lockedOthers(others),
+    name === undefined ? draw.unnamed : draw.named(chainId),
   ].join(" ");
-  return { words, account, otherDraws, ...(name === undefined ? {} : { name }), ...(caveat === "" ? {} : { caveat }) };
+  return { words, account, otherDraws, ...(name === undefined ? {} : { name }), ...(caveat ? { caveat } : {}) };
 }
 
-function describeSeed(source: SeedSource, chainId: number): readonly [words: string, caveat?: string] {
-  if ("block" in source) {
-    const words = `The seed is the hash of block ${source.block}, which came later. ${describeBlockMaker(chainId)}`;
-    return [words, "whoever made a block could have chosen the seed"];
-  }
-  const words = `The seed is round ${source.round} of ${source.beacon}, which came later, and its signature is valid.`;
-  if (source.beacon === "drand quicknet") return [words];
-  return [`${words} Anybody can predict a test beacon.`, "the seed is from a test beacon, which anybody can predict"];
+function describeSeed(
+  source: SeedSource,
+  chainId: number,
+  wording: Required<CertificateWording>,
+): readonly [words: string, caveat?: string] {
+  const { draw } = wording;
+  if ("block" in source) return [draw.byBlock(source.block, describeBlockMaker(chainId, wording)), draw.clauses.block];
+  if (source.beacon === "drand quicknet") return [draw.byDrand(source.round)];
+  return [draw.byTestBeacon(source.round), draw.clauses.testBeacon];
 }

@@ -1,6 +1,7 @@
 import { isQuorateError, untilAborted } from "@quorate/core";
 import { type Program, parseSeedSource, readDrawSource, settingsOf } from "@quorate/programs";
 import type { Address, PublicClient } from "viem";
+import { type CertificateWording, certificateWording } from "../certificates/wording.ts";
 
 /** Parameters of {@link verifyDraw}. */
 export type VerifyDrawParameters = {
@@ -16,6 +17,8 @@ export type VerifyDrawParameters = {
   readonly chainId: number;
   /** Reads that chain. Without it, only what needs no chain is checked. */
   readonly client?: PublicClient | undefined;
+  /** A translation for typed and verified seeds. Other findings stay in English. */
+  readonly wording?: CertificateWording | undefined;
   /** Stops waiting for the chain. The state is then `unknown`. */
   readonly signal?: AbortSignal | undefined;
 };
@@ -44,6 +47,7 @@ export type VerifiedDraw = {
  */
 export async function verifyDraw(parameters: VerifyDrawParameters): Promise<VerifiedDraw> {
   const { program, args, signal } = parameters;
+  const wording = { ...certificateWording, ...parameters.wording };
   const settings = settingsOf(args);
   const fromName = getOptionName(program, "source");
   const from = settings[fromName] ?? "";
@@ -55,12 +59,8 @@ export async function verifyDraw(parameters: VerifyDrawParameters): Promise<Veri
     return { state: "refused", seed, words };
   }
   if (source === undefined) {
-    return {
-      state: "skipped",
-      seed,
-      words: "The organizer typed the seed, and nothing checked where it comes from. They could have chosen who wins.",
-      caveat: "the organizer typed the seed and could have chosen who wins",
-    };
+    const { words, clause } = wording.draw.typed;
+    return { state: "skipped", seed, words, caveat: clause };
   }
   const unchecked = { seed, caveat: "the seed wasn't checked against the chain" } as const;
   try {
@@ -68,7 +68,7 @@ export async function verifyDraw(parameters: VerifyDrawParameters): Promise<Veri
     const { verifyCommitted, verifyNoted } = await import("./verify-source.ts");
     const { listHash, requester, chainId, client } = parameters;
     const seedName = getOptionName(program, "number");
-    const draw = { program: program.sha256, args, listHash, requester, chainId, client, seedName, fromName };
+    const draw = { program: program.sha256, args, listHash, requester, chainId, client, seedName, fromName, wording };
     const checking = "id" in source ? verifyCommitted(draw, source) : verifyNoted(draw, source);
     const aborted = signal === undefined ? [] : [untilAborted(signal).then(() => Promise.reject(signal.reason))];
     const found = await Promise.race([checking, ...aborted]);

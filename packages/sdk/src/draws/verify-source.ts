@@ -1,5 +1,6 @@
 import { type DrawSource, type SeedSource, settingsOf } from "@quorate/programs";
 import type { Address, PublicClient } from "viem";
+import type { CertificateWording } from "../certificates/wording.ts";
 import { checkCommitment, checkSignature } from "./check-commitment.ts";
 import { checkDraw } from "./check-draw.ts";
 import { type DrawFacts, describeBlockMaker, describeCommitted } from "./describe-draw.ts";
@@ -15,6 +16,7 @@ type Draw = {
   readonly requester: Address;
   readonly chainId: number;
   readonly client: PublicClient | undefined;
+  readonly wording: Required<CertificateWording>;
 };
 
 /**
@@ -24,19 +26,19 @@ type Draw = {
  * @throws FatalError `DRAW_REFUSED`; chain read errors.
  */
 export async function verifyCommitted(draw: Draw, source: SeedSource): Promise<DrawFacts | undefined> {
-  const { program, args, seedName, fromName, listHash, requester, chainId, client } = draw;
+  const { program, args, seedName, fromName, listHash, requester, chainId, client, wording } = draw;
   const seed = (settingsOf(args)[seedName] ?? "").replace(/^0x/, "");
   const beacon = await checkSignature(source, seed, chainId);
   if (client === undefined) return undefined;
   const settings = args.filter((arg) => ![seedName, fromName].some((name) => arg.startsWith(`${name}=`)));
   const locked = { list: listHash, program, settings };
   const commitment = await checkCommitment(client, { account: requester, draw: locked, source, seed, beacon });
-  return describeCommitted(requester, source, commitment, chainId);
+  return describeCommitted(requester, source, commitment, chainId, wording);
 }
 
 /** The same for a draw that was locked by a plain transaction. Nothing on chain counts those. */
 export async function verifyNoted(draw: Draw, source: DrawSource): Promise<DrawFacts | undefined> {
-  const { program, args, seedName, fromName, listHash, requester, chainId, client } = draw;
+  const { program, args, seedName, fromName, listHash, requester, chainId, client, wording } = draw;
   if (client === undefined) return undefined;
   await checkDraw(client, {
     drawn: { source, from: `${fromName}=${settingsOf(args)[fromName]}` },
@@ -45,12 +47,9 @@ export async function verifyNoted(draw: Draw, source: DrawSource): Promise<DrawF
     chainId,
     seedName,
   });
-  const maker = describeBlockMaker(chainId);
   return {
     account: requester,
-    words:
-      `Account ${requester} locked the list before block ${source.block}, whose hash is the seed. ` +
-      `${maker} It was locked without an announced name, so other tries can't be ruled out.`,
-    caveat: "whoever made a block could have chosen the seed, and other tries can't be ruled out",
+    words: wording.draw.lockedByNote(requester, source.block, describeBlockMaker(chainId, wording)),
+    caveat: wording.draw.clauses.note,
   };
 }

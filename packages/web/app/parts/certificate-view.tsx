@@ -1,4 +1,5 @@
-import { ReportCode, Verdict } from "@quorate/core";
+import { ReportCode, Verdict, visibleText } from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
 import {
   type Certificate,
   type CertificateProvider,
@@ -7,7 +8,7 @@ import {
   type PackageRunner,
   parseCertificate,
 } from "@quorate/sdk";
-import { certificateWording } from "@quorate/sdk/certificate-wording";
+import { type CertificateWording, certificateWording } from "@quorate/sdk/certificate-wording";
 import { useQuery } from "@tanstack/react-query";
 import { Printer } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useId, useMemo, useState } from "react";
@@ -20,6 +21,7 @@ import { routes } from "../routes.ts";
 import { Badge, Button, Disclosure, ErrorNote, Facts, Moment, Note, Wait } from "../ui/index.ts";
 import { run } from "../workers/run.ts";
 import styles from "./certificate-view.module.css";
+import { settingTitle } from "./program-words.ts";
 import { summarize } from "./result.ts";
 import { Answer, DownloadButton, ResultView } from "./result-view.tsx";
 import { LinkCode, MAX_QR_LENGTH } from "./shared-link.tsx";
@@ -27,7 +29,12 @@ import { verdictWords } from "./verdicts.ts";
 
 const RewardCard = lazy(() => import("./reward-card.tsx"));
 
-const wording = { ...certificateWording, locale };
+const wording: CertificateWording = {
+  ...certificateWording,
+  locale,
+  // The SDK's catalog has the English titles.
+  readyProgram: ({ sha256, title, version }) => `${programOfHash(sha256)?.title ?? title} ${version}`,
+};
 
 /** Checks a certificate against the chain. `checkCertificate` makes the whole verdict: this page adds no claim of its own. */
 export function CertificateView({ text }: { readonly text: string }): ReactNode {
@@ -181,7 +188,11 @@ function CertificateDocument({
           <Facts
             rows={[
               ...(settledAt === undefined ? [] : [["Date", <Moment key="date" at={settledAt} />] as const]),
-              ...facts.map(({ label, text }) => [label, text] as const),
+              ...facts.flatMap(({ id, label, text }) =>
+                id === "settings" && program?.kind === "ready"
+                  ? program.args.map((arg) => toSettingRow(program.name, arg))
+                  : [[label, text] as const],
+              ),
               [
                 "Job",
                 <a key="job" href={routes.job(jobId)}>
@@ -238,6 +249,16 @@ function CertificateDocument({
   );
 }
 
+function toSettingRow(program: string, arg: string): readonly [string, ReactNode] {
+  const [name = "", ...value] = arg.split("=");
+  return [
+    settingTitle(program, name),
+    <span key={name} className={styles.setting}>
+      {visibleText(value.join("="))}
+    </span>,
+  ];
+}
+
 function Section({ title, children }: { readonly title: string; readonly children: ReactNode }): ReactNode {
   return (
     <section className={styles.section}>
@@ -282,7 +303,13 @@ function Providers({
               <p className="row">
                 {proof === "signed" || proof === "claimed" ? <span>Calls itself “{name}”</span> : undefined}
                 {verdict === Verdict.Aligned ? undefined : <span>{verdictWords[verdict].text}</span>}
-                {isKnown ? <Badge tone="good">Trusted by you</Badge> : <Badge>Not on your list</Badge>}
+                {isKnown ? (
+                  <Badge tone="good">Trusted by you</Badge>
+                ) : (
+                  <span className={styles.screenOnly}>
+                    <Badge>Not on your list</Badge>
+                  </span>
+                )}
               </p>
             </li>
           );

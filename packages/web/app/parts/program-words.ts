@@ -34,9 +34,12 @@ export const programWords: readonly ProgramWords[] = [
   ...everyday.map(([name, title, note]) => ({ name, title, note, isForOthers: false })),
 ];
 
+// The build doesn't translate the value of a member named `from`.
+const sourceTitle = "Source of the number";
+
 /** What settings are called where the program's own name for them isn't plain, by program. */
 const settingTitles: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  draw: { seats: "Winners" },
+  draw: { seats: "Winners", seed: "Random number", from: sourceTitle },
   stv: { seats: "People to elect", withdrawn: "Withdrawn candidates", ties: "Order for ties" },
   tender: { weights: "Weights" },
   "quadratic-funding": { pool: "Money to share", cap: "Maximum per project" },

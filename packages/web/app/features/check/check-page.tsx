@@ -1,6 +1,7 @@
 import { personLike } from "@quorate/proofs";
 import { isHandoverSecret } from "@quorate/wire";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { Printer } from "lucide-react";
 import { lazy, type ReactNode, useMemo, useState } from "react";
 import { type Address, isHex } from "viem";
 import { useParams } from "wouter";
@@ -28,6 +29,7 @@ import {
   Wait,
 } from "../../ui/index.ts";
 import { checkInWorker } from "../../workers/check.ts";
+import styles from "./check.module.css";
 import { Origin, Signals, Steps, Verdict } from "./checked.tsx";
 import { type Terms, TermsForm, Trust } from "./terms-form.tsx";
 import { WhoseReceipt } from "./whose.tsx";
@@ -253,7 +255,7 @@ function OnNetwork({
         </>
       )}
       {checked && (
-        <div className="stack">
+        <div className={`stack ${styles.screenOnly}`}>
           {checked.receipt && (
             <Disclosure title="More to check">
               <TermsForm terms={terms} onChange={setTerms} receipt={checked.receipt} />
@@ -270,7 +272,16 @@ function OnNetwork({
           </Disclosure>
         </div>
       )}
-      <div className="row">
+      <p className={styles.paperOnly}>
+        A printout proves nothing by itself. Check the receipt's link or file in the app.
+      </p>
+      <div className={`row ${styles.screenOnly}`}>
+        {receipt && (
+          <Button onPress={() => window.print()}>
+            <Printer size={16} aria-hidden />
+            Print
+          </Button>
+        )}
         <ButtonLink href={routes.check}>Check something else</ButtonLink>
       </div>
     </>

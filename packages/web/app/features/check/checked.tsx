@@ -60,7 +60,17 @@ export function Origin({
     ],
   ];
   if (root) rows.push(["Records dated", formatMoment(root.publishedAt)]);
-  if (root?.supersededAt) rows.push(["Newer records since", formatMoment(root.supersededAt)]);
+  if (root?.supersededAt) {
+    rows.push([
+      "Later update",
+      <span key="u">
+        {formatMoment(root.supersededAt)}{" "}
+        <span className="soft small">
+          Data providers update their records routinely. That doesn't say whether this person's record changed.
+        </span>
+      </span>,
+    ]);
+  }
   return <Facts rows={rows} />;
 }
 

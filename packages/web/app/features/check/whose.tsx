@@ -2,6 +2,7 @@ import type { IdentityDocument } from "@quorate/proofs";
 import type { ReactNode } from "react";
 import { findPapersProblem, PapersFields } from "../../parts/papers-fields.tsx";
 import { Card } from "../../ui/index.ts";
+import styles from "./check.module.css";
 import type { Whose } from "./words.ts";
 
 /** Asks who a receipt should be about. It has no name, so anyone can show someone else's. */
@@ -26,7 +27,11 @@ export function WhoseReceipt({
   return (
     <Card isPlain title="Who is it about?">
       <div className="stack-tight">
-        {whose === "nobody" ? undefined : <PapersFields papers={papers} onChange={onChange} />}
+        {whose === "nobody" ? undefined : (
+          <div className={styles.screenOnly}>
+            <PapersFields papers={papers} onChange={onChange} />
+          </div>
+        )}
         <p className="soft" role="status">
           {note}
         </p>

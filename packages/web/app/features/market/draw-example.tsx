@@ -53,8 +53,7 @@ export function DrawExample(): ReactNode {
             </ButtonLink>
           </div>
           <p className="soft small">
-            Ada typed the number that decides. A real draw locks the list first, and takes its number from a public
-            source.
+            Ada typed the random number. A real draw locks the list first, and takes its number from a public source.
           </p>
         </div>
       )}

@@ -6,6 +6,7 @@ import { type DrawProgress, drawSeed, toFixedDraw } from "@quorate/sdk";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { useSession } from "../../connection/index.ts";
+import { settingTitle } from "../../parts/program-words.ts";
 import { Connect } from "../../shell/connect.tsx";
 import { Button, Disclosure, ErrorNote, Note, TextField, Wait } from "../../ui/index.ts";
 import { buildParts } from "./build-parts.ts";
@@ -111,8 +112,8 @@ export function LaterNumber({
       ) : (
         <Note>
           <p>
-            <strong>The number that decides was typed.</strong> Nothing checks where it comes from, so the certificate
-            will say that you could have chosen the winners.
+            <strong>The random number was typed.</strong> Nothing checks where it comes from, so the certificate will
+            say that you could have chosen the winners.
           </p>
           <Button isSmall onPress={() => stored.change({ later: undefined })}>
             Use a number that others can check
@@ -141,7 +142,7 @@ export function LaterNumber({
                 .map(({ name, about }) => (
                   <TextField
                     key={name}
-                    label={name}
+                    label={settingTitle(program.name, name)}
                     hint={about}
                     value={(later[name] ?? "").replace(TYPED_SEED, "")}
                     onChange={(value) =>
@@ -167,7 +168,7 @@ function Waiting({ progress }: { readonly progress: DrawProgress | undefined }):
       {minutes > 1 ? (
         <Wait>The list is locked. The number comes in about {minutes} minutes</Wait>
       ) : (
-        <Wait>The list is locked. Waiting for the number that decides</Wait>
+        <Wait>The list is locked. Waiting for the random number</Wait>
       )}
       <p className="soft small">
         You can close this page. Come back and press the same button, and the same number decides.

@@ -4,6 +4,7 @@ import type { ReactNode } from "react";
 import { Amount } from "../../../connection/index.ts";
 import { formatDuration } from "../../../lib/format.ts";
 import { useIsHistoryPartial, useMarket } from "../../../market/index.ts";
+import { translateLabel } from "../../../parts/statements.ts";
 import { routes } from "../../../routes.ts";
 import { Badge, ButtonLink, Card, Facts, Hash } from "../../../ui/index.ts";
 import { AnswerRecord } from "../answer-record.tsx";
@@ -41,7 +42,7 @@ function Dataset({ dataset, definition, offers }: DomainDataset): ReactNode {
   ));
   return (
     <Card
-      title={data?.name ?? "Records that this version can't describe"}
+      title={data ? translateLabel(data.name) : "Records that this version can't describe"}
       aside={
         // The registration may be in blocks that weren't read.
         registered === undefined && (isPartial || !isCurrent) ? undefined : data &&
@@ -58,7 +59,7 @@ function Dataset({ dataset, definition, offers }: DomainDataset): ReactNode {
             "You can ask about",
             topics.map(({ name, description }) => (
               <p key={name}>
-                {name} <span className="soft">{description && `· ${description}`}</span>
+                {translateLabel(name)} <span className="soft">{description && `· ${translateLabel(description)}`}</span>
               </p>
             )),
           ],

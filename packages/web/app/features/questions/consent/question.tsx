@@ -22,29 +22,42 @@ export function Question({
   return (
     <div className="stack">
       <QuestionText>{statement}</QuestionText>
-      <Facts
-        rows={[
-          [
-            "Asked by",
-            request.askerName === undefined ? (
-              "Someone who didn't give a name"
-            ) : (
-              <span key="a">
-                “<bdi>{request.askerName}</bdi>” <span className="soft small">Nobody has checked this name.</span>
-              </span>
-            ),
-          ],
-          ["Their account", <Hash key="h" value={request.asker} label="address" />],
-          ["Answered by", <AddressName key="p" address={request.provider} />],
-          ["Based on", translateLabel(request.definition.name)],
-          ...(back === undefined ? [] : [["Takes you back to", <code key="b">{back}</code>] as const]),
-        ]}
-      />
+      <Parties request={request} back={back} />
       {problem === undefined ? undefined : (
         <Note tone="warn">
           <p>The return page in this link isn't used. {problem} Ask for another link.</p>
         </Note>
       )}
     </div>
+  );
+}
+
+/** Who asks and who answers. */
+export function Parties({
+  request,
+  back,
+}: {
+  readonly request: ConsentRequest;
+  readonly back?: string | undefined;
+}): ReactNode {
+  return (
+    <Facts
+      rows={[
+        [
+          "Asked by",
+          request.askerName === undefined ? (
+            "Someone who didn't give a name"
+          ) : (
+            <span key="a">
+              “<bdi>{request.askerName}</bdi>” <span className="soft small">Nobody has checked this name.</span>
+            </span>
+          ),
+        ],
+        ["Their account", <Hash key="h" value={request.asker} label="address" />],
+        ["Answered by", <AddressName key="p" address={request.provider} />],
+        ["Based on", translateLabel(request.definition.name)],
+        ...(back === undefined ? [] : [["Takes you back to", <code key="b">{back}</code>] as const]),
+      ]}
+    />
   );
 }

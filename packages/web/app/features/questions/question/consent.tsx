@@ -12,6 +12,7 @@ import { downloadJson, toLinkPart } from "../../../lib/share.ts";
 import { SharedLink } from "../../../parts/shared-link.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, Card, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
+import { Parties } from "../consent/question.tsx";
 import { Review } from "../consent/review.tsx";
 import { consentSetting, readConsentFile } from "../consent-file.ts";
 import { AsDemoPerson } from "../demo/as-demo-person.tsx";
@@ -39,7 +40,12 @@ export function Consent({ record, view }: OwnQuestion): ReactNode {
   if (demo?.isAbout(record.subjectKey)) {
     return (
       <AsDemoPerson demo={demo}>
-        {(subject) => <Review request={request} subject={subject} onDecline={() => navigate("/questions")} />}
+        {(subject) => (
+          <>
+            <Parties request={request} />
+            <Review request={request} subject={subject} onDecline={() => navigate("/questions")} />
+          </>
+        )}
       </AsDemoPerson>
     );
   }

@@ -19,7 +19,7 @@ export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
   return async (parts, { options, secondPanel, maxCost, maxTotal }, isReviewing) => {
     if (draft.source === "ready" && !(ready && hasMatchingSeed(ready.program, draft.later, parts))) {
-      throw new FatalError("FORM_INCOMPLETE", "Lock the list first. The number that decides comes after that.");
+      throw new FatalError("FORM_INCOMPLETE", "Lock the list first. The random number comes after that.");
     }
     const label = getJobName(stored).slice(0, MAX_NAME_LENGTH) || undefined;
     const startedAt = Date.now();

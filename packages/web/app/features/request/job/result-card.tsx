@@ -76,6 +76,7 @@ export function ResultCard({
         <Suspense>
           <ShareDialog
             jobId={output.jobId}
+            jobName={record.label ?? ""}
             isReadyProgram={program.kind === "ready"}
             onClose={() => setSharing(false)}
           />

@@ -3,6 +3,7 @@ import {
   type CertificateShows,
   certificateLinkPart,
   encodeCertificate,
+  MAX_CERTIFICATE_TITLE,
   parseCertificateTitle,
 } from "@quorate/sdk";
 import { useQuery } from "@tanstack/react-query";
@@ -36,17 +37,19 @@ const MAX_LINK_LENGTH = 7_400;
 /** Builds a certificate as a link and a file. Nothing is published until the user sends one. */
 export default function ShareDialog({
   jobId,
+  jobName,
   isReadyProgram,
   onClose,
 }: {
   readonly jobId: Hex;
+  readonly jobName: string;
   readonly isReadyProgram: boolean;
   readonly onClose: () => void;
 }): ReactNode {
   const requester = useRequester();
   // A ready program is no secret, and without it a check can't tell its result from a made-up one.
   const [shows, setShows] = useState<CertificateShows>(isReadyProgram ? "program" : "result");
-  const [title, setTitle] = useState("");
+  const [title, setTitle] = useState(jobName.length <= MAX_CERTIFICATE_TITLE ? jobName : "");
   const { data, error, refetch } = useQuery({
     queryKey: ["certify", jobId, shows],
     retry: false,
