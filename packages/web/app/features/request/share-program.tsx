@@ -20,7 +20,7 @@ export function ShareProgram({ stored: { draft, files } }: { readonly stored: St
       kind="quiet"
       text={toAppUrl(`${routes.request}?${link}`)}
       label="Copy a link to this program"
-      done="Copied. Your data isn't in it"
+      done="Copied, with its settings but not your data"
     />
   );
 }
