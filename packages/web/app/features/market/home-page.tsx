@@ -17,6 +17,7 @@ export default function HomePage(): ReactNode {
   const { isLocal, network } = useSession();
   const token = network.tokens[0]?.address;
   const jobPrice = useUsualCost();
+  const hasDemo = isLocal && network.demo !== undefined;
   const offer = useQuestionPrice();
   useEffect(() => {
     document.title = "Quorate";
@@ -68,7 +69,7 @@ export default function HomePage(): ReactNode {
                   </>
                 )}
               </span>
-              <a href={routes.askDemo}>Try it on a made-up person</a>
+              <a href={routes.askDemo}>{hasDemo ? "Try it on a made-up person" : "Ask a question"}</a>
             </p>
           </section>
         </div>

@@ -46,7 +46,7 @@ function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
   const news = useNews(title, getNews(page));
   return (
     <Page
-      width={stage === "published" ? "wide" : "narrow"}
+      width="narrow"
       title={title}
       tab={news.tab}
       lead={leads[stage]}

@@ -7,7 +7,6 @@ import { useChainTime } from "../../../market/index.ts";
 import { hasProvider } from "../../../parts/supply.ts";
 import { Card, Countdown, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
 import { ProviderRow } from "../checkout/provider-row.tsx";
-import styles from "../request.module.css";
 import { agreedEscrows } from "./begun.ts";
 import { Diagnoses } from "./offers/diagnoses.tsx";
 import { OfferPayment } from "./offers/offer-payment.tsx";
@@ -69,50 +68,48 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
     </ul>
   );
   return (
-    <div className={styles.offers}>
-      <Card
-        title={isPaying ? "Starting your job" : "Offers"}
-        aside={
-          <span className="soft small">
-            <Countdown until={request.expiry} now={now} over="Time's up" />
-          </span>
-        }
-      >
-        <div className="stack">
-          {failure === undefined ? undefined : <ErrorNote error={failure} />}
-          {state.selection.complete || isExpired ? undefined : <Diagnoses record={record} received={state.judged} />}
-          {isPaying ? (
-            <>
-              <Wait>
-                {page.event?.type === "selected" ? "Preparing the payment" : "Waiting for your providers to confirm"}
-              </Wait>
-              <Disclosure title="Offers so far">{offers}</Disclosure>
-            </>
-          ) : (
-            <>
-              {state.rows.length > 0 ? (
-                offers
-              ) : isExpired || !isListening ? (
-                <p className="soft">Nobody made an offer.</p>
-              ) : (
-                <Wait>Waiting for providers to answer</Wait>
-              )}
-              <OfferPayment record={record} selection={state.selection} page={page} isExpired={isExpired} />
-            </>
-          )}
-          {state.unusable.length === 0 ? undefined : (
-            <Disclosure title={`${count(state.unusable.length, "message")} that can't be used`}>
-              <ul className="stack-tight">
-                {state.unusable.map(({ sender, code, reason }) => (
-                  <li key={`${sender}${code}${reason}`}>
-                    <AddressName address={sender} /> <span className="soft">{reason}</span>
-                  </li>
-                ))}
-              </ul>
-            </Disclosure>
-          )}
-        </div>
-      </Card>
-    </div>
+    <Card
+      title={isPaying ? "Starting your job" : "Offers"}
+      aside={
+        <span className="soft small">
+          <Countdown until={request.expiry} now={now} over="Time's up" />
+        </span>
+      }
+    >
+      <div className="stack">
+        {failure === undefined ? undefined : <ErrorNote error={failure} />}
+        {state.selection.complete || isExpired ? undefined : <Diagnoses record={record} received={state.judged} />}
+        {isPaying ? (
+          <>
+            <Wait>
+              {page.event?.type === "selected" ? "Preparing the payment" : "Waiting for your providers to confirm"}
+            </Wait>
+            <Disclosure title="Offers so far">{offers}</Disclosure>
+          </>
+        ) : (
+          <>
+            {state.rows.length > 0 ? (
+              offers
+            ) : isExpired || !isListening ? (
+              <p className="soft">Nobody made an offer.</p>
+            ) : (
+              <Wait>Waiting for providers to answer</Wait>
+            )}
+            <OfferPayment record={record} selection={state.selection} page={page} isExpired={isExpired} />
+          </>
+        )}
+        {state.unusable.length === 0 ? undefined : (
+          <Disclosure title={`${count(state.unusable.length, "message")} that can't be used`}>
+            <ul className="stack-tight">
+              {state.unusable.map(({ sender, code, reason }) => (
+                <li key={`${sender}${code}${reason}`}>
+                  <AddressName address={sender} /> <span className="soft">{reason}</span>
+                </li>
+              ))}
+            </ul>
+          </Disclosure>
+        )}
+      </div>
+    </Card>
   );
 }
