@@ -27,7 +27,7 @@ const RETENTION_MS = 86_400_000;
  */
 export const commandLine: Readonly<Record<string, string>> = {
   main: "packages/cli/src/main.ts",
-  previewThread: "packages/sdk/src/load/preview-thread.ts",
+  "preview-thread": "packages/sdk/src/load/preview-thread.ts",
   devnet: "packages/devnet/src/index.ts",
   ...Object.fromEntries(
     [
