@@ -161,7 +161,7 @@ describe("agents on a chain", { concurrency: true }, () => {
     await using stack = new AsyncDisposableStack();
     for (const provider of providers)
       stack.use(startLocalAgent(market, provider, { policy: { carrying: { mode: "rotate", patienceSeconds: 2 } } }));
-    const job = await market.request();
+    const job = await market.request(longWindows);
     await market.open(job, providers, { keyFor: (place) => (place === 0 ? job.packageKey : generatePackageKey()) });
     const { settled } = await market.settled(job.jobId);
     assert.equal(settled.status, JobStatus.Accepted);
@@ -193,7 +193,7 @@ describe("agents on a chain", { concurrency: true }, () => {
         startLocalAgent(market, provider, { sandbox, policy: { carrying: { mode: "rotate", patienceSeconds: 2 } } }),
       );
     }
-    const job = await market.request();
+    const job = await market.request(longWindows);
     await market.open(job, providers);
     const { settled } = await market.settled(job.jobId);
     assert.deepEqual(
