@@ -52,7 +52,9 @@ function hasTarget(page: string, anchor: string | undefined): boolean {
  */
 export function findDeadDocsPaths(file: string, at: string): readonly string[] {
   const text = readFileSync(join(at, file), "utf8");
-  return Array.from(text.matchAll(/(?:docsPath:|const \w+ =) "(([a-z/-]+\.md)(?:#([\w-]+))?)"/g))
+  // The two that servers send are fixed names. The command line maps them to pages, and its tests check that.
+  const references = /(?:docsPath:|const (?!(?:RELAY|DOMAIN)_DOCS_PATH)\w+ =) "(([a-z/-]+\.md)(?:#([\w-]+))?)"/g;
+  return Array.from(text.matchAll(references))
     .filter(([, , page = "", anchor]) => !hasTarget(join(at, "docs", page), anchor))
     .map(([, target]) => `${file}: docs/${target} leads nowhere`);
 }

@@ -99,6 +99,14 @@ export type WarningCode =
 /** Something that the subject should think about. */
 export type ConsentWarning = { readonly code: WarningCode; readonly text: string };
 
+/** A review with the facts behind its words, for apps that word them in another language. */
+export type DetailedConsentReview = ConsentReview & {
+  /** The record that the answer comes from. */
+  readonly record: RecordData;
+  /** The facts behind `words.together`. */
+  readonly revealed: Revealed;
+};
+
 /** What a subject reads before consenting. Only {@link reviewConsent} creates one. */
 export type ConsentReview = {
   readonly query: bigint;
@@ -107,10 +115,6 @@ export type ConsentReview = {
   readonly publicKey: PublicKey;
   /** What the answer will be. */
   readonly answer: boolean;
-  /** The record that the answer comes from. */
-  readonly record: RecordData;
-  /** The facts behind `words.together`, for apps that word them in another language. */
-  readonly revealed: Revealed;
   readonly words: {
     readonly statement: string;
     readonly asker: string;
@@ -207,7 +211,7 @@ const reviews = new WeakSet<ConsentReview>();
  * @throws FatalError `CONSENT_REFUSED_MARKET`, `_DATASET`, `_KEY`, `_SUBJECT`, `_VERIFIER`, `_ROOT`, `_STATEMENT`,
  *   `_PERSON`, `_RECORD`, `_RECORD_CHANGED`, `_NULLIFIER_KEY`, `_PATH`: each names what does not fit.
  */
-export function reviewConsent(parameters: ReviewParameters): ConsentReview {
+export function reviewConsent(parameters: ReviewParameters): DetailedConsentReview {
   const { request, subject, record: own, earlier, now } = parameters;
   const { statement } = request;
   const { record } = own;
@@ -227,7 +231,7 @@ export function reviewConsent(parameters: ReviewParameters): ConsentReview {
   const sameRecord = earlier.filter((question) => isAbout(question.statement, record, question.validFrom));
   const knowledge = combineAnswers(statement, { record, stored: own.stored, earlier });
   const answer = evaluateStatement(statement, valuesOf(record));
-  const review: ConsentReview = {
+  const review: DetailedConsentReview = {
     query,
     leaf,
     publicKey: subject.publicKey,

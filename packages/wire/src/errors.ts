@@ -59,8 +59,8 @@ export const relayErrorBodySchema: z.ZodType<RelayErrorBody> = z.object({
   }),
 });
 
-/** Page that explains the codes. */
-export const RELAY_DOCS_PATH = "operate/relay.md";
+/** The name that errors carry for the relay's guide. It's sent to clients, so it stays when the page moves. */
+export const RELAY_DOCS_PATH = "guides/relay.md";
 
 /** Creates a retryable or fatal error for a code from {@link relayErrors}. */
 export function relayError(code: RelayErrorCode, message: string, cause?: unknown): QuorateError {

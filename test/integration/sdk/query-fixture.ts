@@ -331,7 +331,7 @@ export async function scriptedDomain(chain: Chain, queries: QueryChain, index: n
         faults.loseReplies -= 1;
         throw new TypeError("the connection was lost");
       }
-      const refused = { error: { code: "CANNOT_ANSWER", message: "cannot answer", docs: "operate/data-provider.md" } };
+      const refused = { error: { code: "CANNOT_ANSWER", message: "cannot answer", docs: "guides/domain.md" } };
       return new Response(JSON.stringify(value === undefined ? refused : toJson(value)), {
         status: value === undefined ? 403 : 200,
         headers: { "content-type": "application/json", date: new Date().toUTCString() },

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { FatalError, RetryableError } from "@quorate/core";
+import { DOMAIN_DOCS_PATH, RELAY_DOCS_PATH } from "@quorate/wire";
 import { createOutput, formatTable, type OutputOptions, toJson } from "./output.ts";
 
 function streams(isTTY: boolean, options: Partial<OutputOptions> = {}) {
@@ -84,6 +85,18 @@ test("an error shows its code, message, causes and documentation link", () => {
     const other = streams(false);
     other.output.failure(new FatalError("REFUSED", "No.", { docsPath }));
     assert.deepEqual(other.err, ["REFUSED: No.\n"]);
+  }
+});
+
+test("finds the guides that relays and data providers name in their errors", () => {
+  for (const [docsPath, page] of [
+    [RELAY_DOCS_PATH, "relay.md"],
+    [DOMAIN_DOCS_PATH, "data-provider.md"],
+  ] as const) {
+    const { output, err } = streams(false);
+    output.failure(new FatalError("REFUSED", "No.", { docsPath }));
+    const guide = fileURLToPath(new URL(`../../../../docs/operate/${page}`, import.meta.url));
+    assert.equal(err.join(""), `REFUSED: No.\n  see: ${guide}\n`);
   }
 });
 

@@ -170,9 +170,15 @@ function formatForTerminal(bytes: Uint8Array): string {
   );
 }
 
+/** Where the pages that servers name in their errors are in the manual. */
+const SERVER_PAGES = new Map([
+  ["guides/relay.md", "operate/relay.md"],
+  ["guides/domain.md", "operate/data-provider.md"],
+]);
+
 /** Finds a manual page in the checkout or the installed package. The name may come from a remote server. */
 function findManualPage(page: string): string | undefined {
-  const [, name = "", anchor = ""] = /^([a-z/-]+\.md)(#[a-z0-9-]+)?$/.exec(page) ?? [];
+  const [, name = "", anchor = ""] = /^([a-z/-]+\.md)(#[a-z0-9-]+)?$/.exec(SERVER_PAGES.get(page) ?? page) ?? [];
   if (name === "") return undefined;
   const files = ["docs/", "../../docs/"].map((folder) => fileURLToPath(new URL(folder + name, packageFolder)));
   const file = files.find((path) => existsSync(path));

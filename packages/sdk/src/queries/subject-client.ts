@@ -1,4 +1,4 @@
-import type { ConsentRequest, ConsentReview, IdentityDocument } from "@quorate/proofs";
+import type { ConsentRequest, ConsentReview, DetailedConsentReview, IdentityDocument } from "@quorate/proofs";
 import type { SubjectAuditEntry, SubjectKey } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { OwnRecordView } from "./own-records.ts";
@@ -72,7 +72,7 @@ export type SubjectClient = {
    *
    * @throws FatalError `CONSENT_REFUSED_…`, `RECORD_NOT_FOUND`
    */
-  review(request: ConsentRequest): Promise<ConsentReview>;
+  review(request: ConsentRequest): Promise<DetailedConsentReview>;
   /**
    * Signs a reviewed request, and encrypts the consent to the provider. It's stored before it's returned.
    *

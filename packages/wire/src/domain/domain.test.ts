@@ -198,7 +198,7 @@ describe("data provider client", () => {
   });
 
   it("passes on the data provider's error code, and names it in the message", async () => {
-    const body = { error: { code: "CANNOT_ANSWER", message: "cannot answer", docs: "operate/data-provider.md" } };
+    const body = { error: { code: "CANNOT_ANSWER", message: "cannot answer", docs: "guides/domain.md" } };
     const client = createDomainClient({ url: await answering(403, JSON.stringify(body)) });
     const message = {
       encryptionKey: keys.publicKey,

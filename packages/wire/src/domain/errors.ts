@@ -24,8 +24,8 @@ export const domainErrors = {
 /** A data provider's error code. */
 export type DomainErrorCode = keyof typeof domainErrors;
 
-/** Page that explains the codes. */
-export const DOMAIN_DOCS_PATH = "operate/data-provider.md";
+/** The name that errors carry for the data provider's guide. It's sent to clients, so it stays when the page moves. */
+export const DOMAIN_DOCS_PATH = "guides/domain.md";
 
 /** Creates a retryable or fatal error for a code from {@link domainErrors}. */
 export function domainError(code: DomainErrorCode, message: string, cause?: unknown): QuorateError {
