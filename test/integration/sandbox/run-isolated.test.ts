@@ -281,7 +281,7 @@ for (const isolation of isolations) {
       });
 
       it("cannot confuse the parent with garbage or a forged shape", async () => {
-        assertReport(await hostile("garbage"), ReportCode.HostFailure, /no result/);
+        assertReport(await hostile("garbage"), ReportCode.HostFailure, /invalid result/);
         const usage = '"usage":{"fuel":0,"memoryBytes":0,"outputBytes":0}';
         const convicting = `{"kind":"report","code":"PackageMismatch","detail":"",${usage}}`;
         assertReport(await hostile("forged", convicting), ReportCode.HostFailure, /no result/);
