@@ -284,7 +284,7 @@ for (const isolation of isolations) {
         assertReport(await hostile("garbage"), ReportCode.HostFailure, /invalid result/);
         const usage = '"usage":{"fuel":0,"memoryBytes":0,"outputBytes":0}';
         const convicting = `{"kind":"report","code":"PackageMismatch","detail":"",${usage}}`;
-        assertReport(await hostile("forged", convicting), ReportCode.HostFailure, /no result/);
+        assertReport(await hostile("forged", convicting), ReportCode.HostFailure, /invalid result/);
         assertReport(await hostile("short"), ReportCode.HostFailure, /without an answer/);
       });
 
