@@ -16,7 +16,7 @@ test("a sum appears only once the doubts about its table are answered", async ({
   await expect(
     page
       .getByRole("region", { name: /^Result: / })
-      .getByText("1250")
+      .getByText("1,250", { exact: true })
       .first(),
   ).toBeVisible();
 });
