@@ -78,7 +78,8 @@ for (const size of ["desktop", "phone"] as const) {
     await expect(page.getByRole("button", { name: "Share" })).toBeInViewport();
     await expect(page.getByRole("banner")).toContainText("4,717.50");
     const path = process.env.QUORATE_README_PICTURE;
-    if (path) await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1240 } });
+    if (path && size === "desktop")
+      await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1212 } });
   });
 }
 
