@@ -17,7 +17,10 @@ export const endpoints: readonly Endpoint[] = [
     rules: {
       batch: 3,
       logRange: 10_000,
-      says: { batch: { status: 500, code: 31, message: "Batch of more than 3 requests are not allowed on free tier" } },
+      says: {
+        batch: { status: 500, code: 31, message: "Batch of more than 3 requests are not allowed on free tier" },
+        range: { status: 400, code: 35, message: "ranges over 10000 blocks are not supported on freetier" },
+      },
     },
   },
   { name: "no lists of calls", rules: { batch: 1 } },
@@ -28,7 +31,7 @@ export const endpoints: readonly Endpoint[] = [
       logRange: 5,
       says: {
         rate: { status: 429, code: -32_007, message: "15/second request limit reached - reduce calls per second" },
-        range: { code: -32_614, message: "eth_getLogs is limited to a 5 range" },
+        range: { status: 413, code: -32_614, message: "eth_getLogs is limited to a 5 range" },
       },
     },
   },
@@ -49,6 +52,7 @@ export const endpoints: readonly Endpoint[] = [
       says: {
         rate: { status: 429, code: 429, message: "Your app has exceeded its compute units per second capacity." },
         range: {
+          status: 400,
           code: -32_600,
           message: "Under the Free tier plan, you can make eth_getLogs requests with up to a 10 block range.",
         },
@@ -73,6 +77,17 @@ export const endpoints: readonly Endpoint[] = [
       windowSeconds: 10,
       credits: { eth_getLogs: 60, eth_getBlockReceipts: 20, eth_chainId: 0, other: 20 },
       logRange: 10,
+    },
+  },
+  {
+    name: "a chain's public endpoint, 500 blocks",
+    rules: {
+      batch: 10,
+      logRange: 500,
+      says: {
+        batch: { code: -32_014, message: "maximum 10 calls in 1 batch" },
+        range: { status: 413, code: -32_614, message: "eth_getLogs is limited to a 500 range" },
+      },
     },
   },
 ];

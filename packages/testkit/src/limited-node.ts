@@ -155,7 +155,10 @@ export async function startLimitedNode(
         try {
           return { ...frame, result: await answer(call) };
         } catch (error) {
-          const { code = -32_603, message = "internal error", data } = error as Partial<Refusal & { data: unknown }>;
+          const failure = error as Partial<Refusal & { data: unknown }>;
+          const { status = 200, code = -32_603, message = "internal error", data } = failure;
+          // In a batch, one call's error doesn't set the status.
+          if (!Array.isArray(body)) response.statusCode = status;
           return { ...frame, error: { code, message, ...(data === undefined ? {} : { data }) } };
         }
       }),
