@@ -50,6 +50,7 @@ export { type Sleep, sleep, withTimeout } from "./sleep.ts";
 export { headerHash, type RpcHeader } from "./sources/header-hash.ts";
 export { parseRpcLimitError, type Refusal, type RpcLimitError, refusalOf } from "./sources/limit-errors.ts";
 export { getAdvisedRate, keepsUp } from "./sources/limits.ts";
+export { createLogReader, type LogReader, type LogSearch } from "./sources/log-reader.ts";
 export { type KnownLogRange, logRangeOf, nodeTransport } from "./sources/node-transport.ts";
 export { type RpcClient, type ViemBlockSourceOptions, viemBlockSource } from "./sources/viem-source.ts";
 export { type KnownToken, tokensOf } from "./tokens.ts";

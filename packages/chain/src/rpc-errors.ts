@@ -13,7 +13,8 @@ export type BroadcastVerdict =
   | "invalid"
   | "unknown";
 
-function* causes(error: unknown): Iterable<Record<string, unknown>> {
+/** Yields an error and its causes. */
+export function* listCauses(error: unknown): Iterable<Record<string, unknown>> {
   let current: unknown = error;
   for (let depth = 0; depth < 10 && typeof current === "object" && current !== null; depth += 1) {
     yield current as Record<string, unknown>;
@@ -24,7 +25,7 @@ function* causes(error: unknown): Iterable<Record<string, unknown>> {
 /** Joins the messages of an error and its causes, for matching against RPC error texts. */
 export function errorText(error: unknown): string {
   const parts: string[] = [];
-  for (const cause of causes(error)) {
+  for (const cause of listCauses(error)) {
     for (const field of ["message", "details", "shortMessage"]) {
       const value = cause[field];
       if (typeof value === "string") parts.push(value);
@@ -71,7 +72,7 @@ const REVERTED = /^(?:reverted )?(0x(?:[0-9a-f]{2})+)$/i;
 
 /** Extracts the revert data from an error of `eth_call` or `eth_estimateGas`. Undefined if there is none. */
 export function revertDataIn(error: unknown): Hex | undefined {
-  for (const cause of causes(error)) {
+  for (const cause of listCauses(error)) {
     const data = cause.data;
     const inner = typeof data === "object" && data !== null ? (data as { data?: unknown }).data : data;
     const found = typeof inner === "string" ? REVERTED.exec(inner)?.[1] : undefined;

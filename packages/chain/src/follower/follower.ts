@@ -1,6 +1,6 @@
 import { isQuorateError, QuorateError } from "@quorate/core";
 import type { Hex } from "viem";
-import { MAX_CONCURRENT_REQUESTS } from "../sources/log-range.ts";
+import { MAX_CONCURRENT_REQUESTS } from "../sources/limits.ts";
 import type { BlockHeader, ChainWarning } from "../types.ts";
 import { type BlockFetcher, ChainMovedError, createBlockFetcher } from "./block-fetcher.ts";
 import { Cadence } from "./cadence.ts";

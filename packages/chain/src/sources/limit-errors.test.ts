@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseRpcLimitError, type RpcLimitError } from "./limit-errors.ts";
-import { createLogRange } from "./log-range.ts";
 
 /** Real providers' error messages, with their codes or HTTP statuses. */
 const providerErrors: readonly (readonly [number, string, RpcLimitError | undefined])[] = [
@@ -39,29 +38,27 @@ test("classifies providers' error messages", () => {
     assert.deepEqual(parseRpcLimitError(Object.assign(new Error(message), { code })), refusal, message);
 });
 
-test("reads logs in ranges that the endpoint accepts, and remembers the size", async () => {
-  const asked: number[] = [];
-  const range = createLogRange();
-  const ask = async (from: number, to: number): Promise<readonly number[]> => {
-    asked.push(to - from + 1);
-    if (to - from + 1 > 7) throw new Error("block range is too wide");
-    return Array.from({ length: to - from + 1 }, (_, index) => from + index);
-  };
-  const all = Array.from({ length: 1_000 }, (_, index) => index);
-  assert.deepEqual(await range.read(0, 999, ask), all);
-  assert.ok(range.maxBlocks() > 3 && range.maxBlocks() <= 7, `${range.maxBlocks()}`);
-  asked.length = 0;
-  assert.deepEqual(await range.read(0, 999, ask), all);
-  assert.ok(asked.filter((length) => length > 7).length <= 20, `${asked.filter((length) => length > 7).length}`);
+test("the message outranks the HTTP status", () => {
+  for (const [code, message, refusal] of providerErrors.filter(([, , known]) => known !== undefined)) {
+    for (const status of [400, 402, 413, 429, 503])
+      assert.deepEqual(parseRpcLimitError({ code, message, status }), refusal, `${status} ${message}`);
+  }
 });
 
-test("shrinks a range that overloads an endpoint, but not to nothing during an outage", async () => {
-  const range = createLogRange();
-  const takeUpTo = (most: number) => async (from: number, to: number) => {
-    if (to - from + 1 > most) throw new Error("no backend is currently healthy to serve traffic");
-    return [to - from + 1];
-  };
-  assert.deepEqual(await range.read(1, 2_000, takeUpTo(600)), [500, 500, 500, 500]);
-  await assert.rejects(range.read(1, 2_000, takeUpTo(0)), /no backend/);
-  assert.equal(range.maxBlocks(), 100);
+test("data, code and status explain a vague message, in that order", () => {
+  const cases: readonly (readonly [object, RpcLimitError])[] = [
+    [
+      { status: 413, data: "range 9000 is bigger than range limit 2000" },
+      { kind: "range", most: 2_000 },
+    ],
+    [{ status: 429, data: { message: "block range is too wide" } }, { kind: "range" }],
+    [{ status: 413, data: { from: "0x1", to: "0x2", limit: 10_000 } }, { kind: "range" }],
+    [{ code: -32_005, data: { rate: { allowed_rps: 5 } } }, { kind: "rate" }],
+    [{ status: 413, code: -32_614 }, { kind: "range" }],
+    [{ code: -32_005, cause: { status: 429 } }, { kind: "rate" }],
+    [{ status: 413 }, { kind: "batch" }],
+    [{ data: "at most 10 MB" }, { kind: "range" }],
+  ];
+  for (const [error, refusal] of cases)
+    assert.deepEqual(parseRpcLimitError({ message: "exceeds the limit", ...error }), refusal, JSON.stringify(error));
 });

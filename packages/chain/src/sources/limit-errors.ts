@@ -1,3 +1,5 @@
+import { listCauses } from "../rpc-errors.ts";
+
 /**
  * The limit that an RPC error reports:
  * - `rate`: too many calls or credits in a short time.
@@ -22,7 +24,7 @@ const messagePatterns: readonly (readonly [RpcLimitError["kind"], RegExp])[] = [
   ["batch", /batch/i],
   [
     "range",
-    /block range|ranges? (is )?(too|over|limit)|limited to an? [\d,]+ range|max(imum)? range|too many (blocks|results|logs)|more than [\d,]+ (results|logs)|max results|response (size|is too|too large)|must be smaller than size|(size|result) limit|exceeds? (the )?(max|limit|range)(?!.*(second|minute))|max(imum)? .*block|at most [\d,]+ blocks|(query|request) time(d )?out/i,
+    /block range|ranges? (is )?(too|over|limit)|limited to an? [\d,]+ range|max(imum)? range|too many (blocks|results|logs)|more than [\d,]+ (results|logs)|max results|response (size|is too|too large)|must be smaller than size|result limit|exceeds? (the )?range|max(imum)? .*block|at most [\d,]+ blocks/i,
   ],
   ["pruned", /pruned|archive|historical (state|data)|missing trie node|history.*(unavailable|not available)/i],
   [
@@ -35,55 +37,85 @@ const messagePatterns: readonly (readonly [RpcLimitError["kind"], RegExp])[] = [
   ],
   ["missing", /method .*(not (found|supported|available|allowed)|does not exist)|unsupported method/i],
 ];
+/** These words fit any limit, so they only mean a range if nothing else says which. */
+const VAGUE_LIMIT = /size limit|exceeds? (the )?(max|limit)(?!.*(second|minute))|(query|request) time(d )?out/i;
+/** EIP-1474's "limit exceeded", which is just as vague. */
+const VAGUE_CODE = -32_005;
 const kindByStatus: Readonly<Record<number, RpcLimitError["kind"]>> = { 402: "plan", 413: "batch", 429: "rate" };
 const kindByCode: Readonly<Record<number, RpcLimitError["kind"]>> = {
   429: "rate",
   4444: "pruned",
-  [-32_005]: "range",
   [-32_007]: "rate",
   [-32_016]: "rate",
   [-32_601]: "missing",
+  [-32_614]: "range",
 };
+/** An endpoint chooses the text, and the patterns are slow on a very long one. */
+const MAX_TEXT_LENGTH = 2_000;
+/** Limits that count neither blocks nor calls. */
+const OTHER_UNIT = /\b(results|logs|bytes)\b|\d ?[kmg]i?b\b/i;
 const LIMIT_PATTERN =
-  /(?:up to an?|limited to an?|limit(?:ed)? (?:to|of|is)|over|at most|more than|smaller than size|max(?:imum)?[^\d\n]{0,24}?)\s*(\d[\d,]*)\s*(k\b)?/i;
+  /(?:up to an?|limited to an?|limit(?:ed)? (?:to|of|is)|range limit|over|at most|more than|smaller than size|max(?:imum)?[^\d\n]{0,24}?)\s*(\d[\d,]*)\s*(k\b)?/i;
 
 /**
- * Recognizes an RPC error that reports a limit.
+ * Recognizes an RPC error that reports a limit. Its message and data outrank its code, and the code outranks the HTTP
+ * status, because providers use one status for several limits.
  *
  * @returns Undefined for network failures and other errors.
  */
 export function parseRpcLimitError(error: unknown): RpcLimitError | undefined {
-  let kind: RpcLimitError["kind"] | undefined;
-  let waitMs: number | undefined;
-  let most: number | undefined;
-  for (let cause = error, depth = 0; typeof cause === "object" && cause !== null && depth < 8; depth += 1) {
-    const { name, status, code, headers, message, details } = cause as Partial<Record<string, unknown>>;
-    const isOfClient = typeof details === "string";
-    // The client's own message repeats the request.
-    const text = isOfClient ? details : typeof message === "string" ? message : "";
-    if (BLOCK_NOT_AVAILABLE.test(text)) return undefined;
-    const found = messagePatterns.find(([, pattern]) => pattern.test(text))?.[0];
-    waitMs ??= parseRetryAfter(headers);
-    // HTTP 429 is a rate limit, unless the message is about the plan.
-    const byStatus = kindByStatus[status as number];
-    const isMore = byStatus === undefined || found === "plan" || found === "batch";
-    kind ??= (isMore ? found : undefined) ?? byStatus ?? kindByCode[code as number];
-    if (kind !== undefined && most === undefined && !/\b(results|logs)\b/i.test(text)) most = parseLimit(text);
-    // Deeper causes are network errors, not refusals.
-    if (name === "HttpRequestError") break;
-    // The endpoint sent one error instead of a batch response, and viem tried to read it as an array.
-    if (cause instanceof TypeError) kind ??= "batch";
-    cause = (cause as { cause?: unknown }).cause;
-  }
+  const causes = listReplyCauses(error);
+  const texts = causes.flatMap(listTexts);
+  if (texts.some((text) => BLOCK_NOT_AVAILABLE.test(text))) return undefined;
+
+  const isVague = texts.some((text) => VAGUE_LIMIT.test(text)) || causes.some(({ code }) => code === VAGUE_CODE);
+  // The endpoint sent one error instead of a batch response, and viem tried to read it as an array.
+  const isUnbatched = causes.some((cause) => cause instanceof TypeError);
+  const kind =
+    findFirst(texts, (text) => messagePatterns.find(([, pattern]) => pattern.test(text))?.[0]) ??
+    findFirst(causes, ({ data }) => classifyData(data)) ??
+    findFirst(causes, ({ code }) => kindByCode[code as number]) ??
+    findFirst(causes, ({ status }) => kindByStatus[status as number]) ??
+    (isVague ? "range" : undefined) ??
+    (isUnbatched ? "batch" : undefined);
   if (kind === undefined) return undefined;
-  return {
-    kind,
-    ...(most === undefined || (kind !== "range" && kind !== "batch") ? {} : { most }),
-    ...(waitMs === undefined ? {} : { waitMs }),
-  };
+
+  const most = kind === "range" || kind === "batch" ? findFirst(texts, parseLimit) : undefined;
+  const waitMs = findFirst(causes, ({ headers }) => parseRetryAfter(headers));
+  return { kind, ...(most === undefined ? {} : { most }), ...(waitMs === undefined ? {} : { waitMs }) };
+}
+
+type Cause = Readonly<Record<string, unknown>>;
+
+/** Causes below an HTTP error are network errors, not refusals. */
+function listReplyCauses(error: unknown): readonly Cause[] {
+  const causes = [...listCauses(error)];
+  const last = causes.findIndex(({ name }) => name === "HttpRequestError");
+  return last < 0 ? causes : causes.slice(0, last + 1);
+}
+
+/** viem keeps the endpoint's message in `details`. Its own message repeats the request. */
+function listTexts({ message, details, data }: Cause): readonly string[] {
+  const inner: Cause = Object(data);
+  return [typeof details === "string" ? details : message, data, inner.message, inner.details]
+    .filter((text) => typeof text === "string")
+    .map((text) => text.slice(0, MAX_TEXT_LENGTH));
+}
+
+/** Infura uses one code for both limits, and adds either the allowed rate or a range to try. */
+function classifyData(data: unknown): RpcLimitError["kind"] | undefined {
+  const { rate, from, to, limit }: Cause = Object(data);
+  if (rate !== undefined) return "rate";
+  return [from, to, limit].includes(undefined) ? undefined : "range";
+}
+
+function findFirst<Item, Found>(items: readonly Item[], find: (item: Item) => Found | undefined): Found | undefined {
+  return items.map(find).find((found) => found !== undefined);
 }
 
 function parseLimit(text: string): number | undefined {
+  if (OTHER_UNIT.test(text)) return undefined;
+
   const [, digits, thousands] = LIMIT_PATTERN.exec(text) ?? [];
   const most = Number(digits?.replaceAll(",", "")) * (thousands === undefined ? 1 : 1_000);
   return Number.isSafeInteger(most) && most > 0 ? most : undefined;

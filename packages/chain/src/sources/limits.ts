@@ -28,6 +28,9 @@ export function getPresetLimits(url: string): Preset {
   return presets.find(([end]) => host === end || host.endsWith(`.${end}`))?.[1] ?? {};
 }
 
+/** Log requests that a block source sends at once. The rate limiter holds back those that the endpoint would refuse. */
+export const MAX_CONCURRENT_REQUESTS = 10;
+
 /** Calls needed for each new block: its header, and its share of polls and log requests. */
 const CALLS_PER_BLOCK = 2;
 

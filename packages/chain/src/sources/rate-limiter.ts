@@ -22,6 +22,8 @@ export type TakeOptions = {
   /** It's a log query, which some endpoints count as several calls. */
   readonly isSearch?: boolean;
   readonly isUrgent?: boolean;
+  /** The caller never batches it, so its refusal says nothing about batches. */
+  readonly isAlone?: boolean;
 };
 
 /** Concurrent calls when no limit is known. */
@@ -188,11 +190,14 @@ export function createRateLimiter(
 
   return {
     answered: () => succeeded,
-    async take(call, { signal = new AbortController().signal, weight = 1, isSearch = false, isUrgent = false } = {}) {
+    async take(
+      call,
+      { signal = new AbortController().signal, weight = 1, isSearch = false, isUrgent = false, isAlone = false } = {},
+    ) {
       const cost = (): number => (isSearch ? Math.max(weight, Math.min(2 * rate, weight * searchCost)) : weight);
       for (let tries = 1; ; tries += 1) {
         await enter(cost, signal, isUrgent || tries > 1);
-        const [wereAlone, refusalsThen] = [areAlone, refusals];
+        const [wereAlone, refusalsThen] = [isAlone || areAlone, refusals];
         try {
           await rest;
           signal.throwIfAborted();

@@ -5,8 +5,8 @@ import { errorText } from "../rpc-errors.ts";
 import type { BlockHeader, BlockSource, ChainWarning, LogFilter, RawLog } from "../types.ts";
 import { headerHash, listUnknownFields, type RpcHeader } from "./header-hash.ts";
 import { parseRpcLimitError } from "./limit-errors.ts";
-import { getCallWeights, getPresetLimits } from "./limits.ts";
-import { createLogRange } from "./log-range.ts";
+import { getCallWeights, getPresetLimits, MAX_CONCURRENT_REQUESTS } from "./limits.ts";
+import { createLogReader, type LogSearch } from "./log-reader.ts";
 import { createRateLimiter, getRateLimiter } from "./rate-limiter.ts";
 
 /** The part of a viem client that a source uses. */
@@ -143,8 +143,8 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
   const together =
     typeof urlOrClient === "string" && batchSize > 1 ? clientOf(urlOrClient, { batchSize, wait: 0 }) : alone;
   const limiter = typeof urlOrClient === "string" ? getRateLimiter(urlOrClient, limits) : createRateLimiter(limits);
-  const logRange = createLogRange(
-    limits.logRange,
+  const logReader = createLogReader(
+    { limit: limits.logRange },
     typeof urlOrClient === "string" ? getPresetLimits(urlOrClient).logRange : undefined,
   );
   const weightOf = getCallWeights(typeof urlOrClient === "string" ? urlOrClient : "");
@@ -210,7 +210,7 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
   return {
     name,
     answered: () => limiter.answered(),
-    logRange: () => logRange.maxBlocks(),
+    logRange: () => logReader.maxBlocks(),
     headerWarning: () => warning,
     async chainId(signal) {
       return quantity(await call("eth_chainId", [], signal), "chain id", name);
@@ -237,12 +237,20 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     },
     async logsRange(from, to, filter: LogFilter, signal, mayRefuse) {
       const { address, topics } = filter;
-      const ask = async (first: number, last: number): Promise<readonly RawLog[]> => {
+      const fetchPage = async (first: number, last: number): Promise<readonly RawLog[]> => {
         const blocks = { fromBlock: `0x${first.toString(16)}`, toBlock: `0x${last.toString(16)}` };
         const request = { ...blocks, address, ...(topics === undefined ? {} : { topics }) };
         return parseLogs(await call("eth_getLogs", [request], signal), name);
       };
-      return await logRange.read(from, to, ask, mayRefuse);
+      const beforeRound: LogSearch<RawLog>["beforeRound"] = ({ blocksLeft, pageBlocks, failure }) => {
+        const isLong = blocksLeft > 2 * MAX_CONCURRENT_REQUESTS * pageBlocks;
+        if (mayRefuse && isLong && parseRpcLimitError(failure)?.kind === "range") throw failure;
+      };
+
+      const search = { from, to, fetchPage, beforeRound, concurrency: MAX_CONCURRENT_REQUESTS, signal };
+      const pages: (readonly RawLog[])[] = [];
+      for await (const { logs } of logReader.read(search)) pages.push(logs);
+      return pages.flat();
     },
     async allLogs(blockHash, signal) {
       if (!hasReceipts) throw new Error(`${name} has no receipts of whole blocks`);
