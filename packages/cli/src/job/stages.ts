@@ -32,9 +32,11 @@ export async function readStages(
   const stages = new Map<Hex, StageOnChain>();
   try {
     const client = createListClient(context);
+    // Costs aren't worth a long search.
+    const search = { maxRequests: 10, signal: AbortSignal.timeout(LIST_TIMEOUT_MS) };
     const [found, costs] = await Promise.all([
       Promise.all(listJobIds.map((jobId) => getJob(client, { jobId }))),
-      readJobCosts(client, listJobIds, jobs[0]?.createdAtBlock ?? 0).catch(() => undefined),
+      readJobCosts(client, listJobIds, jobs[0]?.createdAtBlock ?? 0, search).catch(() => undefined),
     ]);
     for (const [index, jobId] of listJobIds.entries())
       stages.set(jobId, { ...readStage(found[index] as GetJobReturnType), cost: costs?.get(jobId) });

@@ -1,6 +1,6 @@
-import { logRangeOf, parseRpcLimitError } from "@quorate/chain";
+import { createLogReader, type LogSearch, logRangeOf, parseRpcLimitError } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
-import { BaseError, type Hex, numberToHex, type RpcLog } from "viem";
+import { type Hex, numberToHex, type RpcLog } from "viem";
 import type { MarketClient } from "../client.ts";
 import { toContractError } from "../errors.ts";
 import { getBlockHead } from "./head.ts";
@@ -30,8 +30,6 @@ export type SearchOptions = {
 
 /** Request budgets: for a search that can finish (about ten minutes on a free plan), and for one that can't. */
 const MAX_REQUESTS = { whole: 5_000, hopeless: 500 } as const;
-/** After this many consecutive successes, try twice the range, unless the endpoint stated its limit. */
-const SUCCESSES_BEFORE_GROWTH = 8;
 
 /**
  * Finds the first of the market's logs with these topics, in search order. It's for one-off lookups: use a follower to
@@ -53,21 +51,21 @@ export async function findLog(
 /**
  * Yields all of the market's logs with these topics. If it ends without an error, it has searched every block.
  *
- * @param topics The event selector, then indexed values. Null matches anything.
+ * @param topics The event selector, then indexed values. Null matches anything, and a list any of its values.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function* findLogs(
-  client: MarketClient,
-  topics: readonly (Hex | null)[],
+  client: Pick<MarketClient, "public" | "market">,
+  topics: readonly (Hex | Hex[] | null)[],
   fromBlock: number,
   { isOldestFirst = false, maxRequests = MAX_REQUESTS.whole, onProgress, signal }: SearchOptions = {},
 ): AsyncGenerator<FoundLog> {
   const head = (await getBlockHead(client)).number;
   const all = head - fromBlock + 1;
-  const { limit = all, usual = all } = logRangeOf(client.public.transport);
-  // The remaining range. A paid plan may accept all of it at once, whatever the free plan's limit is.
+  const reader = createLogReader(logRangeOf(client.public.transport));
+  // The remaining range.
   let [first, last] = [fromBlock, head];
-  let [range, ceiling, answers, isForward] = [limit, limit, 0, isOldestFirst];
+
   const incomplete = (why: string, cause?: unknown): FatalError =>
     new FatalError(
       "SEARCH_INCOMPLETE",
@@ -75,42 +73,42 @@ export async function* findLogs(
         `${why} Use an RPC endpoint that keeps all events and searches long ranges of blocks.`,
       { cause, details: { fromBlock: first, toBlock: last } },
     );
-  for (let requests = 0; first <= last; requests += 1) {
-    signal?.throwIfAborted();
-    const isInfeasible = requests >= MAX_REQUESTS.hopeless && requests + (last - first) / range > MAX_REQUESTS.whole;
+  const beforeRound: LogSearch<RpcLog>["beforeRound"] = ({ requests, blocksLeft, pageBlocks }) => {
+    const isInfeasible = requests >= MAX_REQUESTS.hopeless && requests + blocksLeft / pageBlocks > MAX_REQUESTS.whole;
     if (isInfeasible || requests >= maxRequests)
-      throw incomplete(`Your RPC endpoint searches ${range} at a time, so the rest would take too long.`);
-    const length = Math.min(range, last - first + 1);
-    const from = isForward ? first : last - length + 1;
-    const blocks = { fromBlock: numberToHex(from), toBlock: numberToHex(from + length - 1) };
-    let logs: readonly RpcLog[];
+      throw incomplete(`Your RPC endpoint searches ${pageBlocks} at a time, so the rest would take too long.`);
+  };
+  const fetchPage = (from: number, to: number): Promise<readonly RpcLog[]> => {
+    const blocks = { fromBlock: numberToHex(from), toBlock: numberToHex(to) };
+    const filter = { address: client.market, topics: [...topics], ...blocks };
+    return client.public.request({ method: "eth_getLogs", params: [filter] });
+  };
+
+  // If the oldest blocks are pruned, the rest is searched from the other end.
+  for (const isNewestFirst of isOldestFirst ? [false, true] : [true]) {
     try {
-      const filter = { address: client.market, topics: [...topics], ...blocks };
-      logs = await client.public.request({ method: "eth_getLogs", params: [filter] });
+      for await (const page of reader.read({ from: first, to: last, fetchPage, beforeRound, isNewestFirst, signal })) {
+        yield* (isNewestFirst ? page.logs.toReversed() : page.logs).map(toFoundLog);
+
+        if (isNewestFirst) last = page.from - 1;
+        else first = page.to + 1;
+        if (first <= last) onProgress?.(1 - (last - first + 1) / all);
+      }
+      return;
     } catch (error) {
-      const { kind, most: max } = parseRpcLimitError(error) ?? {};
-      const isOfSize = error instanceof BaseError && kind !== "rate" && kind !== "plan" && kind !== "missing";
-      answers = 0;
-      if (kind === "pruned" && isForward) isForward = false;
-      else if (kind === "pruned" && length === 1) throw incomplete("Your RPC endpoint doesn't keep them.", error);
-      else if (!isOfSize || length === 1) throw toContractError(error);
-      else if (kind === "range" && max !== undefined && max < length) [range, ceiling] = [max, max];
-      // Also shrink after an unrecognized message or a timeout, since every endpoint reports this differently.
-      else range = kind !== "pruned" && usual < length ? usual : Math.ceil(length / 2);
-      continue;
+      signal?.throwIfAborted();
+      if (parseRpcLimitError(error)?.kind !== "pruned") throw toContractError(error);
+      if (isNewestFirst) throw incomplete("Your RPC endpoint doesn't keep them.", error);
     }
-    for (const { topics, data, blockNumber, blockHash, transactionHash } of isForward ? logs : logs.toReversed())
-      yield {
-        topics,
-        data,
-        blockNumber: Number(blockNumber),
-        blockHash: blockHash as Hex,
-        transactionHash: transactionHash as Hex,
-      };
-    if (isForward) first += length;
-    else last -= length;
-    answers += 1;
-    if (answers % SUCCESSES_BEFORE_GROWTH === 0) range = Math.min(ceiling, 2 * range);
-    if (first <= last) onProgress?.(1 - (last - first + 1) / all);
   }
+}
+
+function toFoundLog({ topics, data, blockNumber, blockHash, transactionHash }: RpcLog): FoundLog {
+  return {
+    topics,
+    data,
+    blockNumber: Number(blockNumber),
+    blockHash: blockHash as Hex,
+    transactionHash: transactionHash as Hex,
+  };
 }

@@ -13,7 +13,7 @@ export type BlockHead = {
  *
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
-export async function getBlockHead(client: MarketClient): Promise<BlockHead> {
+export async function getBlockHead(client: Pick<MarketClient, "public">): Promise<BlockHead> {
   const block = await read(client.public.getBlock());
   return { number: Number(block.number), timestamp: Number(block.timestamp) };
 }

@@ -1,38 +1,40 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { escrowOf } from "@quorate/core";
-import type { Hex } from "viem";
+import { decodeEventLog, getAbiItem, type Hex, toEventSelector } from "viem";
 import type { MarketClient } from "../client.ts";
+import { findLogs, type SearchOptions } from "../internal/find-log.ts";
 
 /**
- * Reads what settled jobs have cost, in base units and without gas, with two requests for logs. Other jobs are left
- * out.
+ * Reads what settled jobs have cost, in base units and without gas. Other jobs are left out.
  *
  * @param fromBlock A block before the first of them was opened.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
  */
 export async function readJobCosts(
   client: Pick<MarketClient, "public" | "market">,
   jobIds: readonly Hex[],
   fromBlock: number,
+  options: Pick<SearchOptions, "maxRequests" | "signal"> = {},
 ): Promise<ReadonlyMap<Hex, bigint>> {
   if (jobIds.length === 0) return new Map();
-  const filter = {
-    address: client.market,
-    abi: jobMarketAbi,
-    args: { jobId: [...jobIds] },
-    fromBlock: BigInt(fromBlock),
-    strict: true,
-  } as const;
-  const [opened, settled] = await Promise.all([
-    client.public.getContractEvents({ ...filter, eventName: "JobOpened" }),
-    client.public.getContractEvents({ ...filter, eventName: "JobSettled" }),
-  ]);
-  const escrows = new Map(
-    opened.map(({ args: { jobId, request, spares, places } }) => [jobId, escrowOf({ ...request, spares, places })]),
-  );
-  return new Map(
-    settled.flatMap(({ args: { jobId, refunded } }) => {
-      const escrow = escrows.get(jobId);
-      return escrow === undefined ? [] : [[jobId, escrow - refunded] as const];
-    }),
-  );
+
+  const abi = [
+    getAbiItem({ abi: jobMarketAbi, name: "JobOpened" }),
+    getAbiItem({ abi: jobMarketAbi, name: "JobSettled" }),
+  ];
+  const filter = [abi.map((event) => toEventSelector(event)), [...jobIds]];
+  const escrows = new Map<Hex, bigint>();
+  const costs = new Map<Hex, bigint>();
+  for await (const { topics, data } of findLogs(client, filter, fromBlock, { ...options, isOldestFirst: true })) {
+    const { eventName, args } = decodeEventLog({ abi, topics: topics as [Hex, ...Hex[]], data });
+    if (eventName === "JobOpened") {
+      escrows.set(args.jobId, escrowOf({ ...args.request, spares: args.spares, places: args.places }));
+      continue;
+    }
+
+    const escrow = escrows.get(args.jobId);
+    if (escrow !== undefined) costs.set(args.jobId, escrow - args.refunded);
+    if (costs.size === jobIds.length) break;
+  }
+  return costs;
 }
