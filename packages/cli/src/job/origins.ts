@@ -66,6 +66,7 @@ export async function fetchData(
     rpc: getOriginRpc(context, options),
     certify: async (jobId) =>
       (await (await loadClient()).getRequester(context, { signs: false })).certify(jobId, { signal }),
+    onWarning: (message) => context.output.warn(message),
     signal,
   });
   return report(context, origins);
@@ -78,7 +79,11 @@ export async function fetchRunData(context: Context, options: OriginOptions): Pr
   const rpc = getOriginRpc(context, options);
   const client = await (await loadClient()).getJobClient(context, { signs: true });
   context.output.progress("fetching the data from its origin");
-  const fetched = await fetchOriginsForRun(client, recipes, { rpc, signal: context.signal });
+  const fetched = await fetchOriginsForRun(client, recipes, {
+    rpc,
+    onWarning: (message) => context.output.warn(message),
+    signal: context.signal,
+  });
   report(context, fetched.origins);
   return fetched;
 }

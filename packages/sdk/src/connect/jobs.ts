@@ -165,7 +165,13 @@ async function load(
   }: { hasTasks?: boolean; rehearse?: boolean } & Pick<RunOptions, "signal">,
 ): Promise<{ readonly pkg: LoadedProgram; readonly snapshot: RunSnapshot | undefined } & WithWarnings> {
   const { origins, originRpc: rpc, id } = request;
-  const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal }));
+  const originWarnings: string[] = [];
+  const onWarning = (message: string): void => {
+    originWarnings.push(message);
+    warn(message);
+  };
+  const fetched = origins && (await fetchOriginsForRun(client, origins, { id, rpc, signal, onWarning }));
+
   const pkg = await loadProgram(request, { rehearse, origins: fetched?.origins });
   const ready = pkg.isRehearsal ? undefined : programOfHash(programHashOf(pkg));
   const warnings = [
@@ -180,7 +186,7 @@ async function load(
       : []),
   ];
   for (const warning of warnings) warn(warning);
-  return { pkg, warnings, snapshot: fetched?.snapshot };
+  return { pkg, warnings: [...originWarnings, ...warnings], snapshot: fetched?.snapshot };
 }
 
 /** Replaces a placeholder seed with a real one. Other packages are returned unchanged. */

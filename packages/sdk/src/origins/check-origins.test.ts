@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { canonicalJson, jobIdOf, utf8 } from "@quorate/core";
+import { startLimitedNode } from "@quorate/testkit";
 import { createPublicClient, custom, type PublicClient } from "viem";
 import { type CertificateShows, parseCertificate } from "../certificates/certificate.ts";
 import { type CheckCertificateOptions, checkCertificate } from "../certificates/check-certificate.ts";
@@ -163,6 +164,24 @@ describe("holders' rewards are never green unless they follow from all of a toke
       { event: "Transfer(address indexed to, address indexed from, uint256 value)" },
       /standard Transfer/,
     ));
+
+  test("Polygon's endpoints may leave out bridge deposits", async (t) => {
+    const polygon = await startLimitedNode({ chainId: 137 }, async (method, params) =>
+      method === "eth_blockNumber" ? "0xffff" : archive({ method, params }),
+    );
+    t.after(() => polygon.close());
+    const options = { originRpc: [polygon.url] };
+    const whole = withOrigin({ chainId: 137 });
+    const short = { ...whole, bytes: withLines(lines.slice(0, -1)).bytes };
+
+    const accepted = await check(await certify([whole]), undefined, options);
+    assert.match(accepted.sentence, /^Accepted .* holders may be missing or wrong/);
+    assert.match(`${accepted.origins?.[0]?.description}`, /leave out bridge deposits/);
+
+    const refused = await check(await certify([short]), undefined, options);
+    assert.equal(refused.verdict, "refused");
+    assert.match(refused.sentence, /honest endpoints may differ/);
+  });
 
   test("an NFT's numbers aren't taken for amounts", async () => {
     const { topics, data } = makeTransfer(10, 0, 1, 7_000);

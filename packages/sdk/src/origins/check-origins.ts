@@ -6,8 +6,9 @@ import type { CaveatWords } from "../certificates/caveat-words.ts";
 import type { IdentifiedProgram } from "../certificates/identify-program.ts";
 import { knownInterpreters } from "../certificates/interpreters.ts";
 import { ACCEPTED } from "../certificates/read-settlement.ts";
-import { describeTable } from "./describe.ts";
+import { describeTable, listChainCaveats } from "./describe.ts";
 import { NoAnswer, type OriginEndpoints } from "./endpoints.ts";
+import { CHECK_TIMEOUT_MS } from "./outlook.ts";
 import { readTable, type TableFacts } from "./read-table.ts";
 import { type ChainOrigin, decodeOrigins, matchesRecipe, type Origin, type OriginRecipe } from "./recipe.ts";
 import type { OriginWording } from "./wording.ts";
@@ -49,8 +50,6 @@ export type CheckOriginsParameters = {
   readonly wording: OriginWording;
 };
 
-/** For all origins of a certificate. */
-const TIMEOUT_MS = 300_000;
 const MAX_QUOTED_LENGTH = 400;
 const ERC20_TRANSFER = "Transfer(address indexed from, address indexed to, uint256 value)";
 
@@ -77,7 +76,7 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
   if (required !== undefined && (otherFiles.length > 0 || !meetsRequirement(origins, required)))
     return stop("refused", wording.notRequired);
 
-  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+  const timeout = AbortSignal.timeout(CHECK_TIMEOUT_MS);
   const signal = AbortSignal.any([timeout, ...(endpoints.signal === undefined ? [] : [endpoints.signal])]);
   const client = parameters.connect(signal);
   if (client === undefined) return stop("unknown", wording.offline);
@@ -146,8 +145,11 @@ async function checkTable(
   const { file, block } = origin;
   const table = await readTable(origin, endpoints, bytes.length);
   if (typeof table === "string") throw new Refusal(`${wording.differs(block)} ${wording.mismatches[table]}`);
-  if (!equalBytes(table.bytes, bytes))
-    throw new Refusal(`${wording.differs(block)} ${describeDifference(file, bytes, table.bytes, wording)}`);
+  if (!equalBytes(table.bytes, bytes)) {
+    const difference = describeDifference(file, bytes, table.bytes, wording);
+    throw new Refusal([wording.differs(block), difference, ...listChainCaveats(origin, wording)].join(" "));
+  }
+
   const sentence = isOnlyData ? wording.held(block) : wording.fileHeld(file, block);
   const isForHolders = program.kind === "ready" && program.name === "holder-rewards";
   const doubt = isForHolders ? findHoldersDoubt(origin, table, wording) : undefined;
@@ -157,7 +159,7 @@ async function checkTable(
 /** Balances only follow from all of a token's transfers, and the program can't tell if it has them. */
 function findHoldersDoubt(origin: ChainOrigin, table: TableFacts, wording: OriginWording): string | undefined {
   if (origin.kind !== "events" || origin.event !== ERC20_TRANSFER) return wording.notTransfers;
-  return table.isFromCreation ? undefined : wording.lateStart;
+  return table.isFromCreation ? listChainCaveats(origin, wording)[0] : wording.lateStart;
 }
 
 async function checkResult(

@@ -1,7 +1,8 @@
 import { getAddress } from "viem";
+import { mayLackBridgeEvents } from "./outlook.ts";
 import type { TableFacts } from "./read-table.ts";
 import type { ChainOrigin } from "./recipe.ts";
-import type { OriginWording } from "./wording.ts";
+import { type OriginWording, originWording } from "./wording.ts";
 
 /** Says exactly what a table holds. Everything that it quotes has passed the recipe's schema. */
 export function describeTable(
@@ -17,10 +18,16 @@ export function describeTable(
           wording.events({ file, rows, event: origin.event, contract, chainId, fromBlock: origin.fromBlock, block }),
           isFromCreation ? wording.fromCreation : wording.notFromCreation,
           ...(others > 0 ? [wording.lookAlikes(others)] : []),
+          ...listChainCaveats(origin, wording),
         ]
       : [
           wording.calls({ file, rows, call: origin.function, contract, chainId }),
           ...(others > 0 ? [wording.reverted(others)] : []),
         ];
   return [...sentences, wording.pinned(block, blockHash), ...(confirmed ? [] : [wording.oneEndpoint])].join(" ");
+}
+
+/** Says why honest endpoints of the origin's chain may give different tables, if they can. */
+export function listChainCaveats(origin: ChainOrigin, wording: OriginWording): readonly string[] {
+  return mayLackBridgeEvents(origin) ? [wording.bridgeEvents ?? originWording.bridgeEvents] : [];
 }

@@ -1,4 +1,4 @@
-import { errorText, nodeTransport, parseRpcLimitError } from "@quorate/chain";
+import { errorText, type KnownLogRange, logRangeOf, nodeTransport, parseRpcLimitError } from "@quorate/chain";
 import { type Hex, numberToHex, type PublicClient, type Transport } from "viem";
 import * as z from "zod";
 
@@ -25,12 +25,24 @@ export class NoAnswer extends Error {
   }
 }
 
+/** The endpoint searches too few blocks at a time to cover a recipe's range. */
+export class RangeTooLong extends NoAnswer {
+  readonly details: Readonly<Record<"blocks" | "logRange", number>>;
+
+  constructor(blocks: number, logRange: number) {
+    super("tooLarge");
+    this.details = { blocks, logRange };
+  }
+}
+
 /** Sends a JSON-RPC request to one endpoint. */
 export type Send = (method: string, ...params: readonly unknown[]) => Promise<unknown>;
 
+type Endpoint = Pick<ReturnType<Transport>, "request" | "value">;
 type Request = (call: { method: string; params: unknown }, options: { signal: AbortSignal }) => Promise<unknown>;
 
-const MAX_REQUESTS = 20_000;
+/** Per recipe and endpoint. */
+export const MAX_REQUESTS = 20_000;
 /** How clients word missing history, besides what `parseRpcLimitError` knows. */
 const HISTORY_MISSING = /header not found|state.*(unavailable|not available)|no state|BlockOutOfRange/i;
 
@@ -43,16 +55,16 @@ const HISTORY_MISSING = /header not found|state.*(unavailable|not available)|no 
 export async function askEndpoints<T>(
   endpoints: OriginEndpoints,
   chainId: number,
-  ask: (send: Send) => Promise<T>,
+  ask: (send: Send, logRange: KnownLogRange) => Promise<T>,
 ): Promise<readonly [T, ...T[]]> {
   const { signal } = endpoints;
-  const queue = listRequests(endpoints, chainId);
+  const queue = listEndpoints(endpoints, chainId);
   const failures: NoAnswer[] = [];
   const findAnswer = async (): Promise<T[]> => {
-    for (let request = queue.shift(); request !== undefined; request = queue.shift()) {
-      const send = limitRequests(request, AbortSignal.any(signal === undefined ? [] : [signal]));
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
+      const send = limitRequests(next.request as Request, AbortSignal.any(signal === undefined ? [] : [signal]));
       try {
-        if (quantity.parse(await send("eth_chainId")) === chainId) return [await ask(send)];
+        if (quantity.parse(await send("eth_chainId")) === chainId) return [await ask(send, logRangeOf(next.value))];
       } catch (error) {
         signal?.throwIfAborted();
         failures.push(error instanceof NoAnswer ? error : new NoAnswer(isPruned(error) ? "archive" : "silent", error));
@@ -71,18 +83,17 @@ export function isPruned(error: unknown): boolean {
   return parseRpcLimitError(error)?.kind === "pruned" || HISTORY_MISSING.test(errorText(error));
 }
 
-function listRequests({ rpc = [], client }: OriginEndpoints, chainId: number): Request[] {
-  type Endpoint = Pick<ReturnType<Transport>, "request" | "value">;
-  const { transports, url } = (client?.transport ?? {}) as { transports?: readonly Endpoint[]; url?: string };
+function listEndpoints({ rpc = [], client }: OriginEndpoints, chainId: number): Endpoint[] {
+  const { transports } = (client?.transport ?? {}) as { transports?: readonly Endpoint[] };
   const all: readonly Endpoint[] = [
     ...(typeof rpc === "function" ? rpc(chainId) : rpc).map((each) =>
       nodeTransport(each, { retryCount: 1, timeout: 30_000 })({}),
     ),
-    ...(transports ?? (client === undefined ? [] : [{ request: client.request, value: { url } }])),
+    ...(transports ?? (client === undefined ? [] : [{ request: client.request, value: client.transport }])),
   ];
   // Two spellings of one URL count as one endpoint.
   const getKey = ({ value }: Endpoint, index: number): unknown => (value?.url ? new URL(value.url).href : index);
-  return [...new Map(all.map((each, index) => [getKey(each, index), each.request as Request])).values()];
+  return [...new Map(all.map((each, index) => [getKey(each, index), each])).values()];
 }
 
 function limitRequests(request: Request, signal: AbortSignal): Send {

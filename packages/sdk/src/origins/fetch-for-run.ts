@@ -24,7 +24,10 @@ export type RunOrigins = {
 export async function fetchOriginsForRun(
   client: JobClient,
   recipes: readonly OriginRecipe[],
-  { id, ...options }: Pick<FetchOriginsOptions, "rpc" | "signal"> & { readonly id?: string | undefined } = {},
+  {
+    id,
+    ...options
+  }: Pick<FetchOriginsOptions, "rpc" | "signal" | "onWarning"> & { readonly id?: string | undefined } = {},
 ): Promise<RunOrigins> {
   const { runStore, requester, clock = systemClock } = client;
   const { signal } = options;

@@ -84,6 +84,8 @@ describe("events", () => {
     "writes capital letters": (all) =>
       all.map((log) => ({ ...log, address: shout(log.address), topics: [log.topics].flat().map(shout) })),
     "names its range limit": (all, { from, to }) => (to - from < 500 ? all : fail("block range is limited to 500")),
+    "is overloaded by wide ranges": (all, { from, to }) =>
+      to - from < 500 ? all : fail("no backend is currently healthy"),
     "refuses large responses": (all) => (all.length <= 7 ? all : fail("query returned more than 7 results")),
     "silently keeps the first logs": (all) => all.slice(0, 7),
     "silently keeps the last logs": (all) => all.slice(-7),
@@ -188,6 +190,62 @@ describe("an endpoint gives no data if it", () => {
     const { description } = await fetchOne(transfers, pruned, () => fail("down"), archive, archive);
     assert.match(description, /60 in all/);
     assert.doesNotMatch(description, /Only one/);
+  });
+});
+
+describe("before it's fetched, an origin", () => {
+  const MONTH_OF_BASE = 12_960_000;
+
+  /** Records warnings and log requests in the order in which they happen. */
+  function start(chainId: number, changes: readonly Partial<EventsRecipe>[], endpoint = archive, logRange = {}) {
+    const events: string[] = [];
+    const request: Endpoint = async (call) => {
+      if (call.method === "eth_chainId") return `0x${chainId.toString(16)}`;
+      if (call.method === "eth_getLogs") events.push("search");
+      return endpoint(call.params?.[0] === "finalized" ? { ...call, params: [2 ** 30] } : call);
+    };
+    const client = { request, transport: { logRange } } as unknown as PublicClient;
+    const recipes = changes.map((change) => ({ ...transfers, chainId, ...change }));
+    return { events, fetching: fetchOrigins(recipes, { client, onWarning: (message) => events.push(message) }) };
+  }
+
+  async function listWarnings(chainId: number, ...changes: readonly Partial<EventsRecipe>[]): Promise<string[]> {
+    const { events, fetching } = start(chainId, changes);
+    await fetching;
+    return events.filter((event) => event !== "search");
+  }
+
+  test("is refused as soon as the endpoint's range is known to be too narrow", async () => {
+    for (const [message, logRange, maxSearches] of [
+      ["no", { limit: 500 }, 0],
+      ["eth_getLogs is limited to a 500 range", {}, 1],
+      ["block range is too wide", {}, 1_100],
+    ] as const) {
+      const narrow = changeLogs(archive, (all, { from, to }) => (to - from < 500 ? all : fail(message)));
+      const { events, fetching } = start(31_337, [{ block: 2 * MONTH_OF_BASE }], narrow, logRange);
+
+      await assert.rejects(fetching, { code: "ORIGIN_TOO_LARGE", message: /spans 25919991 blocks.* \d{3} at a time/ });
+      assert.ok(events.length <= maxSearches, `${message}: ${events.length}`);
+    }
+  });
+
+  test("warns if readers can't check it at a public endpoint", async () => {
+    const { events, fetching } = start(8_453, [{ block: MONTH_OF_BASE }]);
+    await fetching;
+
+    assert.match(`${events.shift()}`, /^Readers may be unable to check the origin of events\.csv\..* about 87 at/);
+    assert.deepEqual(new Set(events), new Set(["search"]));
+  });
+
+  test("counts its logs and the job's other origins toward that warning", async () => {
+    assert.deepEqual(await listWarnings(8_453, { block: 600_000 }), []);
+    assert.equal((await listWarnings(8_453, { block: 740_000 })).length, 1);
+    assert.equal((await listWarnings(8_453, { block: 600_000 }, { block: 600_000, file: "more.csv" })).length, 1);
+  });
+
+  test("warns of Polygon's older bridge deposits", async () => {
+    assert.match((await listWarnings(137, { block: 5_000 })).join(), /^events\.csv: Some of Polygon's/);
+    assert.deepEqual(await listWarnings(137, { fromBlock: 80_084_800, block: 80_084_801 }), []);
   });
 });
 

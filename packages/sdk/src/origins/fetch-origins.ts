@@ -1,8 +1,17 @@
 import { FatalError, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
-import { describeTable } from "./describe.ts";
-import { askEndpoints, NoAnswer, type OriginEndpoints, readFinalBlock, readHeader } from "./endpoints.ts";
+import { describeTable, listChainCaveats } from "./describe.ts";
+import {
+  askEndpoints,
+  MAX_REQUESTS,
+  NoAnswer,
+  type OriginEndpoints,
+  RangeTooLong,
+  readFinalBlock,
+  readHeader,
+} from "./endpoints.ts";
+import { estimateCheckRequests, findCheckWarning } from "./outlook.ts";
 import { readTable } from "./read-table.ts";
 import { type ChainOrigin, type JobRecipe, type Origin, type OriginRecipe, parseJobRecipes } from "./recipe.ts";
 import { originWording as wording } from "./wording.ts";
@@ -13,6 +22,8 @@ export type FetchOriginsOptions = OriginEndpoints & {
   readonly certify?: ((jobId: Hex) => Promise<Pick<Certificate, "result" | "resultKey">>) | undefined;
   /** By chain ID, the block for recipes that name none. Default: the latest final one. */
   readonly blocks?: Readonly<Record<string, number>> | undefined;
+  /** Told if readers may be unable to check an origin, before it's fetched where possible. */
+  readonly onWarning?: ((message: string) => void) | undefined;
 };
 
 /** A data file with its origin. */
@@ -26,8 +37,8 @@ export type FetchedOrigin = {
 const MAX_TABLE_BYTES = 64 * 1_048_576;
 
 /**
- * Fetches data files from their recipes. Any honest RPC endpoint gives the same bytes, and two must agree if two
- * answer. Recipes without a block share their chain's latest final one. Pass the files to `loadProgram` as `origins`.
+ * Fetches data files from their recipes. If two RPC endpoints answer, they must agree. Recipes without a block share
+ * their chain's latest final one. Pass the files to `loadProgram` as `origins`.
  *
  * @throws FatalError `ORIGIN_INVALID`, `ORIGIN_MISMATCH`, `ORIGIN_TOO_LARGE`; RetryableError `ORIGIN_UNAVAILABLE`, with
  *   `details.reason`; what `certify` throws.
@@ -38,6 +49,16 @@ export async function fetchOrigins(
 ): Promise<readonly FetchedOrigin[]> {
   const blocks = { ...options.blocks };
   const fetched: FetchedOrigin[] = [];
+
+  // One timeout covers all origins of a check, so their requests add up.
+  let checkRequests = 0;
+  let checkWarning: string | undefined;
+  const warnOfSlowCheck = (file: string, requests: number): void => {
+    if (checkWarning !== undefined) return;
+    checkWarning = findCheckWarning(file, requests);
+    if (checkWarning !== undefined) options.onWarning?.(checkWarning);
+  };
+
   for (const recipe of parseJobRecipes(recipes)) {
     if (recipe.kind === "job") {
       fetched.push(await fetchJobResult(recipe, options));
@@ -50,19 +71,40 @@ export async function fetchOrigins(
       if (recipe.kind === "events" && block < (recipe.fromBlock ?? 0)) throw new NoAnswer("notFinal");
       const blockHash = recipe.blockHash ?? (await findBlockHash(chainId, block, options));
       const origin = { ...recipe, block, blockHash } as ChainOrigin;
+
+      for (const caveat of listChainCaveats(origin, wording)) options.onWarning?.(`${file}: ${caveat}`);
+      warnOfSlowCheck(file, checkRequests + estimateCheckRequests(origin));
+
       const table = await readTable(origin, options, MAX_TABLE_BYTES);
       if (typeof table === "string") throw mismatch(file, wording.mismatches[table]);
       if (table.bytes.length > MAX_TABLE_BYTES) throw new NoAnswer("tooLarge");
       fetched.push({ origin, bytes: table.bytes, description: describeTable(origin, table, wording) });
+
+      checkRequests += estimateCheckRequests(origin, table.rows);
+      warnOfSlowCheck(file, checkRequests);
     } catch (cause) {
-      if (!(cause instanceof NoAnswer)) throw cause;
-      const message = `${file} can't be fetched from chain ${chainId}. ${wording.obstacles[cause.obstacle]}`;
-      throw cause.obstacle === "tooLarge"
-        ? new FatalError("ORIGIN_TOO_LARGE", `${message} Or narrow the recipe.`, { cause })
-        : new RetryableError("ORIGIN_UNAVAILABLE", message, { cause, details: { reason: cause.obstacle } });
+      throw cause instanceof NoAnswer ? toFetchError(file, chainId, cause) : cause;
     }
   }
   return fetched;
+}
+
+function toFetchError(file: string, chainId: number, cause: NoAnswer): FatalError | RetryableError {
+  const failure = `${file} can't be fetched from chain ${chainId}.`;
+  if (cause instanceof RangeTooLong) {
+    const { blocks, logRange } = cause.details;
+    return new FatalError(
+      "ORIGIN_TOO_LARGE",
+      `${failure} It spans ${blocks} blocks, and your RPC endpoint searches ${logRange} at a time, so it would take ` +
+        `over ${MAX_REQUESTS} requests. Use an endpoint that allows wider block ranges, or narrow the recipe.`,
+      { cause, details: cause.details },
+    );
+  }
+
+  const message = `${failure} ${wording.obstacles[cause.obstacle]}`;
+  return cause.obstacle === "tooLarge"
+    ? new FatalError("ORIGIN_TOO_LARGE", `${message} Or narrow the recipe.`, { cause })
+    : new RetryableError("ORIGIN_UNAVAILABLE", message, { cause, details: { reason: cause.obstacle } });
 }
 
 /** The latest block that is final at both endpoints, so that both can confirm the data. */

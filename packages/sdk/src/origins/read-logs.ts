@@ -1,7 +1,16 @@
-import { parseRpcLimitError } from "@quorate/chain";
+import { createLogReader, type KnownLogRange, type LogSearch } from "@quorate/chain";
 import { type Address, type Hex, numberToHex } from "viem";
 import * as z from "zod";
-import { hexData, isPruned, NoAnswer, quantity, readHeader, type Send } from "./endpoints.ts";
+import {
+  hexData,
+  isPruned,
+  MAX_REQUESTS,
+  NoAnswer,
+  quantity,
+  RangeTooLong,
+  readHeader,
+  type Send,
+} from "./endpoints.ts";
 
 /** A contract's logs with one first topic, in a range of blocks that includes both ends. */
 export type LogQuery = { readonly address: Address; readonly topic: Hex; readonly from: number; readonly to: number };
@@ -34,40 +43,35 @@ const MAX_LOGS = 1_000_000;
 const PAGES_AT_ONCE = 4;
 /** Blocks at the start of a range that are inspected one by one for a sign of its history. */
 const CONSECUTIVE_BLOCKS = 16;
-
-/** The endpoint returned only some of a range's logs, without saying so. */
-class CutOff extends Error {}
+/** After this many pages in a row with few logs, pages have grown as wide as the endpoint allows. */
+const SPARSE = { pages: 1_000, logs: 100 } as const;
 
 /**
  * Yields all logs of a query in chain order, in pages of a size that the endpoint answers in full. They only count once
  * {@link requireHistory} has passed.
+ *
+ * @throws RangeTooLong as soon as the endpoint's limit is known, which usually takes one request.
  */
-export async function* readLogs(send: Send, query: LogQuery): AsyncGenerator<Log> {
-  let size = query.to - query.from + 1;
-  let ceiling = size;
+export async function* readLogs(send: Send, query: LogQuery, logRange: KnownLogRange): AsyncGenerator<Log> {
   let count = 0;
-  for (let next = query.from; next <= query.to; ) {
-    const pages = Array.from({ length: PAGES_AT_ONCE }, (_, index) => next + index * size)
-      .filter((from) => from <= query.to)
-      .map((from) => ({ ...query, from, to: Math.min(query.to, from + size - 1) }));
-    const results = await Promise.allSettled(pages.map((page) => readPage(send, page)));
-    size = Math.min(ceiling, Math.ceil(size * 1.25));
-    for (const [index, result] of results.entries()) {
-      const { from, to } = pages[index] as LogQuery;
-      if (result.status === "rejected") {
-        const limit =
-          result.reason instanceof CutOff ? ({ kind: "range" } as const) : parseRpcLimitError(result.reason);
-        if (limit?.kind !== "range" || from === to) throw result.reason;
-        const most = "most" in limit && limit.most <= to - from ? limit.most : undefined;
-        ceiling = most ?? ceiling;
-        size = most ?? Math.floor((to - from + 1) / 2);
-        break;
-      }
-      count += result.value.length;
-      if (count > MAX_LOGS) throw new NoAnswer("tooLarge");
-      yield* result.value;
-      next = to + 1;
-    }
+  let sparsePages = 0;
+  const search: LogSearch<Log> = {
+    ...query,
+    concurrency: PAGES_AT_ONCE,
+    fetchPage: (from, to) => readPage(send, { ...query, from, to }),
+    beforeRound({ blocksLeft, pageBlocks, isLimit, requests, failure }) {
+      const isWidest = isLimit || (sparsePages >= SPARSE.pages && failure === undefined);
+      if (isWidest && requests + blocksLeft / pageBlocks > MAX_REQUESTS)
+        throw new RangeTooLong(query.to - query.from + 1, pageBlocks);
+    },
+  };
+
+  for await (const { logs } of createLogReader(logRange).read(search)) {
+    count += logs.length;
+    if (count > MAX_LOGS) throw new NoAnswer("tooLarge");
+
+    sparsePages = logs.length < SPARSE.logs ? sparsePages + 1 : 0;
+    yield* logs;
   }
 }
 
@@ -83,7 +87,9 @@ async function readPage(send: Send, page: LogQuery): Promise<readonly Log[]> {
     { ...page, from: last + gap },
   ]) {
     const expected = logs.filter((log) => matches(log, end)).length;
-    if (end.from <= end.to && (await requestLogs(send, end)).length !== expected) throw new CutOff();
+    const isCutOff = end.from <= end.to && (await requestLogs(send, end)).length !== expected;
+    // It's the refusal that the endpoint should have sent, so the reader narrows the page.
+    if (isCutOff) throw new Error("too many logs");
   }
   // A range can't be narrower than one block. Caps are round numbers.
   if (first !== last || logs.length % 100 !== 0) return logs;

@@ -1,4 +1,4 @@
-import { errorText, revertData } from "@quorate/chain";
+import { errorText, type KnownLogRange, revertData } from "@quorate/chain";
 import { utf8 } from "@quorate/core";
 import { concat, type Hex, numberToHex, slice, zeroAddress } from "viem";
 import {
@@ -47,11 +47,13 @@ export async function readTable(
   endpoints: OriginEndpoints,
   maxLength: number,
 ): Promise<(TableFacts & { readonly bytes: Uint8Array; readonly confirmed: boolean }) | Mismatch> {
-  const answers = await askEndpoints(endpoints, origin.chainId, async (send): Promise<Answer> => {
+  const answers = await askEndpoints(endpoints, origin.chainId, async (send, logRange): Promise<Answer> => {
     // Before finality, another hash could be a reorg.
     await readFinalBlock(send, origin.block);
     if ((await readHeader(send, origin.block)).hash !== origin.blockHash) return "blockHash";
-    return origin.kind === "events" ? readEvents(send, origin, maxLength) : readCalls(send, origin, maxLength);
+    return origin.kind === "events"
+      ? readEvents(send, origin, maxLength, logRange)
+      : readCalls(send, origin, maxLength);
   });
   if (new Set(answers.map((each) => (typeof each === "string" ? each : each.text))).size > 1)
     throw new NoAnswer("disagree");
@@ -62,13 +64,18 @@ export async function readTable(
   return { ...facts, isFromCreation, bytes: utf8(text), confirmed: answers.length > 1 };
 }
 
-async function readEvents(send: Send, origin: ChainOrigin & { kind: "events" }, maxLength: number): Promise<Answer> {
+async function readEvents(
+  send: Send,
+  origin: ChainOrigin & { kind: "events" },
+  maxLength: number,
+  logRange: KnownLogRange,
+): Promise<Answer> {
   const event = parseSignature("event", origin.event);
   const query = { address: origin.contract, topic: event.hash, from: origin.fromBlock, to: origin.block };
   const topics = 1 + event.inputs.filter(({ indexed }) => indexed).length;
   let text = toLine(event.columns);
   let [rows, others, firstBlock] = [0, 0, query.to + 1];
-  for await (const log of readLogs(send, query)) {
+  for await (const log of readLogs(send, query, logRange)) {
     firstBlock = Math.min(firstBlock, log.blockNumber);
     if (log.topics.length !== topics) {
       others += 1;

@@ -40,12 +40,14 @@ export type OriginWording = {
   holdersCaveat(words: string): CaveatWords;
   readonly lateStart: string;
   readonly notTransfers: string;
+  /** Default: the English text. */
+  readonly bridgeEvents?: string;
   /** Replaces the general one when the data's origin was checked. */
   readonly disclaimer: string;
 };
 
 /** The English texts. */
-export const originWording: OriginWording = {
+export const originWording: Required<OriginWording> = {
   held: (block) => `The data is what the chain held at block ${block}.`,
   fileHeld: (file, block) => `The file ${file} is what the chain held at block ${block}.`,
   events: ({ file, rows, event, contract, chainId, fromBlock, block }) =>
@@ -103,6 +105,8 @@ export const originWording: OriginWording = {
   lateStart:
     "The list may start after the token's first transfer, which leaves out holders. If it starts with the token's creation, an archive endpoint can confirm that.",
   notTransfers: "The list isn't of a token's standard Transfer events, so it may not give the holders' balances.",
+  bridgeEvents:
+    "Some of Polygon's RPC endpoints leave out bridge deposits from before its Madhugiri upgrade, so events may be missing, and honest endpoints may differ.",
   disclaimer:
     "Whoever requested the job chose the data's origin and named its columns, so compare both with what was announced. This doesn't prove that the providers are independent of each other, or that this was the only job.",
 };
