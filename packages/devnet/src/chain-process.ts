@@ -20,6 +20,8 @@ const config: Parameters<typeof createHardhatRuntimeEnvironment>[0] = {
       accounts: { mnemonic: "test test test test test test test test test test test junk", count: 2 },
       mining: { auto: false, interval: Number(intervalMs) },
       allowBlocksWithSameTimestamp: false,
+      // As on a real chain. By default, Hardhat refuses to estimate a settlement whose callback runs out of gas.
+      gasEstimationMode: "topLevelSuccess",
     },
   },
 };

@@ -7,6 +7,7 @@ import { test } from "node:test";
 import type { SandboxPort } from "@quorate/agent";
 import { JobStatus, type Package, Verdict } from "@quorate/core";
 import { assertCode, buildManifest, buildRequest, testAddress, testHash, until } from "@quorate/testkit";
+import { createPublicClient, http } from "viem";
 import { corruptSandbox } from "./corrupt-sandbox.ts";
 import { startLocalMarket } from "./market.ts";
 import { createNarrator, formatMoney } from "./narrator.ts";
@@ -209,6 +210,23 @@ test("the local chain starts outside a project, and refuses admin calls from web
     assert.equal(await ask("eth_chainId", page), "0x7a69");
     assert.equal(await ask("evm_mine", page), -32_004);
     assert.equal(await ask("evm_mine", {}), "0");
+  } finally {
+    await chain.stop();
+  }
+});
+
+test("the local chain estimates a transaction whose inner call runs out of gas", async (context) => {
+  const logFile = join(temporaryFolder(context), "log");
+  const chain = startActor({ name: "chain", main: siblingModule("chain-process"), args: ["0"], logFile });
+  try {
+    const client = createPublicClient({ transport: http(await waitForLine(chain, "listening ", 60_000)) });
+    const [market, callback] = [testAddress(0x1001), testAddress(0x1002)];
+    const endlessLoop = "0x5b5f56";
+    const callWith50000Gas = `0x5f5f5f5f5f73${callback.slice(2)}61c350f100`;
+    await client.request({ method: "hardhat_setCode", params: [callback, endlessLoop] } as never);
+    await client.request({ method: "hardhat_setCode", params: [market, callWith50000Gas] } as never);
+
+    assert.ok((await client.estimateGas({ to: market })) > 21_000n);
   } finally {
     await chain.stop();
   }
