@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
 import { OfferFault } from "@quorate/core";
-import { encodeErrorResult, HttpRequestError, RpcRequestError } from "viem";
+import { encodeErrorResult, HttpRequestError, InvalidInputRpcError, RpcRequestError } from "viem";
 import { contractErrors, tokenErrors } from "./contract-errors.ts";
 import { ContractRefused, decodeContractError, offerFaultName, toContractError } from "./errors.ts";
 import { queryContractErrors } from "./query-contract-errors.ts";
@@ -100,4 +100,18 @@ test("decodes revert data that an RPC endpoint prefixes with text", () => {
     error: { code: -32015, message: "VM execution error.", data: `Reverted ${data}` },
   });
   assert.equal(toContractError(error).code, "INSUFFICIENT_FREE_BALANCE");
+});
+
+test("a refusal keeps the endpoint's own words, on one short and printable line", () => {
+  const explain = (message: string): string => {
+    const reply = new RpcRequestError({ body: {}, url: "http://127.0.0.1/key", error: { code: -32_000, message } });
+    return toContractError(new InvalidInputRpcError(reply)).message;
+  };
+
+  assert.equal(
+    explain("an internal call runs out of gas.\nat line 7"),
+    "The RPC endpoint refused the request: an internal call runs out of gas. Try another endpoint.",
+  );
+  assert.match(explain(`\u001b[2J${"x".repeat(9_000)}`), /^[ -~]{300,400}$/);
+  assert.match(explain(""), /Missing or invalid parameters/);
 });

@@ -1,6 +1,6 @@
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
 import { findQuorateError, revertDataIn } from "@quorate/chain";
-import { FatalError, OfferFault, QuorateError, RetryableError } from "@quorate/core";
+import { FatalError, OfferFault, QuorateError, RetryableError, visibleText } from "@quorate/core";
 import { type Abi, type AbiParameter, BaseError, decodeErrorResult, type Hex, parseAbi } from "viem";
 import { type ContractErrorRow, contractErrors, tokenErrors } from "./contract-errors.ts";
 import { queryContractErrors } from "./query-contract-errors.ts";
@@ -177,8 +177,8 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
   if (own !== undefined) return own;
   const data = getRevertData(error);
   if (data !== undefined) return decodeContractError(data, { cause: error, ...options });
-  const raw = error instanceof BaseError ? error.shortMessage || error.details : String(error);
-  const message = raw.replace(/\.$/, "");
+
+  const message = describeFailure(error).replace(/\.$/, "");
   const names = listErrorNames(error);
   if (names.has("InsufficientFundsError")) return insufficientGas(error);
   if (names.has("ExecutionRevertedError")) {
@@ -203,6 +203,17 @@ export function toContractError(error: unknown, options: { readonly hash?: Hex }
       "Anything you already sent will be found, so you won't pay twice.",
     { cause: error },
   );
+}
+
+const MAX_QUOTED_LENGTH = 300;
+
+/** viem's summary only names the error's code, such as "Missing or invalid parameters", so the endpoint is quoted. */
+function describeFailure(error: unknown): string {
+  if (!(error instanceof BaseError)) return String(error);
+
+  const hasReply = error.walk((cause) => typeof Object(cause).code === "number") !== null;
+  const [words = ""] = hasReply && typeof error.details === "string" ? error.details.split("\n", 1) : [];
+  return visibleText(words.slice(0, MAX_QUOTED_LENGTH)) || error.shortMessage || error.details;
 }
 
 /** The error for an account that can't pay for gas. */

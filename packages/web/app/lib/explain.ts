@@ -23,7 +23,12 @@ export function explain(error: unknown): Explained {
     };
   }
   if (isQuorateError(error)) return { code: error.code, message: error.message, isRejection: false };
-  if (error instanceof BaseError) return { code: error.name, message: error.shortMessage, isRejection: false };
+  if (error instanceof BaseError) {
+    // For an endpoint's refusal, viem's summary only names the error's code.
+    const isRefusal = error.walk((cause) => Object(cause).name === "RpcRequestError") !== null;
+    const words = isRefusal && error.details ? ` (${String(error.details).slice(0, 300)})` : "";
+    return { code: error.name, message: error.shortMessage + words, isRejection: false };
+  }
   const message = error instanceof Error ? error.message : String(error);
   return { code: "UNEXPECTED", message, isRejection: false };
 }
