@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Mutex, type Package } from "@quorate/core";
+import { markTypedSeed } from "@quorate/programs";
 import { programs as demoPrograms } from "../../packages/devnet/src/programs/index.ts";
 import { type HonestMarket, withHonestMarket } from "./honest-market.ts";
 
@@ -19,6 +20,7 @@ export type ProgramsParts = {
   readonly packageOf: (program: string, options: object, home: string) => Promise<Package>;
   readonly ready: readonly {
     readonly name: string;
+    readonly version: string;
     readonly source: () => Promise<string>;
     readonly example: {
       readonly file: string;
@@ -98,12 +100,15 @@ async function listTrials({ packageOf, ready }: ProgramsParts, folder: string): 
     const result = readFileSync(join(path, expected));
     return { name, pkg: await packageOf(path, {}, folder), isRight: (output) => result.equals(output) };
   });
-  const tables = ready.map(async ({ name, source, example }): Promise<Trial> => {
+  const tables = ready.map(async ({ name, version, source, example }): Promise<Trial> => {
     const table = join(folder, `${name}.csv`);
     writeFileSync(table, example.text);
-    const set = Object.entries(example.options).map(([option, value]) => `${option}=${value}`);
+    const set = toArguments(example.options);
     const pkg = await packageOf(name, { data: [`${example.file}=${table}`], set }, folder);
-    const result = await runInNode(await source(), set, example);
+
+    // A draw's result says that its seed was typed.
+    const args = toArguments(markTypedSeed({ name, version }, example.options));
+    const result = await runInNode(await source(), args, example);
     return { name, pkg, isRight: (output) => result.equals(output) };
   });
   const demos = demoPrograms.map(async ({ name, build, check }): Promise<Trial> => {
@@ -111,6 +116,9 @@ async function listTrials({ packageOf, ready }: ProgramsParts, folder: string): 
   });
   return Promise.all([...examples, ...tables, ...demos]);
 }
+
+const toArguments = (options: Readonly<Record<string, string>>): readonly string[] =>
+  Object.entries(options).map(([option, value]) => `${option}=${value}`);
 
 /** Runs a ready program in Node, whose engine differs from the providers'. */
 async function runInNode(
@@ -135,7 +143,7 @@ async function settle(
     const [result] = results ?? [];
     if (result === undefined) return String(error);
     if (result.kind === "failed") return `failed with ${result.cause}`;
-    if (!(await isRight(result.output))) return "another result than expected";
+    if (!(await isRight(result.output))) return "the result differs from the expected one";
   }
   return undefined;
 }
