@@ -1,6 +1,7 @@
 // `npm run bench -- certificates`: every checker accepts honest certificates, rejects forgeries and flags unfair jobs.
 
 import { readOptions } from "../scripts/lib/check.ts";
+import { requirePrograms } from "../scripts/test/requirements.ts";
 import { measureCertificates } from "./lib/certificates.ts";
 
 const USAGE = `usage: npm run bench -- certificates [--json]
@@ -12,6 +13,7 @@ Also settles unfair jobs by the market's rules, and shows their certificates to 
 unless its first sentence names the job's flaw. It also has if it names a ready program that didn't run unchanged.`;
 
 const { json } = readOptions(USAGE, { json: { type: "boolean" } });
+requirePrograms("chromium-headless-shell");
 const { figures, forged, misled } = await measureCertificates();
 console.log(json ? JSON.stringify({ certificates: figures }) : figures);
 if (forged.length > 0) throw new Error(`accepted, though forged: ${forged.join(", ")}`);

@@ -5,6 +5,7 @@ import { conformancePackages } from "../packages/sandbox/src/testing/conformance
 import { runBatch, summarizeResult } from "../packages/sandbox/src/testing/run-batch.ts";
 import { keepFiles, prettyJson, readOptions } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
+import { requirePrograms } from "../scripts/test/requirements.ts";
 import { runInPage } from "../test/e2e/web/support/run-in-page.ts";
 
 const USAGE = `usage: npm run bench -- conformance [--only <text>] [--json] [--write]
@@ -45,6 +46,9 @@ if (write) {
   const answers = await child("process")();
   keepFiles({ [RECORD]: prettyJson(Object.fromEntries(names.map((name, at) => [name, answers[at]]))) }, true);
 } else {
+  if ("bubblewrap".includes(only)) requirePrograms("bubblewrap");
+  if ("web app".includes(only)) requirePrograms("chromium-headless-shell");
+
   const record = JSON.parse(readFileSync(join(root, RECORD), "utf8")) as Record<string, string>;
   let [runs, differences] = [0, 0];
   for (const [place, { times, small, run }] of Object.entries(places)) {

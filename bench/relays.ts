@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { startPostgres } from "@quorate/testkit";
 import { readOptions } from "../scripts/lib/check.ts";
 import { root } from "../scripts/lib/workspace.ts";
+import { requirePrograms } from "../scripts/test/requirements.ts";
 import { measureRelays, signMessages } from "./lib/relays.ts";
 
 const USAGE = `usage: npm run bench -- relays [--checkout DIR] [--messages 4000] [--delay 5] [--json]
@@ -25,6 +26,7 @@ const options = readOptions(USAGE, {
   json: { type: "boolean" },
 });
 
+requirePrograms("postgresql");
 await using postgres = await startPostgres();
 const setup = {
   url: postgres.url,

@@ -1,6 +1,7 @@
 // `npm run chaos`: runs one of the fault-injection suites in this folder and prints the outcome.
 
 import { readOptions } from "../../scripts/lib/check.ts";
+import { requirePrograms } from "../../scripts/test/requirements.ts";
 import { faults } from "./fault-kinds.ts";
 
 const USAGE = `usage: npm run chaos [-- options]
@@ -46,11 +47,13 @@ if (options.positionals[0] === "nodes") {
   if (options.json) console.log(JSON.stringify({ idle }));
   process.exit(Object.values(idle).every((share) => share > 0 && share < 0.5) ? 0 : 1);
 } else if (options.positionals[0] === "cluster") {
+  requirePrograms("postgresql", "seaweedfs");
   const { runClusterTrial } = await import("./cluster/cluster.ts");
   const cluster = await runClusterTrial(Number(options.jobs ?? 200), first, say);
   console.log(JSON.stringify({ cluster }));
   process.exitCode = cluster.paid === cluster.jobs && cluster.doubleVotes === 0 && cluster.speedup8over1 >= 6 ? 0 : 1;
 } else if (options.positionals[0] === "standby") {
+  requirePrograms("postgresql");
   const standby = await (await import("./cluster/standby.ts")).runStandbyTrial(options.only?.split(","));
   console.log(JSON.stringify({ standby }));
   process.exitCode = Object.values(standby).includes(false) ? 1 : 0;

@@ -1,0 +1,29 @@
+// Checks the system programs that a benchmark or chaos test needs, before it starts.
+import { findChromium } from "../lib/chromium.ts";
+import { debianPackages, ensureDebianPackages, isCi } from "./debian.ts";
+import { ensureSeaweedfs } from "./seaweedfs.ts";
+
+type Requirement = "bubblewrap" | "chromium-headless-shell" | "postgresql" | "seaweedfs";
+
+/** Exits with the commands that install what's missing. When `CI` is set it runs them, as `test:full` does. */
+export function requirePrograms(...required: readonly Requirement[]): void {
+  const names = new Set<string>(required);
+  if (hasChromium()) names.delete("chromium-headless-shell");
+
+  const packages = debianPackages.filter(({ name }) => names.has(name));
+  const messages = [ensureDebianPackages(packages, isCi), names.has("seaweedfs") ? ensureSeaweedfs(isCi) : undefined];
+  const missing = messages.filter((message) => message !== undefined);
+  if (missing.length === 0) return;
+
+  console.error(missing.join("\n"));
+  process.exit(1);
+}
+
+function hasChromium(): boolean {
+  try {
+    findChromium();
+    return true;
+  } catch {
+    return false;
+  }
+}
