@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -64,7 +64,25 @@ export function anvilBinary(): string {
   return join(dirname(root), "..", "..", ".bin", "anvil");
 }
 
-async function spawnAnvil(): Promise<{ child: ChildProcess; url: string }> {
+type Simulator = "anvil" | "hardhat";
+type Server = { readonly url: string; stop(): Promise<void> };
+
+async function startHardhat(): Promise<Server> {
+  const { createHardhatRuntimeEnvironment } = await import("hardhat/hre");
+  const network = {
+    type: "edr-simulated",
+    accounts: { mnemonic: MNEMONIC, count: 12 },
+    allowBlocksWithSameTimestamp: true,
+    throwOnTransactionFailures: false,
+  } as const;
+  // With this folder as its project, Hardhat has no artifacts to load.
+  const hre = await createHardhatRuntimeEnvironment({ networks: { network } }, {}, import.meta.dirname);
+  const server = await hre.network.createServer("network", "127.0.0.1", 0);
+  const { port } = await server.listen();
+  return { url: `http://127.0.0.1:${port}`, stop: () => server.close() };
+}
+
+async function startAnvil(): Promise<Server> {
   const child = spawn(anvilBinary(), ["--port", "0", "--host", "127.0.0.1", "--accounts", "12"], {
     stdio: ["ignore", "pipe", "pipe"],
   });
@@ -84,7 +102,14 @@ async function spawnAnvil(): Promise<{ child: ChildProcess; url: string }> {
     child.once("error", reject);
     child.once("exit", (code) => reject(new Error(`anvil ended with ${code}: ${output}`)));
   });
-  return { child, url };
+  return {
+    url,
+    async stop() {
+      const ended = new Promise((resolve) => child.once("exit", resolve));
+      child.kill("SIGTERM");
+      await ended;
+    },
+  };
 }
 
 /** Cached, because deriving an account takes as long as a hundred RPC calls. */
@@ -104,9 +129,9 @@ function createClients(url: string): { chain: ViemChain; transport: ReturnType<t
 }
 
 /** A chain that runs already, with its market and token. */
-export function connectChain(url: string, market: Address, token: Address): Chain {
+export function connectChain(url: string, market: Address, token: Address, mode: Simulator = "anvil"): Chain {
   const { chain, transport, node } = createClients(url);
-  const testClient = createTestClient({ chain, transport, mode: "anvil" });
+  const testClient = createTestClient({ chain, transport, mode });
   const minter = createWalletClient({ account: account(0), chain, transport });
   const domain = { chainId: chain.id, market };
   return {
@@ -140,9 +165,12 @@ export function connectChain(url: string, market: Address, token: Address): Chai
   };
 }
 
-/** Starts anvil with a market and a token on it. */
-export async function startChain(): Promise<Chain> {
-  const { child, url } = await spawnAnvil();
+/**
+ * Starts a chain with a market and a token on it. The quick tier must use `hardhat`, because anvil needs Homebrew's
+ * libusb on Intel Macs.
+ */
+export async function startChain(simulator: Simulator = "anvil"): Promise<Chain> {
+  const { url, stop } = simulator === "anvil" ? await startAnvil() : await startHardhat();
   const { chain, transport, node } = createClients(url);
   const deployer = createWalletClient({ account: account(0), chain, transport });
   const deploy = async (abi: Abi, bytecode: Hex, args: readonly unknown[]): Promise<Address> => {
@@ -153,14 +181,7 @@ export async function startChain(): Promise<Chain> {
   };
   const market = await deploy(jobMarketAbi, jobMarketArtifact.bytecode, [10, 604_800]);
   const token = await deploy(testTokenAbi, testTokenArtifact.bytecode, ["Test Dollar", "TUSD", 6]);
-  return {
-    ...connectChain(url, market, token),
-    async stop() {
-      const ended = new Promise((resolve) => child.once("exit", resolve));
-      child.kill("SIGTERM");
-      await ended;
-    },
-  };
+  return { ...connectChain(url, market, token, simulator), stop };
 }
 
 /** A requester on account 1 that trusts the named providers. */

@@ -24,7 +24,7 @@ const PROGRAM = `export default ({ args }) => (args[0] === "deep" ? JSON.parse("
 
 let chain: Chain;
 before(async () => {
-  chain = await startChain();
+  chain = await startChain("hardhat");
   await chain.mint(chain.account(1).address, 10_000n * PRICE);
 });
 after(() => chain.stop());

@@ -31,7 +31,7 @@ const RIGHT = "forty-two\n";
 
 let chain: Chain;
 before(async () => {
-  chain = await startChain();
+  chain = await startChain("hardhat");
   await chain.mint(chain.account(1).address, 10_000n * PRICE);
 });
 after(() => chain.stop());
