@@ -5,6 +5,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./lib/check.ts";
 import { debianPackages, ensureDebianPackages, isCi } from "./test/debian.ts";
+import { waitForIdleCore } from "./test/idle.ts";
 import { killAll } from "./test/run-program.ts";
 import { runStep, type StepResult } from "./test/run-step.ts";
 import { addPrerequisites, findSteps, schedule, takeShard } from "./test/schedule.ts";
@@ -45,6 +46,24 @@ function formatDuration(ms: number): string {
     : `${Math.floor(ms / 60_000)} min ${Math.floor((ms % 60_000) / 1000)} s`;
 }
 
+/** The counts and CPU time of some steps. Cached checks are among the passed tests. */
+function sumResults(results: readonly StepResult[]): Record<"passed" | "cached" | "failed" | "cpuMs", number> {
+  const passed = results.flatMap((result) => result.passed);
+  return {
+    passed: passed.length,
+    cached: passed.filter(({ isCached }) => isCached).length,
+    failed: results.flatMap(({ failures }) => failures).length,
+    cpuMs: Math.round(results.reduce((ms, { cpuMs }) => ms + cpuMs, 0)),
+  };
+}
+
+function formatStep(result: StepResult): string {
+  const { cpuMs, ...counts } = sumResults([result]);
+  const summary = Object.entries(counts).flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : []));
+  const times = `${formatDuration(result.ms).padStart(11)} ${formatDuration(cpuMs).padStart(12)} CPU`;
+  return `${counts.failed === 0 ? "✔" : "✘"} ${result.step.padEnd(26)} ${summary.join(", ").padEnd(22)} ${times}`;
+}
+
 /** Prefers a large tmpfs that allows executables, since waiting for disk syncs proves nothing. */
 function chooseScratchParent(): string {
   const mounts = existsSync("/proc/mounts") ? readFileSync("/proc/mounts", "utf8") : "";
@@ -81,26 +100,20 @@ async function runSteps(steps: readonly Step[]): Promise<readonly StepResult[]> 
       process.exit(130);
     });
   }
-  // One more than the number of cores, because steps also wait for blocks and other processes.
-  const concurrency = availableParallelism() + 1;
-  print(`${steps.length} ${steps.length === 1 ? "step" : `steps, ${concurrency} at a time`}`);
+
+  // More steps than cores, because they also wait. The maximum bounds the load when they all wake up at once.
+  const cores = availableParallelism();
+  const concurrency = { min: cores + 1, max: cores + 3, waitForRoom: waitForIdleCore };
+  print(steps.length === 1 ? "1 step" : `${steps.length} steps, ${concurrency.min} to ${concurrency.max} at a time`);
   return await schedule(steps, concurrency, async (step) => {
     const result = await runStep(step, { scratch, seed: options.shuffle });
-    const { passed, failures, ms } = result;
-    const counts = {
-      passed: passed.length,
-      cached: passed.filter(({ isCached }) => isCached).length,
-      failed: failures.length,
-    };
-    const summary = Object.entries(counts).flatMap(([word, count]) => (count > 0 ? `${count} ${word}` : []));
-    print(
-      `${failures.length === 0 ? "✔" : "✘"} ${step.name.padEnd(26)} ${summary.join(", ").padEnd(24)} ${formatDuration(ms)}`,
-    );
+    print(formatStep(result));
     return result;
   });
 }
 
-function printSummary(results: readonly StepResult[]): boolean {
+/** `cpuMs` is that of the whole run, including prerequisites. */
+function printSummary(results: readonly StepResult[], cpuMs: number): boolean {
   const tests = results.flatMap((result) => [...result.passed, ...result.failures]);
   const slow = tests
     .filter(({ ms }) => ms >= SLOW_MS)
@@ -111,14 +124,14 @@ function printSummary(results: readonly StepResult[]): boolean {
   for (const result of results) {
     for (const { name, file, detail } of result.failures) print(`\n✘ ${result.step}: ${name}\n  ${file}\n${detail}`);
   }
-  const passed = results.flatMap((result) => result.passed).length;
-  const failed = tests.length - passed;
+
+  const { passed, cached, failed } = sumResults(results);
   const ms = Math.round(performance.now());
-  print(`\n${formatDuration(ms)}\n${passed} passed, ${failed} failed`);
-  const steps = results.map(({ step, ms, passed, failures }) => {
-    return { step, ms: Math.round(ms), passed: passed.length, failed: failures.length };
-  });
-  if (options.json) console.log(JSON.stringify({ passed, failed, ms, steps }));
+  print(`\n${formatDuration(ms)}, ${formatDuration(cpuMs)} CPU${cached > 0 ? `, ${cached} cached` : ""}`);
+  print(`${passed} passed, ${failed} failed`);
+
+  const steps = results.map((result) => ({ step: result.step, ms: Math.round(result.ms), ...sumResults([result]) }));
+  if (options.json) console.log(JSON.stringify({ passed, cached, failed, ms, cpuMs, steps }));
   return failed === 0 && passed > 0;
 }
 
@@ -149,7 +162,7 @@ async function main(): Promise<number> {
   const counted = results.filter(
     ({ step, failures }) => failures.length > 0 || chosen.some(({ name }) => name === step),
   );
-  return printSummary(counted) ? 0 : 1;
+  return printSummary(counted, sumResults(results).cpuMs) ? 0 : 1;
 }
 
 process.exitCode = await main();

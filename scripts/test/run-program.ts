@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { root } from "../lib/workspace.ts";
+import { watchCpuTime, withTimes } from "./cpu-time.ts";
 
 /** Characters kept from the end of a failed command's or file's output. */
 export const MAX_OUTPUT = 40_000;
@@ -31,16 +32,17 @@ export type ProcessResult = {
 
 /**
  * Runs a program in its own process group, which is killed when it exits or times out. `node` means the running Node.
+ * `cpuMs` includes its descendants.
  */
 export async function runProgram(
   [program = "", ...args]: readonly string[],
   timeoutMs: number,
   env: NodeJS.ProcessEnv = {},
-): Promise<ProcessResult> {
-  const child = spawn(program === "node" ? process.execPath : program, args, {
+): Promise<ProcessResult & { readonly cpuMs: number }> {
+  const child = spawn("/bin/sh", withTimes([program === "node" ? process.execPath : program, ...args]), {
     cwd: root,
     detached: true,
-    stdio: ["ignore", "pipe", "pipe"],
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
     env: {
       ...process.env,
       NO_COLOR: "1",
@@ -53,11 +55,18 @@ export async function runProgram(
       ...env,
     },
   });
+
+  const cpuTime = watchCpuTime(child.pid);
+  let times = "";
+  child.stdio[3]?.on("data", (chunk: Buffer) => {
+    times += chunk;
+  });
   let output = "";
   for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding("utf8").on("data", (text: string) => {
+    stream?.setEncoding("utf8").on("data", (text: string) => {
       output = (output + text).slice(-MAX_OUTPUT);
     });
+
   let reason: string | undefined;
   const group = child.pid;
   if (group !== undefined) groups.add(group);
@@ -71,6 +80,12 @@ export async function runProgram(
   clearTimeout(timer);
   if (group !== undefined) groups.delete(group);
   if (code === null) reason ??= `killed by ${signal}`;
-  // Some tools ignore NO_COLOR.
-  return { code: code ?? undefined, reason: reason ?? signal ?? undefined, output: stripVTControlCharacters(output) };
+
+  return {
+    code: code ?? undefined,
+    reason: reason ?? signal ?? undefined,
+    // Some tools ignore NO_COLOR.
+    output: stripVTControlCharacters(output),
+    cpuMs: cpuTime.stop(times),
+  };
 }

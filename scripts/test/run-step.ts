@@ -7,7 +7,10 @@ import { evaluateReport, type Outcome, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
 import type { Command, Step, Work } from "./steps.ts";
 
-export type StepResult = Readonly<Outcome> & { readonly step: string; readonly ms: number };
+type TimedOutcome = Outcome & { cpuMs: number };
+
+/** `ms` is wall time, and `cpuMs` the CPU time of all the step's processes. */
+export type StepResult = Readonly<TimedOutcome> & { readonly step: string; readonly ms: number };
 
 export type RunOptions = {
   /** A folder for reports. */
@@ -31,13 +34,14 @@ export async function runStep({ name, work }: Step, options: RunOptions): Promis
   return { step: name, ms: performance.now() - started, ...outcome };
 }
 
-async function runCommands(commands: readonly Command[]): Promise<Outcome> {
-  const outcome: Outcome = { passed: [], failures: [] };
+async function runCommands(commands: readonly Command[]): Promise<TimedOutcome> {
+  const outcome: TimedOutcome = { passed: [], failures: [], cpuMs: 0 };
   for (const command of commands) {
     const started = performance.now();
     let detail: string | undefined;
     const wasRun = await runUnlessCached(command, async () => {
-      const { code, reason, output } = await runProgram(command.argv, STEP_TIMEOUT_MS);
+      const { code, reason, output, cpuMs } = await runProgram(command.argv, STEP_TIMEOUT_MS);
+      outcome.cpuMs += cpuMs;
       if (code !== 0 || reason !== undefined) detail = `${reason ?? `exit code ${code}`}\n${output.trim()}`;
       return detail === undefined;
     });
@@ -50,19 +54,19 @@ async function runCommands(commands: readonly Command[]): Promise<Outcome> {
 
 type Tests = Exclude<Work, { kind: "commands" }>;
 
-async function runTests(step: string, work: Tests, { scratch, seed }: RunOptions): Promise<Outcome> {
+async function runTests(step: string, work: Tests, { scratch, seed }: RunOptions): Promise<TimedOutcome> {
   const report = join(scratch, `${step.replaceAll(/\W/g, "-")}.jsonl`);
   const files = work.kind === "node-test" ? work.files.map((file) => resolve(root, file)) : undefined;
   // Without files, `node --test` would run every test it finds.
-  if (files?.length === 0) return { passed: [], failures: [] };
+  if (files?.length === 0) return { passed: [], failures: [], cpuMs: 0 };
   const focused = files?.find((file) => FOCUSED.test(readFileSync(file, "utf8")));
   if (focused !== undefined) {
     const detail = "a test is marked as the only one to run, which hides the others";
-    return { passed: [], failures: [{ name: "no test is focused", file: focused, ms: 0, detail }] };
+    return { passed: [], failures: [{ name: "no test is focused", file: focused, ms: 0, detail }], cpuMs: 0 };
   }
   const end = await runProgram(buildCommand(work, report, seed), STEP_TIMEOUT_MS, { QUORATE_TEST_REPORT: report });
   const lines = existsSync(report) ? parseReport(readFileSync(report, "utf8")) : [];
-  return evaluateReport(lines, { ...end, files, step });
+  return { ...evaluateReport(lines, { ...end, files, step }), cpuMs: end.cpuMs };
 }
 
 function buildCommand(work: Tests, report: string, seed: string | undefined): readonly string[] {
@@ -75,6 +79,11 @@ function buildCommand(work: Tests, report: string, seed: string | undefined): re
         "test",
         "-c",
         work.config,
+        `--shard=${work.shard}/${work.shards}`,
+        // Together, the shards get a worker for every other core.
+        `--workers=${Math.floor(50 / work.shards)}%`,
+        // Playwright empties this folder when it starts.
+        `--output=.cache/web-tests/${work.shard}`,
         "--reporter=./scripts/test/playwright-reporter.ts",
       ];
     case "node-test":

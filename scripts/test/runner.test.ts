@@ -10,8 +10,8 @@ import { runUnlessCached } from "./cache.ts";
 import { ensureDebianPackages, type Machine } from "./debian.ts";
 import { evaluateReport, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
-import { runStep } from "./run-step.ts";
-import { addPrerequisites, findSteps, schedule, takeShard } from "./schedule.ts";
+import { runStep, type StepResult } from "./run-step.ts";
+import { addPrerequisites, type Concurrency, findSteps, schedule, takeShard } from "./schedule.ts";
 import { ensureSeaweedfs, findWeed } from "./seaweedfs.ts";
 import { type Command, listSteps, type Step, type Work } from "./steps.ts";
 
@@ -157,7 +157,17 @@ describe("counting", () => {
       ["bad", "missing"],
     );
     assert.match(failures[0]?.detail ?? "", /exit code 3\nwhy/);
-    assert.match(failures[1]?.detail ?? "", /ENOENT/);
+    assert.match(failures[1]?.detail ?? "", /exit code 127\n.*nonexistent\/program/);
+  });
+
+  it("adds up the CPU time of a step's commands and their child processes", async () => {
+    const burn = "while (process.cpuUsage().user + process.cpuUsage().system < 300_000);";
+    const parent = `require("child_process").execFileSync(process.execPath, ["-e", "${burn}"])`;
+    const command = { name: "burns", argv: ["node", "-e", parent] };
+    const work: Work = { kind: "commands", commands: [command, command] };
+    const { cpuMs } = await runStep({ name: "cpu", tier: "quick", work }, { scratch: folder });
+    // The shell rounds down to clock ticks.
+    assert.ok(cpuMs >= 560, `${cpuMs} ms`);
   });
 
   it("kills a program and its children on timeout", async () => {
@@ -177,9 +187,9 @@ describe("scheduling", () => {
     work,
     ...(after === undefined ? {} : { after }),
   });
-  const passed = (
-    name: string,
-  ): { step: string; ms: number; passed: { name: string; file: string; ms: number }[]; failures: never[] } => ({
+  const two: Concurrency = { min: 2, max: 2, waitForRoom: async () => {} };
+  const passed = (name: string): StepResult => ({
+    cpuMs: 0,
     step: name,
     ms: 0,
     passed: [{ name: "t", file: "f", ms: 0 }],
@@ -189,7 +199,7 @@ describe("scheduling", () => {
   it("starts steps in order, within the concurrency limit", async () => {
     const running = new Set<string>();
     const together: string[] = [];
-    const results = await schedule([step("a"), step("b"), step("c"), step("d")], 2, async ({ name }) => {
+    const results = await schedule([step("a"), step("b"), step("c"), step("d")], two, async ({ name }) => {
       running.add(name);
       await new Promise((resolve) => setImmediate(resolve));
       together.push([...running].join(""));
@@ -203,6 +213,37 @@ describe("scheduling", () => {
     );
   });
 
+  it("starts an extra step each time there is room, up to the maximum, and doesn't replace it without room", async () => {
+    const running = new Map<string, () => void>();
+    let makeRoom = (): void => {};
+    const waitForRoom = (signal: AbortSignal) =>
+      new Promise<void>((resolve, reject) => {
+        makeRoom = resolve;
+        signal.onabort = reject;
+      });
+    const steps = ["a", "b", "c", "d"].map((name) => step(name));
+    const results = schedule(steps, { min: 1, max: 3, waitForRoom }, async ({ name }) => {
+      await new Promise<void>((resolve) => running.set(name, resolve));
+      running.delete(name);
+      return passed(name);
+    });
+
+    const together: string[] = [];
+    for (const event of ["room", "room", "room", "a", "b", "c", "d"]) {
+      (running.get(event) ?? makeRoom)();
+      await new Promise((resolve) => setImmediate(resolve));
+      together.push([...running.keys()].join(""));
+    }
+    assert.deepEqual(together, ["ab", "abc", "abc", "bc", "c", "d", ""]);
+    assert.equal((await results).length, 4);
+  });
+
+  it("selects the parts of a step with it", () => {
+    const all = [step("e2e cli/holders"), step("e2e cli"), step("e2e client")];
+    assert.deepEqual(findSteps(all, ["e2e cli"]), all.slice(0, 2));
+    assert.deepEqual(findSteps(all, ["e2e cli/holders"]), all.slice(0, 1));
+  });
+
   it("runs a step after its prerequisites, and fails it without running if one failed", async () => {
     const order: string[] = [];
     const steps = [
@@ -212,7 +253,7 @@ describe("scheduling", () => {
       step("lost", ["broken"]),
       step("loster", ["lost"]),
     ];
-    const results = await schedule(steps, 2, async ({ name }) => {
+    const results = await schedule(steps, two, async ({ name }) => {
       order.push(name);
       if (name === "broken") throw new Error("crashed");
       return passed(name);
@@ -230,7 +271,7 @@ describe("scheduling", () => {
   it("reports a dependency cycle", async () => {
     const circle = [step("a", ["b"]), step("b", ["a"])];
     await assert.rejects(
-      schedule(circle, 2, async ({ name }) => passed(name)),
+      schedule(circle, two, async ({ name }) => passed(name)),
       /wait for each other: a,b/,
     );
   });

@@ -1,11 +1,11 @@
-// Which steps run, and when: a fixed number at a time, each after those it needs.
+// Which steps run, and when: a few at a time, each after those it needs.
 import type { StepResult } from "./run-step.ts";
 import type { Step } from "./steps.ts";
 
-/** The steps with these names, or whose names begin with them. */
+/** The steps with these names and their parts (`browser/1`), or else those whose names begin with them. */
 export function findSteps(all: readonly Step[], names: readonly string[]): readonly Step[] {
   return names.flatMap((wanted) => {
-    const exact = all.filter(({ name }) => name === wanted);
+    const exact = all.filter(({ name }) => name === wanted || name.startsWith(`${wanted}/`));
     const found = exact.length > 0 ? exact : all.filter(({ name }) => name.startsWith(wanted));
     if (found.length > 0) return found;
     throw new Error(`There is no step "${wanted}". Choose from: ${all.map(({ name }) => name).join(", ")}`);
@@ -26,13 +26,17 @@ export function addPrerequisites(all: readonly Step[], chosen: readonly Step[]):
   return all.filter((step) => needed.has(step));
 }
 
-/**
- * Runs steps in their order, `concurrency` at a time. One that throws, or whose prerequisite failed, counts as a failed
- * test.
- */
+/** `min` steps run at a time. Up to `max`, one more starts each time that `waitForRoom` resolves. */
+export type Concurrency = {
+  readonly min: number;
+  readonly max: number;
+  readonly waitForRoom: (signal: AbortSignal) => Promise<void>;
+};
+
+/** Runs steps in their order. One that throws, or whose prerequisite failed, counts as a failed test. */
 export async function schedule(
   steps: readonly Step[],
-  concurrency: number,
+  { min, max, waitForRoom }: Concurrency,
   run: (step: Step) => Promise<StepResult>,
 ): Promise<readonly StepResult[]> {
   const done = new Map<string, StepResult>();
@@ -45,18 +49,26 @@ export async function schedule(
       done.set(step.name, await run(step));
     } catch (error) {
       const failure = { name: "the step runs", file: step.name, ms: 0, detail: String(error) };
-      done.set(step.name, { step: step.name, ms: 0, passed: [], failures: [failure] });
+      done.set(step.name, { step: step.name, ms: 0, cpuMs: 0, passed: [], failures: [failure] });
     }
   };
+
+  let hasRoom = false;
   while (waiting.size + running.size > 0) {
     const ready = [...waiting].filter(({ after = [] }) => after.every((name) => done.has(name)));
-    for (const step of ready.slice(0, concurrency - running.size)) {
+    const freeSlots: number = Math.max(min - running.size, hasRoom ? 1 : 0);
+    for (const step of ready.slice(0, freeSlots)) {
       waiting.delete(step);
       const task: Promise<unknown> = finish(step).then(() => running.delete(task));
       running.add(task);
     }
     if (running.size === 0) throw new Error(`Steps wait for each other: ${[...waiting].map(({ name }) => name)}`);
-    await Promise.race(running);
+
+    const round = new AbortController();
+    const events = [Promise.race(running).then(() => false)];
+    if (running.size < max && ready.length > freeSlots) events.push(waitForRoom(round.signal).then(() => true));
+    hasRoom = await Promise.race(events);
+    round.abort();
   }
   return steps.flatMap(({ name }) => done.get(name) ?? []);
 }

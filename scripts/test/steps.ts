@@ -24,7 +24,7 @@ export type Work =
   /** With isolation `none` the files share a process, and so their top-level hooks. */
   | { readonly kind: "node-test"; readonly files: readonly string[]; readonly isolation: "process" | "none" }
   | { readonly kind: "solidity" }
-  | { readonly kind: "playwright"; readonly config: string };
+  | { readonly kind: "playwright"; readonly config: string; readonly shard: number; readonly shards: number };
 
 /** What the runner starts as a unit, and reports on one line. */
 export type Step = {
@@ -37,15 +37,24 @@ export type Step = {
 
 type Folder = Partial<Pick<Step, "tier" | "after">> & { readonly isolation?: "process" };
 
-/** Test folders that need something special or take long. The longest come first, so that they don't finish alone. */
+/**
+ * Test folders that need something special or take long. The longest come first, so that they don't finish alone.
+ * `folder/name` makes `name.test.ts` a separate step, which runs beside the rest of its folder.
+ */
 const FOLDERS: Readonly<Record<string, Folder>> = {
   "e2e smoke": { tier: "quick" },
   "e2e start": { after: ["packed"], isolation: "process" },
   "integration pack": { after: ["packed"], isolation: "process" },
+  "e2e cli/cli": {},
   "e2e cli": {},
+  "integration agent/orders": {},
+  "integration agent/kill": {},
   "integration agent": {},
   "integration chain": { isolation: "process" },
   "integration sdk": {},
+  // The money rules: confirmation, budgets, paying once, and wrong quorums.
+  "integration sdk/run-job": { tier: "quick" },
+  "integration sdk/run-batch": { tier: "quick" },
   "integration circuits": { after: ["keys"] },
   "e2e chaos": {},
   "e2e queries": {},
@@ -57,6 +66,8 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
 };
 /** The packages whose tests take longest. */
 const SLOW_PACKAGES = ["cli", "domain", "sandbox", "runtimes"];
+/** In one piece, the browser tests would outlast all other steps. */
+const BROWSER_SHARDS = 2;
 const SOLIDITY = ["contracts/", "test/contracts/"];
 
 const findTests = (pattern: string): readonly string[] =>
@@ -78,12 +89,27 @@ function tool(name: string, line: string, inputs?: readonly string[]): Command {
 
 const typeCheck = (name: string, folder: string): Command => ({ name, argv: ["node", ...TSC, join(root, folder)] });
 
+function getStepName(file: string): string {
+  const [, kind, folder, ...path] = file.replace(/\.test\.ts$/, "").split("/");
+  const separate = `${kind} ${folder}/${path.join("/")}`;
+  return separate in FOLDERS ? separate : `${kind} ${folder}`;
+}
+
 function listFolderSteps(): readonly Step[] {
-  const found = findTests("test/{e2e,integration}/*/**/*.test.ts").map((file) => file.split("/").slice(1, 3).join(" "));
-  return [...new Set([...Object.keys(FOLDERS), ...found])].map((name) => {
-    const { isolation, ...rest } = FOLDERS[name] ?? {};
-    return { name, tier: "full", ...rest, work: nodeTests(`test/${name.replace(" ", "/")}/**/*.test.ts`, isolation) };
+  const found = Map.groupBy(findTests("test/{e2e,integration}/*/**/*.test.ts"), getStepName);
+  return [...new Set([...Object.keys(FOLDERS), ...found.keys()])].map((name) => {
+    const { isolation = "none", ...rest } = FOLDERS[name] ?? {};
+    return { name, tier: "full", ...rest, work: { kind: "node-test", files: found.get(name) ?? [], isolation } };
   });
+}
+
+function listBrowserSteps(): readonly Step[] {
+  return Array.from({ length: BROWSER_SHARDS }, (_, index) => ({
+    name: `browser/${index + 1}`,
+    tier: "full",
+    after: ["web build", "compile"],
+    work: { kind: "playwright", config: "test/e2e/web", shard: index + 1, shards: BROWSER_SHARDS },
+  }));
 }
 
 function listPackageSteps(): readonly Step[] {
@@ -101,12 +127,7 @@ export function listSteps(): readonly Step[] {
       tier: "full",
       work: commands(script("no page of the web app is above its size limit", "scripts/web.ts --sizes")),
     },
-    {
-      name: "browser",
-      tier: "full",
-      after: ["web build", "compile"],
-      work: { kind: "playwright", config: "test/e2e/web" },
-    },
+    ...listBrowserSteps(),
     {
       name: "packed",
       tier: "full",
