@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import {
   commitmentSetTypes,
   Flag,
@@ -153,6 +154,28 @@ describe("the request queue", () => {
       subject.rejections().get(jobIdOf(request({ nonce: 2n }), testDomain))?.[0]?.code,
       "TOKEN_NOT_ACCEPTED",
     );
+  });
+
+  it("retries a lasting rejection less and less often, until capacity is freed", async () => {
+    const { add, again, skipBackoff, judged, close } = desk(() => refuses("BOND_NOT_COVERED"));
+    const countRetries = async (ticks: number): Promise<number> => {
+      const before = judged.length;
+      for (let tick = 0; tick < ticks; tick++) {
+        again();
+        await setImmediate();
+      }
+      return judged.length - before;
+    };
+    add(request(), requirements);
+    await setImmediate();
+
+    assert.equal(await countRetries(8), 8);
+    await countRetries(120);
+    assert.equal(await countRetries(240), 10);
+
+    skipBackoff();
+    assert.deepEqual([await countRetries(1), await countRetries(23)], [1, 0]);
+    await close();
   });
 
   it("renews an offer before it expires", async () => {

@@ -33,6 +33,8 @@ export type RequestQueue = {
   addRequirements(requirements: Requirements): void;
   /** Evaluates a request without making an offer. */
   wouldTake(request: Request, requirements: Requirements, signal: AbortSignal): Promise<WouldTake>;
+  /** Reconsiders every temporarily rejected request at the next tick. */
+  skipBackoff(): void;
   /** The reasons for recent rejections. */
   rejections(): ReadonlyMap<Hex, readonly Reason[]>;
   /** Runs until aborted. */
@@ -58,6 +60,12 @@ const MAX_REMEMBERED = 2000;
 /** Rejected requests kept for a retry. When full, the requester with the most loses one. */
 const MAX_WAITING = 256;
 
+/** Each retry costs RPC calls. It waits for a quarter of the ticks since the first rejection, up to this many. */
+const MAX_BACKOFF_TICKS = 24;
+
+/** The ticks of a request's first and latest rejection. */
+type Rejected = { readonly first: number; readonly last: number };
+
 /** A request with its requirements document. */
 export type SeenRequest = { readonly request: Request; readonly requirements: Requirements };
 
@@ -65,7 +73,8 @@ export type SeenRequest = { readonly request: Request; readonly requirements: Re
  * Creates a {@link RequestQueue}.
  *
  * - `judgePolicy` finds the objections that don't depend on the chain, before any lookup.
- * - `judge` collects the facts and applies the policy. It's told whether this is the requester's newest request.
+ * - `judge` collects the facts and applies the policy. It's told whether this is the requester's newest request,
+ *   and whether it was rejected before.
  * - `offer` persists the offer.
  * - `getConsumer` returns who stands behind an order's request, and takes the requester's place in the queue.
  * - `isKnown` tells whether the job has a recent offer or was opened.
@@ -80,6 +89,7 @@ export function createRequestQueue(input: {
     requirements: Requirements,
     signal: AbortSignal,
     isNewest: boolean,
+    isRetry?: boolean,
   ) => Promise<RequestJudgement>;
   readonly offer: (
     jobId: Hex,
@@ -101,10 +111,16 @@ export function createRequestQueue(input: {
   /** Not evaluated yet. */
   const queue = createFairQueue<Hex, SeenRequest>(MAX_REMEMBERED);
   /** Rejected for a temporary reason. */
-  const waiting = createFairQueue<Hex, SeenRequest>(MAX_WAITING);
+  const waiting = createFairQueue<Hex, SeenRequest & { readonly rejected: Rejected }>(MAX_WAITING);
   /** The last request of each requester. */
   const newest = new Map<string, Hex>();
   let wake = (): void => {};
+  let ticks = 0;
+  /** Requests that were last rejected up to this tick don't back off. */
+  let backoffSkippedAt = -1;
+
+  const isRetryDue = ({ first, last }: Rejected): boolean =>
+    last <= backoffSkippedAt || ticks - last >= Math.min(MAX_BACKOFF_TICKS, Math.floor((last - first) / 4));
 
   const getOwner = (request: Request): string => (input.getConsumer?.(request) ?? request.requester).toLowerCase();
   const isNewest = (jobId: Hex, request: Request): boolean => newest.get(getOwner(request)) === jobId;
@@ -119,6 +135,7 @@ export function createRequestQueue(input: {
     request: Request,
     requirements: Requirements,
     signal: AbortSignal,
+    rejected?: Rejected,
   ): Promise<void> => {
     if (input.isKnown(jobId)) return;
     const invalid = findStaticProblem(request, requirements);
@@ -126,7 +143,7 @@ export function createRequestQueue(input: {
     if (hopeless !== undefined) return refuse(jobId, hopeless);
     let judgement: RequestJudgement;
     try {
-      judgement = await judge(request, requirements, signal, isNewest(jobId, request));
+      judgement = await judge(request, requirements, signal, isNewest(jobId, request), rejected !== undefined);
     } catch (error) {
       if (signal.aborted) return;
       logger.warn("request_not_judged", { jobId, error });
@@ -139,7 +156,11 @@ export function createRequestQueue(input: {
     }
     refuse(jobId, judgement.reasons);
     if (isTemporary(judgement.reasons) && request.expiry > input.now())
-      waiting.add(getOwner(request), jobId, { request, requirements });
+      waiting.add(getOwner(request), jobId, {
+        request,
+        requirements,
+        rejected: { first: rejected?.first ?? ticks, last: ticks },
+      });
   };
 
   /** Stores a document for past or future announcements, and returns its hash. */
@@ -190,6 +211,9 @@ export function createRequestQueue(input: {
         ? { takes: true, price: judgement.price, reasons: judgement.reasons }
         : { takes: false, reasons: judgement.reasons };
     },
+    skipBackoff() {
+      backoffSkippedAt = ticks;
+    },
     rejections: () => refused,
     async run(signal) {
       while (!signal.aborted) {
@@ -205,14 +229,17 @@ export function createRequestQueue(input: {
         const isTime = queue.size === 0 && (await Promise.race([woken, ticked]));
         stop.abort();
         if (!isTime) continue;
+        ticks += 1;
         for (const { request, requirements } of input.listExpiringOffers()) enqueue(request, requirements, true);
         for (let left = waiting.size; left > 0; left--) {
           // New requests take priority over retries.
           await drain(signal);
           const next = waiting.next();
           if (signal.aborted || next === undefined) break;
-          const [jobId, { request, requirements }] = next;
-          await consider(jobId, request, requirements, signal);
+          const [jobId, entry] = next;
+          const { request, requirements, rejected } = entry;
+          if (isRetryDue(rejected)) await consider(jobId, request, requirements, signal, rejected);
+          else waiting.add(getOwner(request), jobId, entry);
         }
       }
     },
@@ -233,7 +260,8 @@ export function findStaticProblem(request: Request, requirements: Requirements):
   }
 }
 
-function isTemporary(reasons: readonly Reason[]): boolean {
+/** Whether all reasons for a rejection may clear before the request expires. */
+export function isTemporary(reasons: readonly Reason[]): boolean {
   return reasons.every(({ code }) => temporaryReasons.has(code));
 }
 
