@@ -1,6 +1,6 @@
 import { type Batch, type BlockSource, type ChainWarning, createFollower, type Follower } from "@quorate/chain";
 import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
-import { deriveSalt, type Hex, Pulse, pause, type Request, type Requirements, untilAborted } from "@quorate/core";
+import { deriveSalt, type Hex, Pulse, type Request, type Requirements, untilAborted } from "@quorate/core";
 import { decodeOrderLog } from "@quorate/sdk/orders";
 import { REQUESTS_TOPIC, type RelayClient } from "@quorate/wire";
 import type { AgentPorts } from "./agent-ports.ts";
@@ -40,7 +40,7 @@ export type Agent = {
   status(): AgentStatus;
 };
 
-/** How often to reconsider requests that were rejected for a temporary reason. */
+/** How often to look for offers to renew, and for temporarily rejected requests to reconsider. */
 const RECONSIDER_MS = 5_000;
 
 /** Creates an agent. It does nothing until `run` is called, and only `run` changes its state. */
@@ -70,8 +70,8 @@ class ProviderAgent implements Agent {
   readonly #caughtUp: PromiseWithResolvers<void> = Promise.withResolvers();
   #isCaughtUp = false;
   #stallReason: string | undefined;
-  /** Fires when a job opens, which frees capacity for another offer. */
-  readonly #opened = new Pulse();
+  /** Fires when a job opens or settles, which frees capacity for another offer. */
+  readonly #capacityFreed = new Pulse();
   /** One per endpoint that is polled for finality. */
   readonly #newBlocks: Set<Pulse> = new Set();
 
@@ -92,7 +92,11 @@ class ProviderAgent implements Agent {
     });
     this.#state = replay(this.#store.openEntries());
     const getState = (): AgentState => this.#state;
-    this.#polling = new PollingPolicy(ports, getState, () => this.#isCaughtUp);
+    this.#polling = new PollingPolicy(ports, {
+      getState,
+      getFollower: () => this.#follower,
+      isCaughtUp: () => this.#isCaughtUp,
+    });
     this.#stats = new JobStats(provider, getState);
     this.#redeliveries = new RedeliveryWatcher(ports, this.#store, {
       getState,
@@ -107,7 +111,7 @@ class ProviderAgent implements Agent {
       orders: this.#orders,
       getState,
       getStallReason: () => this.#stallReason,
-      wakeUp: (signal) => this.#polling.wakeUp(this.#follower, signal),
+      polling: this.#polling,
       record: (entry) => this.#record(entry),
     });
     this.#requests = createRequestQueue({
@@ -120,7 +124,7 @@ class ProviderAgent implements Agent {
       listExpiringOffers: () => offers.listExpiringOffers(),
       now: () => this.#state.horizons?.head.timestamp ?? 0,
       tick: async (signal) => {
-        await this.#opened.wait(signal, RECONSIDER_MS);
+        await this.#capacityFreed.wait(signal, RECONSIDER_MS);
         signal.throwIfAborted();
       },
       logger,
@@ -229,7 +233,9 @@ class ProviderAgent implements Agent {
       ...sources.map((source) => caughtUp.then(() => this.#followFinality(source, signal))),
       this.#redeliveries.watchSettled(relays, signal),
       this.#redeliveries.watchArchived(relays, signal),
-      ...(this.#ports.chain === undefined ? [] : [this.#polling.watchBonds(signal)]),
+      ...(this.#ports.chain === undefined
+        ? []
+        : [this.#polling.watchBonds(signal), this.#polling.watchForWork(signal)]),
       treasury.run(signal),
       caughtUp.then(() => this.#keeper?.run(signal) ?? untilAborted(signal)),
     ];
@@ -326,8 +332,10 @@ class ProviderAgent implements Agent {
           });
         this.#dispatch({ type: "journaled", entry });
       }
-      if (entries.some((entry) => entry.kind === "chain-fact" && entry.fact.event.eventName === "JobOpened"))
-        this.#opened.fire();
+      if (entries.some(freesCapacity)) {
+        this.#requests.skipBackoff();
+        this.#capacityFreed.fire();
+      }
       for (const { event, at } of ordered) this.#orders?.note(event, at);
       for (const request of announced) this.#requests.addAnnounced(request);
       // The head is unknown while catching up, and decisions must not use a stale time.
@@ -375,13 +383,15 @@ class ProviderAgent implements Agent {
 
   async #followFinality(source: BlockSource, signal: AbortSignal): Promise<void> {
     const { pollIntervalMs = FINALITY_POLL_MS, logger } = this.#ports;
-    const idleRounds = Math.ceil(this.#polling.getIdleFinalityPollMs() / pollIntervalMs);
     const newBlock = new Pulse();
     this.#newBlocks.add(newBlock);
-    for (let round = 0; !signal.aborted; round += 1) {
-      const hasWork = this.#ports.chain === undefined || this.#polling.hasWork();
-      const isUrgent = (hasWork && awaitsFinality(this.#state, this.#settings)) || this.#horizons?.isLate() === true;
-      if (isUrgent || round % idleRounds === 0) {
+    let polledAt = Number.NEGATIVE_INFINITY;
+    while (!signal.aborted) {
+      const isLocal = this.#ports.chain === undefined;
+      const isDue = isLocal ? awaitsFinality(this.#state, this.#settings) : this.#polling.isFinalityDue();
+      const isUrgent = isDue || this.#horizons?.isLate() === true;
+      if (isUrgent || performance.now() - polledAt >= this.#polling.getIdleFinalityPollMs()) {
+        polledAt = performance.now();
         const moved = await this.#horizons?.poll(source, signal).catch((error: unknown) => {
           logger.debug("finality_not_read", { source: source.name, error });
           return false;
@@ -390,8 +400,7 @@ class ProviderAgent implements Agent {
         this.#reportStall();
       }
       // Finality advances with new blocks. The timeout covers a lagging endpoint and exceeds the follower's jitter.
-      if (isUrgent) await newBlock.wait(signal, pollIntervalMs * 1.25);
-      else await pause(pollIntervalMs, signal).catch(() => {});
+      await newBlock.wait(signal, pollIntervalMs * 1.25);
     }
   }
 
@@ -409,8 +418,12 @@ class ProviderAgent implements Agent {
       else if (envelope.kind === "requirements") {
         this.#requests.addRequirements(envelope.body.requirements);
         // An announcement follows, which an idle agent would see minutes late.
-        this.#polling.wakeUp(this.#follower, signal).catch(() => {});
+        this.#polling.expectEvent();
       }
     }
   }
+}
+
+function freesCapacity(entry: JournalEntry): boolean {
+  return entry.kind === "chain-fact" && ["JobOpened", "JobSettled"].includes(entry.fact.event.eventName);
 }

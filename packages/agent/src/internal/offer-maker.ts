@@ -5,8 +5,9 @@ import { judgeRequest, type RequestJudgement } from "./judge-request.ts";
 import { getOfferKeyPair } from "./offer-key.ts";
 import type { OrderRequests } from "./orders/order-requests.ts";
 import type { Unstamped } from "./perform-ports.ts";
+import type { PollingPolicy } from "./polling-policy.ts";
 import { collectRequestFacts, isOfferExpiring } from "./request-facts.ts";
-import type { SeenRequest } from "./request-queue.ts";
+import { isTemporary, type SeenRequest } from "./request-queue.ts";
 import type { AgentState } from "./state.ts";
 import type { AgentStore } from "./store.ts";
 
@@ -16,11 +17,10 @@ const UNBOUNDED: bigint = 2n ** 256n;
 /** What an {@link OfferMaker} needs from the running agent. */
 export type OfferHost = {
   readonly orders?: OrderRequests | undefined;
+  readonly polling: Pick<PollingPolicy, "catchUp" | "estimateChainTime" | "isBehind">;
   getState(): AgentState;
   /** Why finality has stalled, if it has. */
   getStallReason(): string | undefined;
-  /** Catches up with the chain if the agent was idle. */
-  wakeUp(signal: AbortSignal): Promise<void>;
   record(entry: Unstamped): void;
 };
 
@@ -63,9 +63,34 @@ export class OfferMaker {
     requirements: Requirements,
     signal: AbortSignal,
     isNewest: boolean,
+    isRetry = false,
+  ): Promise<RequestJudgement> {
+    const { polling } = this.#host;
+    // Most retries end in another rejection, and only an offer needs the exact chain time.
+    if (isRetry && polling.isBehind() && !this.#hasLapsedOffer()) {
+      const judgement = await this.#evaluate(request, requirements, signal, isNewest);
+      if (!judgement.takes && isTemporary(judgement.reasons)) return judgement;
+    }
+
+    await polling.catchUp(signal);
+    return this.#evaluate(request, requirements, signal, isNewest);
+  }
+
+  /** Whether an offer has expired unnoticed, and would still count against a request. */
+  #hasLapsedOffer(): boolean {
+    const { jobs, horizons } = this.#host.getState();
+    const known = horizons?.head.timestamp ?? 0;
+    const now = this.#host.polling.estimateChainTime();
+    return [...jobs.values()].some(({ offer }) => offer !== undefined && known < offer.expiry && offer.expiry <= now);
+  }
+
+  async #evaluate(
+    request: Request,
+    requirements: Requirements,
+    signal: AbortSignal,
+    isNewest: boolean,
   ): Promise<RequestJudgement> {
     const { provider, domain, reader, relays, sandbox, signer, policy } = this.#ports;
-    await this.#host.wakeUp(signal);
     const { orders } = this.#host;
     const problem = await orders?.findProblem(request, signal);
     if (problem !== undefined) return { takes: false, reasons: [problem] };
@@ -110,11 +135,11 @@ export class OfferMaker {
       const last = this.#store.getEntries(jobId).at(-1);
       return last?.kind !== "job-closed" || last.why !== "offer-expired";
     }
-    return !isOfferExpiring(job, this.#host.getState().horizons?.head.timestamp ?? 0);
+    return !isOfferExpiring(job, this.#host.polling.estimateChainTime());
   }
 
   listExpiringOffers(): readonly SeenRequest[] {
-    const now = this.#host.getState().horizons?.head.timestamp ?? 0;
+    const now = this.#host.polling.estimateChainTime();
     return [...this.#host.getState().jobs.values()].flatMap((job) => {
       const { request, requirements } = job;
       return request !== undefined && requirements !== undefined && isOfferExpiring(job, now)

@@ -1,11 +1,13 @@
 import type { ChainProfile, createFollower, Follower } from "@quorate/chain";
-import { type Address, pause } from "@quorate/core";
+import { type Address, pause, statusAt } from "@quorate/core";
 import type { AgentPorts } from "./agent-ports.ts";
-import { ARCHIVE_AFTER_S } from "./archiving.ts";
-import { type AgentState, getJobFacts } from "./state.ts";
+import { REDELIVERY_PAUSE_SECONDS } from "./delivering.ts";
+import { OfferWatch } from "./offer-watch.ts";
+import { type AgentState, type BlockRef, getJobFacts, type Horizons, type JobState } from "./state.ts";
 
 /** How often to check whether the woken follower has caught up. */
 const CATCH_UP_POLL_MS = 100;
+const CATCH_UP_TIMEOUT_MS = 60_000;
 /** Poll interval while idle. It's longer for endpoints with a small log range. */
 const IDLE_POLL_MS = { usual: 60_000, costly: 180_000 } as const;
 /** An endpoint that returns fewer blocks per log query than this is expensive to follow. */
@@ -16,7 +18,7 @@ const MAX_IDLE_LOG_QUERIES = 8;
 const LOOKBACK_MS = 600_000;
 /** Orders wait for a keeper much longer. */
 const KEEPER_LOOKBACK_MS = 86_400_000;
-/** How long the agent stays active after evaluating a request. */
+/** How long the agent follows every block when it expects an event. */
 const STAY_ACTIVE_MS = 60_000;
 /** How often to recheck bonds that are still locked although this data folder has no work. */
 const BONDS_POLL_MS = 600_000;
@@ -25,21 +27,35 @@ const BONDS_RETRY_MS = 5_000;
 export const FINALITY_POLL_MS = 1_000;
 /** Finality is polled while idle too, so that an outage is noticed before it matters. */
 const IDLE_FINALITY_POLL_MS = 20_000;
+/** How often to poll finality during a job while none of its steps can become final. */
+const JOB_FINALITY_POLL_MS = 20_000;
+
+/** What a {@link PollingPolicy} needs from the running agent. */
+export type PollingHost = {
+  getState(): AgentState;
+  getFollower(): Follower | undefined;
+  /** Whether the agent has reached the head since it started. */
+  isCaughtUp(): boolean;
+};
 
 /** Decides how much of the chain the agent reads, and how often. An idle agent polls rarely and skips blocks. */
 export class PollingPolicy {
   readonly #ports: AgentPorts;
-  readonly #getState: () => AgentState;
-  readonly #isCaughtUp: () => boolean;
-  /** When a request was last evaluated, in local milliseconds since the epoch. */
-  #activeAt = 0;
+  readonly #host: PollingHost;
+  readonly #offers: OfferWatch;
+  /** When an event was last expected, in local milliseconds since the epoch. */
+  #expectedAt = Number.NEGATIVE_INFINITY;
+  /** Whether the follower has been idle since it last caught up. */
+  #isBehind = false;
+  /** How many callers are waiting for the follower to catch up. */
+  #waiting = 0;
   /** Whether this provider may have bonds locked, which means open jobs, possibly unknown to this data folder. */
   #hasBondsLocked = true;
 
-  constructor(ports: AgentPorts, getState: () => AgentState, isCaughtUp: () => boolean) {
+  constructor(ports: AgentPorts, host: PollingHost) {
     this.#ports = ports;
-    this.#getState = getState;
-    this.#isCaughtUp = isCaughtUp;
+    this.#host = host;
+    this.#offers = new OfferWatch(ports, () => host.getState());
   }
 
   /** Follower options that save RPC calls: a new agent starts near the head, and an idle one polls rarely. */
@@ -51,10 +67,16 @@ export class PollingPolicy {
       sparse: true,
       blockMs: chain.blockMs,
       tipBlocks: Math.max(policy.finality.depth, policy.confirmations, chain.depth),
-      // A keeper that polls rarely would miss its turns.
-      isCalm: () => this.#isIdle() && policy.keeper?.enabled !== true,
-      // Some limits are only known after the endpoint has rejected a query.
-      calmPollIntervalMs: () => (range() < COSTLY_LOG_RANGE ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual),
+      isCalm: () => {
+        const isCalm = this.#mayRest();
+        this.#isBehind ||= isCalm;
+        return isCalm;
+      },
+      calmPollIntervalMs: () => {
+        // Some limits are only known after the endpoint has rejected a query.
+        const savesCalls = range() < COSTLY_LOG_RANGE && !this.hasWork();
+        return savesCalls ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual;
+      },
       readFrom: (head, logRange, { blockMs = chain.blockMs }) => {
         if (!this.hasWork() && !this.#hasBondsLocked)
           return head - Math.min(Math.ceil(lookbackMs / blockMs), MAX_IDLE_LOG_QUERIES * logRange);
@@ -66,33 +88,76 @@ export class PollingPolicy {
 
   /** Whether missing an event could cost money, because of a live offer, an active job or a pending transaction. */
   hasWork(): boolean {
-    const now = this.#getState().horizons?.head.timestamp ?? 0;
-    if (this.#ports.outbox.pending().length > 0) return true;
-    return [...this.#getState().jobs.values()].some((job) => {
-      const facts = getJobFacts(job);
-      if (facts === undefined) return job.offer !== undefined;
-      return facts.settled === undefined || now - facts.settled.settledAt < ARCHIVE_AFTER_S;
-    });
+    return this.#offers.hasOffers() || this.#isBusy();
+  }
+
+  #isBusy(): boolean {
+    const { jobs, horizons } = this.#host.getState();
+    return this.#ports.outbox.pending().length > 0 || [...jobs.values()].some((job) => isActive(job, horizons));
   }
 
   #isIdle(): boolean {
-    const inactiveMs = Math.abs(this.#ports.clock.now() - this.#activeAt);
-    return this.#isCaughtUp() && inactiveMs > STAY_ACTIVE_MS && !this.hasWork();
+    const expectsEvent = Math.abs(this.#ports.clock.now() - this.#expectedAt) <= STAY_ACTIVE_MS;
+    if (this.#offers.needsEveryBlock() || expectsEvent || this.#waiting > 0) return false;
+    return this.#host.isCaughtUp() && !this.#isBusy();
   }
 
-  /** Catches up with the chain before a decision that depends on chain time. */
-  async wakeUp(follower: Follower | undefined, signal: AbortSignal): Promise<void> {
-    const wasIdle = this.#ports.chain !== undefined && this.#isIdle();
+  /** Orders only appear on chain, so a keeper that polls rarely would miss its turns. */
+  #mayRest(): boolean {
+    return this.#ports.policy.keeper?.enabled !== true && this.#isIdle();
+  }
+
+  /** Whether the agent's chain time is stale because it has been idle. */
+  isBehind(): boolean {
+    return this.#isBehind;
+  }
+
+  /** Estimates the head's timestamp without an RPC call. Use it to schedule a decision, never to make one. */
+  estimateChainTime(): number {
+    const known = this.#host.getState().horizons?.head.timestamp ?? 0;
+    if (!this.#isBehind) return known;
+
+    const { head, lastPollAt } = this.#host.getFollower()?.status() ?? {};
+    if (head === undefined || lastPollAt === undefined) return known;
+    return head.timestamp + Math.floor(Math.abs(this.#ports.clock.now() - lastPollAt) / 1_000);
+  }
+
+  /** Follows every block for a while. */
+  expectEvent(): void {
+    this.#expectedAt = this.#ports.clock.now();
+  }
+
+  /** Catches up with the chain before a decision that depends on chain time. The agent may be idle again afterward. */
+  async catchUp(signal: AbortSignal): Promise<void> {
+    const follower = this.#host.getFollower();
+    if (!this.#isBehind || follower === undefined) return;
+
     const { clock } = this.#ports;
-    this.#activeAt = clock.now();
-    if (!wasIdle) return;
-    follower?.wake();
+    const wokenAt = clock.now();
     const isFresh = (): boolean => {
-      const { caughtUp, cursor, head } = follower?.status() ?? {};
-      return caughtUp === true && cursor?.number === head?.number;
+      const { caughtUp, cursor, head, lastPollAt = 0 } = follower.status();
+      return caughtUp && cursor?.number === head?.number && lastPollAt >= wokenAt;
     };
-    for (const end = clock.now() + STAY_ACTIVE_MS; !isFresh() && clock.now() < end; )
-      await pause(CATCH_UP_POLL_MS, signal);
+
+    this.#waiting += 1;
+    try {
+      follower.wake();
+      do await pause(CATCH_UP_POLL_MS, signal);
+      while (!isFresh() && Math.abs(clock.now() - wokenAt) < CATCH_UP_TIMEOUT_MS);
+      this.#isBehind = false;
+    } finally {
+      this.#waiting -= 1;
+    }
+  }
+
+  /** Wakes the idle follower as soon as there is work, or an offer's job has been opened. */
+  async watchForWork(signal: AbortSignal): Promise<void> {
+    const { pollIntervalMs = FINALITY_POLL_MS } = this.#ports;
+    while (!signal.aborted) {
+      if (this.#mayRest() && (await this.#offers.mayHaveOpened(signal))) this.expectEvent();
+      if (!this.#mayRest()) await this.catchUp(signal).catch(() => {});
+      await pause(Math.min(pollIntervalMs, FINALITY_POLL_MS), signal).catch(() => {});
+    }
   }
 
   /** Work may lock bonds. Afterward, blocks are only skipped again once the market reports none locked. */
@@ -124,8 +189,37 @@ export class PollingPolicy {
     }
   }
 
+  /** Whether the endpoints' next answers about finality could let a job advance. */
+  isFinalityDue(): boolean {
+    const { jobs, horizons } = this.#host.getState();
+    if (horizons === undefined) return false;
+
+    const { head, deep = head, final } = horizons;
+    const candidate = this.#ports.policy.finality.mode === "depth" ? deep : head;
+    return [...jobs.values()].some((job) => isActive(job, horizons) && changesBetween(job, final, candidate));
+  }
+
   /** How often to poll finality when no job waits for it. */
   getIdleFinalityPollMs(): number {
-    return this.#ports.chain === undefined ? IDLE_FINALITY_POLL_MS : IDLE_POLL_MS.costly;
+    if (this.#ports.chain === undefined) return IDLE_FINALITY_POLL_MS;
+    return this.#isBusy() ? JOB_FINALITY_POLL_MS : IDLE_POLL_MS.costly;
   }
+}
+
+/** Whether an opened job still depends on new blocks. Uploading and retaining a result don't. */
+function isActive(job: JobState, horizons: Horizons | undefined): boolean {
+  if (job.chain.length === 0) return false;
+  if (horizons?.final === undefined || getJobFacts(job, horizons.final.number)?.settled === undefined) return true;
+
+  const nextUploadAt = (job.lastUploadAt ?? 0) + REDELIVERY_PAUSE_SECONDS;
+  return job.redeliveryAskedAt !== undefined && horizons.head.timestamp < nextUploadAt;
+}
+
+/** Whether a job has an event, or passes a deadline that changes its status, after one block and up to another. */
+function changesBetween(job: JobState, from: BlockRef | undefined, to: BlockRef): boolean {
+  if (from === undefined) return true;
+  if (job.chain.some(({ block }) => block.number > from.number && block.number <= to.number)) return true;
+
+  const facts = getJobFacts(job, from.number);
+  return facts !== undefined && statusAt(facts, from.timestamp).status !== statusAt(facts, to.timestamp).status;
 }
