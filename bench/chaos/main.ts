@@ -6,7 +6,7 @@ import { faults } from "./fault-kinds.ts";
 
 const USAGE = `usage: npm run chaos [-- options]
        npm run chaos -- nodes [--only <chain,…>] [--json]   endpoints with limits, on each chain that is known
-       npm run chaos -- idle [--json]                       what agents without work take of free plans, in ten minutes
+       npm run chaos -- idle [--only <chain>] [--json]      RPC calls of agents on free plans, idle and with ten jobs a day
        npm run chaos -- cluster [--jobs <number>] [--json]  workers, agents and relays on PostgreSQL, killed at random
        npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
        npm run chaos -- upgrade --from <quorate>            an earlier version is replaced while jobs are under way
@@ -43,9 +43,11 @@ if (options.positionals[0] === "nodes") {
   // The app's pages would keep the process alive.
   process.exit(nodes.failed === 0 ? 0 : 1);
 } else if (options.positionals[0] === "idle") {
-  const idle = await (await import("./nodes/nodes.ts")).reportIdleUsage(Number(options.port), say);
-  if (options.json) console.log(JSON.stringify({ idle }));
-  process.exit(Object.values(idle).every((share) => share > 0 && share < 0.5) ? 0 : 1);
+  const { reportUsage } = await import("./nodes/nodes.ts");
+  const usage = await reportUsage(options.only ?? "polygon", Number(options.port), say);
+  const idle = Object.fromEntries(usage.map(({ plan, share }) => [plan, share.idleDay]));
+  if (options.json) console.log(JSON.stringify({ idle, usage }));
+  process.exit(usage.every(({ share }) => share.idleDay > 0 && share.idleDay < 0.5 && share.tenJobDay < 1) ? 0 : 1);
 } else if (options.positionals[0] === "cluster") {
   requirePrograms("postgresql", "seaweedfs");
   const { runClusterTrial } = await import("./cluster/cluster.ts");

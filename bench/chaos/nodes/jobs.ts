@@ -1,21 +1,16 @@
 // Agents run whole jobs through realistic RPC endpoints, on a local chain that imitates a real one.
 import { rmSync, writeFileSync } from "node:fs";
-import { setTimeout as wait } from "node:timers/promises";
 import type { ChainProfile } from "@quorate/chain";
 import { type LimitedNode, seededRandom, startLimitedNode } from "@quorate/testkit";
 import { withChainRules } from "../../../test/integration/chain/chain-rules.ts";
 import { type BenchJobOptions, runJob } from "../../lib/job.ts";
-import { startSite } from "../site.ts";
+import { type Site, startSite } from "../site.ts";
 import { type Endpoint, getEndpointRules } from "./endpoints.ts";
 import { createLoss } from "./loss.ts";
-import { plans } from "./plans.ts";
 import type { Trial } from "./trials.ts";
 
-/** Warm-up period, which isn't counted. */
-const WARM_UP_MS = 90_000;
-
 const dollars = (amount: number): bigint => BigInt(amount) * 1_000_000n;
-const jobOptions: BenchJobOptions = {
+export const jobOptions: BenchJobOptions = {
   spares: 0,
   setVotes: false,
   priceCeiling: dollars(150),
@@ -30,10 +25,22 @@ const jobOptions: BenchJobOptions = {
   quorum: 2,
 };
 
-type Options = { readonly folder: string; readonly port: number; readonly onStep: (text: string) => void };
+export type Options = { readonly folder: string; readonly port: number; readonly onStep: (text: string) => void };
+
+type Market = {
+  readonly site: Site;
+  /** Each party's endpoints. */
+  readonly nodes: ReadonlyMap<string, readonly LimitedNode[]>;
+  readonly loss: ReturnType<typeof createLoss>;
+  stop(): Promise<void>;
+};
 
 /** Starts a market whose parties reach the chain through rate-limited endpoints. */
-async function startMarket(profile: ChainProfile, { folder, port, onStep }: Options) {
+export async function startMarket(
+  profile: ChainProfile,
+  { folder, port, onStep }: Options,
+  policy: object = {},
+): Promise<Market> {
   const nodes = new Map<string, LimitedNode[]>();
   const loss = createLoss();
   // With a real chain's ID, every party treats it as that chain.
@@ -48,7 +55,7 @@ async function startMarket(profile: ChainProfile, { folder, port, onStep }: Opti
     chain,
     blockTimeMs: profile.blockMs,
     // The local market's agents are keepers, which never go idle.
-    policy: { keeper: undefined },
+    policy: { keeper: undefined, ...policy },
     front: async (who, rpc) => {
       const ask = withChainRules(rpc, profile);
       const node = await startLimitedNode({}, who === "requester" ? ask : loss.before(ask));
@@ -62,38 +69,6 @@ async function startMarket(profile: ChainProfile, { folder, port, onStep }: Opti
     for (const path of [folder, chain]) rmSync(path, { recursive: true, force: true });
   };
   return { site, nodes, loss, stop };
-}
-
-/**
- * Measures how much of each free plan idle agents use, by extrapolating a few minutes to a day.
- *
- * @returns Per plan, the share used at the busiest endpoint; 0.5 is half the plan.
- */
-export async function measureIdle(
-  profile: ChainProfile,
-  minutes: number,
-  options: Options,
-): Promise<Readonly<Record<string, number>>> {
-  const { site, nodes, stop } = await startMarket(profile, options);
-  try {
-    const counted = plans.map((plan, index) => {
-      const own = nodes.get(site.organizations[index]?.slug ?? "") ?? [];
-      for (const node of own) node.change(plan.rules);
-      return { plan, own };
-    });
-    // Skip the startup period.
-    await wait(WARM_UP_MS);
-    const before = counted.map(({ own }) => own.map(({ counts }) => counts.credits));
-    await wait(minutes * 60_000);
-    return Object.fromEntries(
-      counted.map(({ plan, own }, index) => {
-        const most = Math.max(...own.map(({ counts }, place) => counts.credits - (before[index]?.[place] ?? 0)));
-        return [plan.name, Math.round((most * 1_440 * 1_000) / minutes / plan.creditsOfDay) / 1_000];
-      }),
-    );
-  } finally {
-    await stop();
-  }
 }
 
 /**

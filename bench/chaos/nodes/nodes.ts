@@ -5,15 +5,14 @@ import { join } from "node:path";
 import { type ChainProfile, chainOf, chains, keepsUp } from "@quorate/chain";
 import { QuorateError } from "@quorate/core";
 import { type Endpoint, endpoints } from "./endpoints.ts";
-import { measureIdle, runJobTrials, sampleEndpoints } from "./jobs.ts";
+import { runJobTrials, sampleEndpoints } from "./jobs.ts";
 import { type Trial, testEndpoints } from "./trials.ts";
+import { measureUsage, type Usage } from "./usage.ts";
 
 /** Chains tested in parallel. Most of the time is spent waiting, but a job market has many processes. */
 const CONCURRENCY = { followers: 5, markets: 2 } as const;
 /** Ports reserved per market. */
 const PORTS = 10;
-/** How long idle agents are measured. Some of their requests come only every few minutes. */
-const IDLE_MINUTES = 8;
 
 type Log = (line: string) => void;
 
@@ -73,17 +72,20 @@ export async function runEndpointTrials(
   return nodes;
 }
 
-/**
- * Counts the RPC requests of idle agents.
- *
- * @returns Per free plan, the share of a day's allowance that they use.
- */
-export async function reportIdleUsage(port: number, say: Log): Promise<Readonly<Record<string, number>>> {
-  const chain = chainOf("polygon") as ChainProfile;
-  const idle = await measureIdle(chain, IDLE_MINUTES, getTrialOptions(chain, port, say));
-  const words = Object.entries(idle).map(([plan, share]) => `${plan} ${Math.round(share * 100)} %`);
-  say(words.join(", "));
-  return idle;
+/** Counts the RPC calls of an agent on each free plan, on the chain with this name. */
+export async function reportUsage(name: string, port: number, say: Log): Promise<readonly Usage[]> {
+  const chain = chainOf(name);
+  if (chain === undefined) throw new QuorateError("CHAOS_NODE", `There is no chain "${name}".`);
+
+  const usage = await measureUsage(chain, getTrialOptions(chain, port, say));
+  const percent = (share: number): string => `${Math.round(share * 100)}% of the plan`;
+  for (const { plan, calls, share } of usage) {
+    const ratio = (calls.tenJobDay / calls.idleDay).toFixed(2);
+    say(`${plan}: an idle day takes ${calls.idleDay} calls, ${percent(share.idleDay)}`);
+    say(`  a day with ten jobs: ${calls.tenJobDay} calls (${ratio} times as many), ${percent(share.tenJobDay)}`);
+    say(`  with an unopened and a refused request: ${calls.waitingMinute} calls a minute`);
+  }
+  return usage;
 }
 
 /** Whether the CLI warns about this rate limit. Such plans aren't expected to keep up with the head. */

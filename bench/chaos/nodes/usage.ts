@@ -1,0 +1,139 @@
+// Counts the RPC calls of real agents on free plans, and extrapolates them to a day.
+import { setTimeout as wait } from "node:timers/promises";
+import type { ChainProfile } from "@quorate/chain";
+import { type Hex, QuorateError } from "@quorate/core";
+import { makePackage } from "@quorate/sdk";
+import type { LimitedNode } from "@quorate/testkit";
+import { sumPackage } from "../../lib/job.ts";
+import type { Site } from "../site.ts";
+import { jobOptions, type Options, startMarket } from "./jobs.ts";
+import { type Plan, plans } from "./plans.ts";
+
+/** What one agent uses. */
+export type Usage = {
+  readonly plan: string;
+  /** Summed over its endpoints. */
+  readonly calls: Readonly<Record<"idleDay" | "tenJobDay" | "waitingMinute", number>>;
+  /** Of the daily allowance, at its busiest endpoint. 0.5 is half the plan. */
+  readonly share: Readonly<Record<"idleDay" | "tenJobDay", number>>;
+};
+
+type Unit = "calls" | "credits";
+type Period = { readonly ms: number; used(node: LimitedNode, unit: Unit): number };
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+/** Not counted after a start or a new request. */
+const WARM_UP_MS = 90_000;
+/** Some of an idle agent's calls come only every three minutes. */
+const IDLE_MS = 6 * MINUTE_MS;
+/** Counted as part of a job, after its result has arrived. */
+const AFTER_JOB_MS = MINUTE_MS;
+/** Offers are renewed this often. */
+const WAITING_MS = 4 * MINUTE_MS;
+const OFFERS_TIMEOUT_MS = 2 * MINUTE_MS;
+const JOB_TIMEOUT_MS = 15 * MINUTE_MS;
+/** More than the requester has, so agents refuse the request for now. */
+const UNFUNDED_PRICE = 10n ** 13n;
+
+/** Measures a job, the idle time after it, and requests that wait. Each agent has three endpoints on one plan. */
+export async function measureUsage(profile: ChainProfile, options: Options): Promise<readonly Usage[]> {
+  const { onStep } = options;
+  const { confirmations, depth } = profile;
+  const presets = { confirmations, finality: { depth }, carrying: undefined };
+  const { site, nodes, stop } = await startMarket(profile, options, presets);
+  try {
+    await Promise.all(site.organizations.slice(plans.length).map(({ process }) => process().stop()));
+    const agents = plans.map((plan, index) => ({ plan, own: nodes.get(site.organizations[index]?.slug ?? "") ?? [] }));
+    for (const { plan, own } of agents) for (const node of own) node.change(plan.rules);
+
+    const measure = async (title: string, work: () => Promise<void>): Promise<Period> => {
+      const period = await count(
+        agents.flatMap(({ own }) => own),
+        work,
+      );
+      const calls = agents.map(({ own }) => sum(own.map((node) => period.used(node, "calls"))));
+      onStep(`${title}: ${calls.join(", ")} calls in ${Math.round(period.ms / 1_000)} s`);
+      return period;
+    };
+
+    await wait(WARM_UP_MS);
+    const job = await measure("a job", async () => {
+      await finishJob(site, await requestJob(site));
+      await wait(AFTER_JOB_MS);
+    });
+    const idle = await measure("idle", () => wait(IDLE_MS));
+
+    const unopened = await requestJob(site);
+    await requestJob(site, UNFUNDED_PRICE);
+    await wait(WARM_UP_MS);
+    const waiting = await measure("an unopened and a refused request", () => wait(WAITING_MS));
+    await measure("a job that is opened late", () => finishJob(site, unopened));
+
+    return agents.map(({ plan, own }) => extrapolate(plan, own, { idle, job, waiting }));
+  } finally {
+    await stop();
+  }
+}
+
+async function count(nodes: readonly LimitedNode[], work: () => Promise<void>): Promise<Period> {
+  const read = () => new Map(nodes.map((node) => [node, { ...node.counts }]));
+  const before = read();
+  const begun = performance.now();
+
+  await work();
+
+  const after = read();
+  return {
+    ms: performance.now() - begun,
+    used: (node, unit) => (after.get(node)?.[unit] ?? 0) - (before.get(node)?.[unit] ?? 0),
+  };
+}
+
+function extrapolate(
+  { name, creditsOfDay }: Plan,
+  nodes: readonly LimitedNode[],
+  { idle, job, waiting }: Readonly<Record<"idle" | "job" | "waiting", Period>>,
+): Usage {
+  const getDay = (jobs: number, unit: Unit): readonly number[] =>
+    nodes.map((node) => jobs * job.used(node, unit) + (idle.used(node, unit) * (DAY_MS - jobs * job.ms)) / idle.ms);
+  const getCalls = (jobs: number): number => Math.round(sum(getDay(jobs, "calls")));
+  const getShare = (jobs: number): number => Number((Math.max(...getDay(jobs, "credits")) / creditsOfDay).toFixed(3));
+  const waitingMinute = Math.round((sum(nodes.map((node) => waiting.used(node, "calls"))) * MINUTE_MS) / waiting.ms);
+
+  return {
+    plan: name,
+    calls: { idleDay: getCalls(0), tenJobDay: getCalls(10), waitingMinute },
+    share: { idleDay: getShare(0), tenJobDay: getShare(10) },
+  };
+}
+
+/** Requests a job with the default windows. It needs every agent's vote. */
+async function requestJob({ requester, market }: Site, priceCeiling = jobOptions.priceCeiling): Promise<Hex> {
+  const { commitWindow: _commit, revealWindow: _reveal, offerWindow: _offer, ...terms } = jobOptions;
+  const prepared = makePackage({ ...sumPackage, manifest: { ...sumPackage.manifest, args: ["1000"] } });
+  const wishes = { ...terms, quorum: terms.seats, priceCeiling, token: market.deployment.token };
+  const { jobId } = await requester.requestJob({ prepared, wishes, label: "usage" });
+  return jobId;
+}
+
+/** Opens a job, and waits until the providers have delivered its result. */
+async function finishJob({ requester }: Site, jobId: Hex): Promise<void> {
+  const offers = [];
+  const providers = new Set<string>();
+  for await (const offer of requester.collectOffers(jobId, { timeoutMs: OFFERS_TIMEOUT_MS })) {
+    offers.push(offer);
+    if (offer.kind === "offer" && offer.judgement.accepted) providers.add(offer.offer.provider);
+    if (providers.size === plans.length) break;
+  }
+  if (providers.size < plans.length)
+    throw new QuorateError("CHAOS_STUCK", `Only ${providers.size} agents have a live offer for job ${jobId}.`);
+
+  await requester.openJob(jobId, await requester.selectOffers(jobId, offers));
+  for await (const _ of requester.watchJob(jobId, { signal: AbortSignal.timeout(JOB_TIMEOUT_MS) }));
+  await requester.fetchResult(jobId, { timeoutMs: JOB_TIMEOUT_MS });
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
