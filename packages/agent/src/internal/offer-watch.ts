@@ -1,4 +1,5 @@
-import { type Hex, pause } from "@quorate/core";
+import { withTimeout } from "@quorate/chain";
+import type { Hex } from "@quorate/core";
 import type { AgentPorts } from "./agent-ports.ts";
 import type { AgentState, JobState } from "./state.ts";
 
@@ -50,16 +51,13 @@ export class OfferWatch {
     if (due.length === 0) return false;
     for (const { times } of due) times.checkedAt = clock.now();
 
-    const done = new AbortController();
     try {
-      const answers = Promise.all(due.map(({ job }) => reader.wasOpened?.(job.jobId)));
-      const timeout = pause(CHECK_TIMEOUT_MS, AbortSignal.any([signal, done.signal]));
-      return await Promise.race([answers.then((opened) => opened.includes(true)), timeout.then(() => true)]);
+      const ask = () => Promise.all(due.map(({ job }) => reader.wasOpened?.(job.jobId)));
+      const opened = await withTimeout(CHECK_TIMEOUT_MS, signal, ask);
+      return opened.includes(true);
     } catch (error) {
       logger.debug("offers_not_checked", { error });
       return true;
-    } finally {
-      done.abort();
     }
   }
 

@@ -20,7 +20,7 @@ function createPolicy(subject: TestAgent, changes: Record<string, unknown> = {})
   const clock = fakeClock();
   const ports = { chain, clock, outbox, policy: buildPolicy(changes), reader: fakeReader(), logger: silentLogger };
   const host = { getState: () => subject.state, getFollower: () => undefined, isCaughtUp: () => true };
-  const polling = new PollingPolicy(ports as AgentPorts, host);
+  const polling = new PollingPolicy({ ...ports, domain: subject.world.settings.domain } as AgentPorts, host);
   return { clock, polling, rests: () => polling.getFollowerOptions(chain).isCalm?.() };
 }
 
@@ -71,6 +71,23 @@ describe("the polling policy", () => {
       subject.mine([subject.world.opened()]);
       assert.equal(rests(), false);
     }
+  });
+
+  it("polls less often in the middle of a wait for finality, but never while seats commit", () => {
+    const committed = seated();
+    committed.mine([0, 1, 2].map((place) => committed.world.committed(place)));
+    const listIntervals = (subject: TestAgent): readonly number[] => {
+      const { polling } = createPolicy(subject, { finality: { seconds: 128 } });
+      const { now } = subject.world;
+      return [9, 60, 119].map((seconds) => {
+        subject.mine([], now + seconds);
+        return polling.getMinPollMs();
+      });
+    };
+
+    assert.deepEqual(listIntervals(seated()), [0, 0, 0]);
+    assert.deepEqual(listIntervals(committed), [0, 5_000, 0]);
+    assert.deepEqual(listIntervals(settle()), [0, 5_000, 0]);
   });
 
   it("asks for finality only once an event or a missed deadline is deep enough", () => {

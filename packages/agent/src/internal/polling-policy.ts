@@ -1,8 +1,9 @@
 import type { ChainProfile, createFollower, Follower } from "@quorate/chain";
-import { type Address, pause, statusAt } from "@quorate/core";
+import { type Address, JobStatus, pause, statusAt } from "@quorate/core";
 import type { AgentPorts } from "./agent-ports.ts";
 import { REDELIVERY_PAUSE_SECONDS } from "./delivering.ts";
 import { OfferWatch } from "./offer-watch.ts";
+import { getPolicyWaits } from "./policy-waits.ts";
 import { type AgentState, type BlockRef, getJobFacts, type Horizons, type JobState } from "./state.ts";
 
 /** How often to check whether the woken follower has caught up. */
@@ -29,6 +30,12 @@ export const FINALITY_POLL_MS = 1_000;
 const IDLE_FINALITY_POLL_MS = 20_000;
 /** How often to poll finality during a job while none of its steps can become final. */
 const JOB_FINALITY_POLL_MS = 20_000;
+/** Poll interval while jobs only wait for their last event to become final. */
+const WAITING_POLL_MS = 5_000;
+/** The usual interval applies for this long after the event, and before its finality. */
+const WAITING_MARGIN_S = 10;
+/** In a shorter reveal window, a few seconds could matter. */
+const MIN_WAITING_WINDOW_S = 300;
 
 /** What a {@link PollingPolicy} needs from the running agent. */
 export type PollingHost = {
@@ -77,6 +84,7 @@ export class PollingPolicy {
         const savesCalls = range() < COSTLY_LOG_RANGE && !this.hasWork();
         return savesCalls ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual;
       },
+      sleep: (ms, signal) => pause(Math.max(ms, this.getMinPollMs()), signal).catch(() => {}),
       readFrom: (head, logRange, { blockMs = chain.blockMs }) => {
         if (!this.hasWork() && !this.#hasBondsLocked)
           return head - Math.min(Math.ceil(lookbackMs / blockMs), MAX_IDLE_LOG_QUERIES * logRange);
@@ -96,10 +104,26 @@ export class PollingPolicy {
     return this.#ports.outbox.pending().length > 0 || [...jobs.values()].some((job) => isActive(job, horizons));
   }
 
+  #expectsEvent(): boolean {
+    const isExpected = Math.abs(this.#ports.clock.now() - this.#expectedAt) <= STAY_ACTIVE_MS;
+    return this.#offers.needsEveryBlock() || isExpected || this.#waiting > 0;
+  }
+
   #isIdle(): boolean {
-    const expectsEvent = Math.abs(this.#ports.clock.now() - this.#expectedAt) <= STAY_ACTIVE_MS;
-    if (this.#offers.needsEveryBlock() || expectsEvent || this.#waiting > 0) return false;
-    return this.#host.isCaughtUp() && !this.#isBusy();
+    return !this.#expectsEvent() && this.#host.isCaughtUp() && !this.#isBusy();
+  }
+
+  /** Slows the follower down while jobs only wait for finality, which on some chains is most of their time. */
+  getMinPollMs(): number {
+    const { policy, domain, outbox } = this.#ports;
+    const { jobs, horizons } = this.#host.getState();
+    if (horizons === undefined || policy.keeper?.enabled || policy.finality.mode !== "depth") return 0;
+    if (this.#expectsEvent() || outbox.pending().length > 0) return 0;
+
+    const { seconds } = getPolicyWaits(policy, domain.chainId).finality;
+    const active = [...jobs.values()].filter((job) => isActive(job, horizons));
+    const onlyWaits = active.length > 0 && active.every((job) => isFarFromFinal(job, horizons.head.timestamp, seconds));
+    return onlyWaits ? WAITING_POLL_MS : 0;
   }
 
   /** Orders only appear on chain, so a keeper that polls rarely would miss its turns. */
@@ -213,6 +237,16 @@ function isActive(job: JobState, horizons: Horizons | undefined): boolean {
 
   const nextUploadAt = (job.lastUploadAt ?? 0) + REDELIVERY_PAUSE_SECONDS;
   return job.redeliveryAskedAt !== undefined && horizons.head.timestamp < nextUploadAt;
+}
+
+/** Whether a job's commit phase or the job itself has ended, and that won't be final soon. */
+function isFarFromFinal(job: JobState, now: number, finalityS: number): boolean {
+  const facts = getJobFacts(job);
+  if (facts === undefined || facts.terms.revealWindow < MIN_WAITING_WINDOW_S) return false;
+
+  const { status, revealAt } = statusAt(facts, now);
+  const endedAt = status === JobStatus.Revealing && facts.openings.length === 0 ? revealAt : facts.settled?.settledAt;
+  return endedAt !== undefined && now >= endedAt + WAITING_MARGIN_S && now <= endedAt + finalityS - WAITING_MARGIN_S;
 }
 
 /** Whether a job has an event, or passes a deadline that changes its status, after one block and up to another. */
