@@ -25,14 +25,14 @@ export function readInterfaces(at: string = root, more: readonly string[] = []):
 }
 
 /** Every source of the package: the interfaces, the base for consumers and the mocks. */
-export function collectInterfaces(): ReadonlyMap<string, string> {
-  const read = (...path: readonly string[]): string => readFileSync(join(root, ...path), "utf8");
-  const sources = new Map(readInterfaces(root, ["OrderConsumer.sol"]));
+export function collectInterfaces(at: string = root): ReadonlyMap<string, string> {
+  const read = (...path: readonly string[]): string => readFileSync(join(at, ...path), "utf8");
+  const sources = new Map(readInterfaces(at, ["OrderConsumer.sol"]));
   for (const file of ["MockJobMarket.sol", "MockJobOrders.sol"]) {
     const mock = read("test/contracts/harness", file).replaceAll('"../../../contracts/', '"../');
     sources.set(`testing/${file}`, loosenPragma(mock));
   }
-  for (const file of listFiles(join(root, "packages/contracts/testing")))
+  for (const file of listFiles(join(at, "packages/contracts/testing")))
     sources.set(`testing/${file}`, read("packages/contracts/testing", file));
   return sources;
 }

@@ -2,16 +2,18 @@
 // engines name and by the newest, type-checked by a consumer and bundled for the browser. Nothing here sees the
 // workspace's TypeScript.
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it, test } from "node:test";
+import { promisify } from "node:util";
 import { build } from "esbuild";
 import { listTransitiveDependencies, readLockfile } from "../../../scripts/lib/lockfile.ts";
 import { entriesOf, readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { publicPackages } from "../../../scripts/pack.ts";
 import { runExamples, runReleasedExample } from "../sdk/guide.ts";
+import { startRelayMarket } from "../sdk/relay-market.ts";
 import { consumerOptions, importedNames, ourErrors, recordedNames } from "./consumer.ts";
 import { getOldestNode, install, run } from "./install.ts";
 import { packOnce } from "./packed.ts";
@@ -199,7 +201,7 @@ describe("packed packages", () => {
   }
 
   it("run programs that were built against the first release", async (t) => {
-    const built = buildPrograms(project);
+    const built = buildPrograms(project, "a7a4c89", ["provider.ts", "question.ts", "request.ts"]);
     const printed = (file: string, ...args: readonly string[]) =>
       JSON.parse(run(process.execPath, [join(built, file), ...args], built)) as unknown;
     // As they printed it with the packages of the first release.
@@ -220,6 +222,28 @@ describe("packed packages", () => {
       shown: [true, false].map((answer) => ({ ok: true, answer, anchored: false })),
     });
     await runReleasedExample(t, built, oldestNode("sdk"), readFileSync(join(built, "request.js"), "utf8"));
+  });
+
+  it("run a program that was built against release c8374195", async (t) => {
+    const cwd = buildPrograms(project, "c8374195", ["workflows.ts"]);
+    const { network, providers, privateKey, stop } = await startRelayMarket();
+    t.after(stop);
+    writeFileSync(join(cwd, "market.json"), JSON.stringify({ network, providers, privateKey }));
+
+    const { stdout } = await promisify(execFile)(oldestNode("sdk"), ["workflows.js"], { cwd, signal: t.signal });
+
+    // As it printed with that release.
+    assert.partialDeepStrictEqual(JSON.parse(stdout), {
+      job: { text: "42\n", cost: "10200000", verified: true, isPaidOnce: true, runs: 1, verdict: "accepted" },
+      events: ["localRun", "requested", "offer", "selected", "opened", "settled"],
+      batch: ["4\n", "9\n"],
+      certified: ["2026-01"],
+      order: {
+        programId: "0x449277f1fbf61eb57bae0c8143649b1a5834831f910466ec29b39088d669da34",
+        input: "0x2a",
+        status: "waiting",
+      },
+    });
   });
 
   for (const name of ISOMORPHIC) {

@@ -1,4 +1,4 @@
-// What each release promised to programs: its declarations, and programs that were written against the first one.
+// What each release promised to programs: its declarations, and programs that were written against them.
 // record-release.ts makes the files in released/, so the tests need no git history.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -39,6 +39,7 @@ export const RELEASES: Readonly<Record<string, Exceptions>> = {
     takeMore: ["commitmentSetDigest", "signedCommitmentDigest", "checkReceipt", "listenToRequester", "runStories"],
   },
   "01d8f3d9": { changed: {}, takeMore: [] },
+  c8374195: { changed: {}, takeMore: [] },
 };
 
 /** The names that a Solidity source declares. */
@@ -141,13 +142,12 @@ export function findNarrower(project: string, release: string): readonly string[
 }
 
 /**
- * Compiles the programs against the first release.
+ * Compiles programs against a release.
  *
  * @returns the folder with the JavaScript, which imports what the project has installed
  */
-export function buildPrograms(project: string): string {
-  const folder = unpackRelease(project, "a7a4c89");
-  const files = ["provider.ts", "question.ts", "request.ts"];
+export function buildPrograms(project: string, release: string, files: readonly string[]): string {
+  const folder = unpackRelease(project, release);
   for (const file of files) writeFileSync(join(folder, file), readFileSync(join(stored, file)));
   const built = join(project, "built");
   assert.equal(compile(folder, files, { outDir: built }), "");

@@ -148,15 +148,16 @@ describe("interfaces from npm", () => {
     }
   });
 
-  for (const [whose, folder] of [
-    ["the", "contracts/examples"],
-    ["the first release's", "test/integration/pack/released"],
+  for (const [whose, folder, name] of [
+    ["the", "contracts/examples", "ResultPayout"],
+    ["the first release's", "test/integration/pack/released", "ResultPayout"],
+    ["release c8374195's", "test/integration/pack/released", "BatchAuction"],
   ] as const) {
     it(`${whose} worked example compiles against them`, async () => {
-      const source = readFileSync(join(root, folder, "ResultPayout.sol"), "utf8");
-      const { output, errors } = await compile(source.replaceAll(/"\.\.\/(interfaces|types)\//g, `"${OURS}$1/`));
+      const source = readFileSync(join(root, folder, `${name}.sol`), "utf8");
+      const { output, errors } = await compile(source.replaceAll('"../', `"${OURS}`));
       assert.deepEqual(errors, []);
-      assert.match(output.contracts?.["Consumer.sol"]?.ResultPayout?.evm.bytecode.object ?? "", /^[0-9a-f]{100,}$/);
+      assert.match(output.contracts?.["Consumer.sol"]?.[name]?.evm.bytecode.object ?? "", /^[0-9a-f]{100,}$/);
     });
   }
 

@@ -1,0 +1,54 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { createProgram } from "../../../packages/cli/src/program.ts";
+import { root } from "../../../scripts/lib/workspace.ts";
+import { run } from "./install.ts";
+import { listRouteParts } from "./released-usage.ts";
+
+type Usage = { readonly commands: Record<string, readonly string[]>; readonly routes: readonly string[] };
+type Command = Awaited<ReturnType<typeof createProgram>>;
+
+/** Earlier releases had no generated references. */
+const RELEASES = ["c8374195"];
+
+function readUsage(release: string): Usage {
+  return JSON.parse(run("tar", ["xzOf", `released/${release}.tgz`, "./usage.json"], import.meta.dirname));
+}
+
+function findCommand(parent: Command | undefined, [word, ...rest]: readonly string[]): Command | undefined {
+  if (word === undefined) return parent;
+  const child = parent?.commands.find((each) => [each.name(), ...each.aliases()].includes(word));
+  return findCommand(child, rest);
+}
+
+/** Each spelling of an option, with whether it takes no value, one or several. The value's name may change. */
+function listSpellings(flags: string): readonly string[] {
+  const [names = "", value = ""] = flags.split(/ (?=[<[])/);
+  return names.split(", ").map((name) => `${name} ${value.slice(0, 1)}${value.includes("...") ? "..." : ""}`);
+}
+
+for (const release of RELEASES) {
+  test(`every command and option of release ${release} is still there`, async () => {
+    const program = await createProgram(() => {});
+    const { commands } = readUsage(release);
+    assert.ok(commands["quorate job run"]?.includes("--no-preview"));
+
+    for (const [name, options] of Object.entries(commands)) {
+      const command = findCommand(program, name.split(" ").slice(1)) ?? assert.fail(`${name} is gone`);
+      const today = command.options.flatMap(({ flags }) => listSpellings(flags));
+      const missing = options.flatMap(listSpellings).filter((spelling) => !today.includes(spelling));
+      assert.deepEqual(missing, [], name);
+    }
+  });
+
+  test(`every route of release ${release} keeps its parameters, statuses and members`, () => {
+    const { routes } = readUsage(release);
+    assert.ok(routes.includes("relay paths /v1/profiles get responses 200"));
+
+    const today = new Set(listRouteParts(root));
+    assert.deepEqual(
+      routes.filter((part) => !today.has(part)),
+      [],
+    );
+  });
+}

@@ -1,0 +1,32 @@
+// The commands and routes that scripts and clients rely on, read from a checkout's generated references.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+const readReference = (checkout: string, file: string): string =>
+  readFileSync(join(checkout, "docs/reference", file), "utf8");
+
+/** Lists the options of each command, such as `--home <folder>`. */
+export function listCommands(checkout: string): Readonly<Record<string, readonly string[]>> {
+  const [, ...sections] = readReference(checkout, "cli.md").split(/^#{2,} (?=quorate)/m);
+  return Object.fromEntries(
+    sections.map((section) => [section.split("\n", 1)[0], section.match(/(?<=^\| `)-[^`]+/gm) ?? []]),
+  );
+}
+
+/** Lists the path to everything that the HTTP APIs name: routes, parameters, statuses, members and their types. */
+export function listRouteParts(checkout: string): readonly string[] {
+  const parts = ["relay", "data-provider"].flatMap((name) => {
+    const { paths, components } = JSON.parse(readReference(checkout, `${name}-api.openapi.json`));
+    return listPaths({ paths, components }, name);
+  });
+  return [...new Set(parts)];
+}
+
+function listPaths(value: unknown, path: string): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => listPaths(item, path));
+  if (typeof value === "object" && value !== null)
+    return [path, ...Object.entries(value).flatMap(([key, item]) => listPaths(item, `${path} ${key}`))];
+
+  // Descriptions and limits may change.
+  return / (name|type|const|enum)$/.test(path) ? [`${path} ${value}`] : [];
+}
