@@ -12,14 +12,16 @@ import { getRelayStorage, relayHoldings } from "@quorate/relay";
 import { backupState, openDatabase, restoreState } from "@quorate/service";
 import { fakeClock, testHash } from "@quorate/testkit";
 import { message, post } from "../../../packages/relay/src/testing/world.ts";
+import { unpackReleasedData } from "../../support/released.ts";
 import { editLink, getSchema, holdUp, start, untilBlocked } from "./relay-processes.ts";
 import { getBucket, newDatabase, newFolder, sql } from "./servers.ts";
 
 const samples = newFolder();
 for (const archive of ["released.tgz", "relay-released.tgz"])
   execFileSync("tar", ["-xzf", join(import.meta.dirname, archive), "--no-same-owner", "-C", samples]);
+unpackReleasedData(samples, "sqlite-4", "sqlite-4.json", "postgres-4", "postgres-4.sql");
 
-type Sample = "sqlite-1" | "sqlite-3" | "postgres";
+type Sample = "sqlite-1" | "sqlite-3" | "sqlite-4" | "postgres";
 type Recorded = Record<"nowMs" | "lastSeq" | "requesters", number> & {
   secret: string;
   held: string[];
@@ -93,18 +95,21 @@ async function restorePostgres(bucket?: Bucket): Promise<{ url: string; folder: 
 }
 
 describe("a released relay's data in SQLite", { timeout: 300_000 }, () => {
-  for (const name of ["sqlite-1", "sqlite-3"] as const) {
+  for (const name of ["sqlite-1", "sqlite-3", "sqlite-4"] as const) {
     it(`opens whole: ${name}`, (t) => assertWhole(t, copySample(name), name));
 
     it(`moves to PostgreSQL, serves from a restored backup, and moves back whole: ${name}`, async (t) => {
       const [url, folder] = [await newDatabase(), copySample(name)];
-      const moved = await moveToPostgres(relayHoldings(folder), { url, name: "relay" });
+      // A move merges the lanes of each quota counter into one row.
+      const [merged] =
+        name === "sqlite-4" ? queryFile(folder, "SELECT count(*) - count(DISTINCT key) FROM usage") : [0];
+      const moved = (await moveToPostgres(relayHoldings(folder), { url, name: "relay" })) ?? assert.fail();
       assertNoLocalData(folder);
       const [backup, other] = [newFolder(), newFolder()];
       await backupState(folder, backup);
       await restoreState(backup, other);
       await assertAnswers(t, other, name);
-      assert.deepEqual(await moveToSqlite(relayHoldings(folder)), moved);
+      assert.deepEqual(await moveToSqlite(relayHoldings(folder)), { ...moved, rows: moved.rows - Number(merged) });
       await assertWhole(t, folder, name);
       assert.deepEqual(await sql(url, "SELECT FROM pg_namespace WHERE nspname LIKE 'quorate_relay%'"), []);
       await assert.rejects(start(t, other), { code: "STATE_MOVED" });
@@ -205,4 +210,16 @@ describe("a released relay's data in PostgreSQL", { timeout: 300_000 }, () => {
     await moveToSqlite(getRelayStorage(folder), { force: true });
     await assertWhole(t, folder, "postgres");
   });
+});
+
+it("a relay's data that c8374195 stored in PostgreSQL serves the same answers, and moves back whole", async (t) => {
+  const [url, folder] = [await newDatabase(), newFolder(join(samples, "postgres-4"))];
+  await sql(url, readFileSync(join(samples, "postgres-4.sql"), "utf8"));
+  editLink(folder, { url });
+  // Otherwise the relay would notice the restore and renew its cursors, which it doesn't in an upgrade.
+  await sql(url, `DELETE FROM ${getSchema(folder)}.meta WHERE name = 'origin'`);
+  await assertAnswers(t, folder, "sqlite-4");
+
+  await moveToSqlite(getRelayStorage(folder));
+  await assertWhole(t, folder, "sqlite-4");
 });

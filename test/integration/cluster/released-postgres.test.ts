@@ -8,11 +8,23 @@ import { it } from "node:test";
 import { getAgentStorage } from "@quorate/agent";
 import { moveToSqlite, openFolder, readLink } from "@quorate/cluster";
 import { dumpSqlite } from "@quorate/testkit";
+import { unpackReleasedData } from "../../support/released.ts";
 import { newDatabase, newFolder, sql } from "./servers.ts";
 
 it("an agent's data that 01d8f3d9 stored in PostgreSQL opens whole, takes commits and moves back", async () => {
-  const [url, released, empty] = [await newDatabase(), newFolder(), newFolder()];
+  const released = newFolder();
   execFileSync("tar", ["-xzf", join(import.meta.dirname, "postgres-01d8f3d9.tgz"), "--no-same-owner", "-C", released]);
+  await assertUsable(released, 2_576);
+});
+
+it("an agent's data that c8374195 stored in PostgreSQL opens whole, takes commits and moves back", async () => {
+  const released = newFolder();
+  unpackReleasedData(released, "leader", "dump.sql");
+  await assertUsable(released, 3_589);
+});
+
+async function assertUsable(released: string, rows: number): Promise<void> {
+  const [url, empty] = [await newDatabase(), newFolder()];
   await sql(url, readFileSync(join(released, "dump.sql"), "utf8"));
   const leader = join(released, "leader");
   const link = JSON.stringify({ ...readLink(leader), url });
@@ -29,6 +41,6 @@ it("an agent's data that 01d8f3d9 stored in PostgreSQL opens whole, takes commit
   } finally {
     folder.close();
   }
-  assert.equal((await moveToSqlite(getAgentStorage(leader)))?.rows, 2_576);
+  assert.equal((await moveToSqlite(getAgentStorage(leader)))?.rows, rows);
   assert.deepEqual(read(leader), read(empty));
-});
+}

@@ -9,10 +9,12 @@ import { moveToPostgres, moveToSqlite, type StorageLayout } from "@quorate/clust
 import { domainStatus, getDomainStorage } from "@quorate/domain";
 import { loadKeystore } from "@quorate/service";
 import { dumpSqlite } from "@quorate/testkit";
+import { unpackReleasedData } from "../../support/released.ts";
 import { newDatabase, newFolder } from "./servers.ts";
 
 const released = newFolder();
 execFileSync("tar", ["-xzf", join(import.meta.dirname, "released.tgz"), "--no-same-owner", "-C", released]);
+unpackReleasedData(released, "agent", "data-provider");
 
 const listBlocks = (folder: string): string[] => globSync("blocks/*/*", { cwd: folder }).sort();
 const contents = ({ folder, files }: StorageLayout): unknown => [
@@ -20,13 +22,15 @@ const contents = ({ folder, files }: StorageLayout): unknown => [
   listBlocks(folder).map((block) => [block, readFileSync(join(folder, block))]),
 ];
 
-describe("folders of the first release", () => {
-  for (const [name, holdingsOf] of Object.entries({
-    provider: getAgentStorage,
-    domain: getDomainStorage,
-  }))
-    it(`move to PostgreSQL and back, and are equal: ${name}`, async () => {
-      const holdings = holdingsOf(newFolder(join(released, name)));
+describe("folders of earlier releases", () => {
+  for (const [release, name, folder, holdingsOf] of [
+    ["a7a4c89", "provider", "provider", getAgentStorage],
+    ["a7a4c89", "domain", "domain", getDomainStorage],
+    ["c8374195", "provider", "agent/provider/data", getAgentStorage],
+    ["c8374195", "domain", "data-provider/domain/data", getDomainStorage],
+  ] as const)
+    it(`move to PostgreSQL and back, and are equal: ${name} of ${release}`, async () => {
+      const holdings = holdingsOf(newFolder(join(released, folder)));
       const before = contents(holdings);
       const moved = await moveToPostgres(holdings, { url: await newDatabase(), name });
       assert.ok((moved?.rows ?? 0) > 500);
@@ -37,13 +41,18 @@ describe("folders of the first release", () => {
       assert.deepEqual(contents(holdings), before);
     });
 
-  it("are upgraded in PostgreSQL as they are in SQLite, with the key that they had", async () => {
-    const account = await loadKeystore(join(released, "domain-key.json"), "a long office passphrase 1");
-    const [here, there] = [newFolder(join(released, "domain")), newFolder(join(released, "domain"))];
-    await moveToPostgres(getDomainStorage(there), { url: await newDatabase(), name: "domain" });
-    const other = newFolder(there);
-    const expected = await domainStatus({ dataDir: here, account });
-    assert.ok(expected.subjects > 0);
-    for (const dataDir of [there, other]) assert.deepEqual(await domainStatus({ dataDir, account }), expected);
-  });
+  const passphrase = readFileSync(join(released, "data-provider/passphrase"), "utf8").trim();
+  for (const [release, folder, key, secret] of [
+    ["a7a4c89", "domain", "domain-key.json", "a long office passphrase 1"],
+    ["c8374195", "data-provider/domain/data", "data-provider/keys/agent.json", passphrase],
+  ] as const)
+    it(`are upgraded in PostgreSQL as they are in SQLite, with the key that they had: ${release}`, async () => {
+      const account = await loadKeystore(join(released, key), secret);
+      const [here, there] = [newFolder(join(released, folder)), newFolder(join(released, folder))];
+      await moveToPostgres(getDomainStorage(there), { url: await newDatabase(), name: "domain" });
+      const other = newFolder(there);
+      const expected = await domainStatus({ dataDir: here, account });
+      assert.ok(expected.subjects > 0);
+      for (const dataDir of [there, other]) assert.deepEqual(await domainStatus({ dataDir, account }), expected);
+    });
 });
