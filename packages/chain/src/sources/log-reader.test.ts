@@ -23,8 +23,9 @@ function createEndpoint(maxBlocks: number, error: Error) {
 }
 
 async function readAll(reader: LogReader, search: Omit<LogSearch<number>, "from" | "to">, to = 5_000) {
-  const pages = await Array.fromAsync(reader.read({ from: 1, to, concurrency: 10, ...search }));
-  return (search.isNewestFirst ? pages.toReversed() : pages).flatMap(({ logs }) => logs);
+  const pages: (readonly number[])[] = [];
+  for await (const { logs } of reader.read({ from: 1, to, concurrency: 10, ...search })) pages.push(logs);
+  return (search.isNewestFirst ? pages.toReversed() : pages).flat();
 }
 
 const refusals: Readonly<Record<string, readonly [maxBlocks: number, Error]>> = {
