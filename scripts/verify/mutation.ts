@@ -2,12 +2,15 @@
 import { createHash } from "node:crypto";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { prettyJson } from "../lib/check.ts";
 import { root } from "../lib/workspace.ts";
 import { findMutants, type Mutant, plant } from "./mutants.ts";
+import { findChangedTests, findValidKills, hashCode, type MutationRecord } from "./mutation-record.ts";
 import { type Figures, runPart } from "./part.ts";
 import * as solidity from "./solidity.ts";
 
 const PAGE = "docs/security/mutation.md";
+const RECORD = "test/vectors/mutants.json";
 /** Size of the deterministic sample. */
 const SAMPLE = 600;
 /** Mutants per compilation. Many more would overflow the compiler's stack. */
@@ -42,14 +45,14 @@ const getName = ({ scope, change }: Mutant): string => `${scope}: ${change}`;
 const getHash = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /**
- * Runs tests against each mutant of a batch until one fails, starting with those that killed a neighbor. `mayNotice`
- * says whether a test contract can be affected by a file.
+ * Runs tests against each mutant of a batch until one fails, starting with those that killed it before or killed a
+ * neighbor. `mayNotice` says whether a test contract can be affected by a file.
  */
-export async function judge(
+export async function judge<M extends Judged>(
   artifacts: solidity.Artifacts,
-  mutants: readonly Mutant[],
+  mutants: readonly M[],
   mayNotice: (suite: string, file: string) => boolean = () => true,
-): Promise<readonly Judged[]> {
+): Promise<readonly (M & Judged)[]> {
   const fails = async (on: number, pattern: string, isWanted: (suite: string) => boolean) => {
     const blockCoinbase = new Uint8Array(20);
     new DataView(blockCoinbase.buffer).setUint32(16, on);
@@ -64,16 +67,24 @@ export async function judge(
     const failed = await fails(0, pattern, () => true);
     if (failed !== undefined) throw new Error(`without any mutant ${failed} fails`);
   }
+
+  // The test contracts that killed most recently come first.
+  let suites = new Set([...artifacts.keys()].filter((name) => name.includes(".t.sol:")));
   const killers = new Map<string, string>();
-  const judged: Judged[] = [];
+  const judged: (M & Judged)[] = [];
   for (const [index, mutant] of mutants.entries()) {
     const { scope, file, line } = mutant;
     let killer: string | undefined;
-    for (const hint of new Set([killers.get(scope), killers.get(file)])) {
+    for (const hint of new Set([mutant.killer, killers.get(scope), killers.get(file)])) {
       const [suite, test] = hint?.split(" ") ?? [];
       if (suite !== undefined) killer ??= await fails(index + 1, `^${test}\\(`, (name) => name === suite);
     }
-    for (const pattern of patterns) killer ??= await fails(index + 1, pattern, (name) => mayNotice(name, file));
+    const candidates = [...suites].filter((suite) => mayNotice(suite, file));
+    for (const pattern of patterns) {
+      for (const suite of candidates) killer ??= await fails(index + 1, pattern, (name) => name === suite);
+    }
+
+    if (killer !== undefined) suites = new Set([killer.replace(/ .*/, ""), ...suites]);
     if (killer !== undefined && !killer.endsWith(" setUp")) for (const at of [scope, file]) killers.set(at, killer);
     console.error(`${file}:${line} ${getName(mutant)}: ${killer ?? "SURVIVES"}`);
     judged.push({ ...mutant, killer });
@@ -82,11 +93,11 @@ export async function judge(
 }
 
 /** Compiles mutants together, splitting the batch on stack overflow. Drops those that don't compile even alone. */
-function build(
+function build<M extends Mutant>(
   contracts: readonly string[],
   plantThem: (mutants: readonly Mutant[]) => solidity.Sources,
-  mutants: readonly Mutant[],
-): readonly [readonly Mutant[], solidity.Artifacts][] {
+  mutants: readonly M[],
+): readonly [readonly M[], solidity.Artifacts][] {
   try {
     return [[mutants, solidity.compile(contracts, plantThem(mutants), { enabled: true, runs: 200 })]];
   } catch {
@@ -97,17 +108,17 @@ function build(
 }
 
 /** Plants mutants in batches and judges each. `drawn` is the part of `found` to plant. */
-export async function plantAndJudge(plan: {
+export async function plantAndJudge<M extends Judged>(plan: {
   readonly contracts: readonly string[];
   readonly sources: solidity.Sources;
   readonly files: readonly string[];
-  readonly found: readonly Mutant[];
-  readonly drawn: readonly Mutant[];
+  readonly found: readonly M[];
+  readonly drawn: readonly M[];
   readonly artifacts: solidity.Artifacts;
   readonly mayNotice?: (suite: string, file: string) => boolean;
-}): Promise<readonly Judged[]> {
+}): Promise<readonly (M & Judged)[]> {
   const { contracts, sources, files, found, drawn, artifacts, mayNotice } = plan;
-  const judged: Judged[] = [];
+  const judged: (M & Judged)[] = [];
   for (let at = 0; at < drawn.length; at += BATCH) {
     // In source order, so that outer switches wrap inner ones.
     const batch = new Set(drawn.slice(at, at + BATCH));
@@ -140,14 +151,23 @@ const mutatedFiles = (): readonly string[] =>
   globSync("contracts/{,base/,types/}*.sol", { cwd: root, exclude: ["**/DrawRegistry.sol", "**/*Order*.sol"] }).sort();
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 
-/** Hashes only the code, ignoring comments and formatting. */
-function codeHash(): string {
-  const code = mutatedFiles().map((file) => read(file).replace(/\/\/.*$|\/\*[\s\S]*?\*\//gm, ""));
-  return getHash(code.join("\n").replace(/\s+/g, " "));
+const readRecord = (): MutationRecord => JSON.parse(read(RECORD));
+const hashMarkets = (): string => hashCode(MARKETS.map(solidity.getFile));
+
+/** Gives each mutant an ID that doesn't depend on its line, and its killer on record. */
+function identify(mutants: readonly Mutant[], record: MutationRecord): readonly (Judged & { readonly id: string })[] {
+  const counts = new Map<string, number>();
+  return mutants.map((mutant) => {
+    const name = getName(mutant);
+    const count = (counts.get(name) ?? 0) + 1;
+    counts.set(name, count);
+
+    const id = count === 1 ? name : `${name} (${count})`;
+    return { ...mutant, id, killer: record.killers[id] ?? undefined };
+  });
 }
 
-/** Renders the page, from which `--check` can tell whether it matches the current code and tests. */
-export function renderPage(code: string, found: number, judged: readonly Judged[]): string {
+function renderPage(found: number, judged: readonly Judged[]): string {
   const survivors = judged.filter(({ killer }) => killer === undefined);
   const reasons = Object.entries(EQUIVALENT).flatMap(([reason, names]) => {
     const equivalent = survivors.filter((mutant) => names.includes(getName(mutant)));
@@ -155,7 +175,7 @@ export function renderPage(code: string, found: number, judged: readonly Judged[
       (mutant, index) => `${index === 0 ? `- ${reason}\n` : ""}  - \`${mutant.file}\`, \`${getName(mutant)}\``,
     );
   });
-  return `<!-- Written by node scripts/verify/mutation.ts. Do not edit. Code: ${code} -->
+  return `<!-- Written by node scripts/verify/mutation.ts. Do not edit. -->
 # Mutation testing
 
 A mutant is a contract with one injected bug, which a failing test kills.
@@ -166,33 +186,61 @@ ran against the Solidity unit, attack and fuzz tests.
 **${judged.length - survivors.length} of ${judged.length} are killed.
 ${survivors.length} survive, all equivalent to the original.**
 
+[The record](../../${RECORD}) names the test that killed each mutant. \`npm run test:full\` fails once the
+markets or one of those tests change, including whatever the test imports or deploys. \`node scripts/verify/mutation.ts\`
+then reruns the affected mutants and the survivors.
+
 ## Survivors
 
 ${reasons.join("\n")}
 `;
 }
 
-async function run(): Promise<Figures> {
+async function run(isRepeat: boolean): Promise<Figures> {
+  // Hash the sources before the run, not after.
+  const code = hashMarkets();
+  const testFiles = globSync("test/contracts/**/*.t.sol", { cwd: root }).sort();
+  const testHashes = testFiles.map((file) => [file, hashCode([file])] as const);
+  const record = readRecord();
+  const kept = isRepeat ? new Map() : findValidKills(record, code);
+
   const files = mutatedFiles();
   const [jobs, queries] = MARKETS.map((market) => solidity.readSources([solidity.getFile(market)]));
   const sources = new Map([...(jobs ?? []), ...(queries ?? [])]);
-  const found = findMutants(sources, files);
-  const drawn = found.toSorted((a, b) => (getHash(getName(a)) < getHash(getName(b)) ? -1 : 1)).slice(0, SAMPLE);
+  const found = identify(findMutants(sources, files), record);
+  const sample = found.toSorted((a, b) => (getHash(getName(a)) < getHash(getName(b)) ? -1 : 1)).slice(0, SAMPLE);
+  const drawn = sample.filter(({ id }) => !kept.has(id));
+
   // Query tests can't catch job mutants, and vice versa.
   const mayNotice = (suite: string, file: string): boolean =>
     (/Query|MortgageDesk/.test(suite) ? queries : jobs)?.has(file) === true;
   const artifacts = solidity.loadArtifacts();
-  const judged = await plantAndJudge({ contracts: MARKETS, sources, files, found, drawn, artifacts, mayNotice });
+  const fresh = await plantAndJudge({ contracts: MARKETS, sources, files, found, drawn, artifacts, mayNotice });
+  const judged = [...sample.filter(({ id }) => kept.has(id)), ...fresh].sort((a, b) => (a.id < b.id ? -1 : 1));
   const figures = countKills(judged, EQUIVALENT);
-  if (figures.failed === 0) writeFileSync(join(root, PAGE), renderPage(codeHash(), found.length, judged));
+  if (figures.failed !== 0) return figures;
+
+  const killers = Object.fromEntries(judged.map(({ id, killer }) => [id, killer ?? null]));
+  const tests = testHashes.filter(([file]) => judged.some(({ killer }) => killer?.startsWith(`${file}:`)));
+  writeFileSync(join(root, RECORD), prettyJson({ code, tests: Object.fromEntries(tests), killers }));
+  writeFileSync(join(root, PAGE), renderPage(found.length, judged));
   return figures;
+}
+
+function check(): readonly string[] {
+  const record = readRecord();
+  const changed = record.code === hashMarkets() ? findChangedTests(record) : ["the markets' code"];
+  const remedy = "Run: npx hardhat build && node scripts/verify/mutation.ts";
+  return changed.map((what) => `${what} or a dependency changed since ${PAGE} was written. ${remedy}`);
 }
 
 await runPart(import.meta.url, {
   about: `Plants ${SAMPLE} faults in the contracts, one at a time, and runs the Solidity tests against each: one that no test notices
 fails, unless EQUIVALENT says why it is none. Writes ${PAGE}; --check runs nothing and tells whether that is current.
-Needs a current build.`,
+Kills on record are kept while their tests are unchanged, except with --again. Needs a current build.`,
   least: { mutants: 0.95 * SAMPLE },
-  pieces: () => [{ name: "mutants", sources: ["test/contracts", "scripts/verify/mutants.ts"], run }],
-  check: () => (read(PAGE).includes(`Code: ${codeHash()} `) ? [] : [`${PAGE} is about other code: run the script`]),
+  pieces: (isRepeat) => [
+    { name: "mutants", sources: ["test/contracts", "scripts/verify/mutants.ts"], run: () => run(isRepeat) },
+  ],
+  check,
 });

@@ -24,7 +24,8 @@ export type Part = {
   readonly about: string;
   /** Minimum figures for a complete run. */
   readonly least: Figures;
-  readonly pieces: () => readonly Piece[];
+  /** `isRepeat` is set by --again. */
+  readonly pieces: (isRepeat: boolean) => readonly Piece[];
   /** For --check: what is wrong with the record of its last run. */
   readonly check?: () => readonly string[];
 };
@@ -55,7 +56,7 @@ export async function runPart(moduleUrl: string, part: Part): Promise<void> {
   let findings = (check && part.check?.()) || [];
   if (!check) {
     if (again) rmSync(KEPT, { recursive: true, force: true });
-    const pieces = part.pieces().filter(({ name }) => new RegExp(only ?? "").test(name));
+    const pieces = part.pieces(again === true).filter(({ name }) => new RegExp(only ?? "").test(name));
     if (pieces.length === 0) throw new Error(`no piece matches ${only}`);
     const all: Figures[] = [];
     for (const piece of pieces) all.push(await once(piece));

@@ -9,6 +9,7 @@ import { ATTACKS, type Attack, isAssertion, listAttacks } from "./attacks.ts";
 import { readTable } from "./coverage.ts";
 import { findMutants, plant } from "./mutants.ts";
 import { judge } from "./mutation.ts";
+import { findChangedTests, findValidKills, hashCode } from "./mutation-record.ts";
 import { once, shortfalls } from "./part.ts";
 import { compile } from "./solidity.ts";
 
@@ -67,6 +68,37 @@ test("one compilation holds every mutant, and tests kill those that they cover",
     judge(new Map([...built, ...broken]), []),
     /without any mutant contracts\/Box\.t\.sol:BoxTest test_/,
   );
+});
+
+test("a kill on record stands until the markets, its test, or anything that the test uses changes", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-kills-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "contracts"));
+  const write = (name: string, text: string): void => writeFileSync(join(folder, "contracts", name), text);
+  const sources = {
+    "A.t.sol": 'import {Base} from "./Base.sol";\ncontract A { string url = "https://1"; }',
+    "Base.sol": 'contract Base { uint256 n = 1; bytes code = vm.getCode("Token.sol:Token"); }',
+    "Token.sol": "contract Token { uint256 supply = 1; }",
+  };
+  for (const [name, text] of Object.entries({ ...sources, "B.t.sol": "contract B {}" })) write(name, text);
+  const [a, b] = ["contracts/A.t.sol", "contracts/B.t.sol"];
+  const record = {
+    code: "markets",
+    tests: { [a]: hashCode([a], folder), [b]: hashCode([b], folder) },
+    killers: { first: `${a}:A test_A`, second: `${b}:B test_B`, survivor: null },
+  };
+  const listKills = (code = "markets") => [...findValidKills(record, code, folder).keys()];
+
+  for (const [name, text] of Object.entries(sources)) {
+    write(name, text.replace("1", "2"));
+    assert.deepEqual([findChangedTests(record, folder), listKills()], [[a], ["second"]], name);
+    write(name, `// It's only a comment.\n${text.replace("{ ", "{\n  ")}\n`);
+    assert.deepEqual([findChangedTests(record, folder), listKills()], [[], ["first", "second"]], name);
+  }
+  assert.deepEqual(listKills("other markets"), []);
+
+  rmSync(join(folder, b));
+  assert.deepEqual([findChangedTests(record, folder), listKills()], [[b], ["first"]]);
 });
 
 test("attacks are parsed from their tests' doc comments, and gaps are reported", (t) => {
