@@ -41,7 +41,7 @@ export default defineConfig({
   solidity: { profiles: { default: solidity, production: solidity } },
   paths: {
     sources: ["contracts", "test/contracts/tokens", "test/contracts/harness"],
-    tests: { solidity: "test/contracts", nodejs: "test/integration" },
+    tests: { solidity: "test/contracts", nodejs: "test/integration/contracts" },
     ignition: "packages/devnet/src/ignition",
   },
   // scripts/verify/invariants.ts has the long run. Handlers of invariants never revert: one that does is broken.

@@ -53,6 +53,7 @@ const commands = {
     entry: "scripts/verify-contracts.ts",
     about: "everything that is held against the contracts: hours",
   },
+  hardhat: { entry: "node_modules/hardhat/dist/src/cli.js", about: "run Hardhat, as `npx hardhat` does" },
   chaos: { entry: "bench/chaos/main.ts", about: "inject faults into a running market; --full for the long version" },
 };
 
@@ -87,7 +88,7 @@ async function main() {
     return 0;
   }
   const say = (/** @type {string} */ line) => process.stderr.write(`${line}\n`);
-  const label = `npm ${name === "start" || name === "test" ? name : `run ${name}`}`;
+  const label = { start: "npm start", test: "npm test", hardhat: "npx hardhat" }[name] ?? `npm run ${name}`;
 
   checkPlatform();
   const release = await acquireLock(root, label, say);

@@ -17,6 +17,9 @@ import { quietEnvironment, runCommand } from "./run.mjs";
  */
 /** @typedef {Record<string, LockEntry>} LockEntries */
 
+/** Only leads `npx hardhat` here, so an installation is complete without it. */
+const LAUNCHER = "node_modules/quorate-hardhat";
+
 /** Parsed JSON, undefined if the file is missing or broken. @param {string} file @returns {any} */
 function readJson(file) {
   try {
@@ -51,7 +54,7 @@ export function findDefect(root) {
     if (entry.extraneous === true) return `${path} is not in the lockfile`;
   }
   for (const [path, entry] of Object.entries(wanted)) {
-    if (!path.includes("node_modules/")) continue;
+    if (!path.includes("node_modules/") || path === LAUNCHER) continue;
     const found = installed[path];
     if (found === undefined) {
       // npm leaves out the optional packages of other platforms.

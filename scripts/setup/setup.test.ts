@@ -374,3 +374,18 @@ describe("running a command", { timeout: 60_000 }, () => {
     assert.ok(!isRunning(pid));
   });
 });
+
+describe("npx hardhat after a plain npm install", () => {
+  it("installs the rest once, and runs Hardhat with the arguments and exit code", () => {
+    const hardhat = "console.log(process.argv.slice(2).join()); process.exit(3)";
+    const installHardhat = `fs.mkdirSync("node_modules/hardhat/dist/src", { recursive: true });
+      fs.writeFileSync("node_modules/hardhat/dist/src/cli.js", "${hardhat}");`;
+    writeFileSync(join(project, "npm-cli.cjs"), NPM + installHardhat);
+
+    const launcher = join(project, "scripts/setup/hardhat/hardhat.mjs");
+    for (const args of [["test", "solidity"], ["build"]]) {
+      const { status, stdout } = spawnSync(launcher, args, { encoding: "utf8", env: environment() });
+      assert.deepEqual([status, stdout, calls()], [3, `${args.join()}\n`, 1]);
+    }
+  });
+});

@@ -2,19 +2,29 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, it, type TestContext } from "node:test";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { getInstallCommand } from "../../../scripts/setup/install.mjs";
 import { getPlatform, NODE_PACKAGES } from "../../../scripts/setup/platform.mjs";
-import { getOldestNode, install, run } from "../pack/install.ts";
+import { getOldestNode, install, NPM_VERSIONS, run } from "../pack/install.ts";
 
 function createFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-checkout-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+/** A folder with all that npm and setup read in a clone. */
+function createClone(t: TestContext): string {
+  const folder = createFolder(t);
+  const manifests = globSync("{packages/*/,scripts/,}package.json", { cwd: root });
+  const scripts = ["scripts/prepare.mjs", "scripts/setup.mjs", "scripts/setup"];
+  for (const path of [...manifests, ...scripts, "package-lock.json", ".npmrc"])
+    cpSync(join(root, path), join(folder, path), { recursive: true });
   return folder;
 }
 
@@ -65,9 +75,7 @@ for (const version of ["10.9.11", "11.19.1", "12.2.3"]) {
   describe(`setup with npm ${version} on Node 20`, () => {
     for (const platform of ["darwin-arm64", "darwin-x64", "linux-arm64", "linux-x64"]) {
       it(`would install the checkout with every native build on ${platform}`, async (t) => {
-        const folder = createFolder(t);
-        const manifests = globSync("{packages/*/,scripts/,}package.json", { cwd: root });
-        for (const file of [...manifests, "package-lock.json", ".npmrc"]) cpSync(join(root, file), join(folder, file));
+        const folder = createClone(t);
         const [os, cpu] = platform.split("-");
         const pretend = `Object.defineProperties(process, { platform: { value: "${os}" }, arch: { value: "${cpu}" } })`;
         const printed = await npmCi(version, folder, ["--dry-run"], pretend);
@@ -97,3 +105,15 @@ for (const version of ["10.9.11", "11.19.1", "12.2.3"]) {
     });
   });
 }
+
+it("npx hardhat reaches setup after a plain npm install, which leaves the lockfile alone", (t) => {
+  const folder = createClone(t);
+  const node = getOldestNode(root);
+  const npm = (...args: string[]): string =>
+    run(node, [installNpm(NPM_VERSIONS[10]), ...args], folder, [dirname(node)]);
+  const readLockfile = (at: string): unknown => JSON.parse(readFileSync(join(at, "package-lock.json"), "utf8"));
+
+  npm("install", "--prefer-offline");
+  assert.match(npm("exec", "--no", "--", "hardhat", "--help"), /^hardhat: run Hardhat.*Nothing is installed yet/s);
+  assert.deepEqual(readLockfile(folder), readLockfile(root));
+});

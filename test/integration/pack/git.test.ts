@@ -12,7 +12,7 @@ import { root } from "../../../scripts/lib/workspace.ts";
 import { installWithNpm, NPM_VERSIONS, run } from "./install.ts";
 import { buildOnce, commitAll, readInstallFlags } from "./packed.ts";
 
-const REAL_FILES = ["package.json", ".npmrc", ".gitignore", "scripts/prepare.mjs"];
+const REAL_FILES = ["package.json", ".npmrc", ".gitignore", "scripts/prepare.mjs", "scripts/setup/hardhat"];
 const BUILD = `import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 if (existsSync("node_modules/not-for-the-build")) throw new Error("development tools were installed");
 if (!readFileSync("scripts/package.json", "utf8").includes("not-for-the-build")) throw new Error("a manifest stayed changed");
@@ -23,7 +23,7 @@ writeFileSync(target + "/package.json", '{"name":"quorate","version":"0.1.0","fi
 `;
 
 function writeRepository(folder: string): void {
-  for (const file of REAL_FILES) cpSync(join(root, file), join(folder, file));
+  for (const file of REAL_FILES) cpSync(join(root, file), join(folder, file), { recursive: true });
   writeFiles(folder, [
     ["scripts/lib/build-clone.ts", BUILD],
     ["scripts/package.json", '{"name":"@quorate/scripts","devDependencies":{"not-for-the-build":"file:tool"}}'],
