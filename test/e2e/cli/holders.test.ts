@@ -31,6 +31,8 @@ test("a token's holders are rewarded by data that anybody can check", async (t) 
     await market.stop();
     rmSync(folder, { recursive: true, force: true });
   });
+  // No transaction here needs to wait for the next block.
+  await market.client.request({ method: "evm_setAutomine", params: [true] } as never);
   const { home } = market.requester;
   const passphrase = readFileSync(join(home, "passphrase"), "utf8").trim();
   const user = { home, env: { QUORATE_PASSPHRASE: passphrase } };
