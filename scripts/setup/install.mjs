@@ -13,7 +13,6 @@ import { quietEnvironment, runCommand } from "./run.mjs";
  * @property {boolean} [extraneous]
  * @property {string | string[]} [os]
  * @property {string | string[]} [cpu]
- * @property {string | string[]} [libc]
  */
 /** @typedef {Record<string, LockEntry>} LockEntries */
 
@@ -76,9 +75,10 @@ export function findDefect(root) {
 function findMissingBuilds(root) {
   const allows = (/** @type {LockEntry["os"]} */ list, /** @type {string} */ value) =>
     list === undefined || [list].flat().includes(value);
+  // The name decides about musl, because `npm install` with npm 10 removes `libc` from the lockfile.
   return Object.entries(readLockfile(root))
     .filter(([, { os }]) => os !== undefined && allows(os, process.platform))
-    .filter(([, { cpu, libc }]) => allows(cpu, process.arch) && allows(libc, "glibc"))
+    .filter(([path, { cpu }]) => allows(cpu, process.arch) && !path.endsWith("-musl"))
     .filter(([path, { version }]) => path !== getNodePath() || version !== process.versions.node)
     .filter(([path]) => !existsSync(join(root, path, "package.json")))
     .map(([path, { version }]) => `${path.split("node_modules/").at(-1)}@${version}`);

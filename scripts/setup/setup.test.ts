@@ -376,6 +376,15 @@ describe("running a command", { timeout: 60_000 }, () => {
 });
 
 describe("npx hardhat after a plain npm install", () => {
+  it("doesn't require musl builds after npm 10 has removed their libc from the lockfile", () => {
+    const { packages } = JSON.parse(lockfile("1.0.0"));
+    packages[`${native}-musl`] = packages[native];
+    writeFileSync(join(project, "package-lock.json"), JSON.stringify({ packages }));
+
+    const { status, stderr } = setup(["test"], { UNAVAILABLE: `${native}-musl` });
+    assert.equal(status, 0, stderr);
+  });
+
   it("installs the rest once, and runs Hardhat with the arguments and exit code", () => {
     const hardhat = "console.log(process.argv.slice(2).join()); process.exit(3)";
     const installHardhat = `fs.mkdirSync("node_modules/hardhat/dist/src", { recursive: true });

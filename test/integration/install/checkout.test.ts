@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, it, type TestContext } from "node:test";
+import type { Lockfile } from "../../../scripts/lib/lockfile.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { getInstallCommand } from "../../../scripts/setup/install.mjs";
 import { getPlatform, NODE_PACKAGES } from "../../../scripts/setup/platform.mjs";
@@ -106,14 +107,19 @@ for (const version of ["10.9.11", "11.19.1", "12.2.3"]) {
   });
 }
 
-it("npx hardhat reaches setup after a plain npm install, which leaves the lockfile alone", (t) => {
+it("npx hardhat reaches setup after a plain npm install, which keeps the locked versions", (t) => {
   const folder = createClone(t);
   const node = getOldestNode(root);
   const npm = (...args: string[]): string =>
     run(node, [installNpm(NPM_VERSIONS[10]), ...args], folder, [dirname(node)]);
-  const readLockfile = (at: string): unknown => JSON.parse(readFileSync(join(at, "package-lock.json"), "utf8"));
+  const listVersions = (at: string): readonly string[] => {
+    const { packages }: Lockfile = JSON.parse(readFileSync(join(at, "package-lock.json"), "utf8"));
+    return Object.entries(packages)
+      .map(([path, { version }]) => `${path} ${version}`)
+      .sort();
+  };
 
   npm("install", "--prefer-offline");
   assert.match(npm("exec", "--no", "--", "hardhat", "--help"), /^hardhat: run Hardhat.*Nothing is installed yet/s);
-  assert.deepEqual(readLockfile(folder), readLockfile(root));
+  assert.deepEqual(listVersions(folder), listVersions(root));
 });
