@@ -46,7 +46,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "e2e start": { after: ["packed"], isolation: "process" },
   "integration pack": { after: ["packed"], isolation: "process" },
   "e2e cli/cli": {},
-  "e2e cli": {},
+  "e2e cli": { after: ["compile"] },
   "integration agent/orders": {},
   "integration agent/kill": {},
   "integration agent": {},
