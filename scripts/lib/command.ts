@@ -4,6 +4,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "no
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import type { Plugin } from "rolldown";
+import { NODE_PINS } from "../../packages/sandbox/src/generated/node-pins.ts";
 import { unpackArtifacts } from "../circuits/stored.ts";
 import { relocateLinks } from "../docs/markdown.ts";
 import { bundle } from "./bundle.ts";
@@ -17,6 +18,14 @@ const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-co
 
 /** The interpreters, which come with the web app, their build scripts, and the stamp of the web app's build. */
 const EXCLUDED = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from)$/;
+
+const SANDBOX_CHILDREN = {
+  "node/child": "packages/sandbox/src/node/child.ts",
+  "testing/batch-child": "packages/sandbox/src/testing/batch-child.ts",
+};
+
+/** What the launcher checks a newer Node against. */
+const RECORDED_RESULTS = ["answers.json", "answers-packages.br"];
 
 /** Node 20 has no SQLite. Commands that need it run on another Node, but the rest must still load. */
 const sqlite: Plugin = {
@@ -58,7 +67,7 @@ export async function buildCommand(target: string): Promise<void> {
     return pointAtScripts(useSiteFiles(text, name)).replaceAll("import.meta.url", url);
   };
   const shared = { external: EXTERNAL, place, plugins: [sqlite] };
-  const [sandbox, prover] = [join(dist("sandbox"), "node"), join(dist("proofs"), "prover")];
+  const [sandbox, prover] = [dist("sandbox"), join(dist("proofs"), "prover")];
   /** A process that may only read its own folder, and starts its threads from there. */
   const alone = (child: string, folder: string) =>
     bundle({
@@ -72,17 +81,25 @@ export async function buildCommand(target: string): Promise<void> {
   const modules = [
     ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli") })),
     // Split into chunks, so that a process loads only one engine.
-    ...(await bundle({ ...shared, entries: { child: "packages/sandbox/src/node/child.ts" }, folder: sandbox })),
+    ...(await bundle({ ...shared, entries: SANDBOX_CHILDREN, folder: sandbox })),
+    ...(await alone("packages/sandbox/src/testing/check-node.ts", sandbox)),
     ...(await alone("packages/proofs/src/prover/child.ts", prover)),
     ...(await alone("packages/cluster/src/state/child.ts", join(dist("cluster"), "state"))),
     ...(await alone("packages/service/src/host/health-child.ts", join(dist("service"), "host"))),
     require.resolve(THREADS),
   ];
   cpSync(require.resolve(THREADS), join(prover, `${THREADS}.cjs`));
+  for (const file of RECORDED_RESULTS) cpSync(join(root, "test", "vectors", file), join(sandbox, file));
   unpackArtifacts(join(target, "packages", "proofs", "artifacts"));
   const market = readManifest(join(root, "packages", "devnet")).optionalDependencies;
   const node = readManifest(join(root, "packages", "agent")).optionalDependencies;
-  const parts = { private: true, type: "module", optionalDependencies: node, devDependencies: market };
+  const parts = {
+    private: true,
+    type: "module",
+    optionalDependencies: node,
+    devDependencies: market,
+    nodePins: NODE_PINS,
+  };
   writeFileSync(join(dist("cli"), "package.json"), `${JSON.stringify(parts, undefined, 2)}\n`);
   writeFileSync(join(dist("cli"), "licences.md"), collectLicenses(modules));
   await addLibraries(target, ALL_LIBRARIES, useSiteFiles);

@@ -7,6 +7,7 @@ import { type Manifest, root } from "./workspace.ts";
 export type LockEntry = Partial<Manifest> & {
   /** A link's target. */
   readonly resolved?: string;
+  readonly integrity?: string;
   readonly link?: boolean;
   readonly dev?: boolean;
   readonly optional?: boolean;

@@ -32,7 +32,7 @@ function findNpm() {
 /** @param {string} folder @param {string} nodeVersion */
 function runNpmInstall(folder, nodeVersion) {
   const { file, args } = findNpm();
-  const scope = ["--no-global", "--include=optional", "--ignore-scripts", "--no-package-lock"];
+  const scope = ["--no-global", "--include=optional", "--ignore-scripts", "--package-lock"];
   const options = ["--prefer-offline", "--fetch-timeout=60000", "--no-audit", "--no-fund", "--loglevel=error"];
   // npm skips optional packages whose `engines` exclude its own Node, and has no option for the target version.
   const preload = encodeURIComponent(`Object.defineProperty(process, "version", { value: "v${nodeVersion}" })`);
@@ -69,19 +69,35 @@ function removeDrafts(parent) {
 }
 
 /**
+ * npm refuses a package that doesn't match its hash in the lockfile.
+ * @param {Record<string, string>} dependencies
+ * @param {Record<string, string>} hashes
+ */
+function createLockfile(dependencies, hashes) {
+  /** @type {Record<string, object>} */
+  const packages = { "": { dependencies } };
+  for (const [name, integrity] of Object.entries(hashes))
+    packages[`node_modules/${name}`] = { version: dependencies[name], integrity };
+  return { lockfileVersion: 3, packages };
+}
+
+/**
  * Installs into a temporary folder, then renames it. If two commands race, the first rename wins and both use it.
  * @param {string} folder
  * @param {object} options
  * @param {Record<string, string>} options.dependencies versions by package name
+ * @param {Record<string, string>} [options.integrity] hashes by name, for packages without dependencies
  * @param {string} options.nodeVersion of the Node that will run them
  * @param {(folder: string) => boolean} options.isComplete
  */
-export function download(folder, { dependencies, nodeVersion, isComplete }) {
+export function download(folder, { dependencies, integrity, nodeVersion, isComplete }) {
   const parent = dirname(folder);
   mkdirSync(parent, { recursive: true, mode: 0o700 });
   const draft = mkdtempSync(join(parent, `draft-${process.pid}-`));
   try {
     writeFileSync(join(draft, "package.json"), JSON.stringify({ private: true, dependencies }));
+    if (integrity !== undefined)
+      writeFileSync(join(draft, "package-lock.json"), JSON.stringify(createLockfile(dependencies, integrity)));
     runNpmInstall(draft, nodeVersion);
     if (!isComplete(draft)) throw new Error("npm skipped the build for this platform");
     // A cache cleaner may have deleted some of an earlier download.

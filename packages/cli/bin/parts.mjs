@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { download, getPartsFolder } from "./download.mjs";
 import { LauncherError } from "./launcher-error.mjs";
+import { verifyRunningNode } from "./newer-node.mjs";
 
 /**
  * @typedef {object} Parts
@@ -17,10 +18,12 @@ import { LauncherError } from "./launcher-error.mjs";
  * @property {string} name for its folder in the cache
  * @property {string} description for messages
  * @property {Record<string, string>} dependencies versions by package name
+ * @property {Record<string, string>} [integrity] hashes by package name
  * @property {string} nodeVersion of the Node that runs it
  * @property {(folder: string) => boolean} isComplete
  * @property {string} [alternative] what else to do if it can't be downloaded
  */
+/** @typedef {{ version: string, integrity: string }} NodePin */
 
 const dist = fileURLToPath(new URL("../dist", import.meta.url));
 const platform = `${process.platform}-${process.arch}`;
@@ -77,9 +80,15 @@ function providePart(part) {
   }
 }
 
-/** The binary of a Node version. @param {string} version @param {import("../src/parts.ts").Part} need */
-function provideNode(version, need) {
+/**
+ * The binary of the pinned Node, or of the running one if that may replace it.
+ * @param {NodePin} pin
+ * @param {import("../src/parts.ts").Part} need
+ */
+function provideNode({ version, integrity }, need) {
   if (process.versions.node === version) return process.execPath;
+  if (need !== "sqlite" && verifyRunningNode(version)) return process.execPath;
+
   const wanted = need === "sqlite" ? "Node 22.16 or newer" : `Node ${version}`;
   const problem = `This command needs ${wanted}, and this is ${process.versions.node}.`;
   if (isMusl()) {
@@ -96,6 +105,7 @@ function provideNode(version, need) {
     name: `node-${version}`,
     description: `Node ${version}, about 190 MB`,
     dependencies: { [nodePackage]: version },
+    integrity: { [nodePackage]: integrity },
     nodeVersion: version,
     isComplete: (place) => hasPackage(place, nodePackage, version) && existsSync(getNodeBinary(place)),
     alternative: ` Or run quorate with ${byHand}`,
@@ -117,17 +127,17 @@ export function provideParts(need) {
         "On Windows, use WSL 2: run `wsl --install`, then install quorate there.",
     );
   }
-  /** @type {{ optionalDependencies: Record<string, string>, devDependencies: Record<string, string> }} */
-  const { optionalDependencies, devDependencies: dependencies } = readManifest(dist);
-  const [nodeVersion = ""] = Object.values(optionalDependencies);
-  const node = provideNode(nodeVersion, need);
+  const { nodePins, devDependencies: dependencies } = readManifest(dist);
+  /** @type {NodePin} */
+  const pin = nodePins[platform] ?? nodePins["linux-x64"];
+  const node = provideNode(pin, need);
   if (need !== "market") return { node };
   const engine = `edr-${platform}${process.platform === "linux" ? (isMusl() ? "-musl" : "-gnu") : ""}`;
   const market = providePart({
     name: `market-${readManifest(join(dist, "..")).version}`,
     description: "the local market, about 250 MB",
     dependencies,
-    nodeVersion,
+    nodeVersion: pin.version,
     // Hardhat's engine is an optional package, which npm skips silently if its download fails.
     isComplete: (place) =>
       existsSync(join(place, "node_modules", "@nomicfoundation", engine)) &&

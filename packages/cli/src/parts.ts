@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 /**
- * An optional component that a command may need: a Node with SQLite, the exact Node version that providers share, or
+ * An optional component that a command may need: a Node with SQLite, a Node that gives the providers' results, or
  * that Node and the local market. The launcher in `bin/` provides it.
  */
 export type Part = "sqlite" | "node" | "market";
@@ -44,9 +44,11 @@ function hasPart(part: Part, manifest: string): boolean {
   if (part === "sqlite") return process.getBuiltinModule("node:sqlite")?.backup !== undefined;
   // The launcher sends Windows users to WSL 2.
   if (process.platform === "win32") return false;
-  const { optionalDependencies } = JSON.parse(readFileSync(manifest, "utf8")) as {
-    readonly optionalDependencies: Readonly<Record<string, string>>;
+
+  const { nodePins } = JSON.parse(readFileSync(manifest, "utf8")) as {
+    readonly nodePins: Readonly<Record<string, { readonly version: string }>>;
   };
-  if (!Object.values(optionalDependencies).includes(process.versions.node)) return false;
+  const pin = nodePins[`${process.platform}-${process.arch}`] ?? nodePins["linux-x64"];
+  if (![pin?.version, process.env.QUORATE_VERIFIED_NODE].includes(process.versions.node)) return false;
   return part === "node" || process.env.QUORATE_MARKET_FOLDER !== undefined;
 }

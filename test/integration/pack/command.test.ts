@@ -15,7 +15,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { after, before, beforeEach, describe, it } from "node:test";
+import { after, before, beforeEach, describe, it, type TestContext } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import { digestOf } from "../../../scripts/lib/files.ts";
 import { readManifest, root } from "../../../scripts/lib/workspace.ts";
@@ -53,6 +53,17 @@ function quorate(...args: readonly string[]): { readonly status: number | null; 
     env,
   });
   return { status, text: `${stdout}${stderr}` };
+}
+
+/** Changes this platform's pin in the installation, for one test. */
+function changePin(t: TestContext, changes: Readonly<Record<string, string>>): void {
+  const file = join(installed, "packages", "cli", "dist", "package.json");
+  const original = readFileSync(file, "utf8");
+  t.after(() => writeFileSync(file, original));
+
+  const manifest = JSON.parse(original);
+  Object.assign(manifest.nodePins[`${process.platform}-${process.arch}`], changes);
+  writeFileSync(file, JSON.stringify(manifest));
 }
 
 describe("the installed command line", () => {
@@ -194,6 +205,25 @@ describe("the installed command line", () => {
     assert.equal(status, 2);
     assert.match(parts().join(), /^[^,]*\/node-24\.[^,]*$/);
     assert.deepEqual(listFileSizes(installed), before);
+  });
+
+  it("refuses a downloaded Node that doesn't match its hash", (t) => {
+    changePin(t, { integrity: `sha512-${Buffer.alloc(64).toString("base64")}` });
+    const { status, text } = quorate("provider", "status");
+    assert.match(text, /EINTEGRITY[\s\S]*^PARTS_MISSING/m);
+    assert.equal(status, 2);
+  });
+
+  it("accepts a newer Node than the pin after it has reproduced the recorded results", (t) => {
+    const oldest = node;
+    t.after(() => {
+      node = oldest;
+    });
+    node = process.execPath;
+    changePin(t, { version: "24.0.0" });
+
+    assert.match(quorate("provider", "status").text, /^Checking that Node 24\..*\nCONFIG_NO_PROVIDER/);
+    assert.match(quorate("provider", "status").text, /^CONFIG_NO_PROVIDER/);
   });
 
   it("is identical when installed from git", async () => {

@@ -15,7 +15,7 @@ let sourcesDigest: string | undefined;
 /** A hash of everything that goes into the packages. */
 function digestSources(): string {
   const isLeftOut =
-    /^(\.ci|\.github|bench|test(?!\/contracts\/harness|\/integration\/pack\/(packed|install)\.ts))\/|\.test\.ts$/;
+    /^(\.ci|\.github|bench|test(?!\/contracts\/harness|\/vectors\/answers|\/integration\/pack\/(packed|install)\.ts))\/|\.test\.ts$/;
   sourcesDigest ??= digestOf(repositoryFiles().filter((file) => !isLeftOut.test(file)));
   return sourcesDigest;
 }

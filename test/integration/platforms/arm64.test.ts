@@ -6,8 +6,8 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { before, test } from "node:test";
+import { NODE_PINS } from "../../../packages/sandbox/src/generated/node-pins.ts";
 import { findTool } from "../../../packages/sandbox/src/node/isolation.ts";
-import { PINNED_NODE_VERSION } from "../../../packages/sandbox/src/node/pinned-node.ts";
 import { conformancePackages } from "../../../packages/sandbox/src/testing/conformance.ts";
 import { runBatch, summarizeResult } from "../../../packages/sandbox/src/testing/run-batch.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
@@ -57,7 +57,7 @@ before(() => {
 test("the pinned Node on arm64 gives the recorded bytes, fuel and memory", async () => {
   const [qemu, ...args] = emulatedNode;
   const build = execFileSync(qemu, [...args, "--print", "process.arch + ' ' + process.versions.node"]);
-  assert.equal(build.toString(), `arm64 ${PINNED_NODE_VERSION}\n`);
+  assert.equal(build.toString(), `arm64 ${NODE_PINS["linux-arm64"]?.version}\n`);
   const cases = Object.entries(TOPICS).flatMap(([topic, pattern]) => {
     const found = [...conformancePackages].filter(([name]) => pattern.test(name));
     assert.notEqual(found.length, 0, `No conformance package covers ${topic}.`);

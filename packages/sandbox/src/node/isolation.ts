@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, readFileSync, realpathSync } from "n
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Engine, FatalError } from "@quorate/core";
-import { getNodePackageName, PINNED_NODE_VERSION } from "./pinned-node.ts";
+import { findVerifiedNode, getNodePin } from "./pinned-node.ts";
 
 /**
  * How a run is kept apart from the host.
@@ -113,9 +113,8 @@ function installedPath(name: string, from: string): string | undefined {
  * @throws FatalError `ISOLATION_UNAVAILABLE` naming the build.
  */
 function findPinnedNode(): string {
-  const version = PINNED_NODE_VERSION;
+  const { name, version } = getNodePin();
   if (process.versions.node === version) return realpathSync(process.execPath);
-  const name = getNodePackageName();
   const folder = installedPath(name, dirname(childPath));
   if (folder !== undefined) {
     const installed = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as { version: string };
@@ -158,7 +157,7 @@ export function buildCommand(
     );
   const shell = findTool("sh");
   if (shell === undefined) throw unavailable(isolation, "`sh` is not installed");
-  const nodePath = pinnedNode === undefined ? findPinnedNode() : realpathSync(pinnedNode);
+  const nodePath = pinnedNode === undefined ? (findVerifiedNode() ?? findPinnedNode()) : realpathSync(pinnedNode);
   const paths = [...readablePaths(), ...listPackageJsons()];
   const node = [
     nodePath,

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { it } from "node:test";
-import { getNodePackageName, PINNED_NODE_VERSION } from "./pinned-node.ts";
+import { findVerifiedNode, getNodePin } from "./pinned-node.ts";
 
 it("looks for the Node that the agent installs, on each platform", (t) => {
   const { platform, arch } = process;
@@ -12,9 +14,31 @@ it("looks for the Node that the agent installs, on each platform", (t) => {
   for (const os of ["darwin", "linux"]) {
     for (const cpu of ["arm64", "x64"]) {
       pretend(os, cpu);
-      wanted[getNodePackageName()] = PINNED_NODE_VERSION;
+      const { name, version } = getNodePin();
+      wanted[name] = version;
     }
   }
   const agent = JSON.parse(readFileSync(new URL("../../../agent/package.json", import.meta.url), "utf8"));
   assert.deepEqual(agent.optionalDependencies, wanted);
+});
+
+it("uses the Node that the launcher verified, until its binary is replaced", (t) => {
+  const { execPath } = process;
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate-node-")));
+  t.after(() => {
+    process.execPath = execPath;
+    delete process.env.QUORATE_VERIFIED_NODE;
+    rmSync(folder, { recursive: true });
+  });
+  process.execPath = join(folder, "node");
+  writeFileSync(process.execPath, "verified");
+
+  process.env.QUORATE_VERIFIED_NODE = "24.0.0";
+  assert.equal(findVerifiedNode(), undefined);
+
+  process.env.QUORATE_VERIFIED_NODE = process.versions.node;
+  assert.equal(findVerifiedNode(), process.execPath);
+
+  writeFileSync(process.execPath, "a later release");
+  assert.throws(findVerifiedNode, { code: "ISOLATION_UNAVAILABLE", message: /Restart quorate/ });
 });

@@ -43,16 +43,18 @@ async function runUntilEnd(
   engine: Engine["name"],
   node: readonly string[] | undefined,
 ): Promise<{ readonly answers: readonly EngineResult[]; readonly words: string }> {
-  const { file, args } = buildCommand(isolation, [...flags, child], {
+  const limits = {
     dataBytes: 4 * 2 ** 30,
     cpuSeconds: 3_600,
     memoryPages: 65_536,
     heapMebibytes: 256,
     ...getStackLimits(engine),
     sharesMemory: false,
-  });
-  // Node's path comes right before its first flag.
-  const command = node === undefined ? args : args.toSpliced(args.indexOf("--permission") - 1, 1, ...node);
+  };
+  const [binary, ...binaryArgs] = node ?? [];
+  const { file, args } = buildCommand(isolation, [...flags, child], limits, binary);
+  // The binary's path comes right before Node's first flag.
+  const command = args.toSpliced(args.indexOf("--permission"), 0, ...binaryArgs);
   const running = spawn(file, command, { stdio: ["pipe", "pipe", "pipe"], env: {}, cwd: "/" });
   let words = "";
   running.stderr.on("data", (chunk: Buffer) => (words += chunk.toString()));
