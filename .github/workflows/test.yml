@@ -14,11 +14,13 @@ concurrency:
 
 jobs:
   quick:
-    name: npm test (${{ matrix.os }})
+    name: npm test (${{ matrix.os }}, Node ${{ matrix.node }})
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, macos-15-intel]
+        # The oldest supported version, and the current one.
+        node: ["20.19.0", "26"]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -27,9 +29,18 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
           cache: npm
       - run: npm test
+      # The tests run on the pinned Node, but an installed command runs on the user's own.
+      - run: npm run build -- quorate
+      - name: Run the installed command
+        working-directory: ${{ runner.temp }}
+        shell: bash
+        run: |
+          npm install --global "$GITHUB_WORKSPACE"/dist/quorate-[0-9]*.tgz
+          echo 'export default () => 40 + 2;' >sum.js
+          quorate job preview sum.js | grep -x 42
 
   full:
     name: npm run test:full (${{ matrix.shard }}/4)
@@ -50,7 +61,7 @@ jobs:
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # The tier uses it to install SeaweedFS, an S3 server, from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           generate-run-shell: false
