@@ -29,7 +29,7 @@ test("the stored packages are the recorded ones, in the record's order", () => {
   const stored = readFileSync(new URL(`../../../../test/vectors/${STORED_PACKAGES}`, import.meta.url));
   const current = compressPackages([...conformancePackages.values()].map((make) => make()));
   const isCurrent = brotliDecompressSync(stored).equals(brotliDecompressSync(current));
-  assert.ok(isCurrent, "Run node packages/sandbox/scripts/store-packages.ts");
+  assert.ok(isCurrent, "Run node scripts/store-conformance.ts");
   assert.deepEqual(Object.keys(record), [...conformancePackages.keys()]);
 });
 
