@@ -32,6 +32,8 @@ const AFTER_JOB_MS = MINUTE_MS;
 /** Offers are renewed this often. */
 const WAITING_MS = 4 * MINUTE_MS;
 const OFFERS_TIMEOUT_MS = 2 * MINUTE_MS;
+/** An offer with less time left could expire before the job opens, and is about to be renewed. */
+const MIN_OFFER_LIFE_S = 60;
 const JOB_TIMEOUT_MS = 15 * MINUTE_MS;
 /** More than the requester has, so agents refuse the request for now. */
 const UNFUNDED_PRICE = 10n ** 13n;
@@ -118,12 +120,16 @@ async function requestJob({ requester, market }: Site, priceCeiling = jobOptions
 }
 
 /** Opens a job, and waits until the providers have delivered its result. */
-async function finishJob({ requester }: Site, jobId: Hex): Promise<void> {
+async function finishJob({ requester, market }: Site, jobId: Hex): Promise<void> {
+  const { timestamp } = await market.client.getBlock();
   const offers = [];
   const providers = new Set<string>();
   for await (const offer of requester.collectOffers(jobId, { timeoutMs: OFFERS_TIMEOUT_MS })) {
+    if (offer.kind !== "offer" || !offer.judgement.accepted) continue;
+    if (offer.offer.expiry < Number(timestamp) + MIN_OFFER_LIFE_S) continue;
+
     offers.push(offer);
-    if (offer.kind === "offer" && offer.judgement.accepted) providers.add(offer.offer.provider);
+    providers.add(offer.offer.provider);
     if (providers.size === plans.length) break;
   }
   if (providers.size < plans.length)
