@@ -20,7 +20,7 @@ function createPolicy(subject: TestAgent, changes: Record<string, unknown> = {})
   const clock = fakeClock();
   const ports = { chain, clock, outbox, policy: buildPolicy(changes), reader: fakeReader(), logger: silentLogger };
   const host = { getState: () => subject.state, getFollower: () => undefined, isCaughtUp: () => true };
-  const polling = new PollingPolicy({ ...ports, domain: subject.world.settings.domain } as AgentPorts, host);
+  const polling = new PollingPolicy({ ...ports, domain: subject.world.settings.domain } as unknown as AgentPorts, host);
   return { clock, polling, rests: () => polling.getFollowerOptions(chain).isCalm?.() };
 }
 
