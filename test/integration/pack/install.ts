@@ -65,12 +65,17 @@ export function publish(draft: string, folder: string): void {
 /** One release of each npm that users have. */
 export const NPM_VERSIONS = { 10: "10.9.11", 11: "11.19.1", 12: "12.2.3" } as const;
 
+/** Installs one of those releases, and returns its folder. */
+export function getNpm(major: keyof typeof NPM_VERSIONS): string {
+  return installTool("npm", NPM_VERSIONS[major]);
+}
+
 /**
  * Runs `npm install` with one of those releases, on the oldest Node that Quorate supports. npm 12 needs a newer one.
  */
 export function installWithNpm(major: keyof typeof NPM_VERSIONS, args: readonly string[], cwd: string): void {
   const node = major === 12 ? process.execPath : getOldestNode(root);
-  const npm = join(installTool("npm", NPM_VERSIONS[major]), "bin", "npm-cli.js");
+  const npm = join(getNpm(major), "bin", "npm-cli.js");
   run(node, [npm, "install", "--prefer-offline", "--no-audit", "--no-fund", ...args], cwd, [dirname(node)]);
 }
 
