@@ -71,16 +71,19 @@ export async function commitAndAwaitSeed(
   const draw = toFixedDraw(pkg, getSeedSettings(pkg));
   const { announce: name, label, seedFrom } = options;
   const beaconRelays = network.beaconRelays ?? (isLocal(network) ? network.relays : undefined);
-  const locked = Promise.withResolvers<void>();
+  let onLocked: () => void;
+  const locked = new Promise<void>((resolve) => {
+    onLocked = resolve;
+  });
   const onProgress = (progress: DrawProgress): void => {
     report(context, progress, draw.list, options);
-    if (progress.step !== "deployed") locked.resolve();
+    if (progress.step !== "deployed") onLocked();
   };
   output.progress("locking the list on chain");
   // Other commands may send transactions while this one waits for the seed.
   const { drawing } = await context.sending(async () => {
     const drawing = drawSeed(client, { draw, name, label, seedFrom, beaconRelays, confirmations, signal, onProgress });
-    await Promise.race([drawing, locked.promise]);
+    await Promise.race([drawing, locked]);
     return { drawing };
   });
   const { seed, source } = await drawing;
