@@ -19,13 +19,12 @@ export class PartMissing extends Error {
 }
 
 /**
- * Stops a command that this process can't run. A checkout has every part.
+ * Stops a command that this process can't run.
  *
  * @throws PartMissing
  */
 export function requirePart(part: Part): void {
-  const manifest = fileURLToPath(new URL("./package.json", import.meta.url));
-  if (existsSync(manifest) && !hasPart(part, manifest)) throw new PartMissing(part);
+  if (!hasPart(part)) throw new PartMissing(part);
 }
 
 /**
@@ -39,7 +38,11 @@ export async function providePinnedNode(): Promise<string> {
   return provideParts("node").node;
 }
 
-function hasPart(part: Part, manifest: string): boolean {
+/** Whether this process can use a part without a restart. A checkout has every part. */
+export function hasPart(part: Part): boolean {
+  const manifest = fileURLToPath(new URL("./package.json", import.meta.url));
+  if (!existsSync(manifest)) return true;
+
   // Node has SQLite from 22.13 on, but its backups only from 22.16.
   if (part === "sqlite") return process.getBuiltinModule("node:sqlite")?.backup !== undefined;
   // The launcher sends Windows users to WSL 2.

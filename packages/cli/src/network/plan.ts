@@ -4,6 +4,7 @@ import { toContractError } from "@quorate/sdk";
 import { zeroAddress } from "viem";
 import { listNetworkTokens, readToken } from "../chain/token.ts";
 import { type Context, createContext } from "../framework/context.ts";
+import { hasPart, requirePart } from "../parts.ts";
 import { ask } from "../server/guided-setup.ts";
 import type { Network } from "../state/config.ts";
 import { type Ceremony, readCeremony } from "./ceremony.ts";
@@ -38,6 +39,9 @@ export type Plan = {
  * sent.
  */
 export async function makePlan(context: Context, named: string | undefined, options: DeployOptions): Promise<Plan> {
+  // A missing part restarts the command, so this comes before the first prompt.
+  if (options.startRelay) requirePart("sqlite");
+
   const { output, signal } = context;
   /** Asks again after an invalid answer. */
   async function take<T>(
@@ -96,8 +100,9 @@ export async function makePlan(context: Context, named: string | undefined, opti
     ["Folder of a key ceremony for questions, or nothing for jobs only", "--ceremony", ""],
     (folder) => (folder === "" ? undefined : readCeremony(folder)),
   );
+  const offersRelay = known === undefined && options.yes !== true && hasPart("sqlite");
   const relayPort = await take(
-    options.startRelay ?? (known === undefined && options.yes !== true ? undefined : ""),
+    options.startRelay ?? (offersRelay ? undefined : ""),
     ["Port for a relay on this machine, such as 7400, or nothing", "--start-relay", ""],
     (port) => {
       if (/^([1-9]\d*)?$/.test(port) && Number(port) <= 65_535) return port || undefined;
