@@ -26,7 +26,7 @@ const FATAL_ERRORS: readonly (readonly [RegExp, string])[] = [
   [/^42501/, "The user has to own the database."],
   [
     /not support SSL|ERR_SSL_|certificate|CERT|CRL/,
-    "Check sslmode and sslrootcert in the URL, and the server's certificate.",
+    "Check sslmode and sslrootcert in the URL, and the server's certificate. A root that sslcrl revokes isn't trusted.",
   ],
   [/^08P01 unsupported startup/, "That's a connection pooler. Use the database's direct address."],
 ];

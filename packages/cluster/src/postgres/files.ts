@@ -3,43 +3,74 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import * as tls from "node:tls";
+import { type Crl, hasCurrentCrl, parseCrl, removeRevokedRoots } from "./revocation.ts";
 import { getDefaultFile, type Settings, settingError } from "./settings.ts";
+
+type Trust = {
+  readonly rejectUnauthorized: boolean;
+  readonly ca?: string[] | undefined;
+  readonly crl: string[] | undefined;
+};
 
 /** Returns the TLS options. As in libpq, the certificate is verified in every mode if there is a root certificate. */
 export function readTlsOptions(settings: Settings): tls.ConnectionOptions {
-  const { host, sslmode, ssl_min_protocol_version: min = "TLSv1.2", ssl_max_protocol_version: max } = settings;
-  const options: tls.ConnectionOptions = {
-    ...readTrust(settings),
-    ...readIdentity(settings),
-    minVersion: min as tls.SecureVersion,
-    maxVersion: max as tls.SecureVersion | undefined,
-    checkServerIdentity: (_, { raw }) =>
-      sslmode !== "verify-full" || isIssuedTo(new X509Certificate(raw), host)
-        ? undefined
-        : new Error(`the server's certificate isn't for ${host}`),
-  };
+  const { ssl_min_protocol_version: min = "TLSv1.2", ssl_max_protocol_version: max } = settings;
+  const trust = readTrust(settings);
+  const identity = readIdentity(settings);
+
   try {
+    const crls = trust.crl?.map(parseCrl);
+    const options: tls.ConnectionOptions = {
+      ...trust,
+      ...identity,
+      // An empty list trusts nobody, while undefined trusts Node.js's authorities.
+      ca: crls === undefined ? trust.ca : removeRevokedRoots((trust.ca ?? tls.getCACertificates()).join("\n"), crls),
+      minVersion: min as tls.SecureVersion,
+      maxVersion: max as tls.SecureVersion | undefined,
+      checkServerIdentity: (_, { raw }) => checkServer(new X509Certificate(raw), settings, crls),
+    };
     return { ...options, secureContext: tls.createSecureContext(options) };
   } catch (error) {
-    throw settingError(`sslcert, sslkey, sslpassword or sslcrl can't be used (${(error as Error).message})`);
+    throw settingError(
+      `sslrootcert, sslcert, sslkey, sslpassword or sslcrl can't be used (${(error as Error).message})`,
+    );
   }
 }
 
-function readTrust({ sslmode, sslrootcert, sslcrl }: Settings): tls.ConnectionOptions {
+/** Returns the reason to refuse a certificate whose chain OpenSSL has accepted. */
+function checkServer(
+  certificate: X509Certificate,
+  { host, sslmode }: Settings,
+  crls: readonly Crl[] | undefined,
+): Error | undefined {
+  if (sslmode === "verify-full" && !isIssuedTo(certificate, host))
+    return new Error(`the server's certificate isn't for ${host}`);
+  if (crls === undefined || certificate.issuer !== certificate.subject) return undefined;
+
+  try {
+    if (hasCurrentCrl(certificate, crls, Date.now())) return undefined;
+    return new Error("the CRL for the server's certificate is missing or out of date");
+  } catch (cause) {
+    // Node.js doesn't catch what this callback throws.
+    return new Error("the server's certificate is malformed", { cause });
+  }
+}
+
+function readTrust({ sslmode, sslrootcert, sslcrl }: Settings): Trust {
   if (sslrootcert === "system") {
     // Small containers have no store of their own.
     const ca = tls.getCACertificates("system");
-    return { rejectUnauthorized: true, ca: ca.length > 0 ? ca : undefined, crl: sslcrl && readCrls(sslcrl) };
+    return { rejectUnauthorized: true, ca: ca.length > 0 ? ca : undefined, crl: sslcrl ? readCrls(sslcrl) : undefined };
   }
   const root = findFile("sslrootcert", sslrootcert, "root.crt");
   if (root !== undefined) {
     const ca = readFile(root);
     if (!ca.includes("CERTIFICATE-----")) throw settingError(`${root} has no certificate in PEM format`);
-    return { rejectUnauthorized: true, ca, crl: readCrls(sslcrl) };
+    return { rejectUnauthorized: true, ca: [ca], crl: readCrls(sslcrl) };
   }
   // psql refuses `verify-full` without a root certificate, but stored URLs rely on Node.js's authorities.
   if (sslmode !== "verify-ca")
-    return { rejectUnauthorized: sslmode === "verify-full", crl: sslcrl && readCrls(sslcrl) };
+    return { rejectUnauthorized: sslmode === "verify-full", crl: sslcrl ? readCrls(sslcrl) : undefined };
   throw settingError(
     "sslmode=verify-ca needs a root certificate. Name its file with sslrootcert, or use sslmode=verify-full if a " +
       "public authority signed the server's certificate",
