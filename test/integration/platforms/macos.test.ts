@@ -7,8 +7,9 @@ import { basename, join } from "node:path";
 import { test } from "node:test";
 import { availableIsolations, checkHost } from "@quorate/sandbox/node";
 import { readRunning, recordRunning } from "../../../packages/cli/src/provider/settings.ts";
+import { getNodePin } from "../../../packages/sandbox/src/node/pinned-node.ts";
 import { root } from "../../../scripts/lib/workspace.ts";
-import { mockPlatform, replaceBuiltin, systemError } from "./pretend.ts";
+import { mockNodeVersion, mockPlatform, replaceBuiltin, systemError } from "./pretend.ts";
 
 const { accessSync } = fs;
 const { execFileSync, spawn } = childProcess;
@@ -24,7 +25,10 @@ test("programs run without Linux's tools, in bash with macOS's limits", async (t
   );
   // Linux's command fails under these rules, so they do take effect.
   await assert.rejects(checkHost({ isolation: "process" }), { message: /ulimit -H -d/ });
+
   mockPlatform(t, "darwin");
+  // macOS has its own pinned version, and this binary stands in for it.
+  mockNodeVersion(t, getNodePin().version);
   assert.deepEqual(await availableIsolations(), ["process"]);
   await checkHost({ isolation: "process" });
 });

@@ -8,6 +8,13 @@ export function mockPlatform(t: TestContext, platform: NodeJS.Platform): void {
   t.after(() => Object.defineProperty(process, "platform", { value: real }));
 }
 
+/** Makes `process.versions.node` name another version until the test ends. */
+export function mockNodeVersion(t: TestContext, version: string): void {
+  const real = process.versions.node;
+  Object.defineProperty(process.versions, "node", { value: version });
+  t.after(() => Object.defineProperty(process.versions, "node", { value: real }));
+}
+
 /** Replaces a function of one of Node's modules until the test ends, also for code that imported it by name. */
 export function replaceBuiltin<Module extends object>(
   t: TestContext,
