@@ -53,6 +53,7 @@ export { getAdvisedRate, keepsUp } from "./sources/limits.ts";
 export { createLogReader, type LogReader, type LogSearch } from "./sources/log-reader.ts";
 export { type KnownLogRange, logRangeOf, nodeTransport } from "./sources/node-transport.ts";
 export { type RpcClient, type ViemBlockSourceOptions, viemBlockSource } from "./sources/viem-source.ts";
+export { type ChainTimeouts, getChainTimeouts } from "./timeouts.ts";
 export { type KnownToken, tokensOf } from "./tokens.ts";
 export type * from "./types.ts";
 export { findWaitedBlock, findWaitWarning, getWait, type Wait, type WaitKind } from "./waits.ts";
