@@ -27,7 +27,7 @@ export type MarketClient = {
   readonly maxFeePerGas?: bigint;
   /**
    * How long a local account's transaction stays pending before its fee is bumped, if gas prices have risen. In
-   * milliseconds. Default 30,000.
+   * milliseconds. Default: three blocks, and at least 30,000.
    */
   readonly outbidAfterMs?: number;
   /**

@@ -1,3 +1,4 @@
+import { getChainTimeouts } from "@quorate/chain";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
 import { getApprovalCalls } from "../internal/pay-and-send.ts";
@@ -50,7 +51,8 @@ export async function fundAccount(client: MarketClient, parameters: FundAccountP
     const payIn = encodeDeposit({ market: client.market, token, account, amount: missing });
     const id = await sendBatch(client, [...approve, payIn, ...transfers], newBatchId());
     if (id !== undefined) {
-      const end = await awaitBatch(client, id, { signal: options.signal, timeoutMs: options.timeoutMs ?? 180_000 });
+      const { signal, timeoutMs = getChainTimeouts(client.chainId).receiptMs } = options;
+      const end = await awaitBatch(client, id, { signal, timeoutMs });
       if (end === "failed") throw batchFailed();
       if (end === "unknown") throw walletUnresponsive({ account });
       return;

@@ -25,7 +25,7 @@ export type SignedTransaction = {
 export type WriteOptions = {
   /** Stops waiting. It doesn't cancel a transaction that was already broadcast. */
   readonly signal?: AbortSignal;
-  /** How long to wait for the receipt, in milliseconds. Default 180,000. */
+  /** How long to wait for the receipt, in milliseconds. Default: at least 180,000. */
   readonly timeoutMs?: number;
   /** Blocks to wait for, including the transaction's own. Default 1. */
   readonly confirmations?: number;

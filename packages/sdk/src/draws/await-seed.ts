@@ -1,8 +1,7 @@
-import { quorumRead } from "@quorate/chain";
+import { getChainTimeouts, quorumRead } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import type { DrawId, SeedSource } from "@quorate/programs";
 import type { MarketClient } from "../client.ts";
-import { RECEIPT_TIMEOUT_MS } from "../internal/await-mined.ts";
 import { findConfirmedBlock } from "../internal/confirmed-block.ts";
 import { findBlockByTime } from "../internal/find-block-by-time.ts";
 import { getBlockHead } from "../internal/head.ts";
@@ -20,11 +19,11 @@ export type Seed = { readonly seed: string; readonly source: SeedSource };
  * @throws RetryableError `BEACON_UNREACHABLE` when the round is overdue.
  */
 export async function awaitRound(
-  { public: publicClient }: MarketClient,
+  { public: publicClient, chainId }: MarketClient,
   { id, beacon, seedTime }: { readonly id: DrawId; readonly beacon: Beacon; readonly seedTime: number },
   options: DrawOptions & { readonly beaconRelays: readonly string[] },
 ): Promise<Seed> {
-  const { beaconRelays, signal, timeoutMs = RECEIPT_TIMEOUT_MS, onProgress } = options;
+  const { beaconRelays, signal, timeoutMs = getChainTimeouts(chainId).receiptMs, onProgress } = options;
   const round = getRoundFrom(beacon, seedTime);
   let dueSince: number | undefined;
   for (;;) {

@@ -25,7 +25,7 @@ export type DrawOptions = {
   readonly beaconRelays?: readonly string[] | undefined;
   /** Blocks to wait for, after the commitment and after a block that decides, that block included. Default 1. */
   readonly confirmations?: number | undefined;
-  /** How long to wait for a receipt, and for a round that is overdue, milliseconds. Default 180,000. */
+  /** How long to wait for a receipt, and for a round that is overdue, milliseconds. Default: at least 180,000. */
   readonly timeoutMs?: number | undefined;
   /** Ends the wait. What is locked stays locked, and the next call continues. */
   readonly signal?: AbortSignal | undefined;

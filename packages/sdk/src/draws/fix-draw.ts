@@ -23,7 +23,7 @@ export type FixDrawParameters = {
   readonly name?: string;
   /** Stops waiting. It doesn't cancel the transaction, and the next call waits for it. */
   readonly signal?: AbortSignal;
-  /** How long to wait for a receipt, in milliseconds. Default 180,000. */
+  /** How long to wait for a receipt, in milliseconds. Default: at least 180,000. */
   readonly timeoutMs?: number;
   /**
    * If the wallet never reported whether it sent the transaction, check its history, and set this to confirm that

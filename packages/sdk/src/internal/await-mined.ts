@@ -1,3 +1,4 @@
+import { getChainTimeouts } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import { type Address, type Hex, keccak256, type LocalAccount, type TransactionReceipt } from "viem";
 import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
@@ -9,12 +10,6 @@ import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
 import { findPending, type NonceLock, type PendingTransaction, removeMined, withNonceLock } from "./nonce-lock.ts";
 import { findRevertReason } from "./revert-reason.ts";
-
-/** The default for `timeoutMs`. */
-export const RECEIPT_TIMEOUT_MS = 180_000;
-
-/** How old a signature has to be before its fees are compared with current ones. */
-const FEE_BUMP_AFTER_MS = 30_000;
 
 /** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
 const MAX_POLLS = 5;
@@ -40,11 +35,12 @@ export async function awaitMined(
   outgoing: PendingTransaction,
   options: AwaitMinedOptions,
 ): Promise<WriteResult> {
-  const { signal, lock, confirmations = 1, timeoutMs = RECEIPT_TIMEOUT_MS } = options;
+  const { signal, lock, confirmations = 1 } = options;
+  const { receiptMs, stuckMs } = getChainTimeouts(client.chainId, confirmations);
   const { address } = account;
   const { nonce } = outgoing;
-  const bumpAfterMs = client.outbidAfterMs ?? FEE_BUMP_AFTER_MS;
-  const until = performance.now() + timeoutMs;
+  const bumpAfterMs = client.outbidAfterMs ?? stuckMs;
+  const until = performance.now() + (options.timeoutMs ?? receiptMs);
   const hashes = new Set(outgoing.versions.map((raw) => keccak256(raw)));
   // An old signature may be far too cheap, so don't wait before bumping it.
   let pushAt = performance.now() + (isOlderThan(outgoing, bumpAfterMs) ? 0 : bumpAfterMs / 2);

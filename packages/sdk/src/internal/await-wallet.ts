@@ -1,8 +1,8 @@
+import { getChainTimeouts } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
 import type { Address, Hex, TransactionReceipt } from "viem";
 import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
 import { findReceipt } from "./find-receipt.ts";
 import { isReplaced } from "./is-replaced.ts";
 import { findRevertReason } from "./revert-reason.ts";
@@ -105,7 +105,7 @@ export async function awaitReceipt(
   try {
     receipt = await client.public.waitForTransactionReceipt({
       hash,
-      timeout: options.timeoutMs ?? RECEIPT_TIMEOUT_MS,
+      timeout: options.timeoutMs ?? getChainTimeouts(client.chainId, options.confirmations).receiptMs,
       confirmations: options.confirmations ?? 1,
       onReplaced: ({ reason }) => {
         if (reason !== "repriced") replaced = reason;

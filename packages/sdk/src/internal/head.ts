@@ -9,11 +9,11 @@ export type BlockHead = {
 };
 
 /**
- * Reads the latest block's number and timestamp.
+ * Reads a block's number and timestamp, by default the latest one's.
  *
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
-export async function getBlockHead(client: Pick<MarketClient, "public">): Promise<BlockHead> {
-  const block = await read(client.public.getBlock());
+export async function getBlockHead(client: Pick<MarketClient, "public">, number?: number): Promise<BlockHead> {
+  const block = await read(client.public.getBlock(number === undefined ? {} : { blockNumber: BigInt(number) }));
   return { number: Number(block.number), timestamp: Number(block.timestamp) };
 }

@@ -1,7 +1,5 @@
+import { getChainTimeouts } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
-
-/** How long an RPC endpoint may lag behind what this client has seen. */
-const MAX_LAG_MS = 60_000;
 
 /**
  * What each client has seen on chain. Behind a load balancer, the next response may come from a server that hasn't seen
@@ -20,19 +18,20 @@ export function hasObserved(context: object, fact: string): boolean {
 }
 
 /**
- * Reads state, and retries for up to a minute until it reflects a fact that this client has already seen. If the fact
+ * Reads state, and retries for a while until it reflects a fact that this client has already seen. If the fact
  * wasn't seen, the first read is returned.
  *
  * @param isShown Whether the state reflects the fact.
  */
 export async function readAfterObserved<T>(
-  context: object,
+  context: { readonly client: { readonly chainId: number } },
   fact: string,
   read: () => Promise<T>,
   isShown: (state: T) => boolean,
   options: { readonly pauseMs: number; readonly signal?: AbortSignal | undefined },
 ): Promise<T> {
-  const until = hasObserved(context, fact) ? performance.now() + MAX_LAG_MS : 0;
+  const { lagMs } = getChainTimeouts(context.client.chainId);
+  const until = hasObserved(context, fact) ? performance.now() + lagMs : 0;
   for (;;) {
     try {
       const state = await read();

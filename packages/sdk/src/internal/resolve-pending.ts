@@ -1,8 +1,9 @@
+import { getChainTimeouts } from "@quorate/chain";
 import { isQuorateError, type QuorateError, RetryableError } from "@quorate/core";
 import type { TransactionReceipt } from "viem";
 import type { WriteResult } from "../actions/types.ts";
 import { ContractRefused } from "../errors.ts";
-import { awaitMined, RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
+import { awaitMined } from "./await-mined.ts";
 import { awaitReceipt, awaitWallet } from "./await-wallet.ts";
 import { broadcast, isKnown } from "./broadcast.ts";
 import { bumpFeeInWallet } from "./bump-fee.ts";
@@ -116,7 +117,7 @@ export async function resolveBatch<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   { purpose, id }: AskedBatch<Purpose>,
 ): Promise<{ readonly sent: SentTransaction<Purpose>; readonly result: WriteResult } | "failed" | "unknown"> {
-  const { client, clock, signal, timeoutMs = RECEIPT_TIMEOUT_MS } = sender;
+  const { client, clock, signal, timeoutMs = getChainTimeouts(client.chainId).receiptMs } = sender;
   const end = await awaitBatch(client, id, { signal, timeoutMs });
   if (end === "unknown") return end;
   const { transactions } = await sender.load();

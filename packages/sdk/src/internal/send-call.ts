@@ -1,11 +1,11 @@
-import { estimateGasLimit } from "@quorate/chain";
+import { estimateGasLimit, getChainTimeouts } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
 import { type Account, type Address, type Chain, type Hex, isAddressEqual, keccak256, type LocalAccount } from "viem";
 import type { CallOrCreation, EncodedCall, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { toContractError } from "../errors.ts";
 import { isContractAccount } from "../is-contract-account.ts";
-import { awaitMined, RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
+import { awaitMined } from "./await-mined.ts";
 import { awaitReceipt, awaitWallet, type NonceOptions } from "./await-wallet.ts";
 import { broadcast } from "./broadcast.ts";
 import { limitFees, type PlannedFees } from "./fee-limit.ts";
@@ -146,7 +146,7 @@ async function launchAsBatch(
   const id = await sendBatch(client, [call], newBatchId());
   if (id === undefined) return undefined;
   const mined = async (): Promise<WriteResult> => {
-    const { signal, timeoutMs = RECEIPT_TIMEOUT_MS } = options;
+    const { signal, timeoutMs = getChainTimeouts(client.chainId).receiptMs } = options;
     const end = await awaitBatch(client, id, { signal, timeoutMs });
     if (end === "unknown") {
       throw new RetryableError(

@@ -1,6 +1,6 @@
+import { getChainTimeouts } from "@quorate/chain";
 import { pause } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
-import { RECEIPT_TIMEOUT_MS } from "./await-mined.ts";
 import { hasPendingTransaction } from "./balance-lock.ts";
 
 /** Waits until the account has no pending transaction, or until the receipt timeout. */
@@ -8,7 +8,7 @@ export async function untilMined(
   client: MarketClient,
   {
     signal,
-    timeoutMs = RECEIPT_TIMEOUT_MS,
+    timeoutMs = getChainTimeouts(client.chainId).receiptMs,
   }: { readonly signal?: AbortSignal | undefined; readonly timeoutMs?: number | undefined },
 ): Promise<void> {
   const limit = Date.now() + timeoutMs;

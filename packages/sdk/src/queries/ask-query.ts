@@ -15,7 +15,7 @@ import type { QueryPurpose, QueryRecord } from "./record.ts";
 export type SendQueryOptions = {
   /** Stops between steps. It doesn't cancel what was sent, and the next call resumes from there. */
   readonly signal?: AbortSignal;
-  /** How long to wait for each receipt, in milliseconds. Default 180,000. */
+  /** How long to wait for each receipt, in milliseconds. Default: at least 180,000. */
   readonly timeoutMs?: number;
   /**
    * If the wallet never reported whether it sent a transaction, check its history, and set this to confirm that nothing

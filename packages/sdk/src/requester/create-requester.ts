@@ -1,5 +1,5 @@
 import { addresses } from "@quorate/abi";
-import { type BlockSource, viemBlockSource } from "@quorate/chain";
+import { type BlockSource, chainOf, getPollIntervalMs, viemBlockSource } from "@quorate/chain";
 import { type Clock, type Logger, type Package, silentLogger, systemClock } from "@quorate/core";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Hex } from "viem";
@@ -65,7 +65,7 @@ export type RequesterOptions = {
   readonly fromBlock?: number;
   /** Blocks to wait for an event or a transaction, including its own. Default 1. */
   readonly confirmations?: number;
-  /** How often to poll the chain, in milliseconds. Default 1,000. */
+  /** How often to poll the chain, in milliseconds. Default: twice a block, between 1,000 and 4,000. */
   readonly pollIntervalMs?: number;
   /**
    * When to step in as a keeper, and send the transactions that providers normally send. Default `late`: after half of
@@ -147,7 +147,9 @@ export type Requester = {
 
 /** Builds a requester's context, with defaults filled in. */
 export function createContext(options: RequesterOptions): RequesterContext {
-  const { client, pollIntervalMs = 1_000 } = options;
+  const { client } = options;
+  const preset = chainOf(client.chainId);
+  const { pollIntervalMs = preset ? getPollIntervalMs(preset) : 1_000 } = options;
   const sources = options.sources ?? [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])];
   const account = client.wallet?.account;
   const wallet = client.wallet;

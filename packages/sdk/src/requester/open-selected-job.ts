@@ -37,7 +37,7 @@ export type OpenSelectedJobOptions = {
    * token and wallet support that.
    */
   readonly funding?: Funding;
-  /** How long to wait for each receipt, in milliseconds. Default 180,000. */
+  /** How long to wait for each receipt, in milliseconds. Default: at least 180,000. */
   readonly timeoutMs?: number;
   /**
    * If the wallet never reported whether it sent a transaction, check its history, and set this to confirm that nothing

@@ -1,8 +1,8 @@
+import { getChainTimeouts } from "@quorate/chain";
 import { type Block, FatalError, type QuorateError, RetryableError, unixSeconds } from "@quorate/core";
 import { type EnvelopeDraft, type EnvelopeSigner, REQUESTS_TOPIC, signEnvelope } from "@quorate/wire";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { announceJob } from "../actions/announce-job.ts";
-import { RECEIPT_TIMEOUT_MS } from "../internal/await-mined.ts";
 import type { RequesterContext } from "./context.ts";
 import type { JobRecord } from "./record.ts";
 
@@ -115,7 +115,8 @@ export async function publishRequest(
     return { relays, announcement: (await context.contract.announce(request, options.signal)).hash };
   // A shared account's owners may take their time, and the announcement is of use until the request expires.
   const leftMs = Math.min((request.expiry - unixSeconds(context.clock)) * 1_000, HOUR_MS);
-  const isPatient = context.client.wallet?.account?.type !== "local" && leftMs > RECEIPT_TIMEOUT_MS;
+  const { receiptMs } = getChainTimeouts(context.client.chainId);
+  const isPatient = context.client.wallet?.account?.type !== "local" && leftMs > receiptMs;
   const { hash } = await announceJob(context.client, { request, ...rest, ...(isPatient && { timeoutMs: leftMs }) });
   return { relays, announcement: hash };
 }
