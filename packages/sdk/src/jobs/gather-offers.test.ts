@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core";
 import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
+import type { RelayClient } from "@quorate/wire";
 import type { Requester } from "../requester/create-requester.ts";
 import type { ReceivedOffer } from "../requester/examine-offer.ts";
 import { parseTrustPolicy, type TrustPolicy } from "../trust/policy.ts";
@@ -26,6 +27,7 @@ function makeOffer(index: number, price: bigint): ReceivedOffer {
 /** A requester whose offers arrive at these times. Collection ends when its signal aborts. */
 function createFakeRequester(
   arrivals: readonly { readonly afterMs: number; readonly offer: ReceivedOffer }[],
+  spares = 0,
 ): Requester {
   return {
     async *collectOffers(_jobId: Hex, { signal }: { signal: AbortSignal }) {
@@ -40,11 +42,16 @@ function createFakeRequester(
     selectOffers: async (_jobId: Hex, received: readonly ReceivedOffer[]) =>
       selectOffers({
         jobId,
-        request: buildRequest(),
+        request: buildRequest({ spares }),
         policy: { onePlacePerOrganization: true },
         offers: received.filter((item) => item.kind === "offer"),
       }),
   } as unknown as Requester;
+}
+
+function createFakeRelays(online: readonly number[] = []): RelayClient {
+  const records = online.map((index) => ({ profile: { provider: testAddress(index) }, presence: { expiry: 2 ** 40 } }));
+  return { listProfiles: async () => records } as unknown as RelayClient;
 }
 
 /** Collects under a trust policy, on a clock that runs as fast as it can. */
@@ -53,8 +60,13 @@ async function collectAll(
   policy: Pick<TrustPolicy, "accept"> & Partial<TrustPolicy>,
   arrivals: Parameters<typeof createFakeRequester>[0],
   options: GatherOffersOptions = {},
+  online?: readonly number[],
 ): ReturnType<typeof gatherOffers> {
-  const client = { requester: createFakeRequester(arrivals), trustPolicy: parseTrustPolicy({ version: 1, ...policy }) };
+  const client = {
+    requester: createFakeRequester(arrivals, online ? 1 : 0),
+    relays: createFakeRelays(online),
+    trustPolicy: parseTrustPolicy({ version: 1, ...policy }),
+  };
   t.mock.timers.enable({ apis: ["setTimeout"] });
   let isOver = false;
   const collecting = gatherOffers(client, jobId, options).finally(() => {
@@ -106,3 +118,15 @@ test("waitForUntrusted also reports an offer that arrives after the last trusted
     [testAddress(1), testAddress(2)],
   );
 });
+
+for (const [title, online, expected] of [
+  ["doesn't wait for a spare once every online provider has offered", [1, 2, 3], 3],
+  ["waits for a spare that is online", [1, 2, 3, 4], 4],
+  ["waits for a spare if the relays don't know all who offered", [1, 2], 4],
+] as const) {
+  test(title, async (t) => {
+    const arrivals = [0, 0, 0, 9_000].map((afterMs, index) => ({ afterMs, offer: makeOffer(index + 1, 100n) }));
+    const { selection } = await collectAll(t, { accept: "anyone" }, arrivals, {}, online);
+    assert.equal(selection.chosen.length, expected);
+  });
+}

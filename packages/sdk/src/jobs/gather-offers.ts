@@ -1,9 +1,11 @@
+import type { RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { CollectOffersOptions } from "../requester/collect-offers.ts";
 import type { ReceivedOffer } from "../requester/examine-offer.ts";
 import type { SelectOffersOptions } from "../requester/select-panel.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
+import { findBidders } from "./find-bidders.ts";
 
 /** The part of a `Requester` that handles offers. */
 export type OfferSteps = {
@@ -53,10 +55,14 @@ const STRAGGLER_MS = 15_000;
 
 /**
  * Collects offers until the panel is full and no more come, every provider on the allow list has answered, or time is
- * up.
+ * up. With `relays`, it doesn't wait for a spare or shadow once every online provider has offered.
  */
 export async function gatherOffers(
-  { requester, trustPolicy }: { readonly requester: OfferSteps; readonly trustPolicy: TrustPolicy },
+  {
+    requester,
+    trustPolicy,
+    relays,
+  }: { readonly requester: OfferSteps; readonly trustPolicy: TrustPolicy; readonly relays?: RelayClient },
   jobId: Hex,
   options: GatherOffersOptions = {},
 ): Promise<GatheredOffers> {
@@ -69,6 +75,16 @@ export async function gatherOffers(
   const quiet = new AbortController();
   const limit = signal === undefined ? quiet.signal : AbortSignal.any([signal, quiet.signal]);
   let timer: ReturnType<typeof setTimeout> | undefined;
+
+  let bidders: Promise<readonly Address[]> | undefined;
+  const isNobodyLeft = async (answered: readonly Address[]): Promise<boolean> => {
+    if (relays === undefined) return false;
+    bidders ??= findBidders(relays, trustPolicy, signal);
+    const online = (await bidders).filter((provider) => !hasAddress(exclude, provider));
+    // A list that lacks some who offered may lack others too.
+    return online.length === answered.length && online.every((provider) => hasAddress(answered, provider));
+  };
+
   try {
     for await (const offer of requester.collectOffers(jobId, { signal: limit, timeoutMs })) {
       clearTimeout(timer);
@@ -82,8 +98,10 @@ export async function gatherOffers(
       const hasEveryone =
         trustPolicy.accept === "allow-list" && awaited.every((provider) => hasAddress(answered, provider));
       if (hasEveryone && options.waitForUntrusted !== true) break;
+
+      const isReady = minOffers === undefined && (isFull || (selection.complete && (await isNobodyLeft(answered))));
       const seats = selection.chosen.filter(({ role }) => role === "seat").length;
-      if (hasEveryone || (isFull && minOffers === undefined)) timer = setTimeout(() => quiet.abort(), LINGER_MS);
+      if (hasEveryone || isReady) timer = setTimeout(() => quiet.abort(), LINGER_MS);
       else if (seats >= minSeats) timer = setTimeout(() => quiet.abort(), STRAGGLER_MS);
     }
   } finally {

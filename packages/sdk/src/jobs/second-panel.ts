@@ -2,9 +2,9 @@ import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core";
 import type { Address } from "viem";
 import { getStanding } from "../actions/get-standing.ts";
 import { completeJobOptions } from "../requester/build-request.ts";
-import { filterTrusted, listProviders } from "../requester/list-providers.ts";
 import { getMaxJobCost, getSecondPanelOptions } from "./budget.ts";
 import type { JobClient } from "./client.ts";
+import { findBidders } from "./find-bidders.ts";
 import { hasAddress, type PanelPreferences, uniqueAddresses } from "./gather-offers.ts";
 import type { JobOptions } from "./options.ts";
 import type { AttemptOutcome, RunAttempt, SecondPanelPlan } from "./types.ts";
@@ -56,20 +56,15 @@ export function planSecondPanel({ options, end, candidates, budget }: SecondPane
   return { obstacle: "budget" };
 }
 
-const PROVIDER_LIST_TIMEOUT_MS = 5_000;
-
 /** Providers that the trust policy may accept: those that are online now, and those known to have offered. */
 export async function findCandidates(
   { relays, trustPolicy }: Pick<JobClient, "relays" | "trustPolicy">,
   known: readonly Address[],
   signal?: AbortSignal,
 ): Promise<Address[]> {
-  const limit = AbortSignal.any([...(signal ? [signal] : []), AbortSignal.timeout(PROVIDER_LIST_TIMEOUT_MS)]);
-  const listed = await listProviders(relays, { signal: limit }).catch(() => []);
+  const online = await findBidders(relays, trustPolicy, signal);
   signal?.throwIfAborted();
-  const online = filterTrusted(listed, trustPolicy).flatMap(({ isOnline, profile }) =>
-    isOnline ? [profile.provider] : [],
-  );
+
   const denied = trustPolicy.deny.map(({ provider }) => provider);
   return uniqueAddresses([...known, ...online]).filter((provider) => !hasAddress(denied, provider));
 }

@@ -38,7 +38,7 @@ export type MapOptions = {
   readonly signal?: AbortSignal;
   /** The maximum number of jobs running at once. Default 8. */
   readonly atOnce?: number;
-  /** How long to wait for each job's offers, in milliseconds. Default 120,000. */
+  /** How long to wait for each job's offers, in milliseconds. Default: at least 120,000. */
   readonly offersMs?: number;
   /** Awaited before each job is paid for, so that you can store its ID. */
   readonly onJob?: (number: number, jobId: Hex) => void | Promise<void>;

@@ -1,3 +1,4 @@
+import { getChainTimeouts } from "@quorate/chain";
 import { type Hex, isQuorateError, Mutex } from "@quorate/core";
 import { getBlockHead } from "../../internal/head.ts";
 import { Batcher } from "../../requester/batcher.ts";
@@ -6,6 +7,7 @@ import type { RequesterContext } from "../../requester/context.ts";
 import type { ReceivedOffer } from "../../requester/examine-offer.ts";
 import { type OpenedJob, openSelectedJob } from "../../requester/open-selected-job.ts";
 import { openTogether, type SelectedJob } from "../../requester/open-together.ts";
+import { requireRecord } from "../../requester/recover-job.ts";
 import { resumeJob } from "../../requester/resume-job.ts";
 import { selectPanel } from "../../requester/select-panel.ts";
 import type { Selection } from "../../trust/select-offers.ts";
@@ -83,8 +85,7 @@ export class BatchOpener {
   }
 
   async #ensureOpen(job: JobToOpen, taken: string[]): Promise<Hex> {
-    const requester = this.#requester;
-    const { signal, offersTimeoutMs: timeoutMs } = this.#options;
+    const { signal } = this.#options;
     const call = signal && { signal };
     const open = async (jobId: Hex, selection?: Selection): Promise<Hex> => {
       job.onOpened(await this.#send(() => openSelectedJob(this.#context, jobId, selection, call)));
@@ -105,13 +106,7 @@ export class BatchOpener {
     const ask = async (): Promise<OfferedJob> => {
       requested ??= await job.request();
       const jobId = requested;
-      const client = { requester, trustPolicy: this.#context.policy };
-      const { received } = await gatherOffers(client, jobId, {
-        ...job.preferences,
-        minSeats: job.minSeats,
-        signal,
-        timeoutMs,
-      });
+      const received = await this.#gatherOffers(jobId, job);
       await job.onOffers?.(received);
       let panel: Promise<Selection> | undefined;
       const select = (): Promise<Selection> => {
@@ -133,6 +128,21 @@ export class BatchOpener {
       const opened = await (attempt < MAX_PANELS ? trying.catch(ignoreRefusal) : trying);
       if (opened !== undefined) return opened;
     }
+  }
+
+  async #gatherOffers(jobId: Hex, { preferences, minSeats }: JobToOpen): Promise<readonly ReceivedOffer[]> {
+    const { client, confirmations, policy: trustPolicy, relays } = this.#context;
+    const { signal, offersTimeoutMs } = this.#options;
+    const { request } = await requireRecord(this.#context, jobId);
+
+    const { received } = await gatherOffers({ requester: this.#requester, trustPolicy, relays }, jobId, {
+      ...preferences,
+      // Only a timeout that the caller chose is used up for a spare.
+      minSeats: minSeats ?? (offersTimeoutMs === undefined ? request.seats : undefined),
+      timeoutMs: offersTimeoutMs ?? getChainTimeouts(client.chainId, confirmations).offersMs,
+      signal,
+    });
+    return received;
   }
 
   #send<T>(send: () => Promise<T>): Promise<T> {
