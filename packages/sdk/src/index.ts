@@ -164,6 +164,7 @@ export {
 } from "./requester/record.ts";
 export type { RequestedJob, RequestJobParameters } from "./requester/request-job.ts";
 export type { ResumedJob } from "./requester/resume-job.ts";
+export type { ChainWait } from "./requester/wait-for-finality.ts";
 export type { WatchJobOptions } from "./requester/watch-job.ts";
 export * from "./rewards/check-reward-job.ts";
 export * from "./rewards/preview-reward-claim.ts";

@@ -123,6 +123,7 @@ export const batchSchema: z.ZodType = z.strictObject({
 const OPTIONS_SHAPE = {
   signal: z.instanceof(AbortSignal).optional(),
   onEvent: callback,
+  onWait: callback,
   confirm: callback,
   offersTimeoutMs: count,
   deliveryTimeoutMs: count,

@@ -12,7 +12,10 @@ import type { RunOptions, RunOutput } from "./types.ts";
 import { type LocalState, verifyJob } from "./verify-job.ts";
 
 /** Options of {@link getJobResult}. */
-export type GetJobResultOptions = Pick<RunOptions, "signal" | "onEvent" | "deliveryTimeoutMs" | "redelivery"> & {
+export type GetJobResultOptions = Pick<
+  RunOptions,
+  "signal" | "onEvent" | "onWait" | "deliveryTimeoutMs" | "redelivery"
+> & {
   readonly local?: LocalState | undefined;
 };
 
@@ -35,13 +38,12 @@ export async function getJobResult(
   options: GetJobResultOptions = {},
 ): Promise<CheckedResult> {
   const { requester } = client;
-  const { signal, onEvent, local = {}, redelivery = true } = options;
+  const { signal, onEvent, onWait, deliveryTimeoutMs: timeoutMs, local = {}, redelivery = true } = options;
   const call = signal ? { signal } : {};
   const { record } = await requester.resume(jobId, call);
   const verified = record.localVote !== undefined;
-  const { deliveryTimeoutMs: timeoutMs = verified ? 15_000 : 60_000 } = options;
   try {
-    const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery });
+    const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery, onWait });
     return {
       ...result,
       verified,

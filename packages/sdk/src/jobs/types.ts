@@ -7,6 +7,7 @@ import type { JobView } from "../requester/job-view.ts";
 import type { MakePackageParameters } from "../requester/make-package.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "../requester/open-selected-job.ts";
 import type { PublishVia } from "../requester/publish.ts";
+import type { ChainWait } from "../requester/wait-for-finality.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import type { JobOptions } from "./options.ts";
 
@@ -175,6 +176,8 @@ export type RunOptions = {
   /** Stops this call, but not a job that is already paid for. Repeat the call to resume. */
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
+  /** Told what a settled job's result is waiting for, and about how long. Not called with `deliveryTimeoutMs`. */
+  readonly onWait?: ((wait: ChainWait) => void) | undefined;
   /** Asked before the first payment. False ends the call with `RUN_DECLINED`. Default: agree. */
   readonly confirm?: ((proposal: RunProposal) => boolean | Promise<boolean>) | undefined;
   /**
@@ -194,13 +197,13 @@ export type RunOptions = {
   readonly onResult?: ((output: RunOutput) => void | Promise<void>) | undefined;
   /** How amounts and settings are written in the message that explains too few offers. */
   readonly diagnose?: Omit<DiagnoseOffersOptions, "signal"> | undefined;
-  /** How long to wait for offers. Default 120,000. */
+  /** How long to wait for offers. Default: 120,000, or more if confirmations take long. */
   readonly offersTimeoutMs?: number | undefined;
   /** Chooses as soon as this many trusted providers have offered. Default: when no more offers come. */
   readonly minOffers?: number | undefined;
   /**
    * Whether to wait until the timeout for spares and shadows, once every seat is filled. Default true, but false on a
-   * connection.
+   * connection. It never waits once every online provider has offered.
    */
   readonly waitForSpares?: boolean | undefined;
   /**
@@ -209,8 +212,8 @@ export type RunOptions = {
    */
   readonly verify?: boolean | undefined;
   /**
-   * How long to wait for a provider to deliver, before recomputing the result. Default 60,000, or 15,000 after a local
-   * run.
+   * How long to wait for a provider to deliver, before recomputing the result. Default: until the settlement is final,
+   * which providers wait for, and then a minute or two.
    */
   readonly deliveryTimeoutMs?: number | undefined;
 };

@@ -11,7 +11,7 @@ import {
 import { type OpeningBody, signEnvelope } from "@quorate/wire";
 import { type Hex, hexToBytes } from "viem";
 import { getJob } from "../actions/get-job.ts";
-import { hasObserved, readAfterObserved } from "../internal/observed.ts";
+import { readAfterObserved } from "../internal/observed.ts";
 import { quorumRead } from "../internal/quorum-read.ts";
 import { agreedFailure } from "./agreed-failure.ts";
 import { agreedReport } from "./agreed-report.ts";
@@ -25,23 +25,25 @@ import {
   type SettledPanel,
   tryDeliveries,
 } from "./deliveries.ts";
+import { startDeliveryTimer } from "./delivery-timer.ts";
 import { findJobLog } from "./job-logs.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
+import type { ChainWait } from "./wait-for-finality.ts";
 
 /** Options of {@link fetchResult}. */
 export type FetchResultOptions = {
   readonly signal?: AbortSignal;
-  /** How long to wait for a delivery, in milliseconds. Default 60,000. */
-  readonly timeoutMs?: number;
+  /** How long to wait for a delivery, in milliseconds. Default: until the settlement is final, and a minute or two. */
+  readonly timeoutMs?: number | undefined;
+  /** Told what the default timeout is waiting for, and about how long. */
+  readonly onWait?: ((wait: ChainWait) => void) | undefined;
   /** Whether to ask providers to deliver again if the result is missing. Default true. */
   readonly redelivery?: boolean;
 };
 
 const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
 const POLL_MS = 1_000;
-/** Providers deliver on their own once a settlement is final. Asking sooner than this would make them upload twice. */
-const FIRST_DELIVERY_MS = 10_000;
 
 /**
  * Fetches an accepted job's result. It collects deliveries from relays, decrypts each, and verifies it against the
@@ -113,17 +115,20 @@ export async function fetchResult(
   if (job.outcome === Outcome.Failed) throw agreedFailure(jobId, resultKey, job.resultHashPrefix);
 
   const panel = await readPanel(context, record);
-  const { timeoutMs = 60_000 } = options;
-  const deadline = AbortSignal.timeout(timeoutMs);
-  const isFresh = hasObserved(context, `settled ${jobId}`);
-  const askAt = performance.now() + (isFresh ? Math.min(FIRST_DELIVERY_MS, timeoutMs / 4) : 0);
+  const done = new AbortController();
+  const { deadline, isOverdue } = startDeliveryTimer(context, record, {
+    settledAt: panel?.settledAt,
+    timeoutMs: options.timeoutMs,
+    onWait: options.onWait,
+    signal: done.signal,
+  });
+
   const limit = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
   const tried = new Map<string, DeliveryProblem>();
   let hasAsked = options.redelivery === false;
   let wasRedeliveryRequested = false;
   const reach = { isReached: false };
   const delivered = new Pulse();
-  const done = new AbortController();
   void listenForDeliveries(context, jobId, senders, delivered, done.signal);
   try {
     for (;;) {
@@ -141,7 +146,7 @@ export async function fetchResult(
         return { ...result, confirmed };
       }
       signal?.throwIfAborted();
-      if (!hasAsked && (tried.size > 0 || deadline.aborted || performance.now() >= askAt)) {
+      if (!hasAsked && (tried.size > 0 || deadline.aborted || isOverdue())) {
         hasAsked = true;
         wasRedeliveryRequested = await requestRedelivery(context, record, signal);
       }
@@ -273,7 +278,10 @@ function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: bo
 }
 
 /** The panel shows who voted with the quorum. Without it, deliveries are tried in any order. */
-async function readPanel(context: RequesterContext, record: JobRecord): Promise<SettledPanel | undefined> {
+async function readPanel(
+  context: RequesterContext,
+  record: JobRecord,
+): Promise<(SettledPanel & { readonly settledAt: number }) | undefined> {
   const { jobId, createdAtBlock } = record;
   try {
     const [opened, settled] = await Promise.all([
@@ -283,7 +291,8 @@ async function readPanel(context: RequesterContext, record: JobRecord): Promise<
     if (opened === undefined || settled === undefined) return undefined;
     const { resultHash, results } = settled.args;
     const providers = opened.args.places.map(({ provider }) => provider);
-    return { resultHash, providers, aligned: results.map(({ verdict }) => verdict === Verdict.Aligned) };
+    const aligned = results.map(({ verdict }) => verdict === Verdict.Aligned);
+    return { resultHash, providers, aligned, settledAt: settled.blockNumber };
   } catch (error) {
     context.logger.warn("result.panel-failed", { jobId, ...explain(error) });
     return undefined;

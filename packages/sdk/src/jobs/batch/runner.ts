@@ -1,3 +1,4 @@
+import { getChainTimeouts } from "@quorate/chain";
 import {
   FatalError,
   isQuorateError,
@@ -38,7 +39,7 @@ import {
 } from "./state.ts";
 import type { BatchEvent, BatchOptions, BatchOutput, BatchParameters, BatchProblem } from "./types.ts";
 
-/** After so long without a result, people wonder whether it hangs. */
+/** After so long without a result, on top of the chain's own time, people wonder whether it hangs. */
 const STALLED_MS = 120_000;
 
 const OBSTACLES: Readonly<Record<Obstacle, string>> = {
@@ -243,12 +244,13 @@ export class BatchRunner {
 
   /** Undefined if the result turns out to be wrong. */
   async #fetch(number: number, attempt: Attempt): Promise<readonly TaskResult[] | undefined> {
-    const { signal, deliveryTimeoutMs } = this.#options;
+    const { signal, deliveryTimeoutMs, onWait } = this.#options;
     const { jobId, agreed = [] } = attempt;
     try {
       const { bytes, verified } = await getJobResult(this.#client, jobId, {
         signal,
         deliveryTimeoutMs,
+        onWait,
         local: await this.#getLocal(number, jobId),
         onEvent: (event) => {
           if (event.type === "localRun" && event.purpose === "recover")
@@ -375,13 +377,18 @@ export class BatchRunner {
   }
 
   #watchForStall(): void {
+    const { client, confirmations } = this.#client;
+    const { confirmationMs, finalityMs } = getChainTimeouts(client.chainId, confirmations);
+    // A job is opened, committed to and settled.
+    const chainMs = 3 * confirmationMs + finalityMs;
+
     clearTimeout(this.#stalled);
     this.#stalled = setTimeout(() => {
       const current = this.#batch.parts.map((_, number) => getCurrent(this.#batch, number));
       const number = current.findIndex((attempt) => attempt?.isOpened && attempt.end === undefined);
       const jobId = current[number]?.jobId;
       if (jobId !== undefined) this.#emit({ type: "stalled", number, jobId });
-    }, STALLED_MS);
+    }, STALLED_MS + chainMs);
   }
 
   #report(number: number, error: unknown): void {
