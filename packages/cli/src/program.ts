@@ -95,6 +95,12 @@ const portableCommands: ReadonlySet<string> = new Set(
   ),
 );
 
+/** The part that a command gets before its action runs. The action may require one too. */
+export function getRequiredPart(group: string, command: string): Part | undefined {
+  const [, , needs] = groups[group] ?? [];
+  return portableCommands.has(`quorate ${group} ${command}`) ? undefined : needs;
+}
+
 /**
  * Builds the command tree. Parsing it throws a CommanderError for help, version and usage errors.
  *
@@ -123,16 +129,14 @@ export async function createProgram(print: (text: string) => void, argv?: readon
       "\nExit codes: 0 done, 2 invalid command or file, 3 try again later, 4 refused by a rule, 5 no " +
         "result, 130 stopped, 1 a bug.",
     );
-  for (const [name, [about, load, needs]] of Object.entries(groups)) {
+  for (const [name, [about, load]] of Object.entries(groups)) {
     const group = program.command(name).description(about);
     const alias = aliases[name];
     if (alias !== undefined) group.alias(alias).addHelpText("after", `\nDeprecated alias: quorate ${alias}`);
-    if (needs !== undefined) {
-      // Read-only commands don't need the providers' Node.
-      group.hook("preAction", (_, command) => {
-        if (!portableCommands.has(`quorate ${name} ${command.name()}`)) requirePart(needs);
-      });
-    }
+    group.hook("preAction", (_, command) => {
+      const part = getRequiredPart(name, command.name());
+      if (part !== undefined) requirePart(part);
+    });
     if (argv === undefined || argv.some((word) => word === name || word === alias)) (await load())(group);
   }
   for (const command of backupCommands()) program.addCommand(command);

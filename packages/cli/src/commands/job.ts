@@ -7,6 +7,7 @@ import { withSecondPanelOptions } from "../job/second-panel.ts";
 const steps = () => import("../job/actions.ts");
 const runs = () => import("../job/run.ts");
 
+const WAIT = ["--wait <duration>", "how long to wait for offers (default: 2m, or more on a slow chain)"] as const;
 const VERBOSE = ["--verbose", "show every offer, address and transaction"] as const;
 
 /** `quorate job`: from a program to a verified result. */
@@ -24,7 +25,7 @@ export function jobCommand(command: Command): void {
     withOutOptions(withDrawOptions(withRequestOptions(withPackageOptions(command.command("run <program>"))))),
   )
     .description("run a whole job: preview, request, pay, wait and get the result")
-    .option("--wait <duration>", "how long to wait for offers", "2m")
+    .option(...WAIT)
     .option("--no-preview", "skip the local preview, and comparing the result with it")
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")
     .option("-y, --yes", "pay without asking first")
@@ -33,7 +34,7 @@ export function jobCommand(command: Command): void {
 
   withOutOptions(command.command("resume <job>"))
     .description("resume an interrupted job run, and get its result")
-    .option("--wait <duration>", "how long to wait for offers", "2m")
+    .option(...WAIT)
     .option("-y, --yes", "pay without asking first")
     .option(...VERBOSE)
     .action(lazyAction(async () => (await runs()).resumeJob));
@@ -52,7 +53,7 @@ export function jobCommand(command: Command): void {
   command
     .command("open <job>")
     .description("choose providers, pay into escrow and start the job")
-    .option("--wait <duration>", "how long to wait for offers", "2m")
+    .option(...WAIT)
     .option("--offers <n>", "wait for at least this many offers, then take the cheapest (default: until no more come)")
     .option("-y, --yes", "pay without asking first")
     .option(...VERBOSE)
@@ -68,7 +69,7 @@ export function jobCommand(command: Command): void {
     .description("get the result and check it against the chain")
     .option(
       "--wait <duration>",
-      "how long to wait for the result before computing it locally (default: 1m, or 15s after a local run)",
+      "how long to wait for the result before computing it locally (default: until finality, plus a minute or two)",
     )
     .option(...VERBOSE)
     .action(lazyAction(async () => (await runs()).fetchResult));
@@ -88,7 +89,7 @@ export function jobCommand(command: Command): void {
     .option("--every <period>", "month, week or day", "month")
     .option("--from <day>", "a day in the first period (default: today)")
     .option("--show <what>", "what others see: result, program or everything (default: result)")
-    .option("--wait <duration>", "how long to wait for offers", "2m")
+    .option(...WAIT)
     .option("-y, --yes", "pay without asking first")
     .addHelpText(
       "after",
@@ -110,7 +111,7 @@ export function jobCommand(command: Command): void {
     .option("--each-file <file...>", "files to run as one task each")
     .option("--per-job <n>", "tasks in one job (default: as many as fit, up to 100)")
     .option("--check <percent>", "share of jobs to spot-check locally (default: 10)")
-    .option("--wait <duration>", "how long to wait for offers", "2m")
+    .option(...WAIT)
     .option("--no-preview", "skip the local preview")
     .option("-y, --yes", "start without asking first")
     .addHelpText(

@@ -2,6 +2,7 @@ import { type Address, FatalError, type Hex, isQuorateError, type Quote, Retryab
 import type { QueryRecord, QueryStatus, QueryView } from "@quorate/sdk/queries";
 import type { Command } from "commander";
 import { askTerminal } from "../account/passphrase.ts";
+import { showSending } from "../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../chain/token.ts";
 import { action } from "../framework/action.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
@@ -241,7 +242,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
         confirm: ({ quote }) => confirm(context, quote, options.yes === true),
         onEvent({ type }) {
           if (type === "quoting") output.progress("sending the question to the provider");
-          if (type === "paying") output.progress("asking: the contract will hold your payment");
+          if (type === "paying") showSending(context, "asking: the contract will hold your payment");
         },
       },
     ),

@@ -14,6 +14,7 @@ import {
 } from "@quorate/sdk";
 import { type Address, type Hex, isAddressEqual, zeroAddress } from "viem";
 import type { SafeStep } from "../account/safe-file.ts";
+import { showSending } from "../chain/show-waits.ts";
 import type { Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import type { OfferSettings } from "./settings.ts";
@@ -25,7 +26,7 @@ export function sendAll(context: Context, transactionsToSend: readonly PlannedTr
   return context.sending(async () => {
     const hashes: Hex[] = [];
     for (const transaction of transactionsToSend) {
-      context.output.progress(`waiting for the chain to ${transaction.description}`);
+      showSending(context, `waiting for the chain to ${transaction.description}`);
       hashes.push((await transaction.send()).hash);
     }
     return hashes;

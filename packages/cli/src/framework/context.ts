@@ -172,12 +172,12 @@ export function createContext(
       return address;
     },
     address: () => readKeyAddress(home, chooseAccount(config, home, options.account)),
-    sending: async (body) =>
-      (await import("../state/locks.ts")).withStateLock(
-        home,
-        { signal, onWait: () => output.step("waiting for another command that is sending") },
-        body,
-      ),
+    async sending(body) {
+      const { getLockTimeoutMs, withStateLock } = await import("../state/locks.ts");
+      const timeoutMs = getLockTimeoutMs(Object.values(config.networks));
+      const onWait = (): void => output.step("waiting for another command that is sending");
+      return withStateLock(home, { signal, onWait, timeoutMs }, body);
+    },
     async account(name) {
       const chosen = choose(name);
       requireKeyFile(home, chosen);

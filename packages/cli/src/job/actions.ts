@@ -2,11 +2,10 @@
 import { FatalError } from "@quorate/core";
 import { findRun, gatherOffers } from "@quorate/sdk/jobs";
 import type { Context } from "../framework/context.ts";
-import { parseDuration } from "../input/units.ts";
 import { getJobClient } from "./client.ts";
 import { describeOutcome, settle, watch } from "./follow.ts";
 import { type MapOptions, mapProgram, resumeMap } from "./map.ts";
-import { diagnose, type OfferOptions, requireTrust, requireYes } from "./panel.ts";
+import { diagnose, type OfferOptions, parseWait, requireTrust, requireYes } from "./panel.ts";
 import { describeSelection, showOffer } from "./progress.ts";
 import { type RepeatOptions, repeat } from "./repeat.ts";
 import { getJobToken, withResumeHint } from "./run.ts";
@@ -21,7 +20,7 @@ export async function showOffers(context: Context, job: string, options: OfferOp
   output.progress("waiting for offers");
   const { received, selection } = await gatherOffers(client, jobId, {
     signal,
-    timeoutMs: parseDuration(options.wait, "--wait") * 1_000,
+    timeoutMs: parseWait(options),
     minOffers: Number.POSITIVE_INFINITY,
     waitForUntrusted: true,
     onOffer: (offer, selection) => showOffer(context, offer, selection, token),

@@ -1,6 +1,7 @@
 import { FatalError, programHashOf } from "@quorate/core";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { type DrawProgress, drawSeed, findNotedProgram, parseDrawName, toFixedDraw } from "@quorate/sdk";
+import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 import { type DrawnSeed, getSeedSettings, type ReadyPackage } from "../package/load-package.ts";
 import { isLocal } from "../state/config.ts";
@@ -79,7 +80,7 @@ export async function commitAndAwaitSeed(
     report(context, progress, draw.list, options);
     if (progress.step !== "deployed") onLocked();
   };
-  output.progress("locking the list on chain");
+  showSending(context, "locking the list on chain");
   // Other commands may send transactions while this one waits for the seed.
   const { drawing } = await context.sending(async () => {
     const drawing = drawSeed(client, { draw, name, label, seedFrom, beaconRelays, confirmations, signal, onProgress });

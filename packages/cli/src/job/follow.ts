@@ -1,4 +1,4 @@
-import { sleep } from "@quorate/chain";
+import { getChainTimeouts, getPollIntervalMs, sleep } from "@quorate/chain";
 import { FatalError, type Hex, RetryableError } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
 import { getVerdictName, judgeJob, needsSecondPanel, type Run } from "@quorate/sdk/jobs";
@@ -37,9 +37,10 @@ const MAX_POLLS = 10;
 /** A job that was never opened would be watched forever. */
 async function requireOpen(context: Context, jobId: Hex): Promise<void> {
   const job = await readSavedJob(context.home, jobId);
+  const { blockMs } = getChainTimeouts(context.network().network.chainId);
   for (let look = job?.isSent === true ? MAX_POLLS : 1; look > 0; look--) {
     if ((await getJob(await context.reader(), { jobId })).phase !== "none") return;
-    if (look > 1) await sleep(1_000, context.signal);
+    if (look > 1) await sleep(getPollIntervalMs({ blockMs }), context.signal);
   }
   if (job === undefined) throw unknownJob(jobId);
   const next = context.next(`job open ${jobId.slice(0, 10)}`);

@@ -5,13 +5,14 @@ import { FatalError, isQuorateError, RetryableError, type TaskResult } from "@qu
 import { MAX_LABEL, type MapTask } from "@quorate/sdk";
 import { type BatchOutput, type BatchParameters, type BatchProposal, estimateCost, runBatch } from "@quorate/sdk/jobs";
 import { type Tasks, taskTable } from "@quorate/sdk/tasks";
+import { showWaits } from "../chain/show-waits.ts";
 import { chooseToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { Interrupted } from "../framework/exit-codes.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { withoutTableOptions } from "../input/table-options.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";
-import { parseDuration, parsePercent } from "../input/units.ts";
+import { parsePercent } from "../input/units.ts";
 import { loadPackage } from "../package/load-package.ts";
 import { getPackageWarnings } from "../package/package-options.ts";
 import { findProject } from "../package/project.ts";
@@ -32,7 +33,7 @@ import {
   writeMap,
 } from "./map-folder.ts";
 import { fetchData } from "./origins.ts";
-import { confirm, type OpenOptions, requireYes } from "./panel.ts";
+import { confirm, type OpenOptions, parseWait, requireYes } from "./panel.ts";
 import { pinProgram } from "./pin-program.ts";
 import { parseCommitWindow, parseJobOptions, type RequestOptions, readFunds } from "./request.ts";
 import { saveFiles } from "./save-result.ts";
@@ -276,7 +277,7 @@ async function runJobs(
     readonly folder: string;
     readonly token: Token;
     readonly wanted: readonly number[];
-    readonly wait: string;
+    readonly wait: string | undefined;
     readonly agree: (proposal: BatchProposal) => Promise<boolean>;
     /** Drops the saved results of a job that no longer counts. */
     readonly forget: (number: number) => void;
@@ -284,7 +285,7 @@ async function runJobs(
 ): Promise<{ readonly batch: BatchOutput; readonly problems: readonly string[] }> {
   const { output, signal, next } = context;
   const { folder, token, wanted } = run;
-  const offersTimeoutMs = parseDuration(run.wait, "--wait") * 1_000;
+  const offersTimeoutMs = parseWait(run);
   const { id = randomUUID(), work: fingerprint, perJob, leftOut = {}, lost = "0" } = saved;
   const hasBegun = saved.id === undefined || saved.jobs.size > 0 || lost !== "0";
   const earlier = hasBegun ? { jobs: Object.fromEntries(saved.jobs), leftOut, lost: BigInt(lost) } : undefined;
@@ -301,6 +302,7 @@ async function runJobs(
         signal,
         offersTimeoutMs,
         confirm: run.agree,
+        onWait: showWaits(context),
         onEvent: (event) => showBatchEvent(context, token, wanted, event),
         onProgress: ({ jobs, jobCount, costs, leftOut, lost }) => {
           const current = new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId]));

@@ -3,10 +3,16 @@ import type { ReceivedOffer, Requester } from "@quorate/sdk";
 import { askTerminal } from "../account/passphrase.ts";
 import type { Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
+import { parseDuration } from "../input/units.ts";
 import { readTrust } from "../state/trust-file.ts";
 import { createOptionFormatter } from "./terms.ts";
 
-export type OfferOptions = { readonly wait: string };
+export type OfferOptions = { readonly wait?: string | undefined };
+
+/** Parses `--wait` into milliseconds. Without it, the SDK derives the timeout from the chain. */
+export function parseWait({ wait }: OfferOptions): number | undefined {
+  return wait === undefined ? undefined : parseDuration(wait, "--wait") * 1_000;
+}
 
 export type OpenOptions = OfferOptions & {
   readonly yes?: boolean;

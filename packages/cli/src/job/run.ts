@@ -1,4 +1,5 @@
 // The commands that call the SDK's workflows for one job. They collect input and show what happens.
+
 import { randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
@@ -20,14 +21,15 @@ import {
   runJob,
   startRun,
 } from "@quorate/sdk/jobs";
+import { showSending, showWaits } from "../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../framework/exit-codes.ts";
-import { parseDuration, parseInteger } from "../input/units.ts";
+import { parseInteger } from "../input/units.ts";
 import { getJobClient } from "./client.ts";
 import { offerToDeny } from "./deny.ts";
 import { findContinuation } from "./follow.ts";
-import { confirm, type OpenOptions, requireTrust, requireYes } from "./panel.ts";
+import { confirm, type OpenOptions, parseWait, requireTrust, requireYes } from "./panel.ts";
 import { describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
 import { type Draft, draftJob, getLabel, parseVia, type RequestOptions } from "./request.ts";
 import { type CertifyOptions, certify, type PackageSource, showResult } from "./result.ts";
@@ -134,7 +136,7 @@ export async function fetchResult(
   options: OutOptions & { readonly wait?: string },
 ): Promise<void> {
   const jobId = findJobId(context.home, job);
-  const deliveryTimeoutMs = options.wait === undefined ? undefined : parseDuration(options.wait, "--wait") * 1_000;
+  const deliveryTimeoutMs = parseWait(options);
   const client = await getJobClient(context, { signs: true, opens: jobId });
   const onResult: CollectResultOptions["onResult"] = (result) =>
     deliverResult(context, jobId, () =>
@@ -168,9 +170,13 @@ export function toParameters(
   };
 }
 
-function parseWaits({ wait, offers }: OpenOptions): Pick<RunOptions, "offersTimeoutMs" | "minOffers"> {
+function parseWaits({
+  wait,
+  offers,
+}: OpenOptions): Pick<RunOptions, "offersTimeoutMs" | "waitForSpares" | "minOffers"> {
   return {
-    offersTimeoutMs: parseDuration(wait, "--wait") * 1_000,
+    offersTimeoutMs: parseWait({ wait }),
+    waitForSpares: wait !== undefined || offers !== undefined,
     minOffers: offers === undefined ? undefined : parseInteger(offers, "--offers", 1, 256),
   };
 }
@@ -187,13 +193,14 @@ export function getRunOptions(
     signal: context.signal,
     diagnose: { format: token.format, describe: createOptionFormatter(token) },
     onEvent: showEvents(context, token),
+    onWait: showWaits(context),
     async confirm(proposal) {
       context.output.step(describeProposal(proposal, token, options.public === true));
       requireYes(context, options);
       const next = context.next(`job ${again} ${shortId(proposal.jobId)}`);
       const refusal = `Not opened. You haven't paid. The request stays published, so you can still open it: ${next}`;
       await confirm(context, "Open the job?", refusal, options);
-      context.output.progress("paying into the contract, where the providers lock their bonds, too");
+      showSending(context, "paying into the contract, where the providers lock their bonds, too");
       return true;
     },
   };
@@ -305,7 +312,7 @@ async function requireResult(
   context.output.progress("fetching the result");
   try {
     const onEvent = (event: RunEvent): void => void (event.type === "localRun" && showLocalRun(context, event.purpose));
-    await collectResult(client, jobId, { ...options, signal: context.signal, onEvent });
+    await collectResult(client, jobId, { ...options, signal: context.signal, onEvent, onWait: showWaits(context) });
   } catch (error) {
     if (!isFinalError(error)) throw error;
     forgetRun(context.home, jobId);

@@ -1,10 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { getChainTimeouts } from "@quorate/chain";
 import { type Address, addressSetting, FatalError, type Hex, hashSetting } from "@quorate/core";
 import { deployContract, finishTransaction, type SignedTransaction, type WriteResult } from "@quorate/sdk";
 import { getAddress, keccak256 } from "viem";
 import * as z from "zod";
 import { signedSchema } from "../chain/pay-once.ts";
+import { showSending } from "../chain/show-waits.ts";
 import type { Context, SigningClient } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { sendOnce } from "../signer/send-once.ts";
@@ -61,7 +63,7 @@ export function openDeployments(context: Context): Deployments {
           keep(data, { signedAt: Date.now(), transactions });
         };
         const options = { signal, onSigned, confirmations: network.confirmations };
-        output.progress(`deploying the ${title}`);
+        showSending(context, `deploying the ${title}`);
         const send = async (): Promise<WriteResult> =>
           (earlier && (await finishTransaction(client, { ...earlier, ...options }))) ??
           (await deployContract(client, { data, ...options }));
@@ -80,5 +82,6 @@ export function openDeployments(context: Context): Deployments {
 }
 
 async function getResult(client: SigningClient, hash: Hex, { confirmations }: Network): Promise<WriteResult> {
-  return { hash, receipt: await ask(client.public.waitForTransactionReceipt({ hash, confirmations })) };
+  const timeout = getChainTimeouts(client.chainId, confirmations).receiptMs;
+  return { hash, receipt: await ask(client.public.waitForTransactionReceipt({ hash, confirmations, timeout })) };
 }

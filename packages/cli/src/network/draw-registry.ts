@@ -1,5 +1,6 @@
 import type { Address } from "@quorate/core";
 import { DRAW_REGISTRY, deployDrawRegistry } from "@quorate/sdk";
+import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 
 /**
@@ -13,7 +14,7 @@ export async function deployRegistry(
   const { output, signal } = context;
   const { confirmations } = context.network().network;
   const client = await context.signer();
-  output.progress("deploying the draw registry, unless it's there");
+  showSending(context, "deploying the draw registry, unless it's there");
   const isNew = await context.sending(() => deployDrawRegistry(client, { signal, confirmations }));
   if (isNew) output.step(`deployed the draw registry at ${DRAW_REGISTRY}`);
   return { address: DRAW_REGISTRY, isNew };

@@ -1,5 +1,6 @@
 import { jobOrdersAbi } from "@quorate/abi";
 import { jobMarketArtifact, jobOrdersArtifact, poseidon2Artifact, queryMarketArtifact } from "@quorate/abi/artifacts";
+import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { type Address, FatalError, type Hex, isQuorateError, pause } from "@quorate/core";
 import { endpointName } from "@quorate/service";
 import { BaseError, encodeDeployData, isAddressEqual, keccak256, type PublicClient } from "viem";
@@ -80,7 +81,7 @@ export async function verifyBytecode(
             "date. If it was deployed on a test chain that is gone, deploy again under another name.",
         );
       }
-      await pause(1_000, signal);
+      await pause(getPollIntervalMs(getChainTimeouts(network.chainId)), signal);
     }
   }
   return findings;

@@ -9,6 +9,7 @@ import {
   withOrderInput,
 } from "@quorate/sdk/orders";
 import { bytesToHex, stringify } from "viem";
+import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { getRelayClient } from "../network/relay-client.ts";
@@ -58,7 +59,7 @@ export async function publishProgram(
   if (isNew) {
     const client = await context.signer();
     const { confirmations } = context.network().network;
-    output.progress("publishing the program, for everyone to read");
+    showSending(context, "publishing the program, for everyone to read");
     await context.sending(() => publishOrderProgram(client, { jobOrders, program, signal, confirmations }));
   }
   output.step(isNew ? "published" : "it's already published");

@@ -1,5 +1,6 @@
 // Pays exactly once through a wallet that sends by itself. There's no signed transaction to record beforehand, so the
 // request is recorded with its nonce.
+import { getChainTimeouts } from "@quorate/chain";
 import { type Address, FatalError, type Hex, pause, RetryableError } from "@quorate/core";
 import { findMinedByNonce, toContractError } from "@quorate/sdk";
 import { isAddressEqual, TransactionNotFoundError, toFunctionSelector } from "viem";
@@ -21,9 +22,6 @@ const recordsSchema = z.object({
 
 /** An approval is safe to repeat, and isn't the payment. */
 const APPROVE = toFunctionSelector("approve(address,uint256)");
-
-/** How long to wait for an earlier request's transaction. */
-const PENDING_TIMEOUT_MS = 180_000;
 
 /**
  * Calls `pay`, unless an interrupted command's request for this payment took effect. The caller holds the state
@@ -92,7 +90,8 @@ async function findOutcome(
     node.getTransaction({ hash }).catch((error: unknown) => {
       if (!(error instanceof TransactionNotFoundError)) throw error;
     });
-  for (const until = performance.now() + PENDING_TIMEOUT_MS; performance.now() < until; ) {
+  const { receiptMs } = getChainTimeouts(client.chainId);
+  for (const until = performance.now() + receiptMs; performance.now() < until; ) {
     const known = await node.getTransactionCount({ address, blockTag: "pending" });
     const isUsed = (await node.getTransactionCount({ address, blockTag: "latest" })) > nonce;
     // A reported hash counts even if the wallet's owner gave it another nonce.

@@ -1,14 +1,24 @@
 import { createHash } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { getChainTimeouts } from "@quorate/chain";
 import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
 import { type FileLock, lockFile } from "@quorate/service";
+import type { Network } from "./config.ts";
 
-/** How long a command waits for another one in the same state folder. */
+/** The least time that a command waits for another one in the same state folder. */
 const TIMEOUT_MS = 300_000;
 
 /** The kernel has no wait queue for these locks, so they're polled. */
 const POLL_INTERVAL_MS = 200;
+
+/** The lock's holder may be waiting for an approval and a payment, on any network of the state folder. */
+export function getLockTimeoutMs(networks: readonly Pick<Network, "chainId" | "confirmations">[]): number {
+  const receiptTimeouts = networks.map(
+    ({ chainId, confirmations }) => getChainTimeouts(chainId, confirmations).receiptMs,
+  );
+  return Math.max(TIMEOUT_MS, 2 * Math.max(...receiptTimeouts));
+}
 
 /**
  * Runs code that sends transactions, one process per state folder at a time. Otherwise two processes could pick two
