@@ -1,3 +1,4 @@
+import { getChainTimeouts } from "@quorate/chain";
 import type { Package } from "@quorate/core";
 import type { Reward } from "@quorate/programs";
 import { getToken, previewRewardClaim, type RewardClaimPreview } from "@quorate/sdk";
@@ -106,7 +107,8 @@ function Claim({ reward }: { readonly reward: Reward }): ReactNode {
       // Says why it would fail before anything is signed.
       await publicClient.simulateContract(call);
       const hash = await wallet.writeContract({ ...call, chain: null });
-      const { logs } = await publicClient.waitForTransactionReceipt({ hash });
+      const timeout = getChainTimeouts(jobs.chainId).receiptMs;
+      const { logs } = await publicClient.waitForTransactionReceipt({ hash, timeout });
       // Another claim may have come first, so only the event says what was paid.
       const event = parseEventLogs({ abi: distributorAbi, logs }).find(
         ({ address, args }) => isAddressEqual(address, distributor) && isAddressEqual(args.account, reward.account),

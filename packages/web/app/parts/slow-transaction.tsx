@@ -1,9 +1,7 @@
+import { getChainTimeouts } from "@quorate/chain";
 import { type ReactNode, useEffect, useState } from "react";
 import { useSession } from "../connection/index.ts";
 import { Button, Note } from "../ui/index.ts";
-
-/** Most transactions are in a block by then, milliseconds. */
-const SLOW_MS = 30_000;
 
 /** Says what to do about a transaction that no block takes. Shows nothing while it's too early to tell. */
 export function SlowTransaction({
@@ -15,13 +13,14 @@ export function SlowTransaction({
   /** Asks the wallet to send it again with a higher fee. */
   readonly onRaise: () => void;
 }): ReactNode {
-  const { account } = useSession();
+  const { account, network } = useSession();
+  const { stuckMs } = getChainTimeouts(network.chainId);
   const [isSlow, setSlow] = useState(false);
   useEffect(() => {
     setSlow(false);
-    const timer = setTimeout(() => setSlow(true), Math.min(SLOW_MS, Math.max(0, sentAt + SLOW_MS - Date.now())));
+    const timer = setTimeout(() => setSlow(true), Math.min(stuckMs, Math.max(0, sentAt + stuckMs - Date.now())));
     return () => clearTimeout(timer);
-  }, [sentAt]);
+  }, [sentAt, stuckMs]);
   if (!isSlow) return;
   return (
     <Note>

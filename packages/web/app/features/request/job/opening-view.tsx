@@ -3,6 +3,7 @@ import type { JobRecord } from "@quorate/sdk";
 import { getSelectionCost } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { Amount, useSession } from "../../../connection/index.ts";
+import { PaymentWait } from "../../../parts/chain-waits.tsx";
 import { SlowTransaction } from "../../../parts/slow-transaction.tsx";
 import { Connect } from "../../../shell/connect.tsx";
 import { Button, Card, ErrorNote, Facts, Hash, Note, type Step, Stepper, Wait } from "../../../ui/index.ts";
@@ -68,9 +69,7 @@ export function OpeningView({ record, page }: { readonly record: JobRecord; read
             }),
           )}
         />
-        {isRunning && !isPaid ? (
-          <Wait>{isSent ? "Waiting for the chain" : "Waiting for your wallet. Look for its window"}</Wait>
-        ) : undefined}
+        {isRunning && !isPaid ? <PaymentWait isSent={isSent} /> : undefined}
         {isPaid ? <Wait>Your payment went through. Loading the job</Wait> : undefined}
         {isAwaited && canSend && (isRunning || isUnknown) ? (
           <SlowTransaction sentAt={waiting.sentAt} onRaise={() => pay({ onlyLook: true, raiseFee: true })} />

@@ -3,6 +3,7 @@ import type { IdentifiedProgram, JobRecord, JobView } from "@quorate/sdk";
 import { Share2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { AddressName } from "../../../connection/index.ts";
+import { FinalityWait } from "../../../parts/chain-waits.tsx";
 import { summarize } from "../../../parts/result.ts";
 import { Answer, ResultView } from "../../../parts/result-view.tsx";
 import { Button, Card, ErrorNote, Hash, Note, Wait } from "../../../ui/index.ts";
@@ -34,7 +35,7 @@ export function ResultCard({
     return (
       <Card title="Result">
         {error === undefined ? (
-          <Wait>{getWaitWords(page)}</Wait>
+          <ResultWait page={page} />
         ) : (
           <ErrorNote error={error} onRetry={() => resume()} retryLabel="Look again">
             {canSend ? (
@@ -94,6 +95,11 @@ export function ResultCard({
       <Dissenters providers={getEnd(page)?.dishonest ?? []} trust={page.trust} />
     </>
   );
+}
+
+function ResultWait({ page }: { readonly page: PageRun }): ReactNode {
+  if (page.wait?.reason === "finality") return <FinalityWait seconds={page.wait.seconds} />;
+  return <Wait>{getWaitWords(page)}</Wait>;
 }
 
 function getWaitWords({ event, consent }: PageRun): string {

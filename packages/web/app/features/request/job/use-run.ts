@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import type { JobView } from "@quorate/sdk";
+import type { ChainWait, JobView } from "@quorate/sdk";
 import type { Run, RunAttempt, RunEvent, RunOptions, RunOutput, RunProposal, SecondPanelPlan } from "@quorate/sdk/jobs";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
@@ -31,6 +31,8 @@ type Progress = {
   readonly isQueued?: boolean;
   /** The latest one. */
   readonly event?: RunEvent;
+  /** What the result is waiting for. */
+  readonly wait?: ChainWait | undefined;
   /** With the relays' messages, which the chain doesn't have. */
   readonly view?: JobView;
   /** The job that the call found paid for. A slow RPC endpoint may take a while to show that. */
@@ -59,9 +61,6 @@ export type PageRun = Progress & {
   /** Continues the run. It ends an earlier call, whose transactions stay sent. */
   readonly resume: (consent?: Consent) => void;
 };
-
-/** The page can ask for a delivery again, so it doesn't wait long for the first. */
-const DELIVERY_TIMEOUT_MS = 15_000;
 
 /** Shows the run that a job belongs to, and continues it with the SDK's `resumeRun`, in one tab at a time. */
 export function useRun(jobId: Hex): PageRun {
@@ -108,7 +107,7 @@ export function useRun(jobId: Hex): PageRun {
       pendingPayment: consent.pendingPayment ?? { onlyLook: true },
       redelivery: consent.redelivery ?? account?.isBurner === true,
       waitForSpares: false,
-      deliveryTimeoutMs: DELIVERY_TIMEOUT_MS,
+      onWait: (wait) => show({ wait }),
       confirm(proposal) {
         agreedEscrows.delete(firstId);
         return isCovered(proposal, consent);
@@ -132,6 +131,7 @@ export function useRun(jobId: Hex): PageRun {
         }
         show({
           event,
+          wait: undefined,
           ...(event.type === "status" && { view: event.view }),
           ...(event.type === "opened" && { paidJobId: event.jobId }),
         });

@@ -15,7 +15,7 @@ import { explain } from "../../../lib/explain.ts";
 import { GAS_PER_JOB } from "./paying.ts";
 
 /** The current step of a batch. */
-export type RunStep = "paying" | "working" | "checking" | "returning";
+export type RunStep = "paying" | "working" | "finality" | "checking" | "returning";
 
 /** What {@link runTasks} works with. */
 export type RunPorts = {
@@ -81,6 +81,7 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
         signal,
         cache: getResultCache(id),
         onProgress: (now) => saveProgress(network, id, now),
+        onWait: ({ reason }) => onStep(reason === "finality" ? "finality" : "working"),
         onEvent: ({ type }) => onStep(type === "localRun" ? "checking" : "working"),
       },
     );

@@ -10,6 +10,7 @@ import {
   useTaskRuns,
 } from "../../../data/task-runs.ts";
 import { count } from "../../../lib/format.ts";
+import { FinalityWait } from "../../../parts/chain-waits.tsx";
 import { JobLink } from "../../../parts/job-table.tsx";
 import { useNews } from "../../../parts/use-news.tsx";
 import { routes } from "../../../routes.ts";
@@ -104,7 +105,7 @@ function Checks({ run }: { readonly run: TaskRun }): ReactNode {
   );
 }
 
-const steps: Readonly<Record<RunStep, string>> = {
+const steps: Readonly<Record<Exclude<RunStep, "finality">, string>> = {
   paying: "Waiting for your wallet. Look for its window",
   working: "Providers are working on it",
   checking: "Running a job in this browser, to check it",
@@ -131,7 +132,8 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
     <Card title="Progress">
       <div className="stack">
         <Progress label="Results" value={done} max={run.count} note={`${done} of ${run.count}`} />
-        {step === undefined ? undefined : (
+        {step === "finality" ? <FinalityWait /> : undefined}
+        {step === undefined || step === "finality" ? undefined : (
           <Wait>{step === "working" && opened < jobs ? "Looking for providers and paying them" : steps[step]}</Wait>
         )}
         {isDone ? undefined : (
