@@ -6,6 +6,7 @@ import { faults } from "./fault-kinds.ts";
 
 const USAGE = `usage: npm run chaos [-- options]
        npm run chaos -- nodes [--only <chain,…>] [--json]   endpoints with limits, on each chain that is known
+       npm run chaos -- presets [--only <chain,…>] [--json] the installed package with each chain's defaults, in real time
        npm run chaos -- idle [--only <chain>] [--json]      RPC calls of agents on free plans, idle and with ten jobs a day
        npm run chaos -- cluster [--jobs <number>] [--json]  workers, agents and relays on PostgreSQL, killed at random
        npm run chaos -- standby [--only kill,freeze,cut]    the leader fails at every step of its journal
@@ -42,6 +43,11 @@ if (options.positionals[0] === "nodes") {
   );
   // The app's pages would keep the process alive.
   process.exit(nodes.failed === 0 ? 0 : 1);
+} else if (options.positionals[0] === "presets") {
+  const presets = await (await import("./presets.ts")).runPresetTrials(options.only?.split(","), say);
+  const failed = presets.filter(({ passed }) => !passed).length;
+  console.log(options.json ? JSON.stringify({ presets }) : `${presets.length - failed} passed, ${failed} failed`);
+  process.exitCode = failed === 0 ? 0 : 1;
 } else if (options.positionals[0] === "idle") {
   const { reportUsage } = await import("./nodes/nodes.ts");
   const usage = await reportUsage(options.only ?? "polygon", Number(options.port), say);

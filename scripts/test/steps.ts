@@ -43,6 +43,8 @@ type Folder = Partial<Pick<Step, "tier" | "after">> & { readonly isolation?: "pr
  */
 const FOLDERS: Readonly<Record<string, Folder>> = {
   "e2e smoke": { tier: "quick" },
+  "e2e presets": { after: ["packed"] },
+  "e2e acceptance": { after: ["packed"] },
   "e2e start": { after: ["packed"], isolation: "process" },
   "integration pack": { after: ["packed"], isolation: "process" },
   "e2e cli/cli": {},

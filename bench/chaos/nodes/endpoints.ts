@@ -10,6 +10,22 @@ export type Endpoint = {
   readonly needsSecond?: true;
 };
 
+/** How QuickNode's free plan refuses a request. */
+export const QUICKNODE_ERRORS: NonNullable<NodeRules["says"]> = {
+  rate: { status: 429, code: -32_007, message: "15/second request limit reached - reduce calls per second" },
+  range: { status: 413, code: -32_614, message: "eth_getLogs is limited to a 5 range" },
+};
+
+/** How Alchemy's free plan refuses a request. */
+export const ALCHEMY_ERRORS: NonNullable<NodeRules["says"]> = {
+  rate: { status: 429, code: 429, message: "Your app has exceeded its compute units per second capacity." },
+  range: {
+    status: 400,
+    code: -32_600,
+    message: "Under the Free tier plan, you can make eth_getLogs requests with up to a 10 block range.",
+  },
+};
+
 export const endpoints: readonly Endpoint[] = [
   { name: "no limits", rules: {} },
   {
@@ -29,10 +45,7 @@ export const endpoints: readonly Endpoint[] = [
     rules: {
       perSecond: 15,
       logRange: 5,
-      says: {
-        rate: { status: 429, code: -32_007, message: "15/second request limit reached - reduce calls per second" },
-        range: { status: 413, code: -32_614, message: "eth_getLogs is limited to a 5 range" },
-      },
+      says: QUICKNODE_ERRORS,
     },
   },
   {
@@ -49,14 +62,7 @@ export const endpoints: readonly Endpoint[] = [
       creditsPerSecond: 500,
       credits: { eth_getLogs: 60, eth_getBlockReceipts: 20, eth_chainId: 0, other: 20 },
       logRange: 10,
-      says: {
-        rate: { status: 429, code: 429, message: "Your app has exceeded its compute units per second capacity." },
-        range: {
-          status: 400,
-          code: -32_600,
-          message: "Under the Free tier plan, you can make eth_getLogs requests with up to a 10 block range.",
-        },
-      },
+      says: ALCHEMY_ERRORS,
     },
   },
   {

@@ -1,5 +1,7 @@
 // Free plans of large RPC vendors, as documented: daily allowance and cost per request.
+
 import type { NodeRules } from "@quorate/testkit";
+import { ALCHEMY_ERRORS, QUICKNODE_ERRORS } from "./endpoints.ts";
 
 export type Plan = {
   readonly name: string;
@@ -24,8 +26,13 @@ export const plans: readonly Plan[] = [
       creditsPerSecond: 500,
       windowSeconds: 10,
       logRange: 10,
+      says: ALCHEMY_ERRORS,
       credits: { eth_getLogs: 60, eth_call: 26, eth_chainId: 0, other: 20 },
     },
   },
-  { name: "QuickNode", creditsOfDay: 333_333, rules: { perSecond: 15, logRange: 5, credits: { other: 20 } } },
+  {
+    name: "QuickNode",
+    creditsOfDay: 333_333,
+    rules: { perSecond: 15, logRange: 5, says: QUICKNODE_ERRORS, credits: { other: 20 } },
+  },
 ];

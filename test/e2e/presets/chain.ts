@@ -1,0 +1,64 @@
+// A stand-in for a public chain: its ID, block time and stablecoin, behind endpoints with free plans' limits.
+import assert from "node:assert/strict";
+import type { TestContext } from "node:test";
+import { type ChainProfile, type KnownToken, tokensOf } from "@quorate/chain";
+import { type LimitedNode, postJson, startLimitedNode } from "@quorate/testkit";
+import { type Address, numberToHex, parseGwei } from "viem";
+import { plans } from "../../../bench/chaos/nodes/plans.ts";
+import { type Anvil, startAnvil } from "../../integration/chain/anvil.ts";
+import { fund, placeTokens } from "../../integration/chain/held-tokens.ts";
+
+export type Chain = {
+  readonly anvil: Anvil;
+  readonly token: KnownToken;
+  /** Starts one user's endpoints, and returns their URLs. The first refuses wide log ranges with HTTP 413. */
+  addEndpoints(): Promise<readonly string[]>;
+};
+
+/** Starts a chain on which these accounts have gas and tokens. It ends with the test. */
+export async function startChain(t: TestContext, preset: ChainProfile, accounts: readonly Address[]): Promise<Chain> {
+  const anvil = await startAnvil("--chain-id", String(preset.chainId));
+  const endpoints: LimitedNode[] = [];
+  let miner: NodeJS.Timeout | undefined;
+  t.after(async () => {
+    clearInterval(miner);
+    await Promise.all(endpoints.map((endpoint) => endpoint.close()));
+    await anvil.stop();
+  });
+
+  const token = tokensOf(preset.chainId)[0] ?? assert.fail(`${preset.title} has no known token`);
+  await anvil.test.setAutomine(true);
+  await placeTokens(anvil.url, [token]);
+  for (const account of accounts) await fund(anvil.url, [token], account);
+  await anvil.test.setAutomine(false);
+
+  const mine = async (): Promise<void> => {
+    // Empty blocks would let the base fee fall to nothing.
+    await anvil.rpc("anvil_setNextBlockBaseFeePerGas", numberToHex(parseGwei("2")));
+    await anvil.rpc("evm_mine");
+  };
+  // The last call may find anvil stopped.
+  miner = setInterval(() => void mine().catch(() => {}), preset.blockMs);
+
+  const forward = async (method: string, params: readonly unknown[]): Promise<unknown> => {
+    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+    const response = await postJson(anvil.url, {
+      method: "POST",
+      headers: { "content-type": "application/json" },
+      body,
+    });
+    const { result, error } = (await response.json()) as { result?: unknown; error?: unknown };
+    if (error !== undefined) throw error;
+    return result;
+  };
+  const addEndpoint = async (vendor: string): Promise<string> => {
+    const { rules } = plans.find(({ name }) => name === vendor) ?? assert.fail(vendor);
+    const endpoint = await startLimitedNode(rules, forward);
+    endpoints.push(endpoint);
+    return endpoint.url;
+  };
+  // Infura's free plan is documented as too slow for sub-second blocks.
+  const vendors = ["QuickNode", "Alchemy", preset.blockMs < 1_000 ? "Alchemy" : "Infura"];
+
+  return { anvil, token, addEndpoints: () => Promise.all(vendors.map(addEndpoint)) };
+}
