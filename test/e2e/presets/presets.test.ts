@@ -16,7 +16,7 @@ const preset = chainOf(name) ?? assert.fail(`There's no preset "${name}".`);
 
 const FILES = {
   "answer.js": "export default () => 6 * 7;",
-  "square.js": "console.log(Number(process.argv.at(-1)) ** 2);",
+  "square.js": "print(Number(process.argv.at(-1)) ** 2);",
   "double.js":
     'import { readInput, writeResult } from "./quorate-abi.js";\n' +
     'writeResult("uint256", [2n * readInput("uint256")[0]]);',
@@ -58,7 +58,7 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
     await runCleanly(requesters.batch, line);
 
     const table = readFileSync(join(folder, "squares", "results.csv"), "utf8");
-    for (const n of [2, 3, 4, 5]) assert.match(table, new RegExp(`\\b${n},.*\\b${n * n}\\b`));
+    assert.deepEqual(table.trim().split("\r\n"), ["n,result", "2,4", "3,9", "4,16", "5,25"]);
   });
 
   const draw = t.test("drand decides a draw, and a stranger accepts its certificate", async () => {
