@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { after, it } from "node:test";
 import { connect, createServer, getCACertificates, setDefaultCACertificates } from "node:tls";
 import { readTlsOptions } from "../../../packages/cluster/src/postgres/files.ts";
-import type { Settings } from "../../../packages/cluster/src/postgres/settings.ts";
+import { readSettings } from "../../../packages/cluster/src/postgres/settings.ts";
 
 /** Node.js reports the last of a chain's errors, which depends on the version of OpenSSL. */
 const UNTRUSTED = /self-signed certificate|certificate revoked|CRL signature failure/;
@@ -44,13 +44,10 @@ function createCrl(issuer: string, revoked: readonly string[] = [], options = ""
 
 /** Connects to a server that sends this chain. Without roots, Node.js's authorities are trusted. */
 async function handshake(chain: readonly string[], crls: string, roots = ["root"]): Promise<void> {
-  const options = readTlsOptions({
-    host: "localhost",
-    sslmode: "verify-full",
-    sslcertmode: "disable",
-    sslrootcert: roots.length > 0 ? write("roots", readBundle(roots)) : undefined,
-    sslcrl: write("crls", crls),
-  } as Settings);
+  const url = new URL("postgres://quorate@localhost/postgres?sslmode=verify-full&sslcertmode=disable");
+  url.searchParams.set("sslcrl", write("crls", crls));
+  if (roots.length > 0) url.searchParams.set("sslrootcert", write("roots", readBundle(roots)));
+  const options = readTlsOptions(readSettings(url.href));
 
   const server = createServer({ key: read(`${chain[0]}.key`), cert: readBundle(chain) }).listen(0, "127.0.0.1");
   await once(server, "listening");
