@@ -1,22 +1,28 @@
 // Checks that each package runs on every Node version in its `engines`: sources compile against the oldest version's
 // types, and no dependency needs a newer one. `test/integration/pack` covers runtime behavior on that version.
+// The CLI runs on the oldest version until `requirePart` restarts it, and so does what it calls in servers' packages.
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { subset } from "semver";
+import { getRequiredPart } from "../packages/cli/src/program.ts";
 import { checkMain } from "./lib/check.ts";
 import { compile } from "./lib/compile.ts";
 import { isTestFile } from "./lib/files.ts";
 import { listTransitiveDependencies, readLockfile } from "./lib/lockfile.ts";
-import { root } from "./lib/workspace.ts";
+import { type Entry, findReachable, type Scope } from "./lib/reachable.ts";
+import { packageNames, readManifest, root } from "./lib/workspace.ts";
 import { publicPackages } from "./pack.ts";
 
 /** A minimum Node release line: its types, its language level, and the APIs that its types omit. */
 type Line = { readonly types: string; readonly lib: readonly string[]; readonly more: string };
 
+const OLDEST = "^20.19.0 || >=22.12.0";
+const WITH_SQLITE = "^22.16.0 || >=24.0.0";
+
 /** Keyed by `engines.node`. Odd Node versions reach end of life early and miss later backports. */
 export const LINES: Readonly<Record<string, Line>> = {
   // These versions added `require` for ES modules.
-  "^20.19.0 || >=22.12.0": {
+  [OLDEST]: {
     types: "types-node-20",
     lib: ["es2023", "es2024.string"],
     // The module's types may be used, but it doesn't exist at run time.
@@ -27,14 +33,21 @@ export const LINES: Readonly<Record<string, Line>> = {
     }`,
   },
   // `node:sqlite` with `backup`, `timeout` and `isTransaction`.
-  "^22.16.0 || >=24.0.0": {
+  [WITH_SQLITE]: {
     types: "types-node-22",
     lib: ["es2024", "esnext.array", "esnext.collection", "esnext.iterator"],
     more: `declare module "node:sqlite" { interface DatabaseSyncOptions { timeout?: number } }`,
   },
 };
-/** The CLI launches a newer Node that is installed with it: see `packages/cli/bin`. */
-const RUN_BY: Readonly<Record<string, string>> = { cli: "^22.16.0 || >=24.0.0" };
+
+/** Declarations that the search for the CLI's unguarded code leaves out. */
+const EXCLUDED = [
+  // Each group is searched separately, with its own guard.
+  "packages/cli/src/program.ts#groups",
+  // Only called for a database, and `quorate backup` requires SQLite if there is one.
+  "packages/service/src/database/backup.ts#locked",
+  "packages/service/src/database/backup.ts#copyDatabase",
+];
 
 /** Globals that all these versions have, but that only the DOM types declare. */
 function globals(): string {
@@ -70,16 +83,64 @@ export function findTooNew(
   return compile(work, { compilerOptions, files: ["globals.d.ts", ...files] });
 }
 
+function locate(error: string): { readonly file: string; readonly position: string } | undefined {
+  const [, file, position = ""] = /^(.+?)(\(\d+,\d+\)): error/.exec(error) ?? [];
+  return file === undefined ? undefined : { file: resolve(file), position };
+}
+
+/** Drops the compiler's errors in files that `mayBeGuarded`, unless an entry reaches them without `requirePart`. */
+export function dropGuarded(
+  errors: readonly string[],
+  entries: readonly Entry[],
+  scope: Scope,
+  mayBeGuarded: (file: string) => boolean,
+): readonly string[] {
+  const reachable = findReachable(entries, scope);
+  return errors.flatMap((error) => {
+    const place = locate(error);
+    if (place === undefined || !mayBeGuarded(place.file)) return [error];
+
+    const path = reachable.get(place.file + place.position);
+    return path === undefined
+      ? []
+      : [`${error} No requirePart guards ${path.join(" → ") || "the module's top level"}.`];
+  });
+}
+
+/** Of the errors on the oldest Node, drops those in code that only runs on a newer one. */
+function dropGuardedInCli(errors: readonly string[]): readonly string[] {
+  const source = join(root, "packages", "cli", "src");
+  const groups = globSync("commands/*.ts", { cwd: source })
+    .filter((file) => !isTestFile(file))
+    .map(
+      (file): Entry => ({
+        file: join(source, file),
+        isGuarded: (command) => getRequiredPart(basename(file, ".ts"), command) !== undefined,
+      }),
+    );
+
+  const servers = packageNames().filter(
+    (name) => readManifest(join(root, "packages", name)).engines?.node === WITH_SQLITE,
+  );
+  const scope: Scope = {
+    includes: (specifier) => servers.some((name) => `${specifier}/`.startsWith(`@quorate/${name}/`)),
+    excluded: EXCLUDED.map((name) => join(root, name)),
+  };
+  const mayBeGuarded = (file: string): boolean =>
+    ["cli", ...servers].some((name) => file.startsWith(join(root, "packages", name, "/")));
+  return dropGuarded(errors, [{ file: join(source, "main.ts") }, ...groups], scope, mayBeGuarded);
+}
+
 function checkEngines(): readonly string[] {
   const lockfile = readLockfile();
   const findings: string[] = [];
-  const groups = new Map<string, string[]>();
-  for (const name of publicPackages().filter((name) => existsSync(join(root, "packages", name, "src")))) {
+  // The oldest Node comes first, since its errors add files to the next.
+  const groups = new Map<string, string[]>([[OLDEST, []]]);
+  for (const name of [...publicPackages(), "cli"].filter((name) => existsSync(join(root, "packages", name, "src")))) {
     const folder = `packages/${name}`;
-    const stated = lockfile.packages[folder]?.engines?.node ?? "";
-    const range = RUN_BY[name] ?? stated;
-    if (!(stated in LINES))
-      findings.push(`${folder}: engines.node is "${stated}", none of: ${Object.keys(LINES).join(", ")}`);
+    const range = lockfile.packages[folder]?.engines?.node ?? "";
+    if (!(range in LINES))
+      findings.push(`${folder}: engines.node is "${range}", none of: ${Object.keys(LINES).join(", ")}`);
     // Our own packages are checked separately.
     const names = listTransitiveDependencies(lockfile, folder, ({ dependencies = {} }) =>
       Object.keys(dependencies).filter((dependency) => !dependency.startsWith("@quorate/")),
@@ -99,10 +160,15 @@ function checkEngines(): readonly string[] {
   for (const [group, files] of groups) {
     const line = LINES[group.replace("+", "")];
     const isPage = group.endsWith("+");
-    if (line !== undefined)
-      findings.push(
-        ...findTooNew(line, files, join(root, ".cache", "engines", line.types + (isPage ? "-pages" : "")), isPage),
-      );
+    if (line === undefined) continue;
+
+    const work = join(root, ".cache", "engines", line.types + (isPage ? "-pages" : ""));
+    const errors = findTooNew(line, files, work, isPage);
+    findings.push(...(group === OLDEST ? dropGuardedInCli(errors) : errors));
+
+    // Guarded code may still run on Node 22. Files that suit the oldest Node need no second look.
+    if (group === OLDEST)
+      groups.get(WITH_SQLITE)?.push(...files.filter((file) => errors.some((error) => locate(error)?.file === file)));
   }
   return findings;
 }

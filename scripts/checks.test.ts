@@ -1,14 +1,14 @@
 // Gives each check a fault that it should detect.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "node:test";
 import { findGaps, parsePatch, renderPage as renderAttacks } from "./check-attacks.ts";
 import { compareInvariants, compareProperties } from "./check-claims.ts";
 import { findDeadDocsPaths, findDeadLinks, findForbidden, findUndocumented, listAnchors } from "./check-docs.ts";
-import { findTooNew, LINES } from "./check-engines.ts";
+import { dropGuarded, findTooNew, LINES } from "./check-engines.ts";
 import { findErrorUses, findUnexplained, renderPage } from "./check-errors.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
 import { checkImports } from "./check-imports.ts";
@@ -26,7 +26,7 @@ import { checkSizes } from "./web.ts";
 
 let repository = "";
 beforeEach(() => {
-  repository = mkdtempSync(join(tmpdir(), "quorate-checks-"));
+  repository = realpathSync(mkdtempSync(join(tmpdir(), "quorate-checks-")));
 });
 afterEach(() => rmSync(repository, { recursive: true, force: true }));
 
@@ -297,6 +297,42 @@ describe("TypeScript checks", () => {
     for (const name of ["DatabaseSync", "withResolvers"]) assert.match(found, new RegExp(`'${name}'`));
     assert.doesNotMatch(found, /AbortSignal/);
     assert.deepEqual(findTooNew(newer, [file], repository), []);
+  });
+
+  it("hold a command's code to the oldest Node, unless `requirePart` guards it", () => {
+    const names = ["draw", "relay", "early", "late", "sometimes", "hooked", "portable", "unused"];
+    const getCall = (name: string) => (name === "relay" ? 'new DatabaseSync("")' : "Promise.withResolvers()");
+    const lines = names.map((name) => `export const ${name} = (): unknown => ${getCall(name)};`);
+    const loaded = "export const loaded: unknown = Promise.withResolvers();";
+    put("server.mts", [...lines, loaded, 'import { DatabaseSync } from "node:sqlite";'].join("\n"));
+    put("index.mts", 'export * from "./server.mts"; export { relay as startRelay } from "./server.mts";');
+    const file = put(
+      "command.mts",
+      `import { draw, early, hooked, late, portable, sometimes } from "./index.mts";
+      declare function requirePart(part: string): void;
+      const loadServer = () => import("./index.mts");
+      export function addCommands(group: any): void {
+        group.command("run").action(draw);
+        group.command("deploy").action(async () => (await loadServer()).startRelay());
+        group.command("serve").action(() => { early(); requirePart("node"); late(); });
+        group.command("check").action((again: boolean) => { if (again) requirePart("node"); sometimes(); });
+        group.command("start <port>").action(hooked);
+        group.command("list").action(portable);
+      }`,
+    );
+
+    const errors = findTooNew(Object.values(LINES)[0] ?? assert.fail(), [file], repository);
+    const entries = [{ file, isGuarded: (command: string) => command === "start" }];
+    const scope = { includes: () => false, excluded: [] };
+    const found = dropGuarded(errors, entries, scope, () => true);
+    assert.deepEqual(
+      new Set(found.map((finding) => /(?:→|module's) ([\w ]+)\.$/.exec(finding)?.[1])),
+      new Set(["draw", "relay", "early", "sometimes", "portable", "top level"]),
+    );
+    assert.deepEqual(
+      dropGuarded(errors, entries, scope, () => false),
+      errors,
+    );
   });
 
   it("report exports without a doc comment", () => {

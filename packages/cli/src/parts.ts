@@ -44,7 +44,7 @@ export function hasPart(part: Part): boolean {
   if (!existsSync(manifest)) return true;
 
   // Node has SQLite from 22.13 on, but its backups only from 22.16.
-  if (part === "sqlite") return process.getBuiltinModule("node:sqlite")?.backup !== undefined;
+  if (part === "sqlite") return "backup" in (process.getBuiltinModule("node:sqlite") ?? {});
   // The launcher sends Windows users to WSL 2.
   if (process.platform === "win32") return false;
 
