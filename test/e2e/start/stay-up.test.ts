@@ -79,7 +79,7 @@ function createHardhatProject(): void {
   symlinkSync(join(folder, "global/lib/node_modules/quorate"), join(folder, "node_modules", "quorate"));
 }
 
-test("a killed market leaves no process behind; the next one starts clean, runs the tutorials, refuses a second market, and ends on Ctrl-C", async () => {
+test("a killed market leaves no process behind; the next one starts clean, runs the guide to orders, refuses a second market, and ends on Ctrl-C", async () => {
   const killed = start("--port", String(await freePorts(6)));
   await until(() => /starting the requester/.test(killed.text()), { timeoutMs: 240_000 });
   killed.child.kill("SIGKILL");
@@ -93,22 +93,6 @@ test("a killed market leaves no process behind; the next one starts clean, runs 
   const [, web = ""] = /web app +(http:\S+)/.exec(next.text()) ?? assert.fail(next.text());
   assert.match(await (await fetch(web)).text(), /<script type="module"/);
   assert.ok(listProcesses(market).length >= 8, "relays, organizations and requester are processes of their own");
-
-  const [job, question] = await Promise.all([runTutorial("first-job"), runTutorial("first-query")]);
-  assert.match(
-    question ?? "",
-    /^(True|False): (annual income is at least 100[^\n]*)\n.*^\1\nThe receipt is good(?:\. Yes:|, and its answer is no\. No: it is not true that) \2\. As registered by/ms,
-  );
-  assert.match(job, /^Accepted by [23] of 3 providers .* as the result of Fair draw/m);
-  assert.match(job, /^North: 160\nSouth: 80$/m);
-  const draw = JSON.parse(readFileSync(join(folder, "winners.json"), "utf8")) as { winners: { name: string }[] };
-  const winners = draw.winners.map(({ name }) => name);
-  assert.equal(new Set(winners).size, 3);
-  const names = readFileSync(join(folder, "names.csv"), "utf8").split("\n");
-  assert.ok(
-    winners.every((name) => names.includes(name)),
-    winners.join(", "),
-  );
 
   createHardhatProject();
   assert.match(await runTutorial("orders"), /^\["25"\]$.*^done 664579n$/ms);

@@ -25,3 +25,9 @@ export function readTutorial(name: Tutorial): string {
     .filter((code) => !code.includes("quorate devnet start"))
     .join("");
 }
+
+/** The arguments with which the first tutorial starts the local market. */
+export function readMarketArguments(): readonly string[] {
+  const [, args] = /^quorate (devnet start.*)$/m.exec(readShellBlocks("docs/start/first-job.md").join("")) ?? [];
+  return args?.split(" ") ?? assert.fail("the tutorial doesn't start a market");
+}
