@@ -31,6 +31,7 @@ test("distinguishes jobs that were never sent, sent but not mined, and unknown",
     home,
     next: (words: string) => `quorate ${words} --home there`,
     signal: new AbortController().signal,
+    network: () => ({ network: { chainId: 31_337 } }),
     reader: async () => ({ market: testAddress(3), public: { readContract } }),
   } as unknown as Context;
   const requester = {
