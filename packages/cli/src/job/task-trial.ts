@@ -14,7 +14,7 @@ import {
 } from "@quorate/sdk/tasks";
 import type { Context } from "../framework/context.ts";
 import { parseInteger } from "../input/units.ts";
-import { findNeededLimits, preview, tryProgram, withAdvice } from "../package/preview.ts";
+import { EMPTY_RESULT, findNeededLimits, preview, tryProgram, withAdvice } from "../package/preview.ts";
 
 /** A process's startup time before its first task. */
 const START_MS = 1_000;
@@ -90,6 +90,11 @@ export async function planJobs(
   }
   for (const { number, result } of tried)
     if (result.kind === "ok") output.step(`${wordsOf(number)}: ${summarizeTaskResult(result.output)}`);
+
+  // Not an error, since a search may find nothing in the sampled tasks.
+  const isEmpty = tried.every(({ result }) => result.kind !== "ok" || result.output.length === 0);
+  if (isEmpty) output.warn(EMPTY_RESULT);
+
   return fitTasks({ ...pkg, tasks }, { tried: numbers.length, usage }, max);
 }
 
