@@ -17,7 +17,9 @@ export type Chain = {
 
 /** Starts a chain on which these accounts have gas and tokens. It ends with the test. */
 export async function startChain(t: TestContext, preset: ChainProfile, accounts: readonly Address[]): Promise<Chain> {
-  const anvil = await startAnvil("--chain-id", String(preset.chainId));
+  // The `finalized` tag lags by two epochs.
+  const epoch = Math.ceil(preset.depth / 2);
+  const anvil = await startAnvil("--chain-id", String(preset.chainId), "--slots-in-an-epoch", String(epoch));
   const endpoints: LimitedNode[] = [];
   let miner: NodeJS.Timeout | undefined;
   t.after(async () => {
@@ -49,7 +51,10 @@ export async function startChain(t: TestContext, preset: ChainProfile, accounts:
     });
     const { result, error } = (await response.json()) as { result?: unknown; error?: unknown };
     if (error !== undefined) throw error;
-    return result;
+
+    // A real node never suggests less than the priority fee that it requires.
+    const isFee = method === "eth_gasPrice" || method === "eth_maxPriorityFeePerGas";
+    return isFee ? numberToHex(BigInt(result as string) + parseGwei(String(preset.leastTipGwei))) : result;
   };
   const addEndpoint = async (vendor: string): Promise<string> => {
     const { rules } = plans.find(({ name }) => name === vendor) ?? assert.fail(vendor);

@@ -20,6 +20,7 @@ const FILES = {
   "double.js":
     'import { readInput, writeResult } from "./quorate-abi.js";\n' +
     'writeResult("uint256", [2n * readInput("uint256")[0]]);',
+  "deposits.js": 'import { readFileSync } from "node:fs"; print(readFileSync("deposits.csv", "utf8"));',
   "numbers.csv": "n\n2\n3\n4\n5\n",
   "names.csv": "name\nAda\nBen\nCleo\nDev\nEva\n",
 };
@@ -43,9 +44,8 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
   const providers = market.providers.map(({ address }) => address);
   for (const [file, content] of Object.entries(FILES)) writeFileSync(join(folder, file), content);
 
-  const job = t.test("a provider delivers a job's result after finality, and no spare is awaited", async () => {
-    // Waiting this long for a spare would outlast the command's timeout.
-    const { stdout, stderr } = await runCleanly(requesters.job, "job run answer.js --price 1 --wait 50m --yes --json");
+  const job = t.test("a provider delivers a job's result after finality", async () => {
+    const { stdout, stderr } = await runCleanly(requesters.job, "job run answer.js --price 1 --yes --json");
 
     const { bytes, from, recomputed, verified } = JSON.parse(stdout);
     assert.deepEqual([hexToString(bytes).trim(), recomputed, verified], ["42", false, true]);
@@ -61,8 +61,9 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
     assert.deepEqual(table.trim().split("\r\n"), ["n,result", "2,4", "3,9", "4,16", "5,25"]);
   });
 
-  const draw = t.test("drand decides a draw, and a stranger accepts its certificate", async () => {
-    const line = "job run draw --data names.csv --set winners=2 --announce Tickets --price 1 --yes --json";
+  const draw = t.test("drand decides a draw, no spare is awaited, and a stranger accepts its certificate", async () => {
+    // Waiting this long for a spare would outlast the command's timeout.
+    const line = "job run draw --data names.csv --set winners=2 --announce Tickets --price 1 --wait 50m --yes --json";
     const locking = requesters.draw.start(line);
     await locking.waitFor(/waiting for drand quicknet, about \d+ more minutes/);
     assert.doesNotMatch((await locking.stop()).log, /^! /m);
@@ -78,7 +79,7 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
     assert.match(stdout, new RegExp(`round ${ROUND.round} of drand quicknet`));
   });
 
-  const order = t.test("a keeper delivers a contract's order, which a log search then finds", async () => {
+  const order = t.test("a keeper delivers a contract's order", async () => {
     const owner = requesters.order;
     const consumer = await deployConsumer({
       rpc: chain.anvil.url,
@@ -100,14 +101,25 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
       everyMs: 1_000,
     });
     assert.equal(await consumer.getResult(orderId), numberToHex(42, { size: 32 }));
-
-    // With no other endpoint to fall back on, the search has to understand HTTP 413.
-    const [narrow] = await chain.addEndpoints();
-    await owner.run(`network add test --rpc ${narrow} --agreement 1`);
     assert.match((await runCleanly(owner, "order list")).stdout, new RegExp(orderId.slice(0, 10)));
   });
 
-  await Promise.all([job, batch, draw, order]);
+  const origin = t.test("an origin is read from an endpoint that refuses wide ranges with HTTP 413", async () => {
+    // The providers' deposits are final by then.
+    await job;
+    const [narrow] = await chain.addEndpoints();
+    await requesters.job.run(`network add test --rpc ${narrow} --agreement 1`);
+
+    const event = "Deposited(address indexed token, address indexed account, address payer, uint96 amount)";
+    const source = { chainId: preset.chainId, contract: contracts.market, event, fromBlock: 0 };
+    const recipe = { version: 1, kind: "events", file: "deposits.csv", ...source };
+    writeFileSync(join(folder, "recipe.json"), JSON.stringify(recipe));
+
+    const { stdout } = await requesters.job.run("job preview deposits.js --origin recipe.json");
+    for (const provider of providers) assert.match(stdout, new RegExp(provider, "i"));
+  });
+
+  await Promise.all([job, batch, draw, order, origin]);
   await t.test("no agent logged an error", () => {
     const lines = market.agents.flatMap((agent) => agent.log().split("\n"));
     assert.deepEqual(

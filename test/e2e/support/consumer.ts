@@ -13,6 +13,9 @@ const abi = parseAbi([
   "function results(bytes32 orderId) view returns (bytes)",
 ]);
 
+/** Compiled on import, because the compiler would block servers that a test runs in this process. */
+const bytecode = compile();
+
 export type ConsumerOptions = {
   readonly rpc: string;
   /** Of an account that can pay for gas. */
@@ -34,7 +37,7 @@ export type Consumer = {
   getResult(orderId: Hex): Promise<Hex | undefined>;
 };
 
-/** Compiles and deploys the consumer. Fund it with `quorate order deposit AMOUNT --for ADDRESS`. */
+/** Deploys the consumer. Fund it with `quorate order deposit AMOUNT --for ADDRESS`. */
 export async function deployConsumer(options: ConsumerOptions): Promise<Consumer> {
   const { rpc, privateKey, jobOrders, token, providers, maxPrice } = options;
   const account = privateKeyToAccount(privateKey);
@@ -46,7 +49,7 @@ export async function deployConsumer(options: ConsumerOptions): Promise<Consumer
   }
 
   const args = [jobOrders, token, providers, maxPrice] as const;
-  const { contractAddress } = await confirm(client.deployContract({ abi, bytecode: compile(), args, chain: null }));
+  const { contractAddress } = await confirm(client.deployContract({ abi, bytecode, args, chain: null }));
   const contract = { abi, address: contractAddress ?? assert.fail("nothing was deployed"), chain: null };
 
   return {
