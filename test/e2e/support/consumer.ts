@@ -4,7 +4,7 @@ import { type Address, createWalletClient, type Hex, http, parseAbi, publicActio
 import { privateKeyToAccount } from "viem/accounts";
 import { readSources, runCompiler } from "../../../scripts/verify/solidity.ts";
 
-const SOURCE = "test/e2e/support/Consumer.sol";
+const SOURCE = "test/e2e/support/PausableConsumer.sol";
 const abi = parseAbi([
   "constructor(address jobOrders, address token, address[] providers, uint96 maxPrice)",
   "function place(bytes32 programId, bytes input)",
@@ -69,9 +69,9 @@ export async function deployConsumer(options: ConsumerOptions): Promise<Consumer
 }
 
 function compile(): Hex {
-  const outputSelection = { [SOURCE]: { Consumer: ["evm.bytecode.object"] } };
+  const outputSelection = { [SOURCE]: { PausableConsumer: ["evm.bytecode.object"] } };
   const { contracts, errors } = runCompiler(readSources([SOURCE]), { outputSelection });
-  const compiled = contracts?.[SOURCE]?.Consumer as { evm: { bytecode: { object: string } } } | undefined;
+  const compiled = contracts?.[SOURCE]?.PausableConsumer as { evm: { bytecode: { object: string } } } | undefined;
   assert.ok(compiled, errors?.map((error) => error.formattedMessage).join("\n"));
   return `0x${compiled.evm.bytecode.object}`;
 }

@@ -6,7 +6,7 @@ import {IJobOrders} from "../../../contracts/interfaces/IJobOrders.sol";
 import {FailureReason} from "../../../contracts/types/Order.sol";
 
 /// @notice Orders jobs on the default terms with a quorum of two, and stores their results.
-contract Consumer is OrderConsumer {
+contract PausableConsumer is OrderConsumer {
     mapping(bytes32 orderId => bytes) public results;
     bytes32 public lastOrderId;
     bool private _paused;
