@@ -91,3 +91,17 @@ test("shares one authorization lookup between concurrent messages, and sees a re
   t.mock.timers.tick(500);
   assert.equal(await ask(), 0);
 });
+
+test("with anyEndpoint, neither a lagging nor a failed endpoint hides that a job was opened", async () => {
+  const wasOpened = (...phases: (number | undefined)[]): Promise<boolean> => {
+    const clients = phases.map((phase) => ({
+      request: () => assert.fail("no quorum is needed"),
+      readContract: async () => ({ phase: phase ?? assert.fail("the endpoint is down") }),
+    }));
+    return createChainReader(clients as never, testDomain, 2).wasOpened(testHash(1), { anyEndpoint: true });
+  };
+
+  assert.equal(await wasOpened(0, undefined, 1), true);
+  assert.equal(await wasOpened(0, undefined, 0), false);
+  await assert.rejects(wasOpened(undefined, undefined));
+});

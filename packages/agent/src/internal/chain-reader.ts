@@ -13,8 +13,11 @@ export type ChainReader = {
   tokenBalance(token: Address, owner: Address): Promise<bigint>;
   /** An agent's authorization for a token at a block, the latest by default. `validUntil` is zero if there is none. */
   authorization(provider: Address, agent: Address, token: Address, block?: number): Promise<Authorization>;
-  /** Whether a job was ever opened, in which case its request can't be used again. Assumed false if omitted. */
-  wasOpened?(jobId: Hex): Promise<boolean>;
+  /**
+   * Whether a job was ever opened, in which case its request can't be used again. Assumed false if omitted. With
+   * `anyEndpoint`, one endpoint's word is enough, so that a lagging one can't hide an opening.
+   */
+  wasOpened?(jobId: Hex, options?: { readonly anyEndpoint?: boolean }): Promise<boolean>;
   /** The part of the provider's balance that an agent's signatures can't lock, in base units. Zero if omitted. */
   reserve?(provider: Address, agent: Address, token: Address): Promise<bigint>;
   onProbation(provider: Address): Promise<boolean>;
@@ -102,12 +105,18 @@ export function createChainReader(
       answer.catch(() => recent.delete(key));
       return answer;
     },
-    wasOpened: async (jobId) => {
+    wasOpened: async (jobId, { anyEndpoint = false } = {}) => {
       // The opening time can't be used, because the market clears it on settlement.
-      const { phase } = await ask((client) =>
-        client.readContract({ ...market, functionName: "jobState", args: [jobId] }),
-      );
-      return phase !== NEVER_OPENED;
+      const read = async (client: PublicClient): Promise<boolean> => {
+        const { phase } = await client.readContract({ ...market, functionName: "jobState", args: [jobId] });
+        return phase !== NEVER_OPENED;
+      };
+      if (!anyEndpoint) return ask(read);
+
+      const answers = clients.map(read);
+      if (await Promise.any(answers)) return true;
+      const results = await Promise.allSettled(answers);
+      return results.some((result) => result.status === "fulfilled" && result.value);
     },
     reserve: (provider, agent, token) =>
       ask((client) => client.readContract({ ...market, functionName: "reserveOf", args: [provider, agent, token] })),

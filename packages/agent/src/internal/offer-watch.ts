@@ -52,7 +52,7 @@ export class OfferWatch {
     for (const { times } of due) times.checkedAt = clock.now();
 
     try {
-      const ask = () => Promise.all(due.map(({ job }) => reader.wasOpened?.(job.jobId)));
+      const ask = () => Promise.all(due.map(({ job }) => reader.wasOpened?.(job.jobId, { anyEndpoint: true })));
       const opened = await withTimeout(CHECK_TIMEOUT_MS, signal, ask);
       return opened.includes(true);
     } catch (error) {
