@@ -20,10 +20,12 @@ export function showWaits({ output }: Pick<Context, "output">): (wait: ChainWait
     shown.add(key);
 
     const time = formatDuration(seconds);
-    output.progress(
-      reason === "finality"
-        ? `waiting about ${time} for finality, after which providers deliver`
-        : `waiting up to ${time} for a provider to deliver`,
-    );
+    if (reason === "finality") output.progress(`waiting about ${time} for finality, after which providers deliver`);
+    else if (reason === "delivery") output.progress(`waiting up to ${time} for a provider to deliver`);
+    else
+      output.warn(
+        `The chain or your RPC endpoint hasn't advanced for ${time}, so the settlement may not be final. ` +
+          "Providers aren't expected to deliver before it is.",
+      );
   };
 }

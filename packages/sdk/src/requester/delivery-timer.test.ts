@@ -12,14 +12,14 @@ const SEPOLIA = 11_155_111;
 /** Runs a timer on a simulated clock, for a job that was settled in block 100. All times are in seconds. */
 async function simulate(
   t: TestContext,
-  { blockTime = 12, age = 0, downAt = Number.POSITIVE_INFINITY, throws = false },
+  { blockTime = 12, age = 0, downAt = Number.POSITIVE_INFINITY, upAt = Number.POSITIVE_INFINITY, throws = false },
 ) {
   let now = 0;
   t.mock.timers.enable({ apis: ["setTimeout"] });
   t.mock.method(performance, "now", () => now * 1_000);
 
   const getBlock = async ({ blockNumber = BigInt(100 + Math.floor((age + now) / blockTime)) } = {}) => {
-    if (now >= downAt) throw new Error("the endpoint is down");
+    if (now >= downAt && now < upAt) throw new Error("the endpoint is down");
     return { number: blockNumber, timestamp: blockNumber * BigInt(blockTime) };
   };
   const client = { chainId: SEPOLIA, public: { getBlock } };
@@ -60,8 +60,13 @@ test("the result of an old job is overdue at once", async (t) => {
   assert.deepEqual(await simulate(t, { age: 3_600 }), { overdueAt: 0, expiredAt: 96, waits: ["delivery 96"] });
 });
 
-test("a failed endpoint doesn't make the wait for finality endless", async (t) => {
-  assert.equal((await simulate(t, { downAt: 30 })).expiredAt, 24 + 96 + 96);
+test("a short outage doesn't start the delivery timeout early", async (t) => {
+  assert.equal((await simulate(t, { downAt: 5, upAt: 130 })).expiredAt, 144 + 96);
+});
+
+test("a long outage ends the wait as a stall, with no provider overdue", async (t) => {
+  const { overdueAt, expiredAt, waits } = await simulate(t, { downAt: 30 });
+  assert.deepEqual([overdueAt, expiredAt, waits.at(-1)], [undefined, 24 + 264, "stalled 264"]);
 });
 
 test("a listener that throws doesn't end the wait for a delivery", async (t) => {

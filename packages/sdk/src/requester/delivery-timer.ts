@@ -33,7 +33,7 @@ export function startDeliveryTimer(
   { settledAt, timeoutMs, onWait, signal }: Options,
 ): DeliveryTimer {
   const { chainId } = context.client;
-  const { lagMs } = getChainTimeouts(chainId);
+  const { lagMs, receiptMs } = getChainTimeouts(chainId);
   const isFresh = hasObserved(context, `settled ${jobId}`);
 
   if (timeoutMs !== undefined) {
@@ -42,6 +42,7 @@ export function startDeliveryTimer(
   }
 
   const graceMs = isLocalChain(chainId) && localVote !== undefined ? LOCAL_TIMEOUT_MS : lagMs;
+  const stallMs = isLocalChain(chainId) ? lagMs + LOCAL_TIMEOUT_MS : receiptMs;
   const report = (reason: ChainWait["reason"], seconds: number): void => {
     try {
       onWait?.({ jobId, reason, seconds });
@@ -54,9 +55,10 @@ export function startDeliveryTimer(
   let dueAt = Number.POSITIVE_INFINITY;
   const run = async (): Promise<void> => {
     const onEstimate = (seconds: number): void => report("finality", seconds);
-    const hasWaited = await waitForFinality(context, settledAt, { signal, onEstimate });
+    const end = await waitForFinality(context, settledAt, { signal, stallMs, onEstimate });
+    if (end === "stalled") return report("stalled", stallMs / 1_000);
 
-    dueAt = performance.now() + (hasWaited || isFresh ? graceMs / 4 : 0);
+    dueAt = performance.now() + (end === "final" || isFresh ? graceMs / 4 : 0);
     report("delivery", graceMs / 1_000);
     await pause(graceMs, signal);
   };

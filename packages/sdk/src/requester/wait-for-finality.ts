@@ -7,25 +7,33 @@ import { explain, type RequesterContext } from "./context.ts";
 /** What a settled job's result is waiting for. */
 export type ChainWait = {
   readonly jobId: Hex;
-  /** Providers deliver only once the settlement is final. */
-  readonly reason: "finality" | "delivery";
-  /** An estimate for finality, and the timeout for a delivery. */
+  /**
+   * Providers deliver only once the settlement is final. `stalled` ends the wait before that, because the chain or its
+   * RPC endpoint has stopped advancing.
+   */
+  readonly reason: "finality" | "delivery" | "stalled";
+  /** The estimate for finality, the timeout for a delivery, or the length of the stall. */
   readonly seconds: number;
 };
 
+type Options = {
+  readonly signal: AbortSignal;
+  readonly stallMs: number;
+  readonly onEstimate: (seconds: number) => void;
+};
+
 /**
- * Waits until a block is final by the chain's own clock. It also ends if the chain or its endpoint stops advancing.
+ * Waits until a block is final by the chain's own clock. It gives up after `stallMs` without progress.
  *
  * @param blockNumber Undefined for the latest block.
- * @returns Whether it had to wait.
  * @throws The signal's reason.
  */
 export async function waitForFinality(
   { client, confirmations, pollIntervalMs, logger }: RequesterContext,
   blockNumber: number | undefined,
-  { signal, onEstimate }: { readonly signal: AbortSignal; readonly onEstimate: (seconds: number) => void },
-): Promise<boolean> {
-  const { finality, blockMs, lagMs } = getChainTimeouts(client.chainId, confirmations);
+  { signal, stallMs, onEstimate }: Options,
+): Promise<"already final" | "final" | "stalled"> {
+  const { finality, blockMs } = getChainTimeouts(client.chainId, confirmations);
   let block: BlockHead | undefined;
 
   const readRemaining = async (): Promise<{ blocks: number; seconds: number; estimate: number }> => {
@@ -42,10 +50,10 @@ export async function waitForFinality(
 
   let least = Number.POSITIVE_INFINITY;
   let advancedAt = performance.now();
-  for (let polls = 0; performance.now() - advancedAt < lagMs; polls++) {
+  for (let polls = 0; performance.now() - advancedAt < stallMs; polls++) {
     const left = await readRemaining().catch((error: unknown) => void logger.debug("finality.unread", explain(error)));
     signal.throwIfAborted();
-    if (left?.estimate === 0) return polls > 0;
+    if (left?.estimate === 0) return polls === 0 ? "already final" : "final";
 
     if (left !== undefined && left.blocks + left.seconds < least) {
       least = left.blocks + left.seconds;
@@ -54,5 +62,5 @@ export async function waitForFinality(
     }
     await pause(pollIntervalMs, signal);
   }
-  return true;
+  return "stalled";
 }
