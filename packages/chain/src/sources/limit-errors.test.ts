@@ -62,3 +62,8 @@ test("data, code and status explain a vague message, in that order", () => {
   for (const [error, refusal] of cases)
     assert.deepEqual(parseRpcLimitError({ message: "exceeds the limit", ...error }), refusal, JSON.stringify(error));
 });
+
+test("a rate limit that mentions blocks or archives is still a rate limit", () => {
+  for (const message of ["max 25 requests per second, temporarily blocked", "Rate limit exceeded for archive requests"])
+    assert.deepEqual(parseRpcLimitError({ status: 429, message }), { kind: "rate" });
+});

@@ -72,7 +72,7 @@ export function parseRpcLimitError(error: unknown): RpcLimitError | undefined {
   // The endpoint sent one error instead of a batch response, and viem tried to read it as an array.
   const isUnbatched = causes.some((cause) => cause instanceof TypeError);
   const kind =
-    findFirst(texts, (text) => messagePatterns.find(([, pattern]) => pattern.test(text))?.[0]) ??
+    findFirst(texts, classifyText) ??
     findFirst(causes, ({ data }) => classifyData(data)) ??
     findFirst(causes, ({ code }) => kindByCode[code as number]) ??
     findFirst(causes, ({ status }) => kindByStatus[status as number]) ??
@@ -100,6 +100,13 @@ function listTexts({ message, details, data }: Cause): readonly string[] {
   return [typeof details === "string" ? details : message, data, inner.message, inner.details]
     .filter((text) => typeof text === "string")
     .map((text) => text.slice(0, MAX_TEXT_LENGTH));
+}
+
+/** A rate limit may mention blocks or archives in passing. Mistaking it for a lasting limit would end a search. */
+function classifyText(text: string): RpcLimitError["kind"] | undefined {
+  const kinds = messagePatterns.filter(([, pattern]) => pattern.test(text)).map(([kind]) => kind);
+  const isThrottled = kinds.includes("rate") && !/\branges?\b/i.test(text);
+  return kinds.find((kind) => !isThrottled || (kind !== "range" && kind !== "pruned"));
 }
 
 /** Infura uses one code for both limits, and adds either the allowed rate or a range to try. */

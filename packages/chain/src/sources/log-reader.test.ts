@@ -36,6 +36,8 @@ const refusals: Readonly<Record<string, readonly [maxBlocks: number, Error]>> = 
   "an overloaded backend": [600, rpcError("no backend is currently healthy to serve traffic")],
   "a gateway's timeout": [600, httpError(504)],
   "a bare HTTP 413": [600, httpError(413)],
+  "a small limit behind a bare HTTP 413": [50, httpError(413)],
+  "a small limit behind a bare HTTP 400": [50, httpError(400)],
 };
 for (const [title, [maxBlocks, error]] of Object.entries(refusals)) {
   test(`reads each block once despite ${title}`, async () => {
@@ -105,4 +107,17 @@ test("a range that is refused with HTTP 413 shrinks, and batching stays on", asy
     assert.deepEqual(await source.logsRange(1, 4_000, { address: `0x${"11".repeat(20)}` }), []);
     assert.equal(source.logRange?.(), 500);
   }
+});
+
+test("keeps a stated limit through occasional errors", async () => {
+  const reader = createLogReader();
+  const endpoint = createEndpoint(200, rpcError("max block range 200"));
+  let calls = 0;
+  const fetchPage = async (from: number, to: number): Promise<number[]> => {
+    if (++calls % 15 === 0) throw rpcError("internal error");
+    return endpoint.fetchPage(from, to);
+  };
+
+  assert.deepEqual(await readAll(reader, { fetchPage }, 20_000), listBlocks(1, 20_000));
+  assert.deepEqual([...new Set(endpoint.widths)], [20_000, 200]);
 });

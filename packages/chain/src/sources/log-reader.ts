@@ -68,7 +68,7 @@ export function createLogReader(
     /** Narrows only this search, after a failure that says nothing about others. */
     let own = createPageSize(Number.POSITIVE_INFINITY);
 
-    const narrow = (error: unknown, failed: number): boolean => {
+    const narrow = (error: unknown, failed: number, isRepeated: boolean): boolean => {
       const { kind, most } = parseRpcLimitError(error) ?? {};
       const half = Math.floor(failed / 2);
       if (failed === 1 || kind === "rate" || kind === "plan" || kind === "missing") return false;
@@ -87,6 +87,10 @@ export function createLogReader(
 
       const origin = classifyFailure(error);
       if (origin === "caller") return false;
+
+      // One error at a width that has worked is more likely a glitch than a limit.
+      if (origin === "endpoint" && failed <= size.proven && !isRepeated) return true;
+
       if (failed > NARROW_BLOCKS) {
         // Each timeout takes long, so those get fewer attempts.
         const guess = Math.max(NARROW_BLOCKS, origin === "endpoint" ? half : Math.floor(failed / 8));
@@ -111,6 +115,7 @@ export function createLogReader(
       const pages = splitRange({ from, to }, width, isGuess ? 1 : concurrency, isNewestFirst);
       const results = await Promise.allSettled(pages.map((page) => search.fetchPage(page.from, page.to)));
       requests += pages.length;
+      const isRetry = failure !== undefined;
       failure = undefined;
 
       for (const [index, result] of results.entries()) {
@@ -118,7 +123,7 @@ export function createLogReader(
         if (result.status === "rejected") {
           signal?.throwIfAborted();
           failure = result.reason;
-          if (narrow(failure, page.to - page.from + 1)) break;
+          if (narrow(failure, page.to - page.from + 1, isRetry && index === 0)) break;
           size = trusted;
           throw failure;
         }
@@ -145,9 +150,10 @@ function splitRange({ from, to }: Blocks, width: number, maxPages: number, isNew
   });
 }
 
-/** Tells a JSON-RPC error from a request without a reply, and both from the caller's rejection of a reply. */
+/** Tells an endpoint's refusal from a request without a reply, and both from the caller's rejection of a reply. */
 function classifyFailure(error: unknown): "endpoint" | "network" | "caller" {
   const causes = [...listCauses(error)];
+  if (causes.some(({ status }) => status === 400 || status === 413)) return "endpoint";
   if (causes.some(({ name }) => name === "HttpRequestError" || name === "TimeoutError")) return "network";
   if (causes.some(({ code }) => typeof code === "number")) return "endpoint";
 

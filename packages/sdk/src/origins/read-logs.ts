@@ -55,22 +55,26 @@ const SPARSE = { pages: 1_000, logs: 100 } as const;
 export async function* readLogs(send: Send, query: LogQuery, logRange: KnownLogRange): AsyncGenerator<Log> {
   let count = 0;
   let sparsePages = 0;
+  /** Errors may have narrowed the current page, so it says less about the limit. */
+  let widestSparse = 0;
   const search: LogSearch<Log> = {
     ...query,
     concurrency: PAGES_AT_ONCE,
     fetchPage: (from, to) => readPage(send, { ...query, from, to }),
     beforeRound({ blocksLeft, pageBlocks, isLimit, requests, failure }) {
       const isWidest = isLimit || (sparsePages >= SPARSE.pages && failure === undefined);
-      if (isWidest && requests + blocksLeft / pageBlocks > MAX_REQUESTS)
-        throw new RangeTooLong(query.to - query.from + 1, pageBlocks);
+      const limit = isLimit ? pageBlocks : Math.max(pageBlocks, widestSparse);
+      if (isWidest && requests + blocksLeft / limit > MAX_REQUESTS)
+        throw new RangeTooLong(query.to - query.from + 1, limit);
     },
   };
 
-  for await (const { logs } of createLogReader(logRange).read(search)) {
+  for await (const { from, to, logs } of createLogReader(logRange).read(search)) {
     count += logs.length;
     if (count > MAX_LOGS) throw new NoAnswer("tooLarge");
 
     sparsePages = logs.length < SPARSE.logs ? sparsePages + 1 : 0;
+    widestSparse = sparsePages === 0 ? 0 : Math.max(widestSparse, to - from + 1);
     yield* logs;
   }
 }
