@@ -76,3 +76,16 @@ test("finds the costs and the order of c8374195 at an endpoint that searches fiv
   assert.equal((await getOrder(client, order)).input, "0x2a");
   assert.equal((await getOrderState(client, order)).status, "waiting");
 });
+
+test("finds every job's cost when a reply about pruned history reverses the search", async (t) => {
+  const { chain, network, jobIds } = await restoreMarket(t);
+  let searches = 0;
+  const node = await startLimitedNode({}, async (method, params) => {
+    if (method === "eth_getLogs" && searches++ === 0) throw { code: 4444, message: "pruned history unavailable" };
+    return chain.public.request({ method, params });
+  });
+  t.after(() => node.close());
+  const client = connectChain(node.url, network.market, network.token).client(1);
+
+  assert.deepEqual([...(await readJobCosts(client, jobIds, 0)).values()], [COST, COST, COST]);
+});

@@ -24,16 +24,18 @@ export async function readJobCosts(
   ];
   const filter = [abi.map((event) => toEventSelector(event)), [...jobIds]];
   const escrows = new Map<Hex, bigint>();
+  const refunds = new Map<Hex, bigint>();
   const costs = new Map<Hex, bigint>();
   for await (const { topics, data } of findLogs(client, filter, fromBlock, { ...options, isOldestFirst: true })) {
     const { eventName, args } = decodeEventLog({ abi, topics: topics as [Hex, ...Hex[]], data });
     if (eventName === "JobOpened") {
       escrows.set(args.jobId, escrowOf({ ...args.request, spares: args.spares, places: args.places }));
-      continue;
-    }
+    } else refunds.set(args.jobId, args.refunded);
 
+    // A search that meets pruned history turns around, so either event may come first.
     const escrow = escrows.get(args.jobId);
-    if (escrow !== undefined) costs.set(args.jobId, escrow - args.refunded);
+    const refund = refunds.get(args.jobId);
+    if (escrow !== undefined && refund !== undefined) costs.set(args.jobId, escrow - refund);
     if (costs.size === jobIds.length) break;
   }
   return costs;
