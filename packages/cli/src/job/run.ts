@@ -176,7 +176,7 @@ function parseWaits({
 }: OpenOptions): Pick<RunOptions, "offersTimeoutMs" | "waitForSpares" | "minOffers"> {
   return {
     offersTimeoutMs: parseWait({ wait }),
-    waitForSpares: wait !== undefined || offers !== undefined,
+    waitForSpares: wait === undefined && offers === undefined ? false : undefined,
     minOffers: offers === undefined ? undefined : parseInteger(offers, "--offers", 1, 256),
   };
 }

@@ -62,7 +62,7 @@ export async function gatherOffers(
     requester,
     trustPolicy,
     relays,
-  }: { readonly requester: OfferSteps; readonly trustPolicy: TrustPolicy; readonly relays?: RelayClient },
+  }: { readonly requester: OfferSteps; readonly trustPolicy: TrustPolicy; readonly relays?: RelayClient | undefined },
   jobId: Hex,
   options: GatherOffersOptions = {},
 ): Promise<GatheredOffers> {

@@ -202,8 +202,8 @@ export type RunOptions = {
   /** Chooses as soon as this many trusted providers have offered. Default: when no more offers come. */
   readonly minOffers?: number | undefined;
   /**
-   * Whether to wait until the timeout for spares and shadows, once every seat is filled. Default true, but false on a
-   * connection. It never waits once every online provider has offered.
+   * Whether to wait until the timeout for spares and shadows, once every seat is filled. Default: while
+   * an online provider has yet to offer, but false on a connection.
    */
   readonly waitForSpares?: boolean | undefined;
   /**
