@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, readFileSync, realpathSync } from "n
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Engine, FatalError } from "@quorate/core";
-import { findVerifiedNode, getNodePin } from "./pinned-node.ts";
+import { findVerifiedNode, getNodePin, isOwnBinaryCurrent } from "./pinned-node.ts";
 
 /**
  * How a run is kept apart from the host.
@@ -114,12 +114,16 @@ function installedPath(name: string, from: string): string | undefined {
  */
 function findPinnedNode(): string {
   const { name, version } = getNodePin();
-  if (process.versions.node === version) return realpathSync(process.execPath);
+  const isPinned = process.versions.node === version;
+  if (isPinned && isOwnBinaryCurrent()) return realpathSync(process.execPath);
   const folder = installedPath(name, dirname(childPath));
   if (folder !== undefined) {
     const installed = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as { version: string };
     if (installed.version === version) return realpathSync(join(folder, "bin", "node"));
   }
+
+  if (isPinned)
+    throw new FatalError("ISOLATION_UNAVAILABLE", `${process.execPath} is no longer Node ${version}. Restart quorate.`);
   throw new FatalError(
     "ISOLATION_UNAVAILABLE",
     `Programs are run by Node ${version} alone, so that all providers get the same answer. This is ` +

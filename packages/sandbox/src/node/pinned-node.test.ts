@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { it } from "node:test";
-import { findVerifiedNode, getNodePin } from "./pinned-node.ts";
+import { findVerifiedNode, getNodePin, isOwnBinaryCurrent } from "./pinned-node.ts";
 
 it("looks for the Node that the agent installs, on each platform", (t) => {
   const { platform, arch } = process;
@@ -41,4 +41,21 @@ it("uses the Node that the launcher verified, until its binary is replaced", (t)
 
   writeFileSync(process.execPath, "a later release");
   assert.throws(findVerifiedNode, { code: "ISOLATION_UNAVAILABLE", message: /Restart quorate/ });
+});
+
+it("notices when the running Node's binary is replaced by another version", (t) => {
+  const { execPath } = process;
+  const folder = mkdtempSync(join(tmpdir(), "quorate-node-"));
+  t.after(() => {
+    process.execPath = execPath;
+    rmSync(folder, { recursive: true });
+  });
+  assert.equal(isOwnBinaryCurrent(), true);
+
+  process.execPath = join(folder, "node");
+  writeFileSync(process.execPath, `#!/bin/sh\necho ${process.version}\n`, { mode: 0o755 });
+  assert.equal(isOwnBinaryCurrent(), true, "reinstalled");
+
+  writeFileSync(process.execPath, "#!/bin/sh\necho v1.0.0\n");
+  assert.equal(isOwnBinaryCurrent(), false);
 });

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { realpathSync, statSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import { NODE_PINS } from "../generated/node-pins.ts";
@@ -26,8 +27,7 @@ export function findVerifiedNode(): string | undefined {
   // biome-ignore lint/plugin: every process that a command starts must inherit the launcher's verdict.
   if (process.env.QUORATE_VERIFIED_NODE !== process.versions.node) return undefined;
 
-  const stats = statSync(process.execPath, { throwIfNoEntry: false });
-  const stamp = stats && `${stats.size} ${stats.mtimeMs}`;
+  const stamp = readStamp();
   verifiedStamp ??= stamp;
   if (stamp !== undefined && stamp === verifiedStamp) return realpathSync(process.execPath);
 
@@ -35,4 +35,24 @@ export function findVerifiedNode(): string | undefined {
     "ISOLATION_UNAVAILABLE",
     `${process.execPath} has changed since it reproduced the recorded results. Restart quorate to check it again.`,
   );
+}
+
+/** The running Node's binary when it was last known to have the running version. */
+let ownStamp: string | undefined;
+
+/** Whether the running Node's binary still has its version. A system update can replace it under a running agent. */
+export function isOwnBinaryCurrent(): boolean {
+  const stamp = readStamp();
+  ownStamp ??= stamp;
+  if (stamp === ownStamp) return true;
+
+  const isSameVersion =
+    spawnSync(process.execPath, ["--version"], { encoding: "utf8" }).stdout?.trim() === process.version;
+  if (isSameVersion) ownStamp = stamp;
+  return isSameVersion;
+}
+
+function readStamp(): string | undefined {
+  const stats = statSync(process.execPath, { throwIfNoEntry: false });
+  return stats && `${stats.size} ${stats.mtimeMs}`;
 }
