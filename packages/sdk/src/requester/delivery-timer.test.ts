@@ -12,7 +12,14 @@ const SEPOLIA = 11_155_111;
 /** Runs a timer on a simulated clock, for a job that was settled in block 100. All times are in seconds. */
 async function simulate(
   t: TestContext,
-  { blockTime = 12, age = 0, downAt = Number.POSITIVE_INFINITY, upAt = Number.POSITIVE_INFINITY, throws = false },
+  {
+    chainId = SEPOLIA,
+    blockTime = 12,
+    age = 0,
+    downAt = Number.POSITIVE_INFINITY,
+    upAt = Number.POSITIVE_INFINITY,
+    throws = false,
+  },
 ) {
   let now = 0;
   t.mock.timers.enable({ apis: ["setTimeout"] });
@@ -22,7 +29,7 @@ async function simulate(
     if (now >= downAt && now < upAt) throw new Error("the endpoint is down");
     return { number: blockNumber, timestamp: blockNumber * BigInt(blockTime) };
   };
-  const client = { chainId: SEPOLIA, public: { getBlock } };
+  const client = { chainId, public: { getBlock } };
   const context = { client, confirmations: 2, pollIntervalMs: 1_000, logger: silentLogger };
   const waits: ChainWait[] = [];
   const onWait = (wait: ChainWait) => {
@@ -71,4 +78,8 @@ test("a long outage ends the wait as a stall, with no provider overdue", async (
 
 test("a listener that throws doesn't end the wait for a delivery", async (t) => {
   assert.equal((await simulate(t, { throws: true })).expiredAt, 144 + 96);
+});
+
+test("on a chain without a preset, the first estimate uses its real block time", async (t) => {
+  assert.equal((await simulate(t, { chainId: 31_337, blockTime: 6 })).waits[0], "finality 12");
 });

@@ -1,4 +1,4 @@
-import { getChainTimeouts } from "@quorate/chain";
+import { chainOf, getChainTimeouts } from "@quorate/chain";
 import { pause } from "@quorate/core";
 import type { Hex } from "viem";
 import { type BlockHead, getBlockHead } from "../internal/head.ts";
@@ -36,6 +36,12 @@ export async function waitForFinality(
   const { finality, blockMs } = getChainTimeouts(client.chainId, confirmations);
   let block: BlockHead | undefined;
 
+  // Without a preset, the gap to the parent block is all there is to go by.
+  const guessBlockTime = async ({ number, timestamp }: BlockHead): Promise<number> => {
+    if (chainOf(client.chainId) !== undefined || number === 0) return blockMs / 1_000;
+    return Math.max(1, timestamp - (await getBlockHead(client, number - 1)).timestamp);
+  };
+
   const readRemaining = async (): Promise<{ blocks: number; seconds: number; estimate: number }> => {
     const head = await getBlockHead(client);
     block ??= blockNumber === undefined ? head : await getBlockHead(client, blockNumber);
@@ -44,7 +50,7 @@ export async function waitForFinality(
     const age = head.timestamp - block.timestamp;
     const blocks = Math.max(0, finality.blocks - depth);
     const seconds = Math.max(0, finality.seconds - age);
-    const secondsPerBlock = depth > 0 && age > 0 ? age / depth : blockMs / 1_000;
+    const secondsPerBlock = depth > 0 && age > 0 ? age / depth : await guessBlockTime(block);
     return { blocks, seconds, estimate: Math.ceil(Math.max(seconds, blocks * secondsPerBlock)) };
   };
 
