@@ -67,7 +67,7 @@ export function ResultCard({
           {output.verified ? (
             <p className="soft small">
               {output.recomputed
-                ? "No provider delivered the result, so this browser computed it. It matches what they agreed on."
+                ? "The providers' result didn't arrive in time, so this browser computed it. It matches what they agreed on."
                 : "It matches your own run in this browser."}
             </p>
           ) : undefined}
