@@ -28,7 +28,7 @@ const FILES = {
 /** Runs a command that must neither warn nor compute a result in the providers' place. */
 async function runCleanly(member: Member, line: string) {
   const finished = await member.run(line);
-  assert.doesNotMatch(finished.log, /^! |Warning|no provider delivered/im);
+  assert.doesNotMatch(finished.log, /^! |Warning|computing (it|them) here/im);
   return finished;
 }
 
@@ -50,6 +50,7 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
     const { bytes, from, recomputed, verified } = JSON.parse(stdout);
     assert.deepEqual([hexToString(bytes).trim(), recomputed, verified], ["42", false, true]);
     assert.ok(providers.some((provider) => provider.toLowerCase() === from.toLowerCase()));
+    assert.equal(stderr.match(/settled: accepted/g)?.length, 1);
     assert.match(stderr, /about \d+ s per transaction/);
   });
 

@@ -1,14 +1,32 @@
 // Says what a command is waiting for on chain, and about how long.
-import { getChainTimeouts, isLocalChain } from "@quorate/chain";
+import { chainOf, getChainTimeouts } from "@quorate/chain";
 import type { ChainWait } from "@quorate/sdk";
 import type { Context } from "../framework/context.ts";
 import { formatDuration } from "../input/units.ts";
 
 /** Shows a step that sends transactions, with the time that each takes to be confirmed. */
 export function showSending(context: Context, step: string): void {
+  context.output.progress(`${step} (${describeConfirmation(context)} per transaction)`);
+}
+
+/** Shows the wait for a settlement's confirmations, if the network has one. */
+export function showConfirming(context: Context): void {
+  if (context.network().network.confirmations > 1)
+    context.output.progress(`waiting ${describeConfirmation(context)} for the chain to confirm the settlement`);
+}
+
+/** Describes the wait for offers. Without a timeout, it's the SDK's default. */
+export function describeOffersWait(context: Context, timeoutMs: number | undefined): string {
   const { chainId, confirmations } = context.network().network;
-  const time = formatDuration(getChainTimeouts(chainId, confirmations).confirmationMs / 1_000);
-  context.output.progress(isLocalChain(chainId) ? step : `${step} (about ${time} per transaction)`);
+  const { offersMs } = getChainTimeouts(chainId, confirmations);
+  return `waiting for offers, at most ${formatDuration((timeoutMs ?? offersMs) / 1_000)}`;
+}
+
+/** Only a preset tells how long blocks take. */
+function describeConfirmation(context: Context): string {
+  const { chainId, confirmations } = context.network().network;
+  if (chainOf(chainId) === undefined) return confirmations === 1 ? "one block" : `${confirmations} blocks`;
+  return `about ${formatDuration(getChainTimeouts(chainId, confirmations).confirmationMs / 1_000)}`;
 }
 
 /** Creates a listener for `onWait`. A terminal counts down, and a log gets one line for each wait. */

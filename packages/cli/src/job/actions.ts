@@ -1,6 +1,8 @@
 // Handlers for `quorate job`.
+
 import { FatalError } from "@quorate/core";
 import { findRun, gatherOffers } from "@quorate/sdk/jobs";
+import { describeOffersWait } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 import { getJobClient } from "./client.ts";
 import { describeOutcome, settle, watch } from "./follow.ts";
@@ -17,7 +19,7 @@ export async function showOffers(context: Context, job: string, options: OfferOp
   const jobId = findJobId(context.home, job);
   const client = await getJobClient(context, { signs: false, judges: true });
   const token = await getJobToken(context, jobId);
-  output.progress("waiting for offers");
+  output.progress(describeOffersWait(context, parseWait(options)));
   const { received, selection } = await gatherOffers(client, jobId, {
     signal,
     timeoutMs: parseWait(options),

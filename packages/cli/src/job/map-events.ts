@@ -9,7 +9,7 @@ import { pluralize } from "./task-trial.ts";
 
 const LOCAL_RUNS = {
   check: (job: string): string => `checking ${job} on this computer`,
-  recover: (job: string): string => `nobody delivered the results of ${job}. Computing them here`,
+  recover: (job: string): string => `the results of ${job} didn't arrive in time. Computing them here`,
   diagnose: (job: string): string => `providers couldn't finish ${job}. Running it here to see why`,
 };
 

@@ -1,4 +1,5 @@
 // Displays a run's events: a few live lines in a terminal, and every step with --verbose or in a log.
+
 import type { Address, Hex } from "@quorate/core";
 import type { JobView, ReceivedOffer, Selection } from "@quorate/sdk";
 import {
@@ -9,6 +10,7 @@ import {
   type RunEvent,
   type RunProposal,
 } from "@quorate/sdk/jobs";
+import { showConfirming } from "../chain/show-waits.ts";
 import type { Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { formatDuration } from "../input/units.ts";
@@ -43,7 +45,7 @@ export function nameProviders({ home }: Pick<Context, "home">, providers: readon
 const LOCAL_RUNS = {
   preview: "running the program here first",
   verify: "an answer differs, so running the program again on the providers' exact engine",
-  recover: "no provider delivered the result, so computing it here",
+  recover: "the providers' result didn't arrive in time, so computing it here",
 } as const;
 
 const OUTCOMES: Readonly<Record<AttemptOutcome, string>> = {
@@ -57,7 +59,7 @@ const OUTCOMES: Readonly<Record<AttemptOutcome, string>> = {
 /** Creates the event listener for one run. */
 export function showEvents(context: Context, token: Token): (event: RunEvent) => void {
   const { output } = context;
-  let showView = showViews(context);
+  let showView = showViews(context, token);
   return (event) => {
     switch (event.type) {
       case "localRun":
@@ -82,13 +84,11 @@ export function showEvents(context: Context, token: Token): (event: RunEvent) =>
         const started =
           `started. The contract holds ${token.format(escrow)}` +
           `${hash === undefined ? "" : `, transaction ${hash}`}`;
-        showView = showViews(context);
+        showView = showViews(context, token);
         return detail(context, resumed ? "this job is already running, and you paid only once" : started);
       }
       case "status":
-        if (event.view.money.refunded === undefined) return showView(event.view);
-        showView(event.view);
-        return detail(context, describeMoney(event.view, token));
+        return showView(event.view);
       case "settled":
         return event.end.outcome === "result" ? output.progress("fetching the result") : undefined;
       case "secondPanel":
@@ -158,10 +158,22 @@ export function describeProposal(
   return `${readers}. You'll likely pay ${token.format(total)} plus gas${max}.`;
 }
 
-/** Creates the listener for one job's state changes. */
-export function showViews(context: Context): (view: JobView) => void {
+/** Creates the listener for one job's state changes. With a token, it also shows the cost. */
+export function showViews(context: Context, token?: Token): (view: JobView) => void {
   const states = new Map<number, string>();
   let wasGone = false;
+  let shownSettlement = "";
+
+  // A settled job's view repeats until the settlement is confirmed.
+  const showSettlement = (view: JobView): void => {
+    const lines = [`settled: ${describeStatus(view)}`, ...(token ? [describeMoney(view, token)] : [])];
+    if (lines.join() === shownSettlement) return;
+    shownSettlement = lines.join();
+
+    for (const line of lines) detail(context, line);
+    showConfirming(context);
+  };
+
   return (view) => {
     const { output } = context;
     const { jobId, panel, openingIsGone = false } = view;
@@ -177,7 +189,7 @@ export function showViews(context: Context): (view: JobView) => void {
         detail(context, `${role} ${provider}: ${state}`);
       states.set(place, state);
     }
-    if (view.money.refunded !== undefined) detail(context, `settled: ${describeStatus(view)}`);
+    if (view.money.refunded !== undefined) showSettlement(view);
     else if (isQuiet(context))
       output.progress(`job ${shortId(jobId)}: ${describeWait(context, view)}${describeTimeLeft(view)}`);
     else output.progress(`${describeStatus(view)}${describeTimeLeft(view)}`);

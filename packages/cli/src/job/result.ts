@@ -141,7 +141,7 @@ export async function showResult(
   const { jobId, from, resultHash, bytes, confirmed, verified, recomputed } = result;
   if (recomputed)
     output.warn(
-      "No provider delivered the result. This one was computed here, and matches the hash that they agreed on.",
+      "The providers' result didn't arrive in time. This one was computed here, and matches the hash that they agreed on.",
     );
   if (confirmed === false) {
     output.step(

@@ -21,7 +21,7 @@ import {
   runJob,
   startRun,
 } from "@quorate/sdk/jobs";
-import { showSending, showWaits } from "../chain/show-waits.ts";
+import { describeOffersWait, showSending, showWaits } from "../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../framework/exit-codes.ts";
@@ -96,7 +96,7 @@ export async function runProgram(
   try {
     if (note !== undefined) await continueRun(context, client, note.jobId, options, options.preview);
     else {
-      context.output.progress("uploading the package and waiting for offers");
+      context.output.progress(`uploading the package and ${describeOffersWait(context, parseWait(options))}`);
       const start = (call: RunOptions) => runJob(client, parameters, call);
       await followRun(context, client, { token, options, getPackage: async () => pkg, start });
     }
@@ -122,7 +122,7 @@ export async function openJob(context: Context, job: string, options: OpenOption
   const token = await getJobToken(context, jobId);
   const isPublic = (await findRun(client.runStore, jobId))?.public === true;
   const call = getRunOptions(context, token, { ...options, public: isPublic }, "open");
-  context.output.progress("waiting for offers");
+  context.output.progress(describeOffersWait(context, parseWait(options)));
   const opened = await openRequestedJob(client, jobId, call).catch((error: unknown) => {
     throw withResumeHint(context, advise(context, error, token, "open"), "open", `job open ${jobId}`);
   });
