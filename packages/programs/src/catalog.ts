@@ -13,9 +13,10 @@ import { stv, stvWithBlt } from "./descriptions/stv.ts";
 import { tender } from "./descriptions/tender.ts";
 import { totals } from "./descriptions/totals.ts";
 import { files } from "./generated/files.ts";
-import type { Program, ProgramDescription } from "./program.ts";
+import type { Program } from "./program.ts";
+import type { ReadyDescription } from "./ready-description.ts";
 
-const descriptions: readonly ProgramDescription[] = [
+const descriptions: readonly ReadyDescription[] = [
   draw,
   weightedDraw,
   stv,

@@ -12,6 +12,7 @@ export {
   TYPED_SEED,
 } from "./options.ts";
 export type { Program, ProgramColumn, ProgramDescription, ProgramOption } from "./program.ts";
+export type { ReadySetting } from "./ready-description.ts";
 export { getHolderReward, type Reward, rewardOf } from "./reward-proof.ts";
 export { type BeaconName, type DrawId, formatSeedSource, parseSeedSource, type SeedSource } from "./seed-source.ts";
 export { getSettingName } from "./setting-aliases.ts";

@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { decimalOption } from "./shared.ts";
 
-export const chart: ProgramDescription = {
+export const chart: ReadyDescription = {
   name: "chart",
   version: "1.0",
   title: "Bar chart",

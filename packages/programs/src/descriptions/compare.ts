@@ -1,6 +1,6 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 
-export const compare: ProgramDescription = {
+export const compare: ReadyDescription = {
   name: "compare",
   version: "1.0",
   title: "Two lists compared",

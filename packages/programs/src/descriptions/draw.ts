@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { withTotalLine } from "./shared.ts";
 
-export const draw: ProgramDescription = {
+export const draw: ReadyDescription = {
   name: "draw",
   version: "1.0",
   title: "Fair draw",
@@ -29,7 +29,7 @@ export const draw: ProgramDescription = {
   },
 };
 
-export const weightedDraw: ProgramDescription = {
+export const weightedDraw: ReadyDescription = {
   ...withTotalLine(draw),
   columns: [
     ...draw.columns,

@@ -1,8 +1,8 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 
 const [nobody, first, second] = ["0", "1", "2"].map((digit) => `0x${digit.repeat(40)}`);
 
-export const holderRewards: ProgramDescription = {
+export const holderRewards: ReadyDescription = {
   name: "holder-rewards",
   version: "1.0",
   title: "Holder rewards",

@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { amountOptions } from "./shared.ts";
 
-export const priceIndex: ProgramDescription = {
+export const priceIndex: ReadyDescription = {
   name: "price-index",
   version: "1.0",
   title: "Price index",

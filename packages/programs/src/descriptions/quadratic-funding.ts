@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { amountOptions } from "./shared.ts";
 
-export const quadraticFunding: ProgramDescription = {
+export const quadraticFunding: ReadyDescription = {
   name: "quadratic-funding",
   version: "1.0",
   title: "Quadratic funding",

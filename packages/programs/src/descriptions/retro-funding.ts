@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { amountOptions, overrideOptions, totalLineOption } from "./shared.ts";
 
-export const retroFunding: ProgramDescription = {
+export const retroFunding: ReadyDescription = {
   name: "retro-funding",
   version: "1.0",
   title: "Retroactive funding",
@@ -29,7 +29,7 @@ export const retroFunding: ProgramDescription = {
   },
 };
 
-export const retroFundingWithQuorum: ProgramDescription = {
+export const retroFundingWithQuorum: ReadyDescription = {
   ...retroFunding,
   version: "1.1",
   options: [

@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { decimalOption } from "./shared.ts";
 
-export const rewardRoot: ProgramDescription = {
+export const rewardRoot: ReadyDescription = {
   name: "reward-root",
   version: "1.0",
   title: "Reward root",
@@ -34,7 +34,7 @@ export const rewardRoot: ProgramDescription = {
   },
 };
 
-export const rewardRootWithPrevious: ProgramDescription = {
+export const rewardRootWithPrevious: ReadyDescription = {
   ...rewardRoot,
   version: "1.1",
   options: [

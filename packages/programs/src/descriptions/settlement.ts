@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { amountOptions } from "./shared.ts";
 
-export const settlement: ProgramDescription = {
+export const settlement: ReadyDescription = {
   name: "settlement",
   version: "1.0",
   title: "Settlement from readings",

@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { decimalOption } from "./shared.ts";
 
-export const statistics: ProgramDescription = {
+export const statistics: ReadyDescription = {
   name: "statistics",
   version: "1.0",
   title: "Statistics of a column",

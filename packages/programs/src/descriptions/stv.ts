@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { overrideOptions, totalLineOption } from "./shared.ts";
 
-export const stv: ProgramDescription = {
+export const stv: ReadyDescription = {
   name: "stv",
   version: "1.0",
   title: "Single transferable vote",
@@ -43,7 +43,7 @@ export const stv: ProgramDescription = {
   },
 };
 
-export const stvWithBlt: ProgramDescription = {
+export const stvWithBlt: ReadyDescription = {
   ...stv,
   version: "1.1",
   about:

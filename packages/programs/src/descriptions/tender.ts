@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { amountOptions } from "./shared.ts";
 
-export const tender: ProgramDescription = {
+export const tender: ReadyDescription = {
   name: "tender",
   version: "1.0",
   title: "Tender",

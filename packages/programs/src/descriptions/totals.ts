@@ -1,7 +1,7 @@
-import type { ProgramDescription } from "../program.ts";
+import type { ReadyDescription } from "../ready-description.ts";
 import { decimalOption } from "./shared.ts";
 
-export const totals: ProgramDescription = {
+export const totals: ReadyDescription = {
   name: "totals",
   version: "1.0",
   title: "Totals by group",
