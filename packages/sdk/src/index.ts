@@ -168,6 +168,7 @@ export type { ChainWait } from "./requester/wait-for-finality.ts";
 export type { WatchJobOptions } from "./requester/watch-job.ts";
 export * from "./rewards/check-reward-job.ts";
 export * from "./rewards/preview-reward-claim.ts";
+export { type AnnouncedDraw, type HashedRules, hashRules } from "./rules/hash-rules.ts";
 export * from "./safe-batch.ts";
 export { memorySendingStore, type SendingStore } from "./sending-store.ts";
 export type { MapTask } from "./tasks/package-tasks.ts";

@@ -1,6 +1,7 @@
 import { FatalError, type MarketDomain, type Package, type Request } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { type Address, isAddress } from "viem";
+import { parseNotBefore } from "../draws/not-before.ts";
 import type { OriginRecipe } from "../origins/recipe.ts";
 import { listOwnVariables } from "../origins/variables.ts";
 import type { IdentifiedProgram } from "./identify-program.ts";
@@ -8,12 +9,22 @@ import { type CertificateProvider, getAgreeingProviders } from "./read-settlemen
 
 /** What a reader requires of a certificate. A requirement that can't be checked is never met. */
 export type CertificateAccepts = MarketDomain & {
+  /** The rules hash that the organizer announced, from `hashRules`. It covers everything but the data. */
+  readonly rules?: string | undefined;
   /** A ready program (`draw` for any version, `draw@1.0` for one), or the SHA-256 of a program's file. */
   readonly program?: string | undefined;
+  /** A ready program's settings. Any other that can change the result must have its default, except a draw's seed. */
+  readonly settings?: Readonly<Record<string, string>> | undefined;
+  /** All arguments of custom code, in order. */
+  readonly args?: readonly string[] | undefined;
+  /** The engine with its version, such as `wasi-p1@1.3.0`. */
+  readonly engine?: string | undefined;
   /** The account that has to have requested the job. */
   readonly requester?: Address | undefined;
   /** The name under which `requester` announced a draw. The draw has to be locked under it, and decided by a beacon. */
   readonly draw?: string | undefined;
+  /** When you saw the draw announced, in ISO 8601 or Unix seconds. A draw that was committed earlier is refused. */
+  readonly notBefore?: string | number | undefined;
   /** Providers that you trust. Enough of them to form the job's quorum must have returned this result. */
   readonly providers?: readonly Address[] | undefined;
   /**
@@ -26,7 +37,13 @@ export type CertificateAccepts = MarketDomain & {
 const HASH = /^(?:0x)?([0-9a-f]{64})$/i;
 
 /** A requirement under one of these names would be ignored, and anything accepted. */
-const MISSPELLINGS = { programs: "program", requesters: "requester", provider: "providers" } as const;
+const MISSPELLINGS = {
+  programs: "program",
+  requesters: "requester",
+  provider: "providers",
+  rulesHash: "rules",
+  arg: "args",
+} as const;
 
 /**
  * Validates the reader's own options, so that a mistake there isn't blamed on the certificate or the chain. They may
@@ -53,6 +70,19 @@ export function validateOptions(options: {
   if (typeof originRpc !== "function" && !(Array.isArray(originRpc) && originRpc.every(isUrl)))
     refuse("originRpc isn't a list of URLs");
   if (!isAccounts(knownProviders)) refuse("knownProviders isn't a list of addresses");
+
+  const { rules, settings, args, engine, notBefore } = accepts;
+  const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every((each) => typeof each === "string");
+  // A Map or a list would pass for no settings.
+  const isRecord = Object.prototype.toString.call(settings) === "[object Object]";
+  if (rules !== undefined && !(typeof rules === "string" && HASH.test(rules))) refuse("rules isn't 64 hex digits");
+  if (settings !== undefined && !(isRecord && isTexts(Object.values(settings))))
+    refuse("settings isn't an object of strings");
+  if (args !== undefined && !isTexts(args)) refuse("args isn't a list of strings");
+  if (engine !== undefined && !(typeof engine === "string" && /^[\w-]+@\S+$/.test(engine)))
+    refuse("engine isn't a name and version, such as wasi-p1@1.3.0");
+  if (notBefore !== undefined) parseNotBefore(notBefore);
+
   const { program, requester, draw, providers, origins } = accepts;
   if (program !== undefined && !(typeof program === "string" && (HASH.test(program) || findProgram(program))))
     refuse("program is neither a ready program's name nor a SHA-256");
@@ -63,7 +93,9 @@ export function validateOptions(options: {
   if (origins !== undefined && !(Array.isArray(origins) && origins.length > 0))
     refuse("origins isn't a list of recipes");
   if (typeof Reflect.get(accepts, "origin") === "object") refuse("write origins, not origin");
-  if (Reflect.get(options, "origins") !== undefined) refuse("origins belongs inside accepts");
+  for (const name of ["origins", "rules", "settings", "args", "engine", "notBefore"]) {
+    if (Reflect.get(options, name) !== undefined) refuse(`${name} belongs inside accepts`);
+  }
   // Callers pass objects with other members too, such as a wallet's `provider`.
   const has = (object: object, name: string): boolean =>
     [Reflect.get(object, name)].flat().some((value) => typeof value === "string");

@@ -3,6 +3,7 @@ import { findProgram } from "@quorate/programs";
 import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import type { OriginFindings } from "../origins/check-origins.ts";
 import { listOwnVariables } from "../origins/variables.ts";
+import type { RuleCaveat, RuleFindings } from "../rules/check-rules.ts";
 import type { CertificateAccepts } from "./accepts.ts";
 import type { CertificateShows } from "./certificate.ts";
 import type { IdentifiedProgram } from "./identify-program.ts";
@@ -11,7 +12,7 @@ import type { CaveatWords, CertificateWording } from "./wording.ts";
 
 /** Something that a check couldn't establish, and that a reader has to know before relying on the result. */
 export type CertificateCaveat = CaveatWords & {
-  readonly id: keyof CertificateWording["caveats"] | "draw" | "originUnchecked" | "originPartial";
+  readonly id: keyof CertificateWording["caveats"] | RuleCaveat["id"] | "draw" | "originUnchecked" | "originPartial";
 };
 
 /** What a check found, once every requirement is met. */
@@ -20,6 +21,7 @@ export type Findings = {
   readonly shows: CertificateShows;
   readonly pkg: Package | undefined;
   readonly program: IdentifiedProgram;
+  readonly rules: RuleFindings;
   readonly draw: VerifiedDraw | undefined;
   readonly origin: OriginFindings | undefined;
   readonly settlement: Settlement | undefined;
@@ -33,6 +35,7 @@ export function listCaveats(findings: Findings, wording: Required<CertificateWor
     ...listProgramCaveats(findings, wording),
     ...(findings.origin?.caveats ?? []),
     ...listDrawCaveats(findings, wording),
+    ...findings.rules.listCaveats(findings.draw),
     ...listProviderCaveats(findings, wording),
     ...(findings.isNotRunAgain ? [{ id: "notRunAgain", ...wording.caveats.notRunAgain } as const] : []),
   ];
@@ -48,7 +51,8 @@ function* listProgramCaveats(
   else if (program.kind === "ready") {
     if (shows !== "everything") yield { id: "dataHidden", ...caveats.dataHidden };
     // Like a typed seed, these stv settings are unverified input from the organizer.
-    if (program.args.some((arg) => /^(ties|withdrawn)=\s*\S/.test(arg)))
+    const areSettingsRequired = (accepts.rules ?? accepts.settings ?? accepts.args) !== undefined;
+    if (!areSettingsRequired && program.args.some((arg) => /^(ties|withdrawn)=\s*\S/.test(arg)))
       yield { id: "typedChoice", ...caveats.typedChoice };
     // The organizer picks the version, unless the reader requires one.
     const isOld = program.version === "1.0" && findProgram(program.name)?.version !== "1.0";

@@ -9,6 +9,7 @@ import {
 } from "@quorate/core";
 import { programOfHash } from "@quorate/programs";
 import { type Address, createPublicClient, fallback, type Hex, http, type PublicClient } from "viem";
+import { parseNotBefore } from "../draws/not-before.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { VerifiedDraw, VerifyDrawParameters } from "../draws/verify-draw.ts";
 import type { CheckedOrigin, OriginFindings } from "../origins/check-origins.ts";
@@ -85,7 +86,7 @@ export type CheckedCertificate = {
   /** Text to show below the sentence: the caveats and steps without duplicates, then what no certificate proves. */
   readonly explanation: readonly string[];
   /**
-   * Program, settings, environment, files and requester, as lines to show. Empty unless it's accepted or unanchored.
+   * Program, settings, files, requester, engine and rules hash, to show. Empty unless it's accepted or unanchored.
    */
   readonly facts: readonly CertificateFact[];
   /** The certificate's title, which proves nothing, with a label that says so. Show both, apart from the verdict. */
@@ -132,8 +133,8 @@ export async function checkCertificate(
   options: CheckCertificateOptions,
 ): Promise<CheckedCertificate> {
   validateOptions(options);
-  const { accepts, knownProviders = [] } = options;
-  const required = accepts.origins && (await parseRequiredOrigins(accepts.origins));
+  const { knownProviders = [] } = options;
+  const required = options.accepts.origins && (await parseRequiredOrigins(options.accepts.origins));
   const wording = { ...certificateWording, ...options.wording };
   const steps: CertificateStep[] = [];
   let found: Pick<CheckedCertificate, "certificate" | "jobId" | "package" | "shows" | "settlement" | "draw"> = {};
@@ -167,9 +168,16 @@ export async function checkCertificate(
   found = { certificate, jobId, package: pkg, shows };
   const program =
     pkg === undefined ? ({ kind: "hidden" } as const) : identifyProgram(pkg, { isPartial: shows === "program" });
-  const unmet = findUnmetRequirement(accepts, { chainId, market, request, program, pkg });
+  const unmet = findUnmetRequirement(options.accepts, { chainId, market, request, program, pkg });
   if (unmet !== undefined) return stop("here", "refused", unmet);
-  steps.push({ id: "here", state: "passed", words: wording.shows[shows === "program" ? "partial" : shows] });
+
+  const [{ checkRules }, rulesWording] = await Promise.all([import("../rules/check-rules.ts"), wording.rules()]);
+  const job = { pkg, program, isWhole: shows === "everything", requester: request.requester };
+  const rules = checkRules({ ...job, accepts: options.accepts, wording: rulesWording, locale: wording.locale });
+  if (typeof rules === "string") return stop("here", "refused", rules);
+  const { accepts } = rules;
+  const shown = wording.shows[shows === "program" ? "partial" : shows];
+  steps.push({ id: "here", state: "passed", words: [shown, ...rules.met].join(" ") });
 
   let settlement: Settlement | undefined;
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
@@ -199,7 +207,9 @@ export async function checkCertificate(
     steps.push({ id: "chain", state: "passed", words: describeSettlement(settlement, wording) });
   }
 
-  const draw = pkg && (await checkSeed(certificate, pkg, program, { client, signal, wording }));
+  // An exact time, because the verdict has its own caveat for a missing or vague one.
+  const notBefore = parseNotBefore(accepts.notBefore ?? 0);
+  const draw = pkg && (await checkSeed(certificate, pkg, program, { client, signal, wording, notBefore }));
   options.signal?.throwIfAborted();
   if (draw !== undefined) {
     found = { ...found, draw };
@@ -209,6 +219,8 @@ export async function checkCertificate(
   // Only a draw that passed has a name.
   if (accepts.draw !== undefined && !(draw?.name === accepts.draw && draw.seed === "beacon"))
     return stop("draw", "refused", "It doesn't prove a draw by a beacon under the name that you require.");
+  if (accepts.notBefore !== undefined && draw?.committedAt === undefined)
+    return stop("draw", "refused", rulesWording.notLocked);
 
   const origin = await checkData(certificate, pkg, program, required, { ...options, wording });
   if (origin !== undefined) {
@@ -223,7 +235,10 @@ export async function checkCertificate(
   if (again !== undefined) steps.push(again);
 
   const isNotRunAgain = again !== undefined && again.state !== "passed";
-  const caveats = listCaveats({ accepts, shows, pkg, program, draw, origin, settlement, isNotRunAgain }, wording);
+  const caveats = listCaveats(
+    { accepts, shows, pkg, program, rules, draw, origin, settlement, isNotRunAgain },
+    wording,
+  );
   const { origins, disclaimer = wording.disclaimer } = origin ?? {};
   return {
     ...found,
@@ -233,7 +248,7 @@ export async function checkCertificate(
       : { verdict: "accepted", sentence: formatAcceptedSentence(settlement, { accepts, program }, caveats, wording) }),
     caveats,
     explanation: [...new Set([...caveats, ...steps].map(({ words }) => words)), disclaimer],
-    facts: listFacts(request, pkg, program, wording),
+    facts: [...listFacts(request, pkg, program, wording), ...rules.facts],
     title: describeTitle(certificate, wording),
     program,
     steps,
@@ -263,7 +278,7 @@ async function checkSeed(
   certificate: Certificate,
   pkg: Package,
   identified: IdentifiedProgram,
-  options: Pick<VerifyDrawParameters, "client" | "signal" | "wording">,
+  options: Pick<VerifyDrawParameters, "client" | "signal" | "wording" | "notBefore">,
 ): Promise<VerifiedDraw | undefined> {
   const program = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
   if (program === undefined || !program.options.some(({ comesLater }) => comesLater !== undefined)) return undefined;

@@ -6,7 +6,7 @@ import type { CertificateWording } from "./wording.ts";
 
 /** One line about the job. `text` can quote the certificate, so show it as text. */
 export type CertificateFact = {
-  readonly id: keyof CertificateWording["facts"];
+  readonly id: keyof CertificateWording["facts"] | "engine" | "limits" | "rules";
   readonly label: string;
   readonly text: string;
 };
@@ -19,7 +19,7 @@ export function listFacts(
   wording: Required<CertificateWording>,
 ): readonly CertificateFact[] {
   const { args = [], stdin = "", tasks = [] } = pkg?.manifest ?? {};
-  const texts: Readonly<Record<CertificateFact["id"], string>> = {
+  const texts: Readonly<Record<keyof CertificateWording["facts"], string>> = {
     program: describeProgram(program, wording),
     settings: quoteAll("args" in program ? program.args : args),
     environment: quoteAll(listOwnVariables(pkg?.manifest).map(([name, value]) => `${name}=${value}`)),
@@ -28,7 +28,7 @@ export function listFacts(
     files: [...(pkg?.files.keys() ?? [])].join(", "),
     requester: getAddress(request.requester),
   };
-  return (Object.keys(texts) as CertificateFact["id"][])
+  return (Object.keys(texts) as (keyof typeof texts)[])
     .filter((id) => texts[id] !== "")
     .map((id) => ({ id, label: wording.facts[id], text: texts[id] }));
 }

@@ -2,6 +2,7 @@ import { isSafeFileName, type Manifest, type Package } from "@quorate/core";
 import { type Program, programOfHash } from "@quorate/programs";
 import { sha256 } from "viem";
 import { listOwnVariables } from "../origins/variables.ts";
+import { isDataFile } from "./data-files.ts";
 import { type KnownInterpreter, knownInterpreters } from "./interpreters.ts";
 
 /** What a job has that could change a ready program, or make an interpreter run something other than a script. */
@@ -57,8 +58,8 @@ export type IdentifyProgramOptions = {
 /** Ready programs came with build 6 of the engine. Earlier builds sort and read text differently. */
 const FIRST_ENGINE_BUILD = 6;
 
-/** No engine or interpreter loads such a file as code unless the program tells it to. */
-const DATA_FILE = /\.(csv|tsv|txt|jsonl?|ndjson|xml|md|xlsx|ods|blt|parquet|png|jpe?g|gif|pdf)$/i;
+/** On these versions of `wasi-p1`, the path `data/x` opens the file `x`. */
+const DATA_IS_ROOT: readonly string[] = ["1.0.0", "1.1.0", "1.2.0"];
 
 /** Matches too much rather than too little: `import`, `require`, and `export … from "…"`. */
 const MODULE_SYNTAX = /\b(import|require)\b|\bfrom\s*["'/]/;
@@ -99,7 +100,7 @@ export function identifyProgram(pkg: Package, { isPartial = false }: IdentifyPro
     ...found,
     language: interpreter?.title ?? (isJavaScript ? "JavaScript" : "WebAssembly"),
     loadsModules: isJavaScript ? MODULE_SYNTAX.test(new TextDecoder().decode(source)) : !!interpreter,
-    otherCode: [...files.keys()].filter((name) => isOther(name) && !DATA_FILE.test(name)),
+    otherCode: [...files.keys()].filter((name) => isOther(name) && !isDataFile(name)),
     mayHaveHiddenFiles:
       isPartial || Object.keys(manifest.shared ?? {}).some((name) => isOther(name) && !files.has(name)),
   };
@@ -112,13 +113,15 @@ function isShared({ shared = {} }: Manifest, name: string, cid: string | undefin
 /** A safe file name can't start with a dash, so the interpreter can't take it for an option. */
 function startsScript(manifest: Manifest, { program, args, files, builtIn }: KnownInterpreter): boolean {
   const script = manifest.args[args.length] ?? "";
+  const [folder] = script.split("/");
+  const opensOtherFile = folder === builtIn || (folder === "data" && DATA_IS_ROOT.includes(manifest.engine.version));
   return (
     manifest.engine.name === "wasi-p1" &&
     manifest.program === program &&
     Object.entries(files).every(([name, cid]) => isShared(manifest, name, cid)) &&
     args.every((arg, index) => manifest.args[index] === arg) &&
     isSafeFileName(script) &&
-    script.split("/")[0] !== builtIn
+    !opensOtherFile
   );
 }
 

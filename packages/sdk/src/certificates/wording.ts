@@ -1,6 +1,7 @@
 // What a check says of an accepted certificate. The web app's build translates this file, so it imports no logic.
 // docs/use/certificates.md says what has to be true for each sentence.
 import type { OriginWording } from "../origins/wording.ts";
+import type { RulesWording } from "../rules/wording.ts";
 import type { CaveatWords } from "./caveat-words.ts";
 import type { ProgramAlteration } from "./identify-program.ts";
 
@@ -65,6 +66,8 @@ export type CertificateWording = {
   };
   /** Loads the texts about the data's origin, which most certificates don't need. */
   origin?(): Promise<OriginWording>;
+  /** Loads the texts about the job's rules. */
+  rules?(): Promise<RulesWording>;
   readonly facts: Readonly<
     Record<"program" | "settings" | "environment" | "stdin" | "tasks" | "files" | "requester", string>
   >;
@@ -249,6 +252,7 @@ export const certificateWording: Required<CertificateWording> = {
     },
   },
   origin: async () => (await import("../origins/wording.ts")).originWording,
+  rules: async () => (await import("../rules/wording.ts")).rulesWording,
   facts: {
     program: programLabel,
     settings: "Settings",

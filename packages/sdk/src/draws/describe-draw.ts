@@ -11,6 +11,7 @@ export type DrawFacts = {
   readonly account: Address;
   readonly name?: string;
   readonly otherDraws?: number;
+  readonly committedAt?: number;
 };
 
 /** A sentence that says who can choose the hash of a block on a chain. */
@@ -45,7 +46,14 @@ export function describeCommitted(
     draw.lockedOthers(others),
     name === undefined ? draw.unnamed : draw.named(chainId),
   ].join(" ");
-  return { words, account, otherDraws, ...(name === undefined ? {} : { name }), ...(caveat ? { caveat } : {}) };
+  return {
+    words,
+    account,
+    otherDraws,
+    committedAt,
+    ...(name === undefined ? {} : { name }),
+    ...(caveat ? { caveat } : {}),
+  };
 }
 
 function describeSeed(

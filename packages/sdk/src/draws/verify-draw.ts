@@ -2,6 +2,7 @@ import { isQuorateError, untilAborted } from "@quorate/core";
 import { type Program, parseSeedSource, readDrawSource, settingsOf } from "@quorate/programs";
 import type { Address, PublicClient } from "viem";
 import { type CertificateWording, certificateWording } from "../certificates/wording.ts";
+import { isSurelyAfter, parseNotBefore } from "./not-before.ts";
 
 /** Parameters of {@link verifyDraw}. */
 export type VerifyDrawParameters = {
@@ -17,6 +18,8 @@ export type VerifyDrawParameters = {
   readonly chainId: number;
   /** Reads that chain. Without it, only what needs no chain is checked. */
   readonly client?: PublicClient | undefined;
+  /** When you saw the draw announced, in ISO 8601 or Unix seconds. Without it, a named draw has a caveat. */
+  readonly notBefore?: string | number | undefined;
   /** A translation for typed and verified seeds. Other findings stay in English. */
   readonly wording?: CertificateWording | undefined;
   /** Stops waiting for the chain. The state is then `unknown`. */
@@ -39,15 +42,39 @@ export type VerifiedDraw = {
   readonly name?: string;
   /** How many other draws the account has committed to on this chain, earlier or later. */
   readonly otherDraws?: number;
+  /** When the registry recorded the commitment, in Unix seconds. */
+  readonly committedAt?: number;
 };
 
 /**
  * Checks whether anyone could have chosen a draw's seed or repeated the draw. Problems with the draw are returned,
  * never thrown.
+ *
+ * @throws FatalError `ACCEPTS_INVALID` for a malformed `notBefore`.
  */
 export async function verifyDraw(parameters: VerifyDrawParameters): Promise<VerifiedDraw> {
-  const { program, args, signal } = parameters;
+  const { notBefore } = parameters;
+  const earliest = parseNotBefore(notBefore ?? 0);
   const wording = { ...certificateWording, ...parameters.wording };
+
+  const draw = await verifySeed(parameters, wording);
+  const { state, seed, name, committedAt, caveat } = draw;
+  if (state !== "passed") return draw;
+
+  const { notLocked, lockedEarly, drawDate } = await wording.rules();
+  if (committedAt === undefined) return earliest > 0 ? { state: "refused", seed, words: notLocked } : draw;
+  if (committedAt < earliest) return { state: "refused", seed, words: lockedEarly };
+
+  // A draw without a name already has a caveat about other tries.
+  if (name === undefined || isSurelyAfter(committedAt, notBefore)) return draw;
+  return { ...draw, caveat: caveat === undefined ? drawDate.clause : wording.and(drawDate.clause, caveat) };
+}
+
+async function verifySeed(
+  parameters: VerifyDrawParameters,
+  wording: Required<CertificateWording>,
+): Promise<VerifiedDraw> {
+  const { program, args, signal } = parameters;
   const settings = settingsOf(args);
   const fromName = getOptionName(program, "source");
   const from = settings[fromName] ?? "";

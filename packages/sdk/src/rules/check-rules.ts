@@ -1,0 +1,122 @@
+import type { Package } from "@quorate/core";
+import { getSettingName, parseSeedSource, settingsOf } from "@quorate/programs";
+import type { Address } from "viem";
+import type { CertificateAccepts } from "../certificates/accepts.ts";
+import type { CaveatWords } from "../certificates/caveat-words.ts";
+import type { CertificateFact } from "../certificates/facts.ts";
+import type { IdentifiedProgram } from "../certificates/identify-program.ts";
+import { isSurelyAfter } from "../draws/not-before.ts";
+import type { VerifiedDraw } from "../draws/verify-draw.ts";
+import { getReadyProgram, type IdentifiedJob, listDecidingSettings, listRules } from "./coverage.ts";
+import { formatEngine, isCurrentEngine } from "./engines.ts";
+import { type AnnouncedDraw, getRulesHash } from "./hash-rules.ts";
+import { findUnmetRule } from "./requirements.ts";
+import type { RulesWording, RuleTopic } from "./wording.ts";
+
+/** A choice of the requester's that the reader didn't require. */
+export type RuleCaveat = CaveatWords & { readonly id: "rulesUnconfirmed" | "otherEngine" | "drawDate" };
+
+/** What {@link checkRules} needs. */
+export type CheckRulesParameters = {
+  readonly accepts: CertificateAccepts;
+  readonly pkg: Package | undefined;
+  readonly program: IdentifiedProgram;
+  /** Whether the certificate shows all of the job's files. */
+  readonly isWhole: boolean;
+  readonly requester: Address;
+  readonly wording: RulesWording;
+  readonly locale: string;
+};
+
+/** A job that has the rules that the reader requires. */
+export type RuleFindings = {
+  /** The reader's requirements, with the program and draw that their rules hash stands for. */
+  readonly accepts: CertificateAccepts;
+  /** A sentence for each requirement that was met. */
+  readonly met: readonly string[];
+  readonly facts: readonly CertificateFact[];
+  listCaveats(draw: VerifiedDraw | undefined): readonly RuleCaveat[];
+};
+
+/**
+ * Compares a job's rules with what a reader requires.
+ *
+ * @returns The findings, or why the certificate isn't accepted.
+ */
+export function checkRules(parameters: CheckRulesParameters): RuleFindings | string {
+  const { accepts, pkg, program, isWhole, requester, wording } = parameters;
+  const required = { rules: accepts.rules, settings: accepts.settings ?? accepts.args, engine: accepts.engine };
+  const met = (["rules", "settings", "engine"] as const).flatMap((name) => (required[name] ? wording.met[name] : []));
+  // The verdict already says that such a program could have printed anything.
+  if (pkg === undefined || program.kind === "hidden" || program.kind === "unidentified")
+    return met.length > 0 ? wording.unmet.unknown : { accepts, met, facts: [], listCaveats: () => [] };
+
+  const job = { ...pkg, program };
+  const unmet = findUnmetRule(accepts, job, wording);
+  if (unmet !== undefined) return unmet;
+
+  const wanted = accepts.rules?.toLowerCase().replace(/^(0x)?/, "0x");
+  const announced = wanted === getRulesHash(job) ? undefined : findAnnouncedDraw(job, accepts.chainId, requester);
+  const hash = isWhole || program.kind === "ready" ? getRulesHash(job, announced) : undefined;
+  if (wanted !== undefined && hash === undefined) return wording.unmet.hiddenFiles;
+  if (wanted !== undefined && hash !== wanted) return wording.unmet.rules;
+
+  const implied =
+    wanted === undefined ? accepts : { ...accepts, program: program.sha256, draw: accepts.draw ?? announced?.name };
+  return {
+    accepts: implied,
+    met,
+    facts: listRuleFacts(job, hash, wording),
+    listCaveats: (draw) => [...listRuleCaveats(job, draw, { ...parameters, accepts: implied })],
+  };
+}
+
+/** The draw that a job claims to be. The check of its seed decides whether it is. */
+function findAnnouncedDraw({ program }: IdentifiedJob, chainId: number, requester: Address): AnnouncedDraw | undefined {
+  const source = program.kind === "ready" ? parseSeedSource(settingsOf(program.args).from ?? "") : undefined;
+  return source !== undefined && "name" in source.id ? { chainId, requester, name: source.id.name } : undefined;
+}
+
+function listRuleFacts(job: IdentifiedJob, hash: string | undefined, { facts }: RulesWording): CertificateFact[] {
+  const limits = listRules(job).flatMap(({ part, topic, value }) => (topic === "limits" ? `${part}=${value}` : []));
+  const texts = { engine: formatEngine(job.manifest.engine), limits: limits.join(" "), rules: hash ?? "" };
+  return (["engine", "limits", "rules"] as const)
+    .map((id) => ({ id, label: facts[id], text: texts[id] }))
+    .filter(({ text }) => text !== "");
+}
+
+function* listRuleCaveats(
+  job: IdentifiedJob,
+  draw: VerifiedDraw | undefined,
+  { accepts, wording, locale }: CheckRulesParameters,
+): Generator<RuleCaveat> {
+  const open = new Set(accepts.rules === undefined ? listRules(job).map(({ topic }) => topic) : []);
+  // A verified draw's settings were committed before anyone knew the seed.
+  if ((accepts.settings ?? accepts.args) !== undefined || draw?.state === "passed") open.delete("settings");
+  if (accepts.engine !== undefined || isCurrentEngine(job.manifest.engine)) open.delete("engine");
+
+  if (open.has("engine")) yield { id: "otherEngine", ...wording.otherEngine };
+  open.delete("engine");
+
+  // Otherwise, the verdict already says that the requester chose the program and all of its inputs.
+  const isProgramTrusted = job.program.kind === "ready" || accepts.program !== undefined;
+  if (isProgramTrusted && open.size > 0) {
+    const topics = [...open].map((topic) => describeTopic(job, topic, wording));
+    yield { id: "rulesUnconfirmed", ...wording.unconfirmed(new Intl.ListFormat(locale).format(topics)) };
+  }
+
+  if (accepts.draw !== undefined && !isSurelyAfter(draw?.committedAt ?? 0, accepts.notBefore))
+    yield { id: "drawDate", ...wording.drawDate };
+}
+
+/** Only numbers are quoted, because the requester could phrase other values to look like a verdict. */
+function describeTopic(job: IdentifiedJob, topic: RuleTopic, { topics }: RulesWording): string {
+  if (topic !== "settings" || job.program.kind !== "ready") return topics[topic];
+
+  const ready = getReadyProgram(job);
+  const settings = listDecidingSettings(ready, settingsOf(job.program.args)).map(([name, value]) => {
+    const shown = getSettingName(ready, name);
+    return /^[\d.,]{1,30}$/.test(value) ? `${shown}=${value}` : shown;
+  });
+  return `${topics.settings} (${settings.join(", ")})`;
+}

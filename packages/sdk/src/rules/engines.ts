@@ -1,0 +1,23 @@
+// What a checker knows of engines, without loading the sandbox. rules.test.ts keeps the two in sync.
+import type { Engine } from "@quorate/core";
+
+/** Every other version has a known difference, if only in its random numbers. */
+const CURRENT_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
+
+/** These differ only in features that no ready program uses. */
+const READY_ENGINES: readonly string[] = ["quickjs@0.32.0+6", "quickjs@0.32.0+7", "quickjs@0.32.0+8"];
+
+/** Formats an engine as readers require it, such as `wasi-p1@1.3.0`. */
+export function formatEngine({ name, version }: Engine): string {
+  return `${name}@${version}`;
+}
+
+/** Whether new jobs use this engine. */
+export function isCurrentEngine({ name, version }: Engine): boolean {
+  return CURRENT_VERSIONS[name] === version;
+}
+
+/** Whether ready programs are known to give their usual results on this engine. */
+export function isReadyEngine(engine: Engine): boolean {
+  return READY_ENGINES.includes(formatEngine(engine));
+}
