@@ -13,8 +13,8 @@ import {FailureReason} from "../types/Order.sol";
 /// wouldn't fit in a block, so the contract orders it from `batch-auction.py`. Winners pay what they bid. Guide:
 /// docs/integrate/orders.md.
 /// @dev Bidders must check {programId} and {orderTerms}: a quorum of the providers could pick other winners. They
-/// couldn't oversell, or take a bid without giving its tokens. Warning: bids are public, and anyone can fill the list
-/// with bids at the reserve price.
+/// couldn't oversell, or take a bid without giving its tokens. A `maxPrice` below their prices makes the order expire.
+/// Warning: bids are public. Anyone can fill the list with bids at the reserve price, and the seller can bid too.
 contract BatchAuction is ERC20, OrderConsumer {
     using SafeERC20 for IERC20;
 
@@ -54,6 +54,7 @@ contract BatchAuction is ERC20, OrderConsumer {
     uint256 public constant CLOSING_TIME = 7 days;
 
     /// @notice The deployer, who receives the winning bids.
+    /// @dev To deploy with a salt or a factory, derive a contract whose constructor sets `seller` and `orderFunder`.
     address public immutable seller;
     /// @notice The terms of the sale.
     Sale public sale;
@@ -82,6 +83,8 @@ contract BatchAuction is ERC20, OrderConsumer {
     error WrongTime(Phase phase);
     /// @notice The sale is for more than {MAX_SUPPLY}.
     error SupplyTooLarge(uint16 supply);
+    /// @notice Bidding opens once the program is published, and {orderBalance} covers {orderBudget}.
+    error CannotOrder();
     /// @notice There are {MAX_BIDS} already.
     error TooManyBids();
     /// @notice The bid is for nothing, for more than the supply, or below the reserve price.
@@ -113,6 +116,8 @@ contract BatchAuction is ERC20, OrderConsumer {
     function bid(uint16 quantity, uint80 amount) external {
         // Check:
         if (block.timestamp >= sale.endsAt) revert WrongTime(phase);
+        // Otherwise the seller could decide on the clearing after seeing the bids.
+        if (bids.length == 0 && !_canOrder()) revert CannotOrder();
         if (bids.length == MAX_BIDS) revert TooManyBids();
         if (quantity == 0 || quantity > sale.supply || amount < uint256(quantity) * sale.reservePrice) {
             revert BadBid(quantity, amount);
@@ -129,7 +134,6 @@ contract BatchAuction is ERC20, OrderConsumer {
 
     /// @notice Orders the clearing once bidding has ended. After {CLOSING_TIME}, it cancels the auction instead. Anyone
     /// can call.
-    /// @dev Requirements: {orderBalance} covers {orderBudget}. Anyone can deposit for this contract.
     function close() external {
         // Check:
         if (phase != Phase.Bidding || block.timestamp < sale.endsAt) revert WrongTime(phase);
@@ -165,6 +169,15 @@ contract BatchAuction is ERC20, OrderConsumer {
         sale.currency.safeTransfer(seller, amount);
     }
 
+    /// @notice Withdraws from {orderBalance}, except from the first bid until the auction is cleared.
+    /// @param to the recipient of the tokens
+    /// @param amount in base units
+    function withdrawOrderFunds(address to, uint96 amount) external virtual override {
+        if (msg.sender != orderFunder) revert NotOrderFunder(msg.sender);
+        if (bids.length != 0 && phase != Phase.Cleared) revert WrongTime(phase);
+        jobOrders.withdraw(address(sale.currency), to, amount);
+    }
+
     /// @dev This contract orders once, so it needn't tell orders apart. A malformed result cancels the auction, because
     /// reverting would lock the bids.
     function onResult(bytes32, bytes calldata result) internal override {
@@ -178,5 +191,9 @@ contract BatchAuction is ERC20, OrderConsumer {
     function _clear(uint256 winners_) private {
         (phase, winners) = (Phase.Cleared, winners_);
         emit Cleared({winners: winners_});
+    }
+
+    function _canOrder() private view returns (bool) {
+        return jobOrders.publishedAt(sale.programId) != 0 && orderBalance() >= orderBudget();
     }
 }

@@ -5,6 +5,7 @@ import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {MarketTest} from "./support/MarketTest.sol";
 import {VmLogs} from "./support/VmStorage.sol";
 import {WeirdToken} from "./support/WeirdTokens.sol";
+import {OrderConsumer} from "../../contracts/OrderConsumer.sol";
 import {BatchAuction} from "../../contracts/examples/BatchAuction.sol";
 import {IJobOrders} from "../../contracts/interfaces/IJobOrders.sol";
 import {FailureReason, ProgramFile} from "../../contracts/types/Order.sol";
@@ -112,6 +113,36 @@ contract BatchAuctionTest is MarketTest {
         goTo(endsAt);
         expectWrongTime(BatchAuction.Phase.Bidding);
         auction.bid(1, 5);
+    }
+
+    function test_BiddingOpensOnceTheClearingCanBeOrdered() public {
+        auction.withdrawOrderFunds(address(this), uint96(1001 - auction.orderBudget()));
+        vm.expectRevert(abi.encodeWithSelector(BatchAuction.CannotOrder.selector));
+        auction.bid(1, 5);
+
+        currency.approve(address(orders), 1000);
+        orders.deposit(address(currency), address(auction), 1);
+        bidThree();
+
+        programId = keccak256("never published");
+        auction = auctionOf(SUPPLY);
+        orders.deposit(address(currency), address(auction), uint96(auction.orderBudget()));
+        vm.expectRevert(abi.encodeWithSelector(BatchAuction.CannotOrder.selector));
+        auction.bid(1, 5);
+    }
+
+    function test_TheSellerCannotWithdrawWhileBidsAreOpen() public {
+        ready(0, 5);
+        auction.bid(1, 5);
+        expectWrongTime(BatchAuction.Phase.Bidding);
+        auction.withdrawOrderFunds(address(this), 1);
+
+        clearWith(abi.encode(1));
+        vm.expectRevert(abi.encodeWithSelector(OrderConsumer.NotOrderFunder.selector, bidder(0)));
+        vm.prank(bidder(0));
+        auction.withdrawOrderFunds(bidder(0), 7);
+        auction.withdrawOrderFunds(address(this), 7);
+        same(currency.balanceOf(address(this)), 7, "withdrawn");
     }
 
     function test_ABadBidIsRefused() public {

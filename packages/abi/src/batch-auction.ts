@@ -799,6 +799,11 @@ export const batchAuctionAbi = [
     "type": "error"
   },
   {
+    "inputs": [],
+    "name": "CannotOrder",
+    "type": "error"
+  },
+  {
     "inputs": [
       {
         "internalType": "address",

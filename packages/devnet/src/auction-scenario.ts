@@ -83,16 +83,16 @@ export async function startAuction(market: LocalMarket, signal: AbortSignal): Pr
   const { bytecode } = batchAuctionArtifact;
   const deploying = { abi: batchAuctionAbi, bytecode: bytecode as Hex, args, account: seller, chain: null };
   const address = (await mined(wallet.deployContract(deploying))).contractAddress as Address;
-  await Promise.all([
-    depositOrderFunds(selling, { jobOrders, token, account: address, amount: dollars(1_000), signal }),
-    ...bidders.map(async ({ account, quantity, amount }) => {
+  await depositOrderFunds(selling, { jobOrders, token, account: address, amount: dollars(1_000), signal });
+  await Promise.all(
+    bidders.map(async ({ account, quantity, amount }) => {
       await mined(
         wallet.writeContract({ ...from(account), functionName: "approve", args: [address, dollars(amount)] }),
       );
       const bid = { address, abi: batchAuctionAbi, functionName: "bid", args: [quantity, dollars(amount)] } as const;
       await mined(wallet.writeContract({ ...bid, account, chain: null }));
     }),
-  ]);
+  );
   return { address, endsAt, seller };
 }
 
