@@ -8,14 +8,15 @@ import {OrderTermsLib} from "./types/OrderTermsLib.sol";
 
 /// @title Base for contracts that order jobs
 /// @notice Call {order}, and override {onResult} and {onFailure}. Anyone can fund the orders with
-/// `jobOrders.deposit(token, consumer, amount)`, and the deployer can take back what is unused.
+/// `jobOrders.deposit(token, consumer, amount)`, and {orderFunder} can take back what is unused.
 /// @dev Warning: every order spends this contract's balance, so restrict or charge whoever can trigger one.
 abstract contract OrderConsumer is IOrderConsumer {
     using OrderTermsLib for OrderTerms;
 
     /// @notice Takes the orders, and is the only account that can call back.
     IJobOrders public immutable jobOrders;
-    /// @notice The account that may call {withdrawOrderFunds}: the deployer.
+    /// @notice The account that may call {withdrawOrderFunds}. Name it in your constructor: `orderFunder = funder;`.
+    /// @dev Warning: the default is `msg.sender`. With a salt or a factory, that is a contract that can't withdraw.
     address public immutable orderFunder;
 
     address private immutable _token;

@@ -104,6 +104,18 @@ contract OrderConsumerTest is OrdersTest {
         user.receiveFailure(0, FailureReason.Expired);
     }
 
+    function test_ANamedFunderWithdrawsInsteadOfTheFactory() public {
+        bytes memory args = abi.encode(orders, token, providersOf(3), stranger);
+        TestConsumer funded = TestConsumer(create("TestConsumer.sol:FundedConsumer", args));
+        deposit(address(funded), 7);
+
+        expectError(OrderConsumer.NotOrderFunder.selector, abi.encode(this));
+        funded.withdrawOrderFunds(stranger, 7);
+        vm.prank(stranger);
+        funded.withdrawOrderFunds(stranger, 7);
+        same(token.balanceOf(stranger), 7, "withdrawn");
+    }
+
     function test_OnlyTheDeployerTakesUnusedMoneyBack() public {
         expectError(OrderConsumer.NotOrderFunder.selector, abi.encode(stranger));
         vm.prank(stranger);

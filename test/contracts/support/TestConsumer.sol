@@ -41,3 +41,15 @@ contract TestConsumer is OrderConsumer {
         emit Failure(orderId, reason);
     }
 }
+
+/// @notice A consumer that names its funder, as one that a factory deploys must.
+contract FundedConsumer is TestConsumer {
+    constructor(
+        IJobOrders jobOrders_,
+        address token,
+        address[] memory providers,
+        address funder
+    ) TestConsumer(jobOrders_, token, providers, 2, 1) {
+        orderFunder = funder;
+    }
+}
