@@ -5,6 +5,7 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {IJobCallback} from "./interfaces/IJobCallback.sol";
 import {IJobMarket} from "./interfaces/IJobMarket.sol";
 import {IJobOrders} from "./interfaces/IJobOrders.sol";
+import {IJobOrdersV2} from "./interfaces/IJobOrdersV2.sol";
 import {IOrderConsumer} from "./interfaces/IOrderConsumer.sol";
 import {IWindows} from "./interfaces/IWindows.sol";
 import {Balances} from "./orders/Balances.sol";
@@ -13,6 +14,7 @@ import {ContentHash} from "./orders/ContentHash.sol";
 import {Programs} from "./orders/Programs.sol";
 import {Escrow} from "./types/Escrow.sol";
 import {JobStatus, OUTCOME_FAILED, OUTCOME_OK, Request, SET_VOTES, SignedOffer} from "./types/Job.sol";
+import {JobState} from "./types/JobState.sol";
 import {
     FailureReason,
     MAX_ORDER_BYTES,
@@ -27,11 +29,11 @@ import {
 import {OrderTermsLib} from "./types/OrderTermsLib.sol";
 
 /// @title Jobs that contracts order
-/// @notice The actions O2 to O8 of docs/protocol/orders.md. Money is in {Balances}, programs in {Programs}, and the
+/// @notice The actions O2 to O9 of docs/protocol/orders.md. Money is in {Balances}, programs in {Programs}, and the
 /// callback in {ConsumerCalls}.
 /// @dev There is no reentrancy lock: a consumer may order, withdraw or settle other jobs from its callback, which comes
 /// after every effect.
-contract JobOrders is Balances, Programs, ConsumerCalls {
+contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
     using OrderTermsLib for OrderTerms;
 
     /// @dev The shortest commit window with set votes. See docs/decisions/0004-set-votes-by-default.md.
@@ -41,8 +43,10 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
     uint32 public immutable minWindow;
     /// @inheritdoc IWindows
     uint32 public immutable maxWindow;
-    /// @inheritdoc IJobOrders
-    mapping(bytes32 jobId => bytes32 orderId) public orderOf;
+    mapping(bytes32 jobId => bytes32 orderId) private _orderOf;
+    /// @dev A recovered job moves here, because the market may still retry its callback.
+    mapping(bytes32 jobId => bytes32 orderId) private _recoveredOrderOf;
+    /// @dev After a computed job, `stake` holds what the budget has paid for it.
     mapping(bytes32 orderId => OrderState state) private _states;
 
     /// @param market_ the job market that runs the jobs and holds the tokens
@@ -98,16 +102,16 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
         // Check:
         (bytes32 orderId, uint16 rankBit) = _requireOpenable(order, provider, request);
         _requireContent(order, parts, request);
-        uint256 escrow = _requirePanel(orderId, order.terms, offers);
+        uint256 escrow = _requirePanel(orderId, order.terms, request.seats, offers);
         // Effect:
-        _leave(request.token, msg.sender, escrow);
+        _stake(request.token, msg.sender, escrow);
         OrderState storage state = _states[orderId];
         (state.status, state.usedRanks, state.keeper) = (OrderStatus.Running, state.usedRanks | rankBit, msg.sender);
         (state.token, state.stake) = (request.token, uint96(escrow)); // fits: it was in a balance
         // Interaction: the market makes only static calls here, so nothing can settle the job yet.
         jobId = _market.open(request, spares, offers);
         // Effect:
-        orderOf[jobId] = orderId;
+        _orderOf[jobId] = orderId;
         emit OrderOpened(orderId, jobId, order.consumer, msg.sender, uint96(escrow));
     }
 
@@ -115,16 +119,22 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
     function onJobSettled(bytes32 jobId, JobStatus, uint8 outcome, bytes27) external {
         // Check: anyone can name this contract as a job's callback.
         if (msg.sender != address(_market)) revert NotMarket(msg.sender);
-        bytes32 orderId = orderOf[jobId];
+        bytes32 orderId = _orderOf[jobId];
         if (orderId == 0) return;
         // Effect:
-        OrderState storage state = _states[orderId];
-        uint96 cost = state.stake - uint96(_collectRefund(state.token, state.keeper, state.stake)); // at most the stake
-        state.settledAfter = uint32(block.timestamp - state.orderedAt); // fits for 136 years
-        if (outcome == OUTCOME_OK) (state.status, state.stake) = (OrderStatus.JobOk, cost);
-        else if (outcome == OUTCOME_FAILED) (state.status, state.stake) = (OrderStatus.JobFailed, cost);
-        else (state.status, state.token, state.stake) = (OrderStatus.Waiting, address(0), 0);
-        emit OrderJobSettled({orderId: orderId, jobId: jobId, status: state.status, cost: cost});
+        _recordSettlement(orderId, jobId, outcome);
+    }
+
+    /// @inheritdoc IJobOrdersV2
+    function recoverSettlement(bytes32 jobId) external {
+        // Check:
+        bytes32 orderId = _orderOf[jobId];
+        JobState memory job = _market.jobState(jobId);
+        if (orderId == 0 || !job.callbackPending) revert NothingToRecover(jobId);
+        // Effect:
+        delete _orderOf[jobId];
+        _recoveredOrderOf[jobId] = orderId;
+        _recordSettlement(orderId, jobId, job.outcome);
     }
 
     /// @inheritdoc IJobOrders
@@ -134,7 +144,7 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
         OrderState storage state = _states[orderId];
         if (state.status != OrderStatus.JobOk) revert WrongOrderStatus(orderId, state.status);
         _requireShort(result);
-        if (orderOf[jobId] != orderId || !_market.verifyResult(jobId, resultKey, result)) {
+        if (orderOf(jobId) != orderId || !_market.verifyResult(jobId, resultKey, result)) {
             revert ResultMismatch(orderId);
         }
         // Effect:
@@ -170,8 +180,9 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
     }
 
     /// @inheritdoc IJobOrders
-    function stateOf(bytes32 orderId) external view returns (OrderState memory) {
-        return _states[orderId];
+    function stateOf(bytes32 orderId) external view returns (OrderState memory state) {
+        state = _states[orderId];
+        if (state.status != OrderStatus.Running) state.stake = 0;
     }
 
     /// @inheritdoc IJobOrders
@@ -192,6 +203,17 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
     /// @inheritdoc IJobOrders
     function minTimeoutOf(OrderTerms memory terms) external pure returns (uint256) {
         return terms.minTimeout();
+    }
+
+    /// @inheritdoc IJobOrdersV2
+    function version() external pure returns (uint256) {
+        return 2;
+    }
+
+    /// @inheritdoc IJobOrders
+    function orderOf(bytes32 jobId) public view returns (bytes32 orderId) {
+        orderId = _orderOf[jobId];
+        if (orderId == 0) orderId = _recoveredOrderOf[jobId];
     }
 
     /// @inheritdoc IJobOrders
@@ -242,7 +264,8 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
         earliest = state.orderedAt + wait;
     }
 
-    /// @dev Whether everything in a request that the terms fix is as they say.
+    /// @dev Whether everything in a request that the terms fix is as they say. The market requires a seat for
+    /// each vote of the quorum.
     function _isOrdered(Request memory request, OrderTerms memory terms) private view returns (bool) {
         bool areSetVotesSafe =
             (terms.spares == 0 || terms.bond >= terms.maxPrice) && terms.commitWindow >= MIN_SET_COMMIT_WINDOW;
@@ -252,7 +275,7 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
             request.priceCeiling == terms.maxPrice &&
             request.bond == terms.bond &&
             request.carrierFee == terms.carrierFee() &&
-            request.seats == terms.seats &&
+            request.seats <= terms.seats &&
             request.quorum == terms.quorum &&
             request.spares == terms.spares &&
             request.shadows == 0 &&
@@ -277,18 +300,40 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
     function _requirePanel(
         bytes32 orderId,
         OrderTerms memory terms,
+        uint256 seats,
         SignedOffer[] calldata offers
     ) private pure returns (uint256) {
         Escrow memory escrow;
         for (uint256 i; i < offers.length; ++i) {
             address provider = offers[i].provider;
             if (terms.indexOf(provider) == terms.providers.length) revert ProviderNotListed(orderId, provider);
-            escrow.add(i, terms.seats, offers.length, offers[i].price, ORDER_STANDBY_BPS);
+            escrow.add(i, seats, offers.length, offers[i].price, ORDER_STANDBY_BPS);
         }
-        return escrow.total(terms.seats, terms.carrierFee());
+        return escrow.total(seats, terms.carrierFee());
     }
 
     // Ending
+
+    /// @dev Returns the job's refund to its keeper. If the job computed something, the budget repays the rest at once,
+    /// so that nobody can hold the stake by withholding the result.
+    function _recordSettlement(bytes32 orderId, bytes32 jobId, uint8 outcome) private {
+        OrderState storage state = _states[orderId];
+        (address token, address keeper, uint96 stake) = (state.token, state.keeper, state.stake);
+        uint96 cost = stake - uint96(_collectRefund(token, keeper, stake)); // at most the stake
+
+        OrderStatus status = OrderStatus.Waiting;
+        if (outcome == OUTCOME_OK) status = OrderStatus.JobOk;
+        else if (outcome == OUTCOME_FAILED) status = OrderStatus.JobFailed;
+        (state.status, state.settledAfter) = (status, uint32(block.timestamp - state.orderedAt)); // fits for 136 years
+
+        if (status == OrderStatus.Waiting) {
+            (state.token, state.stake) = (address(0), 0);
+        } else {
+            state.stake = cost;
+            _credit(token, keeper, cost);
+        }
+        emit OrderJobSettled({orderId: orderId, jobId: jobId, status: status, cost: cost});
+    }
 
     /// @dev Reverts unless the order can end without a result now. Returns its final status.
     function _requireFailed(
@@ -309,19 +354,19 @@ contract JobOrders is Balances, Programs, ConsumerCalls {
         if (block.timestamp < earliest) revert TooEarlyToFail(orderId, earliest);
     }
 
-    /// @dev Ends an order and pays out its budget. Returns the consumer's part.
+    /// @dev Ends an order and pays out the rest of its budget. Returns the consumer's part.
     function _end(Order memory order, OrderState storage state, OrderStatus ending) private returns (uint96) {
         OrderTerms memory terms = order.terms;
         bool isComputed = ending != OrderStatus.Expired;
         uint256 half = terms.keeperFee / 2;
-        uint256 forJob = isComputed ? state.stake + half : 0;
+        uint256 forOpening = isComputed ? half : 0;
         // Withholding a result earns nothing, and neither does front-running the keeper that brings it.
         uint256 forEnding = ending == OrderStatus.Undelivered ? 0 : terms.keeperFee - half;
         bool isKeepersTurn = isComputed && block.timestamp < _settledAt(state) + terms.turn;
-        uint256 refund = terms.budget() - forJob - forEnding;
+        uint256 refund = terms.budget() - state.stake - forOpening - forEnding;
 
         (state.status, state.token, state.stake) = (ending, address(0), 0);
-        _credit(terms.token, state.keeper, forJob);
+        _credit(terms.token, state.keeper, forOpening);
         _credit(terms.token, isKeepersTurn ? state.keeper : msg.sender, forEnding);
         _credit(terms.token, order.consumer, refund);
         return uint96(refund); // fits: it was in a balance

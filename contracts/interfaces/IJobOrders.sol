@@ -59,7 +59,7 @@ interface IJobOrders is IJobCallback, IWindows {
     /// @param orderId the order's hash
     /// @param jobId the request's EIP-712 digest
     /// @param status JobOk, JobFailed, or Waiting if the job computed nothing
-    /// @param cost what the job cost. The consumer repays it when the order ends, unless `status` is Waiting
+    /// @param cost what the job cost. The budget has repaid it to the keeper, unless `status` is Waiting
     event OrderJobSettled(bytes32 indexed orderId, bytes32 indexed jobId, OrderStatus status, uint96 cost);
     /// @notice An order ended with a result.
     /// @param orderId the order's hash
@@ -199,7 +199,7 @@ interface IJobOrders is IJobCallback, IWindows {
     /// - the caller acts for `provider`, if that has a rank, and {turnOf} has come;
     /// - the caller's balance covers {stakeOf};
     /// - this contract is the request's requester and callback, with 200,000 gas;
-    /// - its token, price ceiling, bond, seats, quorum, spares and windows are the order's;
+    /// - its token, price ceiling, bond, quorum, spares and windows are the order's, and it has `quorum` to `seats` seats;
     /// - its no-result fee is 10%, its standby fee 5%, and its settlement fee 5% of `maxPrice`, rounded down;
     /// - it has no shadows and no flag but {SET_VOTES}, which needs a commit window of at least 300 seconds, and no
     ///   spares or a bond of at least `maxPrice`;
@@ -246,7 +246,7 @@ interface IJobOrders is IJobCallback, IWindows {
     /// - `result` is the accepted result, and has at most 65,536 bytes;
     /// - enough gas is left to give the consumer its `callbackGas`.
     ///
-    /// The job's keeper gets the job's cost and half of the fee. It also gets the other half within a `turn` of the
+    /// The job's keeper gets half of the fee. It also gets the other half within a `turn` of the
     /// settlement, and after that the caller does. The rest of the budget returns to the consumer's balance.
     /// @param order from {OrderPlaced}
     /// @param jobId from {OrderJobSettled}
@@ -259,9 +259,9 @@ interface IJobOrders is IJobCallback, IWindows {
     /// - the order is JobFailed. The reason is ProgramFailed, and payments are those of {deliver};
     /// - it's Waiting at its deadline. The reason is Expired, and the caller gets half of the fee;
     /// - it's JobOk at its deadline, and `turn + revealWindow` have passed since the settlement. The reason is
-    ///   Undelivered, the job's keeper gets the job's cost and half of the fee, and the caller nothing.
+    ///   Undelivered, the job's keeper gets half of the fee, and the caller nothing.
     ///
-    /// If the order is Running, settle its job in the market first.
+    /// If the order is Running, settle its job in the market first. See also {IJobOrdersV2-recoverSettlement}.
     /// @param order from {OrderPlaced}
     function fail(Order calldata order) external;
 

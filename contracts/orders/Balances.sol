@@ -16,6 +16,7 @@ abstract contract Balances is IJobOrders {
     struct Account {
         uint96 balance;
         uint64 orders; // placed so far. It shares the slot that an order writes anyway
+        bool hasStaked; // keeps the slot in use, so that a keeper can't make the settlement callback pay for a new one
     }
 
     IJobMarket internal immutable _market;
@@ -70,10 +71,10 @@ abstract contract Balances is IJobOrders {
         _enter(token, owner, refund);
     }
 
-    /// @dev From a balance out of the market account: withdrawn, or into a job's escrow.
-    function _leave(address token, address owner, uint256 amount) internal {
-        _debit(token, owner, amount);
-        _owed[token] -= amount;
+    /// @dev From a keeper's balance into a job's escrow.
+    function _stake(address token, address keeper, uint256 amount) internal {
+        _accounts[token][keeper].hasStaked = true;
+        _leave(token, keeper, amount);
     }
 
     /// @dev From a balance into a budget.
@@ -96,6 +97,12 @@ abstract contract Balances is IJobOrders {
     function _enter(address token, address owner, uint256 amount) private {
         _credit(token, owner, amount);
         _owed[token] += amount;
+    }
+
+    /// @dev From a balance out of the market account.
+    function _leave(address token, address owner, uint256 amount) private {
+        _debit(token, owner, amount);
+        _owed[token] -= amount;
     }
 
     function _requireUseful(address account) private view {

@@ -27,7 +27,7 @@ struct ProgramFile {
 struct OrderTerms {
     address token; // ERC-20 token; all of the order's amounts are in its base units
     address[] providers; // 2 to 16 distinct accounts. Only they can be on the panel
-    uint8 seats; // the number of providers whose votes count
+    uint8 seats; // the most providers whose votes count. A job may have as few as `quorum`
     uint8 quorum; // the matching votes needed: at least 2, and more than half of the seats
     uint8 spares; // maximum number of spares
     uint96 maxPrice; // per provider
@@ -57,7 +57,7 @@ struct OrderState {
     uint32 settledAfter; // seconds from `orderedAt` to the latest settlement
     address keeper; // opened the latest job, or zero if there was none
     address token; // while the status is Running, JobOk or JobFailed
-    uint96 stake; // what the keeper has put up: the escrow while Running, the job's cost while JobOk or JobFailed
+    uint96 stake; // what the keeper has locked: the escrow while Running
 }
 
 enum OrderStatus {

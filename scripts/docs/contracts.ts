@@ -18,7 +18,7 @@ type SolidityNode = {
 type Declaration = SolidityNode & { readonly file: string; readonly source: Buffer };
 
 /** These come first on the page. The interfaces that they inherit or call follow. */
-const MAIN = ["IJobMarket", "IQueryMarket", "IJobOrders", "DrawRegistry"];
+const MAIN = ["IJobMarket", "IQueryMarket", "IJobOrders", "IJobOrdersV2", "DrawRegistry"];
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   functions: ["FunctionDefinition", "VariableDeclaration"],
   events: ["EventDefinition"],

@@ -16,6 +16,9 @@ const EQUIVALENT: Readonly<Record<string, readonly string[]>> = {
   "The call returns at most one byte, into scratch space that nothing reads.": [
     "ConsumerCalls._call: 0x00 → 0x1 in call(callbackGas, consumer, 0, add(data, 0x20), mload(data), 0x00, 0x00)",
   ],
+  "After the first bid, the order stays possible. The condition only saves gas.": [
+    "BatchAuction.bid: bids.length == 0 && !_canOrder() → !_canOrder()",
+  ],
   "A value at the limit is the limit.": [
     "OrderConsumer._clamp: value < minimum → value <= minimum",
     "OrderConsumer._clamp: value > maximum → value >= maximum",
@@ -39,8 +42,8 @@ type Scope = {
 /** Contracts that are more than one deployable file with one test file. */
 const SCOPES: Readonly<Record<string, Partial<Scope>>> = {
   JobOrders: {
-    // The interface has no mutants, but planting makes `pure` functions `view`.
-    files: globSync("contracts/{JobOrders,orders/*,types/OrderTermsLib,interfaces/IJobOrders}.sol", {
+    // The interfaces have no mutants, but planting makes `pure` functions `view`.
+    files: globSync("contracts/{JobOrders,orders/*,types/OrderTermsLib,interfaces/IJobOrders*}.sol", {
       cwd: root,
     }).sort(),
     tests: ["JobOrders", "attacks/Orders", "invariants/OrderInvariants"].map(getTestFile),

@@ -3,6 +3,7 @@ pragma solidity 0.8.37;
 
 import {JobMarket} from "../../contracts/JobMarket.sol";
 import {IJobOrders} from "../../contracts/interfaces/IJobOrders.sol";
+import {IJobOrdersV2} from "../../contracts/interfaces/IJobOrdersV2.sol";
 import {ILedger} from "../../contracts/interfaces/ILedger.sol";
 import {IJobMarket} from "../../contracts/interfaces/IJobMarket.sol";
 import {IWindows} from "../../contracts/interfaces/IWindows.sol";
@@ -11,6 +12,7 @@ import {FailureReason, Order, OrderState, OrderStatus, OrderTerms, ProgramFile} 
 import {CallingToken, MoodyConsumer, SilentToken} from "./support/OrderActors.sol";
 import {OrdersTest} from "./support/OrdersTest.sol";
 import {OrderVectors} from "./support/OrderVectors.sol";
+import {VmStorage} from "./support/VmStorage.sol";
 import {BlocklistToken, WeirdToken} from "./support/WeirdTokens.sol";
 
 /// @notice Programs, balances and O2 of docs/protocol/orders.md.
@@ -28,6 +30,7 @@ contract OrderPlacingTest is OrdersTest {
 
     function test_TheMarketAndItsWindowsAreKnown() public view {
         same(orders.market(), address(market), "market");
+        same(IJobOrdersV2(address(orders)).version(), 2, "version");
         same(orders.minWindow(), 300, "shortest window");
         same(orders.maxWindow(), 7 days, "longest window");
     }
@@ -293,7 +296,7 @@ contract OrderPlacingTest is OrdersTest {
     }
 }
 
-/// @notice O3 to O5, and turns.
+/// @notice O3 to O5, O9 and turns.
 contract OrderOpeningTest is OrdersTest {
     /// @dev Both `announce` and `open` refuse a request.
     function refuses(
@@ -377,6 +380,34 @@ contract OrderOpeningTest is OrdersTest {
         same(balanceOf(keeper), FUNDS - 3 * 1002 - 100, "no standby fee");
     }
 
+    function test_AJobMayHaveAsFewSeatsAsTheQuorum() public {
+        Placed memory order = place();
+        (Request memory request, address first) = (requestOf(order, keeper), rankOf(order, 0));
+        request.seats = 4;
+        refusesRequest(order, request);
+        request.seats = 1;
+        refuses(keeper, first, order, unsigned(request), abi.encodeWithSelector(IJobMarket.BadQuorum.selector, 1, 2));
+
+        request.seats = 2;
+        Case memory job = caseOf(request);
+        openAs(keeper, first, order, job);
+        same(balanceOf(keeper), FUNDS - 2 * 1002 - 50 - 100, "two seats, a spare and the settlement fee");
+
+        finish(job, OUTCOME_OK);
+        deliverAs(keeper, order, job);
+        hasBalances(FUNDS - 2001 - 50 - 100 - 101, FUNDS + 101, FUNDS);
+    }
+
+    function test_AKeeperCannotEmptyItsStorageSlot() public {
+        bytes32 slot = keccak256(abi.encode(keeper, keccak256(abi.encode(token, 0))));
+        same(uint256(VmStorage(address(vm)).load(address(orders), slot)), FUNDS, "the keeper's slot");
+
+        start(place());
+        vm.prank(keeper);
+        orders.withdraw(address(token), keeper, FUNDS - ESCROW);
+        check(VmStorage(address(vm)).load(address(orders), slot) != 0, "the callback finds it in use");
+    }
+
     function test_AKeeperNeedsItsStake() public {
         Placed memory order = place();
         address first = rankOf(order, 0);
@@ -417,7 +448,7 @@ contract OrderOpeningTest is OrdersTest {
         for (uint256 field; field < 20; ++field) {
             if (field >= 2 && field < 6) continue;
             bytes memory words = bytes.concat(honest);
-            words[32 * field + 31] ^= 0x01;
+            words[32 * field + 31] ^= 0x05;
             refusesRequest(order, abi.decode(words, (Request)));
         }
         Request memory request = abi.decode(honest, (Request));
@@ -570,7 +601,7 @@ contract OrderOpeningTest is OrdersTest {
 
     // Settlement
 
-    function test_AComputedJobLeavesItsCostStaked() public {
+    function test_AComputedJobRepaysTheWholeStake() public {
         for (uint8 outcome = OUTCOME_OK; outcome <= OUTCOME_FAILED; ++outcome) {
             Placed memory order = place();
             Case memory job = start(order);
@@ -580,8 +611,8 @@ contract OrderOpeningTest is OrdersTest {
             expectEvent();
             emit IJobOrders.OrderJobSettled(order.id, job.id, expected, COST);
             reveal(job, list(0, 1, 2));
-            hasState(order, OrderState(expected, 1, uint40(order.time), 7, keeper, address(token), COST));
-            same(balanceOf(keeper), FUNDS - outcome * COST, "the unspent escrow is back");
+            hasState(order, OrderState(expected, 1, uint40(order.time), 7, keeper, address(token), 0));
+            same(balanceOf(keeper), FUNDS, "the stake is back before the order ends");
         }
     }
 
@@ -622,6 +653,57 @@ contract OrderOpeningTest is OrdersTest {
         orders.deliver(order.order, job.id, KEY, "41");
         deliverAs(keeper, order, job);
         hasBalances(FUNDS - COST + PRICE - 101, FUNDS + 101, FUNDS);
+    }
+
+    function test_AnUnrecordedSettlementIsRecovered() public {
+        Placed memory order = place();
+        Case memory job = start(order);
+        finishUnrecorded(job, OUTCOME_OK);
+        hasStatus(order, OrderStatus.Running);
+
+        expectEvent();
+        emit IJobOrders.OrderJobSettled(order.id, job.id, OrderStatus.JobOk, COST);
+        recover(job);
+        same(balanceOf(keeper), FUNDS, "the stake is back");
+
+        deliverAs(keeper, order, job);
+        hasBalances(FUNDS - COST - 101, FUNDS + 101, FUNDS);
+    }
+
+    function test_ARecoveredJobCannotSettleItsSuccessor() public {
+        Placed memory order = place();
+        Case memory job = start(order);
+        finishUnrecorded(job, OUTCOME_REPORT);
+        recover(job);
+        skip(TURN);
+        openAs(keeper, rankOf(order, 1), order, caseOf(requestOf(order, keeper)));
+
+        cannotRecover(job);
+        market.retryCallback(job.request);
+        hasStatus(order, OrderStatus.Running);
+        same(balanceOf(keeper), FUNDS - REPORT_COST - ESCROW, "the first job was paid once");
+    }
+
+    function test_OnlyAnUnrecordedSettlementIsRecovered() public {
+        Case memory job = start(place());
+        cannotRecover(job);
+        finish(job, OUTCOME_OK);
+        cannotRecover(job);
+
+        job = start(place());
+        finishUnrecorded(job, OUTCOME_OK);
+        market.retryCallback(job.request);
+        cannotRecover(job);
+
+        fund(requester, FUNDS);
+        job = openedWithCallback(address(orders), 200_000);
+        finishUnrecorded(job, OUTCOME_OK);
+        cannotRecover(job);
+    }
+
+    function cannotRecover(Case memory job) private {
+        expectError(IJobOrdersV2.NothingToRecover.selector, abi.encode(job.id));
+        recover(job);
     }
 
     function test_OnlyTheMarketReportsSettlements() public {

@@ -1261,6 +1261,19 @@ export const jobOrdersAbi = [
   {
     "inputs": [
       {
+        "internalType": "bytes32",
+        "name": "jobId",
+        "type": "bytes32"
+      }
+    ],
+    "name": "recoverSettlement",
+    "outputs": [],
+    "stateMutability": "nonpayable",
+    "type": "function"
+  },
+  {
+    "inputs": [
+      {
         "components": [
           {
             "internalType": "address",
@@ -1505,7 +1518,7 @@ export const jobOrdersAbi = [
           }
         ],
         "internalType": "struct OrderState",
-        "name": "",
+        "name": "state",
         "type": "tuple"
       }
     ],
@@ -1633,6 +1646,19 @@ export const jobOrdersAbi = [
       }
     ],
     "stateMutability": "view",
+    "type": "function"
+  },
+  {
+    "inputs": [],
+    "name": "version",
+    "outputs": [
+      {
+        "internalType": "uint256",
+        "name": "",
+        "type": "uint256"
+      }
+    ],
+    "stateMutability": "pure",
     "type": "function"
   },
   {
@@ -2278,6 +2304,17 @@ export const jobOrdersAbi = [
       }
     ],
     "name": "NotMarket",
+    "type": "error"
+  },
+  {
+    "inputs": [
+      {
+        "internalType": "bytes32",
+        "name": "jobId",
+        "type": "bytes32"
+      }
+    ],
+    "name": "NothingToRecover",
     "type": "error"
   },
   {

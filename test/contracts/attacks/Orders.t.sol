@@ -34,6 +34,15 @@ contract OrdersAttacks is OrdersTest {
         check(orders.stateOf(orderId).status == OrderStatus.Expired, "ended");
     }
 
+    /// Attack: A consumer's own providers agree on a secret result, with the deadline a century away.
+    /// Market: The budget repays the keeper's stake at settlement.
+    function test_attack_ConsumerFreezesTheStake() public {
+        OrderTerms memory terms = defaultTerms();
+        terms.timeout = type(uint32).max;
+        computed(place(terms));
+        same(balanceOf(keeper), FUNDS, "the keeper has its stake");
+    }
+
     /// Attack: A keeper runs the program on another input.
     /// Market: The contract recomputes the content hash.
     function test_attack_KeeperSwapsTheInput() public {

@@ -80,7 +80,11 @@ abstract contract OrderActions is OrdersTest {
         if (entry.status != OrderStatus.Running) return;
         (Case memory job, uint8 outcome) = (jobOf(entry), uint8(seed % 4));
         uint256 before = earnings();
-        if (outcome != 0 && clock < entry.openedAt + WINDOW) {
+        bool isVoted = outcome != 0 && clock < entry.openedAt + WINDOW;
+        if (isVoted && seed % 3 == 0) {
+            finishUnrecorded(job, outcome);
+            recover(job);
+        } else if (isVoted) {
             finish(job, outcome);
         } else {
             outcome = 0;
@@ -92,9 +96,9 @@ abstract contract OrderActions is OrdersTest {
         uint256 covered = cost < surplus ? cost : surplus;
         surplus -= covered;
         (entry.cost, entry.settledAt) = (cost - covered, clock);
-        expected[entry.keeper] += ESCROW - entry.cost;
         if (outcome == OUTCOME_OK) entry.status = OrderStatus.JobOk;
         else entry.status = outcome == OUTCOME_FAILED ? OrderStatus.JobFailed : OrderStatus.Waiting;
+        expected[entry.keeper] += entry.status == OrderStatus.Waiting ? ESCROW - entry.cost : ESCROW;
     }
 
     function deliverOne(uint8 slot, uint256 seed) public {
@@ -183,7 +187,7 @@ abstract contract OrderActions is OrdersTest {
     function end(Entry storage entry, OrderStatus ending, address caller, bytes memory call_) private {
         uint256 rest = BUDGET;
         if (ending != OrderStatus.Expired) {
-            expected[entry.keeper] += entry.cost + OPENING_FEE;
+            expected[entry.keeper] += OPENING_FEE;
             rest -= entry.cost + OPENING_FEE;
             if (clock < entry.settledAt + TURN) caller = entry.keeper;
         }

@@ -9,7 +9,10 @@ import {OrderActions} from "./OrderActions.sol";
 contract OrderHandler is OrderActions {
     function checkMoney() external view {
         uint256 sum = surplus + balanceOf(consumer) + balanceOf(keeper) + balanceOf(stranger);
-        for (uint256 i; i < 3; ++i) if (isLive(entries[i])) sum += BUDGET;
+        for (uint256 i; i < 3; ++i) {
+            Entry storage entry = entries[i];
+            if (isLive(entry)) sum += entry.status < OrderStatus.JobOk ? BUDGET : BUDGET - entry.cost;
+        }
         same(freeOf(address(orders)), sum, "the market account");
     }
 

@@ -2,12 +2,18 @@
 pragma solidity 0.8.37;
 
 import {IJobOrders} from "../../../contracts/interfaces/IJobOrders.sol";
+import {IJobOrdersV2} from "../../../contracts/interfaces/IJobOrdersV2.sol";
 import {IOrderConsumer} from "../../../contracts/interfaces/IOrderConsumer.sol";
 import {OUTCOME_FAILED, OUTCOME_OK, OUTCOME_REPORT, Request} from "../../../contracts/types/Job.sol";
 import {FailureReason, Order, OrderStatus, OrderTerms, ProgramFile} from "../../../contracts/types/Order.sol";
 import {TestToken} from "../tokens/TestToken.sol";
 import {MarketTest} from "./MarketTest.sol";
 import {MoodyConsumer} from "./OrderActors.sol";
+
+interface VmMocks {
+    function mockCallRevert(address callee, bytes calldata data, bytes calldata revertData) external;
+    function clearMockedCalls() external;
+}
 
 /// @notice `JobOrders` with a program, a funded consumer and keepers, and builders for orders. Hashes are computed here
 /// from the text of docs/protocol, independently of the contract.
@@ -240,6 +246,17 @@ abstract contract OrdersTest is MarketTest {
     function finish(Case memory job, uint8 outcome) internal {
         commitAll(job, outcome, RESULT);
         revealAll(job);
+    }
+
+    /// @dev Settles the job, but the market's callback fails.
+    function finishUnrecorded(Case memory job, uint8 outcome) internal {
+        VmMocks(address(vm)).mockCallRevert(address(orders), abi.encodePacked(orders.onJobSettled.selector), "");
+        finish(job, outcome);
+        VmMocks(address(vm)).clearMockedCalls();
+    }
+
+    function recover(Case memory job) internal {
+        IJobOrdersV2(address(orders)).recoverSettlement(job.id);
     }
 
     function computed(Placed memory placed_) internal returns (Case memory job) {
