@@ -19,6 +19,8 @@ export type PanelPreferences = {
   readonly exclude?: readonly Address[] | undefined;
   /** Chosen only for seats that nobody else fills. */
   readonly avoid?: readonly Address[] | undefined;
+  /** Those whose offer the market has refused. Left out even as spares, unless the seats can't be filled otherwise. */
+  readonly refused?: readonly Address[] | undefined;
   /** Chosen before cheaper ones. */
   readonly preferred?: readonly Address[] | undefined;
 };
@@ -116,13 +118,21 @@ export async function selectPanelAvoiding(
   requester: Pick<OfferSteps, "selectOffers">,
   jobId: Hex,
   received: readonly ReceivedOffer[],
-  { exclude = [], avoid = [], preferred = [] }: PanelPreferences = {},
+  { exclude = [], avoid = [], refused = [], preferred = [] }: PanelPreferences = {},
 ): Promise<Selection> {
   const offers = received
     .filter((item) => item.kind === "offer")
     .filter(({ offer }) => !hasAddress(exclude, offer.provider));
-  const rank = (provider: Address): number =>
-    hasAddress(preferred, provider) ? 0 : hasAddress(avoid, provider) ? 2 : 1;
+  const rank = (provider: Address): number => {
+    if (hasAddress(refused, provider)) return 3;
+    if (hasAddress(preferred, provider)) return 0;
+    return hasAddress(avoid, provider) ? 2 : 1;
+  };
+
+  const reliable = offers.filter(({ offer }) => !hasAddress(refused, offer.provider));
+  const selection = await requester.selectOffers(jobId, reliable, { rank });
+  if (selection.complete || reliable.length === offers.length) return selection;
+
   return requester.selectOffers(jobId, offers, { rank });
 }
 

@@ -1,5 +1,5 @@
 import { getChainTimeouts } from "@quorate/chain";
-import { type Hex, isQuorateError, Mutex } from "@quorate/core";
+import { type Address, type Hex, isQuorateError, Mutex } from "@quorate/core";
 import { getBlockHead } from "../../internal/head.ts";
 import { Batcher } from "../../requester/batcher.ts";
 import { collectOffers } from "../../requester/collect-offers.ts";
@@ -18,6 +18,7 @@ import {
   type PanelPreferences,
   selectPanelAvoiding,
 } from "../gather-offers.ts";
+import { findRefusedProviders, isRefusal } from "../refusals.ts";
 
 /** How long jobs that have their offers wait for the next one, to be opened with it. */
 const GATHER_MS = 6_000;
@@ -25,8 +26,6 @@ const GATHER_MS = 6_000;
 const MIN_TIME_LEFT = 300;
 /** Panels that are tried for one job: a provider's balance may cover the bond of each job, but not of all. */
 const MAX_PANELS = 3;
-/** These errors leave nothing pending for the job, so other offers or a new request may work. */
-const REFUSALS = ["OFFERS_REFUSED", "OFFER_DOUBTFUL", "BAD_OFFERS", "REQUEST_EXPIRED"];
 
 /** A job for {@link BatchOpener.run}. */
 export type JobToOpen = {
@@ -103,6 +102,7 @@ export class BatchOpener {
       if (opened !== undefined) return opened;
     }
     let requested = timeLeft >= MIN_TIME_LEFT ? record?.jobId : undefined;
+    const refused: Address[] = [];
     const ask = async (): Promise<OfferedJob> => {
       requested ??= await job.request();
       const jobId = requested;
@@ -110,7 +110,7 @@ export class BatchOpener {
       await job.onOffers?.(received);
       let panel: Promise<Selection> | undefined;
       const select = (): Promise<Selection> => {
-        panel ??= this.#selectIdle(jobId, received, job.preferences).then((selection) => {
+        panel ??= this.#selectIdle(jobId, received, { ...job.preferences, refused }).then((selection) => {
           for (const { offer } of selection.chosen) {
             taken.push(offer.provider);
             this.#busy.set(offer.provider, (this.#busy.get(offer.provider) ?? 0) + 1);
@@ -124,9 +124,14 @@ export class BatchOpener {
     const asking = this.#asking.reverse()[0] as Mutex;
     for (let attempt = 1; ; attempt += 1) {
       const { jobId, select } = await this.#offered.add(() => asking.run(ask, signal));
-      const trying = open(jobId, await select());
-      const opened = await (attempt < MAX_PANELS ? trying.catch(ignoreRefusal) : trying);
-      if (opened !== undefined) return opened;
+      const selection = await select();
+      try {
+        return await open(jobId, selection);
+      } catch (error) {
+        if (attempt === MAX_PANELS) throw error;
+        ignoreRefusal(error);
+        refused.push(...findRefusedProviders(error, selection));
+      }
     }
   }
 
@@ -166,10 +171,11 @@ export class BatchOpener {
     received: readonly ReceivedOffer[],
     preferences: PanelPreferences = {},
   ): Promise<Selection> {
+    const unwanted = [...(preferences.avoid ?? []), ...(preferences.refused ?? [])];
     const getLoad = (item: ReceivedOffer): number => {
       if (item.kind !== "offer") return 0;
       const { provider } = item.offer;
-      return hasAddress(preferences.avoid ?? [], provider) ? Number.MAX_SAFE_INTEGER : (this.#busy.get(provider) ?? 0);
+      return hasAddress(unwanted, provider) ? Number.MAX_SAFE_INTEGER : (this.#busy.get(provider) ?? 0);
     };
     for (const limit of [...new Set(received.map(getLoad))].sort((a, b) => a - b)) {
       const idle = received.filter((item) => getLoad(item) <= limit);
@@ -180,6 +186,7 @@ export class BatchOpener {
   }
 }
 
+/** Lets errors pass after which other offers or a new request may work. */
 function ignoreRefusal(error: unknown): undefined {
-  if (!REFUSALS.some((code) => isQuorateError(error, code))) throw error;
+  if (!isRefusal(error) && !isQuorateError(error, "REQUEST_EXPIRED")) throw error;
 }
