@@ -1,12 +1,19 @@
 import { jobOrdersAbi } from "@quorate/abi";
-import { isQuorateError, pause } from "@quorate/core";
-import { type Address, type EncodeFunctionDataParameters, encodeFunctionData, type Hex } from "viem";
+import { FatalError, isQuorateError, pause } from "@quorate/core";
+import {
+  type Address,
+  type EncodeFunctionDataParameters,
+  encodeFunctionData,
+  type Hex,
+  isAddressEqual,
+  sha256,
+} from "viem";
 import { requireTokens } from "../actions/deposit.ts";
 import type { EncodedCall, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { getApprovalCalls } from "../internal/pay-and-send.ts";
 import { requireAccount, sendCall } from "../internal/send-call.ts";
-import type { Order, OrderTerms, PlacedOrder } from "./order.ts";
+import { getOrderId, type Order, type OrderTerms, type PlacedOrder } from "./order.ts";
 import { withOrderErrors } from "./order-errors.ts";
 import { toPlacedOrder } from "./read-orders.ts";
 
@@ -107,7 +114,7 @@ export type PlaceOrderParameters = OrderWriteOptions & {
 
 /**
  * Places an order with the wallet as its consumer, and locks the budget from its balance. Use it to try out terms: the
- * result is in the order's events.
+ * result is in the order's events. If one transaction has identical orders from the wallet, it returns the first.
  *
  * @throws `ORDER_FUNDS_MISSING`, `ORDER_REFUSED`; the errors of a write action.
  */
@@ -117,8 +124,21 @@ export async function placeOrder(
 ): Promise<WriteResult & PlacedOrder> {
   const sent = await send(client, options, { functionName: "placeOrder", args: [programId, input, terms] });
   const blockNumber = Number(sent.receipt.blockNumber);
-  const [placed] = sent.receipt.logs.flatMap((log) => toPlacedOrder({ ...log, blockNumber }) ?? []);
-  return { ...sent, ...(placed as PlacedOrder) };
+
+  // A bundled transaction (ERC-4337) has the logs of other calls too, and succeeds even if this one fails.
+  const own = { consumer: requireAccount(client).address, programId, inputHash: sha256(input), terms };
+  const placed = sent.receipt.logs
+    .filter(({ address }) => isAddressEqual(address, options.jobOrders))
+    .flatMap((log) => toPlacedOrder({ ...log, blockNumber }) ?? [])
+    .find(({ orderId, order }) => orderId === getOrderId({ ...own, nonce: order.nonce }));
+  if (placed !== undefined) return { ...sent, ...placed };
+
+  throw new FatalError(
+    "TRANSACTION_REVERTED",
+    `Transaction ${sent.hash} was mined, but didn't place this order. Check the wallet and the account's orders ` +
+      "before you try again.",
+    { details: { hash: sent.hash } },
+  );
 }
 
 /** Parameters of {@link retryOrderCallback}. */
