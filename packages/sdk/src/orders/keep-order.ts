@@ -1,11 +1,13 @@
-import { jobOrdersAbi } from "@quorate/abi";
-import { isQuorateError, pause, RetryableError, termsOf } from "@quorate/core";
-import { isAddressEqual } from "viem";
+import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
+import { isQuorateError, pause, type Request, RetryableError, termsOf } from "@quorate/core";
+import { encodeFunctionData, type Hex, isAddressEqual } from "viem";
 import { getJob } from "../actions/get-job.ts";
 import { encodeSettleJob } from "../actions/settle-job.ts";
 import { ContractRefused } from "../errors.ts";
 import { type BlockHead, getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
+import { hasAddress } from "../jobs/gather-offers.ts";
+import { getContractVersion } from "./contract-version.ts";
 import { deliverOrder } from "./deliver-order.ts";
 import {
   getKeeperAccount,
@@ -20,8 +22,10 @@ import { hasOrderEnded, type PlacedOrder } from "./order.ts";
 import { encodeOrderCall } from "./order-actions.ts";
 import { withOrderErrors } from "./order-errors.ts";
 import { findLatestJob } from "./order-jobs.ts";
+import { PanelPlanner } from "./panel-planner.ts";
 import { type PreparedOrder, prepareOrder } from "./prepare-order.ts";
 import { getOrderState, type OrderState, unknownOrder } from "./read-orders.ts";
+import { requireShortLock } from "./stake-lock.ts";
 
 /**
  * Carries an order to its end. It runs the program here, waits for the keeper's turn, opens the job and delivers its
@@ -61,6 +65,7 @@ const RACES = ["ORDER_MOVED_ON", "ORDER_TOO_EARLY", "JOB_NOT_OPEN", "WRONG_STATU
 
 class OrderKeeper {
   readonly #context: KeeperContext;
+  readonly #planner: PanelPlanner;
   #prepared: PreparedOrder | undefined;
   /** Whether the program is invalid or declined. The order is then only ended. */
   #isDeclined = false;
@@ -70,6 +75,10 @@ class OrderKeeper {
   #costs = 0;
 
   constructor(context: KeeperContext) {
+    const { providers, seats } = context.order.terms;
+    const eligible = providers.filter((provider) => !hasAddress(context.excluded ?? [], provider));
+    this.#planner = new PanelPlanner(eligible, seats, context.provider);
+
     this.#context = {
       ...context,
       onEvent: (event) => {
@@ -90,6 +99,7 @@ class OrderKeeper {
         if (seen !== describe(state)) {
           seen = describe(state);
           this.#attempts.clear();
+          this.#planner.reset();
           onEvent?.({ type: "state", state });
         }
         if (hasOrderEnded(state.status)) return state;
@@ -177,10 +187,13 @@ class OrderKeeper {
     // Usually an earlier rank opens the job, so the program only runs once the next turn is this keeper's.
     if (prepared?.hasTimeToSpare !== true)
       return [{ step: "prepare", at: Number(earliest) - order.terms.turn, perform: (each) => this.#prepare(each) }];
-    return [{ step: "open", at: Number(earliest), perform: (each) => openOrderJob(each, prepared.program, state) }];
+
+    const perform = (each: KeeperContext) => openOrderJob(each, prepared.program, state, this.#planner);
+    return [{ step: "open", at: Number(earliest), perform }];
   }
 
   async #prepare(context: KeeperContext): Promise<void> {
+    await requireShortLock(context);
     await requireStake(context);
     this.#prepared = await prepareOrder(context);
     if (this.#prepared.hasTimeToSpare) return;
@@ -197,15 +210,19 @@ class OrderKeeper {
     const { jobId, request, spares, places } = (await findLatestJob(this.#context)).args;
     const terms = termsOf(request, spares, places);
     const { revealDeadline } = await getJob(client, { jobId, terms });
-    if (revealDeadline === undefined) return { step: "settle", at: now + RETRY_S };
-    // The reveal window begins early once everyone has committed.
-    if (revealDeadline > now + order.terms.revealWindow) return { step: "settle", at: now + order.terms.revealWindow };
+    if (revealDeadline === undefined)
+      return { step: "settle", at: now, perform: (context) => recoverSettlement(context, jobId, request) };
+
+    // The reveal window can begin early, and a settlement whose callback fails leaves no event of the order.
+    const nextCheck = now + Math.min(order.terms.turn, order.terms.revealWindow);
+    if (revealDeadline > nextCheck) return { step: "settle", at: nextCheck };
+
     const call = { ...encodeSettleJob({ market: client.market, jobId, terms }), step: "settle" } as const;
     return { step: "settle", at: revealDeadline + delay, perform: (context) => sendKeeperCall(context, call) };
   }
 
   async #deliver(context: KeeperContext, isOwnJob: boolean): Promise<void> {
-    // Its own stake is locked until the order ends, whatever it thinks of the order now.
+    // Its own fee depends on the delivery, whatever it thinks of the order now.
     this.#prepared ??= await prepareOrder(isOwnJob ? { ...context, decline: undefined } : context).catch((error) => {
       if (context.signal.aborted || isQuorateError(error, "ORDER_DECLINED")) throw error;
       return undefined;
@@ -273,6 +290,21 @@ class OrderKeeper {
 /** Whether the same step might succeed later. */
 function isRetryable(error: unknown): boolean {
   return error instanceof RetryableError || (error instanceof ContractRefused && error.retry);
+}
+
+/** Tells the order of a settlement, if the market's callback failed. Otherwise, the RPC endpoint only lags. */
+async function recoverSettlement(context: KeeperContext, jobId: Hex, request: Request): Promise<void> {
+  const { client, jobOrders } = context;
+  const market = { address: client.market, abi: jobMarketAbi };
+  const job = await read(client.public.readContract({ ...market, functionName: "jobState", args: [jobId] }));
+  if (!job.callbackPending) return;
+
+  const retry = encodeFunctionData({ ...market, functionName: "retryCallback", args: [request] });
+  const call =
+    (await getContractVersion(context)) === 1
+      ? { to: client.market, data: retry, value: 0n as const }
+      : encodeOrderCall(jobOrders, { functionName: "recoverSettlement", args: [jobId] });
+  await sendKeeperCall(context, { ...call, step: "settle" });
 }
 
 function failOrder(context: KeeperContext): Promise<unknown> {

@@ -78,6 +78,8 @@ export type KeepOrderOptions = {
   readonly decline?: ((pkg: Package, result?: RunResult) => string | undefined) | undefined;
   /** Asked before the stake is locked. If it throws, the job isn't opened this time. */
   readonly confirm?: ((proposal: RunProposal) => void | Promise<void>) | undefined;
+  /** Declines an order that could lock the stake for longer. Default: 7 days. */
+  readonly maxLockSeconds?: number | undefined;
   /** Providers to seat before cheaper ones. */
   readonly preferred?: readonly Address[] | undefined;
   /** Providers to leave off the panel. */

@@ -1,9 +1,9 @@
-import { longestLock, RetryableError } from "@quorate/core";
-import { hexToBytes } from "viem";
+import { isQuorateError, longestLock, RetryableError } from "@quorate/core";
+import { type Address, hexToBytes } from "viem";
 import { getBlockHead } from "../internal/head.ts";
 import { createJobClient, type JobClient, type JobClientOptions } from "../jobs/client.ts";
-import { hasAddress } from "../jobs/gather-offers.ts";
-import { openRequestedJob } from "../jobs/open-requested-job.ts";
+import { type GatheredOffers, hasAddress } from "../jobs/gather-offers.ts";
+import { openJobOfRun } from "../jobs/open-requested-job.ts";
 import { startRun } from "../jobs/run-job.ts";
 import { memoryRunStore } from "../jobs/run-store.ts";
 import type { RunAttempt } from "../jobs/types.ts";
@@ -11,10 +11,13 @@ import type { RequesterContract } from "../requester/context.ts";
 import { memoryKeyStore } from "../requester/key-store.ts";
 import { makePackage } from "../requester/make-package.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";
+import type { ChosenOffer } from "../trust/select-offers.ts";
+import { getContractVersion } from "./contract-version.ts";
 import { type KeeperContext, sendKeeperCall } from "./keeper.ts";
 import { getNoncePrefix, getOrderJobOptions, getOrderStake } from "./order.ts";
 import { encodeOrderCall } from "./order-actions.ts";
 import { listReliableProviders } from "./order-jobs.ts";
+import type { PanelPlan, PanelPlanner } from "./panel-planner.ts";
 import { loadSharedBlocks } from "./prepare-order.ts";
 import { type OrderProgram, withOrderInput } from "./program.ts";
 import { getOrderBalance, type OrderState } from "./read-orders.ts";
@@ -25,16 +28,69 @@ const SETTLEMENT_GAS = 200_000;
 /** Enough to announce, collect offers and open. Providers renew their offers until the request expires. */
 const OFFER_WINDOW_S = 300;
 
+/** Providers answer this many requests of one keeper for an order within the offer window. */
+const MAX_REQUESTS = 3;
+
 /**
- * Opens an order's job through the steps of `runJob`, as a public job that `JobOrders` requests.
+ * Opens an order's job through the steps of `runJob`, as a public job that `JobOrders` requests. If some providers
+ * don't offer, or their offers don't hold, it requests the job again without them.
  *
  * @throws RetryableError `ORDER_FUNDS_MISSING`; the errors of `startRun` and `openRequestedJob`.
  */
-export async function openOrderJob(context: KeeperContext, program: OrderProgram, state: OrderState): Promise<void> {
+export async function openOrderJob(
+  context: KeeperContext,
+  program: OrderProgram,
+  state: OrderState,
+  planner: PanelPlanner,
+): Promise<void> {
+  const { seats, quorum } = context.order.terms;
+  await requireStake(context);
+  const minSeats = (await getContractVersion(context)) === 1 ? seats : quorum;
+
+  for (let requests = 1; ; requests++) {
+    let chosen: readonly ChosenOffer[] = [];
+    const onOffers = async ({ selection }: GatheredOffers): Promise<void> => {
+      chosen = selection.chosen;
+    };
+
+    try {
+      return await requestAndOpen(context, program, state, { ...planner.plan(minSeats), minSeats, onOffers });
+    } catch (error) {
+      const seated = chosen.filter(({ role }) => role === "seat");
+      if (isQuorateError(error, "TOO_FEW_OFFERS")) planner.noteShortage(listProviders(seated));
+      else if (isUnexplainedRevert(error)) planner.noteRevert(listProviders(chosen));
+      else throw error;
+
+      if (requests === MAX_REQUESTS || !planner.hasFallback(minSeats)) throw error;
+    }
+  }
+}
+
+function listProviders(chosen: readonly ChosenOffer[]): readonly Address[] {
+  return chosen.map(({ offer }) => offer.provider);
+}
+
+/** A provider can cause one, for example by withdrawing its bond money for a part of one block. */
+function isUnexplainedRevert(error: unknown): boolean {
+  return isQuorateError(error, "TRANSACTION_REVERTED");
+}
+
+type Attempt = PanelPlan & {
+  readonly minSeats: number;
+  readonly onOffers: (offers: GatheredOffers) => Promise<void>;
+};
+
+async function requestAndOpen(
+  context: KeeperContext,
+  program: OrderProgram,
+  state: OrderState,
+  { seats, minSeats, candidates, onOffers }: Attempt,
+): Promise<void> {
   const { client, jobOrders, order, signal } = context;
   const { terms } = order;
-  await requireStake(context);
-  const reliable = state.keeper === undefined ? terms.providers : await listReliableProviders(context);
+  const isFirstJob = state.keeper === undefined;
+  const reliable = isFirstJob ? terms.providers : await listReliableProviders(context);
+
   const sharedBlocks = await loadSharedBlocks(context, program);
   const latest = state.orderedAt + terms.timeout - longestLock(terms);
   const jobs = createOrderJobClient(context, {
@@ -42,26 +98,32 @@ export async function openOrderJob(context: KeeperContext, program: OrderProgram
     // The package leaves its shared files out, so that they aren't hashed again for every order.
     makePackage: (parameters) => ({ ...makePackage(parameters), sharedBlocks }),
   });
+
   // The request has to expire by the order's deadline, even if it's built a few blocks from now.
   const timeLeft = latest - (await getBlockHead(client)).timestamp + terms.revealWindow;
   const offerWindow = Math.min(OFFER_WINDOW_S, timeLeft);
-  const { attempts } = await startRun(
+  const run = await startRun(
     jobs,
     {
       package: withOrderInput(program, hexToBytes(context.input)),
-      options: { ...getOrderJobOptions(terms), callback: jobOrders, callbackGas: SETTLEMENT_GAS, offerWindow },
+      options: { ...getOrderJobOptions(terms), seats, callback: jobOrders, callbackGas: SETTLEMENT_GAS, offerWindow },
       public: true,
       via: "chain",
       // The program has run, and an agreed failure is an answer too. After a bad panel, it's the next keeper's turn.
       localRun: false,
       secondPanel: false,
       preferred: (context.preferred ?? reliable).filter((provider) => hasAddress(reliable, provider)),
-      excluded: context.excluded,
+      excluded: terms.providers.filter((provider) => !hasAddress(candidates, provider)),
     },
     { signal },
   );
-  await openRequestedJob(jobs, (attempts[0] as RunAttempt).jobId, {
+
+  // A small panel may be why an earlier job failed, so slow providers then get all the time for offers.
+  const fallback = seats > minSeats ? { minSeats: isFirstJob ? minSeats : seats } : undefined;
+  await openJobOfRun(jobs, (run.attempts[0] as RunAttempt).jobId, run, {
     signal,
+    fallback,
+    onOffers,
     waitForSpares: false,
     confirm: async (proposal) => {
       await context.confirm?.(proposal);

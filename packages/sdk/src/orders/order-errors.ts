@@ -13,6 +13,14 @@ const tooEarly: ContractErrorRow = {
   docsPath,
 };
 
+const movedOn: ContractErrorRow = {
+  code: "ORDER_MOVED_ON",
+  reason: "The order isn't waiting for this step",
+  advice: "Someone else may have been faster. Read its state again.",
+  retry: true,
+  docsPath,
+};
+
 /** The errors of `JobOrders` that honest callers meet, by name. The others are `ORDER_REFUSED`. */
 export const orderContractErrors: Readonly<Record<string, ContractErrorRow>> = {
   InsufficientBalance: {
@@ -22,13 +30,8 @@ export const orderContractErrors: Readonly<Record<string, ContractErrorRow>> = {
     retry: true,
     docsPath,
   },
-  WrongOrderStatus: {
-    code: "ORDER_MOVED_ON",
-    reason: "The order isn't waiting for this step",
-    advice: "Someone else may have been faster. Read its state again.",
-    retry: true,
-    docsPath,
-  },
+  WrongOrderStatus: movedOn,
+  NothingToRecover: movedOn,
   NotInTurn: tooEarly,
   TooEarlyToFail: tooEarly,
   NotAgent: {

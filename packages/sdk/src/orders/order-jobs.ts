@@ -4,7 +4,7 @@ import { type Address, encodeEventTopics, type Hex } from "viem";
 import { findLog } from "../internal/find-log.ts";
 import { read } from "../internal/read.ts";
 import { hasAddress } from "../jobs/gather-offers.ts";
-import { findJobLogInBlock, type JobLog } from "../requester/job-logs.ts";
+import { findJobLogInBlock, findJobLogNear, type JobLog } from "../requester/job-logs.ts";
 import type { KeeperContext } from "./keeper.ts";
 import { getOrderLogs } from "./read-orders.ts";
 
@@ -13,7 +13,7 @@ export async function findLatestJob(context: KeeperContext): Promise<JobLog<"Job
   const { client, jobOrders, orderId, blockNumber, signal } = context;
   const topics = encodeEventTopics({ abi: jobOrdersAbi, eventName: "OrderOpened", args: { orderId } }).slice(0, 2);
   const opened = await findLog({ ...client, market: jobOrders }, topics as Hex[], blockNumber, { signal });
-  const job = opened && (await findInBlock(context, opened.topics[2] as Hex, "JobOpened", opened));
+  const job = opened && (await findInBlock(context, opened.topics[2] as Hex, opened));
   if (job !== undefined) return job;
   throw new RetryableError(
     "NODE_REFUSED",
@@ -31,8 +31,10 @@ export async function listReliableProviders(context: KeeperContext): Promise<rea
     if (settled.eventName !== "OrderJobSettled") continue;
     const { jobId } = settled.args;
     const opened = logs.find((log) => log.eventName === "OrderOpened" && log.args.jobId === jobId);
-    const places = (opened && (await findInBlock(context, jobId, "JobOpened", opened)))?.args.places ?? [];
-    const results = (await findInBlock(context, jobId, "JobSettled", settled))?.args.results ?? [];
+    const places = (opened && (await findInBlock(context, jobId, opened)))?.args.places ?? [];
+    // A recovered settlement is in an earlier block.
+    const near = { hint: settled.blockNumber, fromBlock: context.blockNumber, signal: context.signal };
+    const results = (await findJobLogNear(context.client, jobId, "JobSettled", near))?.args.results ?? [];
     for (const [place, { provider }] of places.entries())
       if (UNHELPFUL.includes(results[place]?.verdict ?? Verdict.None)) failed.push(provider);
   }
@@ -40,11 +42,10 @@ export async function listReliableProviders(context: KeeperContext): Promise<rea
 }
 
 /** The market's event is in the same transaction as the order's. */
-function findInBlock<Name extends "JobOpened" | "JobSettled">(
+function findInBlock(
   { client }: KeeperContext,
   jobId: Hex,
-  name: Name,
   { blockNumber }: { readonly blockNumber: number },
-): Promise<JobLog<Name> | undefined> {
-  return read(findJobLogInBlock(client, jobId, name, blockNumber));
+): Promise<JobLog<"JobOpened"> | undefined> {
+  return read(findJobLogInBlock(client, jobId, "JobOpened", blockNumber));
 }

@@ -9,6 +9,7 @@ export type OrderTerms = {
   readonly token: Address;
   /** Only they can be on the panel, and they take turns as keepers. */
   readonly providers: readonly Address[];
+  /** A maximum: a job may have as few as `quorum`. */
   readonly seats: number;
   readonly quorum: number;
   /** A maximum. */
@@ -98,7 +99,7 @@ export function getNoncePrefix(orderId: Hex, keeper: Address): bigint {
   return BigInt(slice(hash, 0, 16));
 }
 
-/** The options of an order's job, apart from its callback. The contract accepts no others. */
+/** The options of an order's job, apart from its callback. The contract accepts no others, except fewer seats. */
 export function getOrderJobOptions(terms: OrderTerms): JobOptions {
   const { token, maxPrice, bond, seats, quorum, spares, commitWindow, revealWindow } = terms;
   const fees = { calloutBps: 1_000, standbyBps: 500, carrierFee: defaultCarrierFee(maxPrice) };
