@@ -10,7 +10,10 @@ import type { Policy } from "./policy.ts";
 import type { SharedBlocks } from "./shared-blocks.ts";
 
 /** What the agent needs for jobs that contracts order. */
-export type OrderPorts = Pick<Keeper, "client" | "jobOrders" | "programStore">;
+export type OrderPorts = Pick<Keeper, "client" | "jobOrders" | "programStore"> & {
+  /** The contract that `jobOrders` replaced. */
+  readonly previousJobOrders?: Address | undefined;
+};
 
 /** The agent's dependencies and settings. */
 export type AgentPorts = {

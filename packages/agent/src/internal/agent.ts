@@ -14,6 +14,7 @@ import { type Explanation, explainJob } from "./explain.ts";
 import { createHorizonTracker, type HorizonTracker, KEEP } from "./horizons.ts";
 import type { ChainFact, ExplainingEventName, FactEventName, JournalEntry } from "./journal-entry.ts";
 import { OfferMaker } from "./offer-maker.ts";
+import { isOrderContract, listOrderContracts } from "./orders/order-contracts.ts";
 import { OrderKeeper, type SeenOrderEvent } from "./orders/order-keeper.ts";
 import { OrderRequests } from "./orders/order-requests.ts";
 import { createSparePlaces, type SparePlaces } from "./orders/spare-places.ts";
@@ -187,7 +188,7 @@ class ProviderAgent implements Agent {
     this.#follower = createFollower({
       sources,
       store,
-      filter: { address: orders === undefined ? domain.market : [domain.market, orders.jobOrders] },
+      filter: { address: orders === undefined ? domain.market : [domain.market, ...listOrderContracts(orders)] },
       chainId: this.#ports.domain.chainId,
       fromBlock: snapshot?.fromBlock ?? this.#ports.fromBlock,
       confirmations: Math.max(policy.finality.depth, policy.confirmations),
@@ -297,7 +298,7 @@ class ProviderAgent implements Agent {
     }
     for (const block of blocks) {
       for (const log of block.logs) {
-        if (log.address.toLowerCase() === this.#ports.orders?.jobOrders.toLowerCase()) {
+        if (isOrderContract(this.#ports.orders, log.address)) {
           const event = decodeOrderLog(log);
           if (event !== undefined) ordered.push({ event, log, at: block.timestamp });
           continue;

@@ -13,6 +13,8 @@ export type AgentConfig = {
   readonly market: Address;
   /** Address of the `JobOrders` contract. Needed to keep orders, and to tell their consumers apart. */
   readonly jobOrders?: Address | undefined;
+  /** The `JobOrders` that it replaced, whose orders are served too. */
+  readonly previousJobOrders?: Address | undefined;
   /** First block to read, usually the market's deployment. Only used on the first start. */
   readonly fromBlock: number;
   /** The provider's account, which holds its bonds and standing. */
@@ -62,6 +64,7 @@ export const agentConfigSchema: z.ZodType<AgentConfig> = z.strictObject({
   chainId: z.int().positive(),
   market: addressSetting,
   jobOrders: addressSetting.optional(),
+  previousJobOrders: addressSetting.optional(),
   fromBlock: z.int().min(0).default(0),
   provider: addressSetting,
   rpcUrls: z.array(urlSetting).min(1).max(10),

@@ -32,6 +32,9 @@ export function registerAgentMetrics(metrics: Metrics, status: () => AgentStatus
   metrics.labelled("keeper_at_risk_base_units", "Stake lost in the last day or at risk now, by token", "token", () =>
     Object.entries(status().keeper?.atRisk ?? {}).map(([token, amount]) => [token, Number(amount)] as const),
   );
+  metrics.labelled("keeper_staked_base_units", "Stakes that haven't come back yet, by token", "token", () =>
+    Object.entries(status().keeper?.staked ?? {}).map(([token, amount]) => [token, Number(amount)] as const),
+  );
   metrics.gauge("agent_journal_entries", "Lines of the journal", [], () => status().entries);
   metrics.gauge("agent_head_block", "Newest block that the agent has acted on", [], () => status().head?.number ?? 0);
   metrics.gauge("agent_final_block", "Newest block that is final by the policy", [], () => status().final?.number ?? 0);

@@ -152,6 +152,7 @@ async function lead(
       workers: workers && createWorkersPort(workers, { urls: config.relays, domain }),
       orders: config.jobOrders && {
         jobOrders: config.jobOrders,
+        previousJobOrders: config.previousJobOrders,
         client: { ...domain, public: createPublicClient({ transport: fallback(transports, { retryCount: 0 }) }) },
         programStore: fileRunStore({ directory: join(config.dataDir, "order-programs") }),
       },

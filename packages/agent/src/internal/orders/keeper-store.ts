@@ -24,7 +24,11 @@ const ANNOUNCEMENTS = { perConsumer: 24, total: 96 };
 const WAITING = 1;
 
 /** An order that the agent has picked up. */
-export type KeptOrder = PlacedOrder & { readonly deadline: number };
+export type KeptOrder = PlacedOrder & {
+  readonly deadline: number;
+  /** Its contract. Rows from release c8374195 lack it, and belong to the network's first one. */
+  readonly jobOrders?: Address | undefined;
+};
 
 /** What a keeper risks with one job. */
 export type Risk = {
@@ -45,9 +49,13 @@ export class KeeperStore {
     this.#db = db;
   }
 
-  add(orderId: Hex, deadline: number, { topics, data, blockNumber }: RawLog): void {
-    const log = JSON.stringify({ topics, data, blockNumber });
+  add(orderId: Hex, deadline: number, { address, topics, data, blockNumber }: RawLog): void {
+    const log = JSON.stringify({ address, topics, data, blockNumber });
     this.#db.prepare("INSERT OR REPLACE INTO kept_order VALUES (?, ?, ?, ?)").run(orderId, blockNumber, deadline, log);
+  }
+
+  has(orderId: Hex): boolean {
+    return this.#db.prepare("SELECT 1 FROM kept_order WHERE order_id = ?").get(orderId) !== undefined;
   }
 
   remove(orderId: Hex): void {
@@ -109,10 +117,10 @@ export class KeeperStore {
     this.#db.prepare("INSERT INTO keeper_announcement VALUES (NULL, ?, ?, ?)").run(orderId, consumer, now);
   }
 
-  /** Stops counting an order's latest announcement, once this keeper has opened its job. */
+  /** Stops counting an order's latest announcements, once this keeper has opened its job. An absent provider takes two. */
   removeAnnouncement(orderId: Hex): void {
-    const latest = "SELECT max(id) FROM keeper_announcement WHERE order_id = ?";
-    this.#db.prepare(`DELETE FROM keeper_announcement WHERE id = (${latest})`).run(orderId);
+    const latest = "SELECT id FROM keeper_announcement WHERE order_id = ? ORDER BY id DESC LIMIT 2";
+    this.#db.prepare(`DELETE FROM keeper_announcement WHERE id IN (${latest})`).run(orderId);
   }
 
   #requirePace(limit: number, now: number, consumer?: Address): void {
@@ -140,7 +148,8 @@ export function listKeptOrders(db: DatabaseSync): readonly KeptOrder[] {
     .prepare("SELECT log, deadline FROM kept_order ORDER BY block")
     .all()
     .flatMap(({ log, deadline }) => {
-      const placed = toPlacedOrder(JSON.parse(log as string));
-      return placed === undefined ? [] : [{ ...placed, deadline: deadline as number }];
+      const stored: RawLog = JSON.parse(log as string);
+      const placed = toPlacedOrder(stored);
+      return placed === undefined ? [] : [{ ...placed, deadline: deadline as number, jobOrders: stored.address }];
     });
 }

@@ -21,6 +21,7 @@ import {
   type KeepOrderOptions,
   keepOrder,
   type OrderEvent,
+  type OrderState,
   toPlacedOrder,
 } from "@quorate/sdk/orders";
 import { formatUnits, isAddressEqual } from "viem";
@@ -39,6 +40,10 @@ export type SeenOrderEvent = { readonly event: OrderEvent; readonly log: RawLog;
 
 /** The work on one order. */
 type Task = {
+  readonly jobOrders: Address;
+  readonly token: Address;
+  /** The order's state on chain, if its latest job is this keeper's. */
+  ownJob?: OrderState | undefined;
   readonly stop: AbortController;
   /** Fires with each new block. */
   readonly pulse: Pulse;
@@ -69,8 +74,16 @@ export class OrderKeeper {
 
   status(): KeeperStatus {
     const tokens = Object.keys(this.#ports.policy.tokens) as Address[];
-    const atRisk = Object.fromEntries(tokens.map((token) => [token, this.#store.sumRisk(token, this.#now())]));
-    return { orders: this.#tasks.size, sent: { ...this.#sent }, failures: { ...this.#failures }, atRisk };
+    const byToken = (sum: (token: Address) => bigint) => Object.fromEntries(tokens.map((token) => [token, sum(token)]));
+    const tasks = [...this.#tasks.values()];
+
+    return {
+      orders: tasks.length,
+      sent: { ...this.#sent },
+      failures: { ...this.#failures },
+      atRisk: byToken((token) => this.#store.sumRisk(token, this.#now()) + sumStakes(tasks.filter(isSettled), token)),
+      staked: byToken((token) => sumStakes(tasks, token)),
+    };
   }
 
   /** Runs inside the follower's transaction, so that no order is lost in a crash. */
@@ -103,7 +116,8 @@ export class OrderKeeper {
   async run(signal: AbortSignal): Promise<void> {
     this.#signal = signal;
     for (const kept of this.#store.list()) this.#start(kept);
-    for (const token of Object.keys(this.#ports.policy.tokens) as Address[]) void this.#warnOfStake(token, 1n);
+    for (const token of Object.keys(this.#ports.policy.tokens) as Address[])
+      void this.#warnOfStake({ jobOrders: this.#ports.jobOrders, token }, 1n);
     await untilAborted(signal);
     await Promise.all(this.#running);
   }
@@ -113,17 +127,27 @@ export class OrderKeeper {
     const placed = toPlacedOrder(log);
     if (placed === undefined || !isListed(placed.order.terms, provider)) return undefined;
     const { orderId, order } = placed;
+    // The same order in the other contract must not replace one that holds a stake.
+    if (this.#store.has(orderId)) return undefined;
+
     const reason = judgeOrder(policy, provider, order);
     logger.info(reason === undefined ? "order_picked_up" : "order_declined", { orderId, reason });
     if (reason !== undefined) return undefined;
     this.#store.add(orderId, deadline, log);
-    return { ...placed, deadline };
+    return { ...placed, deadline, jobOrders: log.address };
   }
 
   #start(kept: KeptOrder): void {
     const { orderId } = kept;
     if (this.#signal === undefined || this.#tasks.has(orderId)) return;
-    const task: Task = { stop: new AbortController(), pulse: new Pulse(), changedIn: 0, isStale: false };
+    const task: Task = {
+      jobOrders: kept.jobOrders ?? this.#ports.previousJobOrders ?? this.#ports.jobOrders,
+      token: kept.order.terms.token,
+      stop: new AbortController(),
+      pulse: new Pulse(),
+      changedIn: 0,
+      isStale: false,
+    };
     const signal = AbortSignal.any([this.#signal, task.stop.signal]);
     this.#tasks.set(orderId, task);
     const running = this.#keep(kept, task, signal)
@@ -142,7 +166,7 @@ export class OrderKeeper {
     const { orderId } = kept;
     // A transaction from before a restart may still take effect.
     for (const { key } of listPendingCalls(this.#ports, orderId)) await outbox.wait(key, signal);
-    const keep = () => keepOrder(this.#createKeeper(kept), kept, this.#getOptions(kept, task, signal));
+    const keep = () => keepOrder(this.#createKeeper(kept, task), kept, this.#getOptions(kept, task, signal));
     await keep();
     // Look again once the end is too deep for a reorg.
     const endedBy = this.#getHead().number + 1;
@@ -152,12 +176,12 @@ export class OrderKeeper {
     logger.info("order_ended", { orderId, status });
   }
 
-  #createKeeper({ orderId, order }: KeptOrder): Keeper {
-    const { client, jobOrders, programStore, relays, provider, outbox, sandbox, sharedBlocks, logger } = this.#ports;
+  #createKeeper({ orderId, order }: KeptOrder, task: Task): Keeper {
+    const { client, programStore, relays, provider, outbox, sandbox, sharedBlocks, logger } = this.#ports;
     const ports = { ...this.#ports, getState: this.#getState };
     return {
       client,
-      jobOrders,
+      jobOrders: task.jobOrders,
       relays,
       provider,
       programStore,
@@ -170,7 +194,7 @@ export class OrderKeeper {
         address: outbox.address,
         send: (call, signal) => {
           if (call.step !== "announce") return sendThroughOutbox(ports, orderId, call, signal);
-          this.#requireRoomToLose(order.terms.token, 1n);
+          this.#requireRoomToLose(task, 1n);
           const consumer = order.consumer.toLowerCase() as Address;
           const isAllowed = ports.policy.requesters.allow.includes(consumer);
           const admit = () => this.#store.addAnnouncement(orderId, consumer, isAllowed, this.#now());
@@ -183,16 +207,18 @@ export class OrderKeeper {
   #getOptions(kept: KeptOrder, task: Task, signal: AbortSignal): KeepOrderOptions {
     const { policy, provider, sandbox } = this.#ports;
     const { orderId, order } = kept;
+    const isAllowed = policy.requesters.allow.includes(order.consumer.toLowerCase() as Address);
     return {
       signal,
+      maxLockSeconds: isAllowed ? Number.POSITIVE_INFINITY : undefined,
       preferred: policy.panel.unknown === "accept" ? undefined : [provider, ...listKnownProviders(policy, provider)],
       excluded: policy.panel.deny,
       decline: (pkg, result) =>
         judgeOrder(policy, provider, order, result?.kind === "ok" ? result.output.length : 0) ??
         judgeOrderPackage(policy, sandbox, order, pkg),
-      confirm: (proposal) => this.#confirm(orderId, proposal),
-      onEvent: (event) => this.#noteEvent(orderId, event),
-      onError: (error, step) => this.#noteError(kept, error, step),
+      confirm: (proposal) => this.#confirm(orderId, task, proposal),
+      onEvent: (event) => this.#noteEvent(orderId, task, event),
+      onError: (error, step) => this.#noteError(kept, task, error, step),
       wait: async ({ until, seenBlock }, inner) => {
         await waitUntil(task, inner, () => task.isStale || task.changedIn > seenBlock || this.#now() >= until);
         task.isStale = false;
@@ -201,7 +227,7 @@ export class OrderKeeper {
   }
 
   /** Unknown providers could fail on purpose, to collect no-result fees from the stake. */
-  #confirm(orderId: Hex, { jobId, request, selection }: RunProposal): void {
+  #confirm(orderId: Hex, task: Task, { jobId, request, selection }: RunProposal): void {
     const { policy, provider } = this.#ports;
     const offers = selection.chosen.map(({ offer }) => offer);
     const terms = termsOf(request, selection.spares, offers);
@@ -211,13 +237,17 @@ export class OrderKeeper {
       throw new FatalError("RUN_DECLINED", `The policy declines the panel: ${reason.message}. Nothing was staked.`);
     const { token, expiry } = request;
     const amount = getMaxLoss(terms);
-    this.#requireRoomToLose(token, amount, jobId);
+    this.#requireRoomToLose(task, amount, jobId);
     this.#store.addRisk({ jobId, orderId, token, amount, expiry }, this.#now());
   }
 
-  #requireRoomToLose(token: Address, amount: bigint, jobId?: Hex): void {
+  #requireRoomToLose({ jobOrders, token }: Task, amount: bigint, jobId?: Hex): void {
     const limit = getKeeperLimits(this.#ports.policy, token)?.maxDailyLoss ?? 0n;
-    const total = this.#store.sumRisk(token, this.#now(), jobId) + amount;
+    // A stake that one contract withholds doesn't stop the other's orders.
+    const withheld = [...this.#tasks.values()].filter(
+      (task) => isSettled(task) && isAddressEqual(task.jobOrders, jobOrders),
+    );
+    const total = this.#store.sumRisk(token, this.#now(), jobId) + sumStakes(withheld, token) + amount;
     if (total <= limit) return;
     throw new RetryableError(
       "KEEPER_LOSS_LIMIT",
@@ -226,19 +256,22 @@ export class OrderKeeper {
     );
   }
 
-  #noteEvent(orderId: Hex, event: KeeperEvent): void {
-    const { logger } = this.#ports;
+  #noteEvent(orderId: Hex, task: Task, event: KeeperEvent): void {
+    const { logger, outbox } = this.#ports;
+    if (event.type === "state") {
+      const isOwn = event.state.keeper?.toLowerCase() === outbox.address.toLowerCase();
+      task.ownJob = isOwn ? event.state : undefined;
+    }
     if (event.type === "ran") logger.info("order_ran", { orderId, result: event.result.kind });
     if (event.type !== "sent") return;
     this.#sent[event.step] = (this.#sent[event.step] ?? 0) + 1;
     logger.info("order_step_sent", { orderId, step: event.step, hash: event.hash });
   }
 
-  #noteError({ orderId, order, deadline }: KeptOrder, error: unknown, step: KeeperStep): void {
+  #noteError({ orderId, deadline }: KeptOrder, task: Task, error: unknown, step: KeeperStep): void {
     const { code = "UNEXPECTED", details } = isQuorateError(error) ? error : {};
     this.#failures[code] = (this.#failures[code] ?? 0) + 1;
-    if (code === "ORDER_FUNDS_MISSING")
-      void this.#warnOfStake(order.terms.token, BigInt(details?.required ?? 1), orderId);
+    if (code === "ORDER_FUNDS_MISSING") void this.#warnOfStake(task, BigInt(details?.required ?? 1), orderId);
     else this.#ports.logger.warn("order_step_failed", { orderId, step, error });
     if (code !== "ORDER_UNKNOWN" || this.#now() < deadline) return;
     // A reorg removed it while the agent wasn't following the chain.
@@ -247,8 +280,12 @@ export class OrderKeeper {
   }
 
   /** Logs the command that funds the keeper, if its balance is below `required`. */
-  async #warnOfStake(token: Address, required: bigint, orderId?: Hex): Promise<void> {
-    const { client, jobOrders, outbox, policy, logger } = this.#ports;
+  async #warnOfStake(
+    { jobOrders, token }: Pick<Task, "jobOrders" | "token">,
+    required: bigint,
+    orderId?: Hex,
+  ): Promise<void> {
+    const { client, outbox, policy, logger } = this.#ports;
     const account = outbox.address;
     try {
       const balance = await getOrderBalance(client, { jobOrders, token, account });
@@ -256,7 +293,8 @@ export class OrderKeeper {
       const amount =
         orderId === undefined ? (getKeeperLimits(policy, token)?.suggestedStake ?? 0n) : required - balance;
       const { decimals } = await getToken(client, { token });
-      const fix = `quorate order deposit ${formatUnits(amount, decimals)} --for ${account} --token ${token}`;
+      const contract = isAddressEqual(jobOrders, this.#ports.jobOrders) ? "" : " --previous";
+      const fix = `quorate order deposit ${formatUnits(amount, decimals)} --for ${account} --token ${token}${contract}`;
       logger.warn("keeper_lacks_stake", { orderId, token, balance, fix });
     } catch (error) {
       logger.warn("keeper_stake_not_read", { token, error });
@@ -270,6 +308,16 @@ export class OrderKeeper {
   #now(): number {
     return this.#getHead().timestamp;
   }
+}
+
+/** A stake that outlasts its job is in the hands of whoever knows the result. Only version 1 of the contract has those. */
+function isSettled({ ownJob }: Task): boolean {
+  return ownJob?.status !== "running";
+}
+
+function sumStakes(tasks: readonly Task[], token: Address): bigint {
+  const inToken = tasks.filter((task) => isAddressEqual(task.token, token));
+  return inToken.reduce((sum, { ownJob }) => sum + (ownJob?.stake ?? 0n), 0n);
 }
 
 /** Waits for a new block after which a condition holds. */

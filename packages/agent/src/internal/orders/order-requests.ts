@@ -3,6 +3,7 @@ import { getOrder, type OrderEvent, type OrderTerms } from "@quorate/sdk/orders"
 import type { AgentPorts, OrderPorts } from "../agent-ports.ts";
 import type { Reason } from "../judge-panel.ts";
 import type { AgentState } from "../state.ts";
+import { isOrderContract } from "./order-contracts.ts";
 
 type Announcement = {
   readonly orderId: Hex;
@@ -57,7 +58,8 @@ export class OrderRequests {
   /** Why an order's request gets no offer, whatever its terms. Undefined for other requests. */
   async findProblem(request: Request, signal: AbortSignal): Promise<Reason | undefined> {
     if (!this.#isOrdered(request)) return undefined;
-    const { jobOrders, client } = this.#orders;
+    const { client } = this.#orders;
+    const jobOrders = request.requester;
     if (this.#ports.policy.requesters.deny.includes(jobOrders.toLowerCase() as Address))
       return { code: "REQUESTER_DENIED", message: `all orders are denied, because ${jobOrders} is` };
     const orderId = this.#find(request)?.orderId;
@@ -87,7 +89,7 @@ export class OrderRequests {
   }
 
   #isOrdered({ requester }: Request): boolean {
-    return requester.toLowerCase() === this.#orders.jobOrders.toLowerCase();
+    return isOrderContract(this.#orders, requester);
   }
 
   #find(request: Request): Announcement | undefined {
