@@ -33,6 +33,10 @@ export type Network = {
   readonly jobOrders?: Address | undefined;
   /** Hash of the transaction that deployed `JobOrders`, for verifying its bytecode. */
   readonly jobOrdersDeployment?: Hex | undefined;
+  /** The `JobOrders` that `jobOrders` replaced. Deployed consumers stay with it, so keepers serve both. */
+  readonly previousJobOrders?: Address | undefined;
+  /** Hash of the transaction that deployed that one. */
+  readonly previousJobOrdersDeployment?: Hex | undefined;
   /** Code hashes of verifiers to accept besides the built-in ones, by circuit. */
   readonly verifiers?: Readonly<Record<string, readonly Hex[]>> | undefined;
   /** Verification keys from a trusted setup, as snarkjs exports them, by circuit or code hash. */
@@ -79,6 +83,8 @@ export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   jobOrders: addressSetting.optional(),
   // Not in `deployments`, where earlier versions reject a network file with unknown members.
   jobOrdersDeployment: hashSetting.optional(),
+  previousJobOrders: addressSetting.optional(),
+  previousJobOrdersDeployment: hashSetting.optional(),
   verifiers: z.record(z.string().regex(/^[a-z0-9-]{1,64}$/), z.array(hashSetting)).optional(),
   verificationKeys: z.record(z.string().regex(/^[a-z0-9-]{1,66}$/), z.record(z.string(), z.unknown())).optional(),
   verifierAddresses: z.record(z.string().regex(/^[a-z0-9-]{1,64}$/), addressSetting).optional(),
@@ -105,6 +111,8 @@ const SHARED = [
   "queryMarket",
   "jobOrders",
   "jobOrdersDeployment",
+  "previousJobOrders",
+  "previousJobOrdersDeployment",
   "fromBlock",
   "deployments",
   "token",

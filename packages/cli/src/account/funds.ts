@@ -165,11 +165,12 @@ function parseAccount({ home }: Context, text: string, what: string): Address {
 /** Parses a payment's recipient. The market's contracts are rejected, because they couldn't return the money. */
 export function parseReceiver(context: Context, token: Token, text: string, option: string): Address {
   const receiver = parseAccount(context, text, option);
-  const { market, queryMarket, jobOrders } = context.network().network;
+  const { market, queryMarket, jobOrders, previousJobOrders } = context.network().network;
   const contracts = {
     "the job market": market,
     "the query market": queryMarket,
     orders: jobOrders,
+    "earlier orders": previousJobOrders,
     "the token": token.address,
   };
   for (const [name, address] of Object.entries(contracts)) {

@@ -114,9 +114,10 @@ export function networkCommand(command: Command): void {
   command
     .command("deploy-orders [name]")
     .description("add the order contract to a network that lacks it, so that contracts can order jobs")
+    .option("--upgrade", "add the current version next to an older one, which keepers go on serving")
     .action(
-      action(async (typed, name: string | undefined) =>
-        (await import("../network/job-orders.ts")).deployJobOrders(switchNetwork(typed, name)),
+      action(async (typed, name: string | undefined, options: { readonly upgrade?: boolean }) =>
+        (await import("../network/job-orders.ts")).deployJobOrders(switchNetwork(typed, name), options),
       ),
     );
 

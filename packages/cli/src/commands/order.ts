@@ -52,12 +52,16 @@ export function orderCommand(command: Command): void {
     .command("keep <order>")
     .description("carry an order to its end as its keeper: run and deliver it, or refund it if it has expired")
     .option("--provider <address>", "take the turn of this provider, whose agent your key is")
+    .option("--max-lock <duration>", "the longest that the order may lock your stake (default: 7d)")
     .action(lazyAction(async () => (await keeper()).keep));
 
   command
     .command("retry <order>")
     .description("call an order's consumer again, after its callback failed")
     .action(lazyAction(async () => (await keeper()).retry));
+
+  for (const onChain of command.commands.filter((each) => each.name() !== "try"))
+    onChain.option("--previous", "use the order contract that the network had before its upgrade");
 }
 
 /** Adds the options that are part of a program's ID. */

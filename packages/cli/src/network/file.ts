@@ -64,6 +64,8 @@ export async function buildWebConfig(context: Context, options: ExportOptions): 
     token: _token,
     deployments: _deployments,
     jobOrdersDeployment: _jobOrdersDeployment,
+    previousJobOrders: _previous,
+    previousJobOrdersDeployment: _previousDeployment,
     verifierAddresses: _addresses,
     ...shared
   } = getSharedSettings(network);

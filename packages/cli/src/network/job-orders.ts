@@ -1,6 +1,7 @@
 import type { Context } from "../framework/context.ts";
 import type { Network } from "../state/config.ts";
 import { type Deployments, openDeployments } from "./deployments.ts";
+import { isJobOrdersV1 } from "./job-orders-v1.ts";
 import { saveNetwork } from "./settings.ts";
 import { creationCodes, describeUnconfirmed, verifyBytecode } from "./verify.ts";
 
@@ -16,8 +17,15 @@ export async function addJobOrders(network: Network, { deploy }: Pick<Deployment
  *
  * @throws What {@link verifyBytecode} throws.
  */
-export async function deployJobOrders(context: Context): Promise<void> {
-  const { name, network: before } = context.network();
+export async function deployJobOrders(context: Context, options: { readonly upgrade?: boolean } = {}): Promise<void> {
+  const { name, network: saved } = context.network();
+  const isOutdated = await hasVersion1(context, saved);
+  if (isOutdated && !options.upgrade)
+    context.output.warn(
+      `The order contract is version 1. To add version 2: ${context.next("network deploy-orders --upgrade")}`,
+    );
+
+  const before = isOutdated && options.upgrade ? retireJobOrders(saved) : saved;
   const network = await addJobOrders(before, openDeployments(context));
   const doubt = describeUnconfirmed(network, await verifyBytecode(context, network));
   if (doubt !== undefined) context.output.warn(doubt);
@@ -26,4 +34,15 @@ export async function deployJobOrders(context: Context): Promise<void> {
     `The order contract is at ${network.jobOrders}.`,
     `Keepers need the new network file: ${context.next("network export")}`,
   ]);
+}
+
+async function hasVersion1(context: Context, { jobOrders }: Network): Promise<boolean> {
+  if (jobOrders === undefined) return false;
+
+  const client = await context.reader();
+  return isJobOrdersV1((await client.public.getCode({ address: jobOrders })) ?? "0x");
+}
+
+function retireJobOrders({ jobOrders, jobOrdersDeployment, ...network }: Network): Network {
+  return { ...network, previousJobOrders: jobOrders, previousJobOrdersDeployment: jobOrdersDeployment };
 }

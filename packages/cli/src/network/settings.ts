@@ -225,11 +225,13 @@ export function parseNetworkName(name: string): string {
  */
 function mergeNetworkFile(name: string, saved: Network | undefined, file: NetworkFile): Partial<Network> {
   if (saved === undefined) return file;
-  const differs = (field: "market" | "queryMarket" | "jobOrders"): boolean => {
+  const differs = (field: "market" | "queryMarket" | "jobOrders" | "previousJobOrders"): boolean => {
     const [own, other] = [saved[field], file[field]];
     return own !== undefined && other !== undefined && !isAddressEqual(own, other);
   };
-  if (saved.chainId !== file.chainId || differs("market") || differs("queryMarket") || differs("jobOrders")) {
+  const isUpgrade = saved.jobOrders?.toLowerCase() === file.previousJobOrders?.toLowerCase();
+  const losesOrders = differs("previousJobOrders") || (differs("jobOrders") && !isUpgrade);
+  if (saved.chainId !== file.chainId || differs("market") || differs("queryMarket") || losesOrders) {
     throw new FatalError(
       "USAGE_NETWORK",
       `Network "${name}" has a different market from the file. Nothing was changed. Add the file under another name.`,

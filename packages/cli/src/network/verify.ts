@@ -7,6 +7,7 @@ import { BaseError, encodeDeployData, isAddressEqual, keccak256, type PublicClie
 import { connect } from "../chain/rpc-clients.ts";
 import type { Context } from "../framework/context.ts";
 import type { Network } from "../state/config.ts";
+import { deploysJobOrdersV1, isJobOrdersV1 } from "./job-orders-v1.ts";
 
 /** The market's minimum and maximum window in seconds: the widest range that the contracts allow on a real chain. */
 const WINDOWS = [300, 604_800] as const;
@@ -128,6 +129,8 @@ function listChecks({
   queryMarket,
   jobOrders,
   jobOrdersDeployment,
+  previousJobOrders,
+  previousJobOrdersDeployment,
   deployments,
   verifiers,
   verifierAddresses = {},
@@ -135,14 +138,14 @@ function listChecks({
   const made = (
     contract: string,
     address: Address,
-    runtime: Hex,
+    isKnown: (code: Hex) => boolean,
     hash: Hex | undefined,
     isOurs: (input: Hex, node: PublicClient) => Promise<boolean>,
   ): Check => ({
     contract,
     address,
     async judge(node, code) {
-      if (!matchesBuild(code, runtime)) return OTHER_CODE;
+      if (!isKnown(code)) return OTHER_CODE;
       if (hash === undefined) return undefined;
       const { to, input } = await node.getTransaction({ hash });
       const { status, contractAddress } = await node.getTransactionReceipt({ hash });
@@ -158,14 +161,17 @@ function listChecks({
       (await node.getCode({ address: poseidon })) === poseidon2Artifact.deployedBytecode
     );
   };
-  const checkOrders = (address: Address): Check => {
-    const isOurs = async (input: Hex): Promise<boolean> => input === creationCodes.jobOrders(market);
-    const check = made("order contract", address, jobOrdersArtifact.deployedBytecode, jobOrdersDeployment, isOurs);
+  const checkOrders = (contract: string, address: Address, hash: Hex | undefined): Check => {
+    const isKnown = (code: Hex): boolean =>
+      matchesBuild(code, jobOrdersArtifact.deployedBytecode) || isJobOrdersV1(code);
+    const isOurs = async (input: Hex): Promise<boolean> =>
+      input === creationCodes.jobOrders(market) || deploysJobOrdersV1(input, market);
+    const check = made(contract, address, isKnown, hash, isOurs);
     return {
       ...check,
       async judge(node, code) {
         // It sends every deposit to its market, so check that even without the transaction.
-        const served = matchesBuild(code, jobOrdersArtifact.deployedBytecode)
+        const served = isKnown(code)
           ? await node.readContract({ address, abi: jobOrdersAbi, functionName: "market" })
           : market;
         return isAddressEqual(served, market) ? await check.judge(node, code) : `belongs to the market ${served}`;
@@ -176,18 +182,21 @@ function listChecks({
     made(
       "job market",
       market,
-      jobMarketArtifact.deployedBytecode,
+      (code) => matchesBuild(code, jobMarketArtifact.deployedBytecode),
       deployments?.market,
       async (input) => input === creationCodes.market(),
     ),
-    ...(jobOrders === undefined ? [] : [checkOrders(jobOrders)]),
+    ...(jobOrders === undefined ? [] : [checkOrders("order contract", jobOrders, jobOrdersDeployment)]),
+    ...(previousJobOrders === undefined
+      ? []
+      : [checkOrders("previous order contract", previousJobOrders, previousJobOrdersDeployment)]),
     ...(queryMarket === undefined
       ? []
       : [
           made(
             "query market",
             queryMarket,
-            queryMarketArtifact.deployedBytecode,
+            (code) => matchesBuild(code, queryMarketArtifact.deployedBytecode),
             deployments?.queryMarket,
             isQueryMarket,
           ),

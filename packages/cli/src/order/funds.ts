@@ -1,5 +1,7 @@
 import { FatalError, isQuorateError } from "@quorate/core";
+import { toContractError } from "@quorate/sdk";
 import { depositOrderFunds, getOrderBalance, withdrawOrderFunds } from "@quorate/sdk/orders";
+import { type Address, isAddressEqual, parseAbi } from "viem";
 import { parseReceiver } from "../account/funds.ts";
 import { requireNonZero } from "../chain/deposit.ts";
 import { payOnce, reportResumed } from "../chain/pay-once.ts";
@@ -19,6 +21,7 @@ export async function deposit(
   const amount = token.parse(text, "The deposit");
   requireNonZero(amount);
   const account = options.for === undefined ? context.address() : parseReceiver(context, token, options.for, "--for");
+  await requireUsableDeposit(context, jobOrders, account);
   const client = await getOrderSigner(context);
   const funds = { jobOrders, token: token.address, account };
   const what = ["order-deposit", jobOrders, token.address, account, String(amount)];
@@ -34,6 +37,29 @@ export async function deposit(
     `Transaction ${paid.hash}`,
     ...reportResumed(paid),
   ]);
+}
+
+const consumerAbi = parseAbi(["function jobOrders() view returns (address)"]);
+
+/** A consumer can neither spend nor withdraw a balance in another order contract than its own. */
+async function requireUsableDeposit(context: Context, jobOrders: Address, account: Address): Promise<void> {
+  const client = await context.reader();
+  const own = await client.public
+    .readContract({ address: account, abi: consumerAbi, functionName: "jobOrders" })
+    .catch((error: unknown) => {
+      // A keeper, or a contract of another kind, has no such function.
+      const failure = toContractError(error);
+      if (isQuorateError(failure, "NODE_UNREACHABLE")) throw failure;
+      return jobOrders;
+    });
+  if (isAddressEqual(own, jobOrders)) return;
+
+  const isPrevious = own.toLowerCase() === context.network().network.previousJobOrders?.toLowerCase();
+  throw new FatalError(
+    "USAGE_RECEIVER",
+    `${account} orders from ${own}, so a deposit in ${jobOrders} would be lost. Nothing was sent. ` +
+      (isPrevious ? "Add --previous." : "Check the address, the network and --previous."),
+  );
 }
 
 /** `quorate order withdraw`. */
@@ -55,7 +81,7 @@ export async function withdraw(
       throw new FatalError(
         "ORDER_FUNDS_MISSING",
         "Your key has no balance for orders. Nothing was sent. " +
-          "To withdraw a consumer's balance, its deployer calls withdrawOrderFunds(to, amount) on it.",
+          "To withdraw a consumer's balance, its funder calls withdrawOrderFunds(to, amount) on it.",
       );
     }
     amount ??= balance;

@@ -5,7 +5,7 @@ import { type KeeperEvent, keepOrder, retryOrderCallback } from "@quorate/sdk/or
 import { formatUnits } from "viem";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
-import { parseAddress } from "../input/units.ts";
+import { parseAddress, parseDuration } from "../input/units.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { runWithPinnedNode } from "../package/preview.ts";
 import { getRunStore } from "../state/run-store.ts";
@@ -14,9 +14,14 @@ import { findOrder, formatTime, printOrder, readOrder, STATUS_TEXTS } from "./sh
 import { getOrderSigner } from "./signer.ts";
 
 /** `quorate order keep`. */
-export async function keep(context: Context, id: string, options: { readonly provider?: string }): Promise<void> {
+export async function keep(
+  context: Context,
+  id: string,
+  options: { readonly provider?: string; readonly maxLock?: string; readonly previous?: boolean },
+): Promise<void> {
   const { output, signal, logger } = context;
   const provider = options.provider === undefined ? undefined : parseAddress(options.provider, "--provider");
+  const maxLockSeconds = options.maxLock === undefined ? undefined : parseDuration(options.maxLock, "--max-lock");
   const placed = await findOrder(context, id);
   const token = await readToken(context, placed.order.terms.token);
   await keepOrder(
@@ -34,6 +39,7 @@ export async function keep(context: Context, id: string, options: { readonly pro
     {
       signal,
       eager: true,
+      maxLockSeconds,
       onEvent: (event) => report(context, event),
       onError(error) {
         if (isQuorateError(error, "ORDER_FUNDS_MISSING")) {
@@ -43,7 +49,7 @@ export async function keep(context: Context, id: string, options: { readonly pro
             error.code,
             `Opening this order's job takes a stake of ${token.format(required)}, which you get back if the job ` +
               `computes a result. Nothing was paid. Add to your balance: ` +
-              context.next(`order deposit ${missing} --token ${token.address}`),
+              context.next(`order deposit ${missing} --token ${token.address}${options.previous ? " --previous" : ""}`),
           );
         }
         const isRetryable = error instanceof RetryableError || (error instanceof ContractRefused && error.retry);

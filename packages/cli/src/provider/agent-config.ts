@@ -35,6 +35,7 @@ export function agentConfig(
     chainId: network.chainId,
     market: network.market,
     jobOrders: network.jobOrders,
+    previousJobOrders: network.previousJobOrders,
     fromBlock: network.fromBlock,
     provider,
     rpcUrls: network.rpc,
