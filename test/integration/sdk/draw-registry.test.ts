@@ -16,6 +16,7 @@ import {
   deployDrawRegistry,
   drawSeed,
   fixDraw,
+  hashRules,
   type MarketClient,
   memorySendingStore,
   quicknet,
@@ -119,7 +120,7 @@ function fromTestBeacon(name: string, round: number): DrawSeedReturnType {
 test("a name gets one seed, from any machine and in any spelling, and later draws are counted", async (t) => {
   const { chain, address, run, verify, countSent } = await setUp(t);
   const first = await run({ name: "May raffle" });
-  const found = await verify(first);
+  const found = await verify(first, { notBefore: "2020-01-01" });
   assert.deepEqual(
     { ...found, words: undefined },
     {
@@ -128,6 +129,7 @@ test("a name gets one seed, from any machine and in any spelling, and later draw
       account: address,
       name: "May raffle",
       otherDraws: 0,
+      committedAt: found.committedAt,
       caveat: "the seed is from a test beacon, which anybody can predict",
       words: undefined,
     },
@@ -173,7 +175,24 @@ test("a reader who requires a draw accepts only that name, and only a beacon's s
   const locked = toFixedDraw(realDraw({ args: [] }).package, []);
 
   const may = await run({ draw: locked, name: "May" }, organizer);
-  const required = await check(may, { draw: "May" });
+  const undated = await check(may, { draw: "May" });
+  assert.match(undated.sentence, /could have been locked before the draw was announced/);
+  const notBefore = undated.draw?.committedAt ?? assert.fail();
+  assert.match((await check(may, { notBefore: notBefore + 1 })).sentence, /^Not accepted\. The list was locked before/);
+
+  const draw = { chainId: market.accepts.chainId, requester, name: "May" };
+  const requireRules = (changes: object) => {
+    const { hash } = hashRules(realDraw({ args: [] }).package, { draw: { ...draw, ...changes } });
+    return check(may, { rules: hash, requester: undefined, providers: market.providers, notBefore });
+  };
+  assert.match(
+    (await requireRules({})).sentence,
+    /1\.0, but the seed is from a test beacon, which anybody can predict\.$/,
+  );
+  for (const other of [{ name: "June" }, { chainId: 1 }, { requester: market.providers[0] }])
+    assert.equal((await requireRules(other)).verdict, "refused");
+
+  const required = await check(may, { draw: "May", notBefore });
   assert.equal(required.verdict, "accepted", required.sentence);
   assert.doesNotMatch(required.sentence, /announced/);
   assert.match((await check(may, {})).sentence, /chain, account and name were announced/);
@@ -245,9 +264,19 @@ test("a published round of drand decides on a real chain, but not within its mar
   const relay = await serve(t, answering({ round, signature }));
   const drawn = await run({ name: "May", beaconRelays: [relay] });
   assert.equal(drawn.seed, "0xfc1873a13f3545aeade8401532ef5519920652eee6b0d2b19ca12643b87b3587");
-  const found = await verify(drawn, { chainId: 8_453 });
+  const found = await verify(drawn, { chainId: 8_453, notBefore: "2023-09-15T12:49+02:00" });
   assert.deepEqual([found.state, found.seed, found.caveat], ["passed", "beacon", undefined]);
   assert.match(found.words, /as "May" on 15 September 2023 at 10:50 UTC\. The seed is round 657413 of drand quicknet/);
+
+  // An organizer could have drawn from several accounts, and announced this one afterward.
+  assert.deepEqual(
+    [found.committedAt, (await verify(drawn, { notBefore: "2023-09-14" })).caveat],
+    [time - 600, undefined],
+  );
+  for (const notBefore of [undefined, "2023-09-15"])
+    assert.match((await verify(drawn, { notBefore })).caveat ?? "", /locked before the draw was announced/);
+  for (const notBefore of ["2023-09-15T10:51Z", "2023-09-16"])
+    assert.equal((await verify(drawn, { notBefore })).state, "refused");
 
   await goBackTo(time - 599);
   assert.equal(await commit("Late", "drand quicknet", 599), time);

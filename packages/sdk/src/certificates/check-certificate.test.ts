@@ -89,9 +89,9 @@ describe("the first sentence", () => {
 
   test("says when the organizer typed an election's lots or withdrawals", async () => {
     for (const [setting, expected] of [
-      [{ ties: "Ada; Bela" }, ["typedChoice"]],
-      [{ withdrawn: "Ada" }, ["typedChoice"]],
-      [{ ties: " " }, []],
+      [{ ties: "Ada; Bela" }, ["typedChoice", "rulesUnconfirmed"]],
+      [{ withdrawn: "Ada" }, ["typedChoice", "rulesUnconfirmed"]],
+      [{ ties: " " }, ["rulesUnconfirmed"]],
     ] as const) {
       const pkg = await examplePackage(findProgram("stv") as Program, { options: { seats: "1", ...setting } });
       const { caveats } = await check(certify({ prepared: makePackage(pkg) }), { program: "stv" });
@@ -108,7 +108,7 @@ describe("the first sentence", () => {
     for (const program of [undefined, old.name])
       assert.match((await check(certificate, { program })).sentence, /1\.0, but this old version overlooks/);
     for (const program of [`${old.name}@1.0`, old.sha256])
-      assert.deepEqual((await check(certificate, { program })).caveats, []);
+      assert.deepEqual((await check(certificate, { program, settings: old.example.options })).caveats, []);
   });
 
   test("includes neither the title nor a file name", async () => {
@@ -189,7 +189,7 @@ describe("a reader can require", () => {
     for (const [index, [expected, source, options]] of cases.entries())
       assert.equal(await getVerdict(certify(options), { program: sha256(utf8(source)) }), expected, `case ${index}`);
     const { sentence } = await check(certify(cases[0][2]), { program: sha256(utf8(plain)) });
-    assert.match(sentence, /the program that you require, run as JavaScript, but the data is hidden\.$/);
+    assert.match(sentence, /the program that you require, run as JavaScript, but the data is hidden, and /);
   });
 
   test("a requester", async () => {
@@ -223,6 +223,14 @@ describe("a reader can require", () => {
       { providers: STRANGER },
       { provider: STRANGER },
       { draw: "May raffle" },
+      { rules: "0x12" },
+      { rulesHash: totals.sha256 },
+      { settings: ["total=1"] },
+      { settings: new Map([["total", "1"]]) },
+      { settings: { total: 1 } },
+      { args: "a" },
+      { engine: "1.3.0" },
+      ...["", "May 1", "2027-02-30", "2027-05-01T18:00", 1.8e12, null].map((notBefore) => ({ notBefore })),
       { draw: true, requester: STRANGER },
     ];
     for (const accepts of wrong) await assertCode(() => check(certify(), accepts as never), "ACCEPTS_INVALID");

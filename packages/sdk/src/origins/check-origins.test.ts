@@ -77,7 +77,9 @@ async function assertRefused(text: string, sentence: RegExp, origins?: readonly 
 }
 
 test("data that the chain held passes, and its ready program is still named", async () => {
-  const { verdict, sentence, caveats, origins, explanation, facts } = await check(await certify([honest]), [recipe]);
+  const { verdict, sentence, caveats, origins, explanation, facts } = await check(await certify([honest]), [recipe], {
+    accepts: { ...market.accepts, origins: [recipe], settings: { total: "9" } },
+  });
   assert.deepEqual([verdict, caveats], ["accepted", []]);
   assert.match(sentence, /as the result of Holder rewards 1\.0\.$/);
   assert.equal(origins?.[0]?.sentence, "The data is what the chain held at block 5000.");
@@ -130,7 +132,7 @@ describe("an origin that can't be checked is a caveat, and never meets a require
   test("a check without a chain", async () => {
     const options = { client: undefined, originRpc: () => assert.fail("nothing is asked") };
     const { verdict, caveats } = await check(await certify([honest]), undefined, options);
-    assert.deepEqual([verdict, caveats.map(({ id }) => id)], ["unanchored", ["originUnchecked"]]);
+    assert.deepEqual([verdict, caveats.map(({ id }) => id)], ["unanchored", ["originUnchecked", "rulesUnconfirmed"]]);
   });
 });
 
@@ -258,7 +260,10 @@ test("the result of an earlier job is checked against the market", async () => {
   const job = { version: 1, kind: "job", jobId: jobIdOf(earlier.request, market.accepts) } as const;
   const [fetched = assert.fail()] = await fetchOrigins([job], { certify: async () => earlier });
   const { caveats, origins } = await check(await certify([fetched]), [job]);
-  assert.deepEqual(caveats, []);
+  assert.deepEqual(
+    caveats.map(({ id }) => id),
+    ["rulesUnconfirmed"],
+  );
   assert.equal(origins?.[0]?.sentence, `The file result is the result that the market accepted for job ${job.jobId}.`);
   await assertRefused(await certify([{ ...fetched, bytes: utf8("other") }]), /isn't a result that the market accepted/);
 });

@@ -1,6 +1,7 @@
 import { canonicalJson, FatalError, type Package, utf8 } from "@quorate/core";
 import { type Address, type Hex, sha256 } from "viem";
 import { identifyProgram } from "../certificates/identify-program.ts";
+import { parseDrawName } from "../draws/draw-name.ts";
 import { type IdentifiedJob, listDataFiles, listRules } from "./coverage.ts";
 
 /** Who will commit to a draw, where, and under which name. */
@@ -20,7 +21,7 @@ export type HashedRules = {
  *
  * @param pkg A ready program needs no data. Custom code needs its data files, but they may be empty.
  * @param options With `draw`, only that draw matches, and only if a beacon decides it.
- * @throws FatalError `USAGE_PROGRAM` if no checker could tell which program the package runs.
+ * @throws FatalError `USAGE_PROGRAM` if no checker could tell which program the package runs; `DRAW_NAME_INVALID`.
  */
 export function hashRules(pkg: Package, options: { readonly draw?: AnnouncedDraw | undefined } = {}): HashedRules {
   const program = identifyProgram(pkg);
@@ -33,7 +34,8 @@ export function hashRules(pkg: Package, options: { readonly draw?: AnnouncedDraw
   }
 
   const job = { ...pkg, program };
-  return { hash: getRulesHash(job, options.draw), dataFiles: program.kind === "ready" ? [] : listDataFiles(job) };
+  const draw = options.draw && { ...options.draw, name: parseDrawName(options.draw.name) };
+  return { hash: getRulesHash(job, draw), dataFiles: program.kind === "ready" ? [] : listDataFiles(job) };
 }
 
 /** The SHA-256 of a job's rules as canonical JSON. */

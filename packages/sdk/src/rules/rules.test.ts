@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Package, utf8 } from "@quorate/core";
+import { engines, newestEngine } from "@quorate/sandbox";
+import { sha256 } from "viem";
+import type { CertificateAccepts } from "../certificates/accepts.ts";
+import type { CertificateShows } from "../certificates/certificate.ts";
+import { checkCertificate } from "../certificates/check-certificate.ts";
+import { loadProgram } from "../load/load-program.ts";
+import { mockJobMarket } from "../mock/index.ts";
+import { makePackage } from "../requester/make-package.ts";
+import { isCurrentEngine, isReadyEngine } from "./engines.ts";
+import { hashRules } from "./hash-rules.ts";
+
+const market = mockJobMarket();
+const program = sha256(utf8("print(1)"));
+
+/** The caveats of an accepted job, or else the verdict's sentence. */
+async function check(pkg: Package, accepts: Partial<CertificateAccepts>, shows?: CertificateShows): Promise<string> {
+  const { verdict, sentence, caveats } = await checkCertificate(
+    market.certificate("1\n", { prepared: makePackage(pkg), shows }),
+    { client: market.client, accepts: { ...market.accepts, providers: market.providers, ...accepts } },
+  );
+  return verdict === "accepted" ? caveats.map(({ clause }) => clause).join("; ") : sentence;
+}
+
+const loadElection = (settings: Record<string, string>) => loadProgram({ program: "stv@1.1", settings });
+const loadScript = (name: string, files = {}) =>
+  loadProgram({ program: name, files: { [name]: "print(1)", ...files }, args: ["a"] });
+const withEngine = ({ manifest, files }: Package, version: string): Package => ({
+  manifest: { ...manifest, engine: { ...manifest.engine, version } },
+  files,
+});
+
+test("a checker knows the sandbox's current engines", () => {
+  for (const engine of engines) assert.equal(isCurrentEngine(engine), engine === newestEngine(engine.name));
+  assert.ok(isReadyEngine(newestEngine("quickjs")));
+});
+
+test("published hashes never change", async () => {
+  const script = withEngine(await loadScript("main.lua", { "votes.csv": "", "lib.lua": "" }), "1.3.0");
+  assert.deepEqual(hashRules(script), {
+    hash: "0xd75941fd6b884bfc1274dc7ba200efff94240e5832291b73baae7d75eb427065",
+    dataFiles: ["votes.csv"],
+  });
+  assert.equal(
+    hashRules(await loadElection({ winners: "2" })).hash,
+    "0x955fa0902d7c8b56467c77bc9253c7a25bb2204e77b4493457ccbd2a3707367a",
+  );
+});
+
+test("names the settings that the reader didn't require, and quotes only numbers", async () => {
+  const pkg = await loadElection({ seats: "2", method: "scottish", "total-line": "data" });
+  assert.equal(await check(pkg, { program: "stv" }), "the requester chose the settings (winners=2, method)");
+});
+
+test("required settings match under either name, and allow no others", async () => {
+  const pkg = await loadElection({ seats: "2", withdrawn: "Ada" });
+  assert.equal(await check(pkg, { settings: { withdrawn: "Ada", winners: "2", method: "meek" } }), "");
+  assert.equal(await check(pkg, { settings: { seats: " 2", withdrawn: "Ada" } }), "");
+  for (const [settings, names] of [
+    [{ seats: "2" }, "withdrawn"],
+    [{}, "winners, withdrawn"],
+    [{ seats: "2", winners: "3", withdrawn: "" }, "winners, withdrawn"],
+    [{ seats: "2", withdrawn: "Ada", method: "scottish", metod: "meek" }, "method, metod"],
+  ] as const)
+    assert.equal(
+      await check(pkg, { settings }),
+      `Not accepted. These settings differ from what you require: ${names}.`,
+    );
+});
+
+test("custom code on a superseded engine has a caveat, unless the reader requires that engine", async () => {
+  const pkg = withEngine(await loadScript("main.js"), "0.32.0+7");
+  assert.match(await check(pkg, {}), /outdated or unknown engine/);
+  assert.match(await check(pkg, { program }), /outdated or unknown engine; the requester chose .*the settings/);
+  assert.equal(
+    await check(pkg, { program, engine: "quickjs@0.32.0+7", args: ["a"] }),
+    "the requester chose the file names and the limits",
+  );
+  assert.match(await check(pkg, { engine: "quickjs@0.32.0+8" }), /^Not accepted/);
+  assert.equal(await check(pkg, { rules: hashRules(pkg).hash }), "");
+});
+
+test("a ready program keeps its hash on a release's engine, but not on an unknown one", async () => {
+  const pkg = await loadElection({});
+  assert.equal(await check(withEngine(pkg, "0.32.0+6"), { rules: hashRules(pkg).hash }), "");
+  assert.equal(await check(withEngine(pkg, "0.32.0+99"), {}), "it ran on an outdated or unknown engine");
+});
+
+test("a script isn't identified where its engine would open another file", async () => {
+  const pkg = await loadScript("data/main.lua");
+  assert.equal(await check(pkg, { rules: hashRules(pkg).hash }), "");
+  for (const version of ["1.0.0", "1.1.0", "1.2.0"]) {
+    const old = withEngine(pkg, version);
+    assert.match(await check(old, { program, engine: `wasi-p1@${version}` }), /^Not accepted.*can't be identified/);
+    assert.throws(() => hashRules(old), { code: "USAGE_PROGRAM" });
+  }
+});
+
+test("what a certificate hides meets no requirement", async () => {
+  const [script, election] = [await loadScript("main.js"), await loadElection({})];
+  const rules = hashRules(election).hash;
+  assert.equal(await check(election, { rules }, "program"), "the data is hidden");
+  assert.match(await check(script, { rules: hashRules(script).hash }, "program"), /^Not accepted/);
+  for (const accepts of [{ rules }, { settings: {} }, { args: [] }, { engine: "quickjs@0.32.0+8" }, { notBefore: 0 }])
+    assert.match(await check(election, accepts, "result"), /^Not accepted/);
+});

@@ -1,0 +1,195 @@
+// Changes any part of an honest job but its data, and runs it. If the result changes, so must the verdict.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import {
+  equalBytes,
+  isQuorateError,
+  type Manifest,
+  type Package,
+  type RunLimits,
+  shareFile,
+  utf8,
+} from "@quorate/core";
+import { type ProgramOption, programOfHash, programs, type ReadySetting } from "@quorate/programs";
+import { engines, runPackage } from "@quorate/sandbox";
+import {
+  type CertificateAccepts,
+  checkCertificate,
+  hashRules,
+  identifyProgram,
+  makePackage,
+  type PreparedPackage,
+  type ProgramFile,
+} from "@quorate/sdk";
+import { loadProgram } from "@quorate/sdk/node";
+import { mockJobMarket } from "@quorate/sdk/testing";
+import { type Random, seededRandom } from "@quorate/testkit";
+import type { JobPart } from "../../../packages/sdk/src/rules/coverage.ts";
+import { examplePackage } from "../../../packages/sdk/src/testing/example-package.ts";
+
+const SEED = Number(process.env.SEED ?? 54);
+const HOLDER = `0x${"1".repeat(40)}`;
+const NAMES = ["a.txt", "z.csv", "x.blt", "fs", "lib.lua", "lib.js", "data/a.txt", "dev/stdin", "out/a.js", "tmp/a"];
+
+const VALUES: Readonly<Record<ReadySetting, string>> = {
+  cap: "510",
+  decimal: "comma",
+  decimals: "3",
+  earlier: "1:500",
+  exclude: HOLDER,
+  for: HOLDER,
+  from: "a die",
+  least: "400",
+  lower: "allow",
+  method: "scottish|paasche",
+  most: "2",
+  places: "0",
+  pool: "7",
+  previous: "z.csv",
+  price: "2",
+  quorum: "3",
+  seats: "3",
+  seed: "7".repeat(64),
+  ties: "Daria; Chidi",
+  total: "77",
+  "total-line": "data",
+  tree: "packed",
+  twice: "add",
+  weights: "quality 100 of 100",
+  withdrawn: "Ada",
+};
+
+type Change = (pkg: Package, random: Random, honest: ProgramFile) => Package;
+
+const edit = (pkg: Package, changes: Partial<Manifest>): Package => ({
+  ...pkg,
+  manifest: { ...pkg.manifest, ...changes },
+});
+const listOwnFiles = ({ manifest, files }: Package): string[] =>
+  [...files.keys()].filter((name) => manifest.shared?.[name] === undefined);
+
+function rename({ manifest, files }: Package, from: string, to: string): Package {
+  const swap = (name: string): string => (name === from && !files.has(to) ? to : name);
+  return {
+    manifest: { ...manifest, program: swap(manifest.program), args: manifest.args.map(swap) },
+    files: new Map([...files].map(([name, bytes]) => [swap(name), bytes])),
+  };
+}
+
+const changeLimit =
+  (name: keyof RunLimits): Change =>
+  (pkg, random) => {
+    const { limits } = pkg.manifest;
+    return edit(pkg, { limits: { ...limits, [name]: Math.ceil(limits[name] * random.pick([0.5, 2])) } });
+  };
+
+const changeSetting =
+  ({ name, otherwise = " " }: ProgramOption): Change =>
+  (pkg, random) => {
+    const other = random.pick(VALUES[name as ReadySetting].split("|"));
+    const value = random.next() < 0.7 ? other : random.pick(["", otherwise]);
+    return edit(pkg, { args: [`${name}=${value}`, ...pkg.manifest.args.filter((arg) => !arg.startsWith(`${name}=`))] });
+  };
+
+const CHANGES: Readonly<Record<Exclude<JobPart, "version">, Change>> = {
+  engine: (pkg, random) =>
+    edit(pkg, { engine: random.pick(engines.filter(({ name }) => name === pkg.manifest.engine.name)) }),
+  program: (pkg, random, { file }) => rename(pkg, file, random.pick(NAMES)),
+  args: (pkg, random) =>
+    edit(pkg, { args: random.pick([pkg.manifest.args.toReversed(), [...pkg.manifest.args, "x"]]) }),
+  env: (pkg, random) => edit(pkg, { env: { [random.pick(["TZ", "LUA_INIT", "QUORATE_ORIGINS_0"])]: "print(2)" } }),
+  stdin: (pkg, random) => edit(pkg, { stdin: random.pick(listOwnFiles(pkg)) }),
+  tasks: (pkg) => edit(pkg, { tasks: [{ args: [] }] }),
+  shared(pkg, random) {
+    const [name, bytes] = random.pick([...pkg.files]);
+    return edit(pkg, { shared: { ...pkg.manifest.shared, [name]: shareFile(bytes).shared } });
+  },
+  files(pkg, random) {
+    const name = random.pick(NAMES);
+    const added = { ...pkg, files: new Map([[name, utf8("print(3)")], ...pkg.files]) };
+    return random.pick([added, rename(pkg, random.pick(listOwnFiles(pkg)), name)]);
+  },
+  fuel: changeLimit("fuel"),
+  memoryBytes: changeLimit("memoryBytes"),
+  outputBytes: changeLimit("outputBytes"),
+  wallTimeMs: changeLimit("wallTimeMs"),
+};
+
+/** Undefined if two changes contradict each other, so that no provider would take the job. */
+function prepare(pkg: Package): PreparedPackage | undefined {
+  try {
+    return makePackage(pkg);
+  } catch (error) {
+    if (isQuorateError(error)) return undefined;
+    throw error;
+  }
+}
+
+/** Tries each change alone, then some pairs. Returns how many changed the result. */
+async function tryChanges(honest: Package, random: Random, changes: readonly Change[], pairs: number): Promise<number> {
+  const market = mockJobMarket();
+  const check = async (prepared: PreparedPackage, required: Partial<CertificateAccepts>) => {
+    const accepts = { ...market.accepts, providers: market.providers, ...required };
+    return await checkCertificate(market.certificate("", { prepared }), { client: market.client, accepts });
+  };
+
+  const program = identifyProgram(honest) as ProgramFile;
+  const rules = hashRules(honest).hash;
+  const expected = await runPackage(honest);
+  assert.equal(expected.kind, "ok");
+  const before = await check(makePackage(honest), { rules });
+  // A typed seed and a list of holders without an origin have their own caveats.
+  const isQualified = ["draw", "holder-rewards"].includes(programOfHash(program.sha256)?.name ?? "");
+  assert.equal(before.verdict, "accepted");
+  if (!isQualified) assert.deepEqual(before.caveats, []);
+
+  let count = 0;
+  const combined = Array.from({ length: pairs }, () => [random.pick(changes), random.pick(changes)]);
+  for (const steps of [...changes.map((change) => [change]), ...combined]) {
+    const prepared = prepare(steps.reduce((pkg, change) => change(pkg, random, program), honest));
+    const run = prepared && (await runPackage(prepared.package));
+    if (prepared === undefined || run?.kind !== "ok" || equalBytes(run.output, expected.output)) continue;
+
+    count += 1;
+    const { manifest, files } = prepared.package;
+    const what = `seed ${SEED}: ${JSON.stringify(manifest)} with ${[...files.keys()]}`;
+    const strict = await check(prepared, { rules });
+    const hasOtherSeed = program.args.some((arg) => /^(seed|from)=/.test(arg) && !manifest.args.includes(arg));
+    assert.match(strict.sentence, hasOtherSeed ? /^Not accepted|typed the seed/ : /^Not accepted/, what);
+
+    // Without the hash, only going back to a ready program's defaults may leave no caveat.
+    const loose = await check(prepared, { program: program.sha256 });
+    assert.notDeepEqual(loose.facts, before.facts, what);
+    if (loose.verdict === "accepted" && loose.caveats.length === 0) {
+      const plain = await runPackage(edit(honest, { args: [] }));
+      assert.deepEqual(plain.kind === "ok" && plain.output, run.output, what);
+    }
+  }
+  return count;
+}
+
+test(`no change to a ready program's job alters its result unnoticed (seed ${SEED})`, async (t) => {
+  const random = seededRandom(SEED);
+  let count = 0;
+  for (const program of programs) {
+    const changes = [...Object.values(CHANGES), ...program.options.map(changeSetting)];
+    count += await tryChanges(await examplePackage(program), random, changes, 2);
+  }
+  t.diagnostic(`${count} changed results`);
+  assert.ok(count >= 40);
+});
+
+// Random numbers depend on nearly everything in a job.
+const SCRIPTS = {
+  "main.js": "print(Math.random(), Date.now(), quorate.files.names());",
+  "main.lua": 'print(arg[0], os.time(), io.read("a"), math.random(1e9))',
+};
+
+for (const [program, source] of Object.entries(SCRIPTS)) {
+  test(`no change to the job of ${program} alters its result unnoticed (seed ${SEED})`, async (t) => {
+    const honest = await loadProgram({ program, files: { [program]: source, "votes.csv": "Yes\n" } });
+    const count = await tryChanges(honest, seededRandom(SEED), Object.values(CHANGES), 20);
+    t.diagnostic(`${count} changed results`);
+    assert.ok(count >= 10);
+  });
+}
