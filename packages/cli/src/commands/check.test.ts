@@ -12,6 +12,7 @@ import { mockJobMarket } from "@quorate/sdk/testing";
 import { buildPackage } from "@quorate/testkit";
 import { proposeShows } from "../job/certificate-prompt.ts";
 import { createOutput } from "../output/output.ts";
+import { loadPackage } from "../package/load-package.ts";
 import { run } from "../program.ts";
 import { writeTrust } from "../state/trust-file.ts";
 
@@ -25,16 +26,17 @@ async function newReader(t: TestContext) {
   const home = mkdtempSync(join(tmpdir(), "quorate-check-"));
   t.after(() => rmSync(home, { recursive: true }));
   const trusted = ["--market", market.accepts.market, "--rpc", ...(await market.listen())];
-  async function check(certificate: string, ...args: readonly string[]) {
+  function check(certificate: string, ...args: readonly string[]) {
     writeFileSync(join(home, "certificate.json"), certificate);
+    return quorate("check", join(home, "certificate.json"), ...trusted, ...args);
+  }
+  async function quorate(...args: readonly string[]) {
     let text = "";
     const stream = { write: (chunk: string | Uint8Array) => (text += chunk) };
-    const code = await run(["--home", home, "check", join(home, "certificate.json"), ...trusted, ...args], (json) =>
-      createOutput({ json, stdout: stream, stderr: stream }),
-    );
+    const code = await run(["--home", home, ...args], (json) => createOutput({ json, stdout: stream, stderr: stream }));
     return { code, text };
   }
-  return { home, badge: join(home, "badge.svg"), check };
+  return { home, badge: join(home, "badge.svg"), check, quorate };
 }
 
 test("prints the SDK's verdict first, and the title and environment as quoted text", async (t) => {
@@ -94,6 +96,11 @@ test("exits with 0 only if every requirement is met", async (t) => {
   for (const unmet of [
     ["--program", "draw"],
     ["--requester", other],
+    ["--rules", "1".repeat(64)],
+    ["--set", "decimal=comma"],
+    ["--arg", "a"],
+    ["--engine", "quickjs@0.32.0+6"],
+    ["--not-before", "2027-05-01"],
     ["--provider", other],
     ["--requester", market.requester, "--draw", "May raffle"],
   ])
@@ -102,10 +109,43 @@ test("exits with 0 only if every requirement is met", async (t) => {
   for (const wrong of [
     ["--program", "drwa"],
     ["--provider", "Acme"],
+    ["--rules", "0x12"],
+    ["--set", "decimal"],
+    ["--engine", "new"],
+    ["--not-before", "yesterday"],
+    ["--rules", "1".repeat(64), "--offline"],
     ["--draw", "May raffle"],
     ["--program", "totals", "--offline"],
   ])
     assert.equal((await check(certificate, ...wrong)).code, 2, wrong.join(" "));
+});
+
+test("a hash from before the data existed gives the job a green badge", async (t) => {
+  const { home, check, badge, quorate } = await newReader(t);
+  const path = (name: string): string => join(home, name);
+  writeFileSync(path("count.lua"), "print(1)");
+  const jobs = [
+    [path("count.lua"), { data: [path("my votes.csv")], stdin: path("in.txt"), arg: ["2"] }],
+    ["reward-root", { data: [path("may.csv")], set: ["decimals=6", `previous=${path("april.csv")}`] }],
+  ] as const;
+
+  const hashes = [];
+  for (const [program, options] of jobs) {
+    const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value].flat());
+    hashes.push(JSON.parse((await quorate("--json", "job", "rules", program, ...flags)).text).rules);
+  }
+  assert.match((await quorate("job", "rules", path("count.lua"), "--data", "lib.lua")).text, /lib\.lua could be code/);
+
+  for (const name of ["my votes.csv", "in.txt", "may.csv", "april.csv"])
+    writeFileSync(path(name), (findProgram("reward-root") as Program).example.text);
+  const flags = ["--badge", badge, "--provider", ...market.providers];
+  for (const [index, [program, options]] of jobs.entries()) {
+    const certificate = market.certificate("1", { prepared: makePackage(await loadPackage(program, options, home)) });
+    await check(certificate, ...flags);
+    assert.match(readFileSync(badge, "utf8"), /#8a5a00/);
+    assert.equal((await check(certificate, ...flags, "--rules", hashes[index])).code, 0, program);
+    assert.match(readFileSync(badge, "utf8"), /#1c6b3c/);
+  }
 });
 
 test("asks in a terminal whether to show a ready program, but not other programs", async () => {

@@ -9,14 +9,15 @@ import {
   readProgramResult,
   readTaskResults,
 } from "@quorate/core";
-import type { Certificate, CertificateAccepts } from "@quorate/sdk";
+import type { Certificate } from "@quorate/sdk";
 import { checkCertificate, parseCertificate } from "@quorate/sdk";
 import { getVerdictName } from "@quorate/sdk/jobs";
 import { taskTable } from "@quorate/sdk/tasks";
 import type { Command } from "commander";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
-import { getOriginRpc, type OriginOptions, readRecipes } from "../job/origins.ts";
+import { getOriginRpc } from "../job/origins.ts";
+import { parseRequirements, type RequirementOptions } from "../job/requirements.ts";
 import {
   type OutOptions,
   requireDestination,
@@ -29,15 +30,10 @@ import { requirePart } from "../parts.ts";
 import { readTrust } from "../state/trust-file.ts";
 
 type CheckOptions = OutOptions &
-  OriginOptions & {
+  RequirementOptions & {
     readonly market?: string;
     readonly rpc?: readonly string[];
-    readonly program?: string;
-    readonly requester?: string;
-    readonly draw?: string;
-    readonly provider?: readonly string[];
     readonly again?: boolean;
-    readonly offline?: boolean;
     readonly save?: string;
     readonly badge?: string;
   };
@@ -53,9 +49,14 @@ export function checkCommand(command: Command): void {
     .argument("<file>", "certificate as a file or link, or the ID of a public job")
     .option("--market <address>", "market you trust (default: your network's)")
     .option("--rpc <url...>", "JSON-RPC URLs of its chain (default: your network's)")
+    .option("--rules <hash>", "accept only a job with this announced hash, from quorate job rules")
     .option("--program <name>", "accept only this ready program, or the program with this SHA-256")
+    .option("--set <name=value...>", "accept only these settings of a ready program, and defaults for the rest")
+    .option("--arg <text...>", "accept only exactly these arguments of custom code")
+    .option("--engine <name@version>", "accept only this engine, such as wasi-p1@1.3.0")
     .option("--requester <address>", "accept only a job that this account requested")
     .option("--draw <name>", "accept only the draw that --requester announced under this name, decided by a beacon")
+    .option("--not-before <time>", "accept only a draw committed after its announcement, such as 2027-05-01T18:00Z")
     .option("--provider <address...>", "accept only if a quorum of these providers gave the result")
     .option("--origin <recipe...>", "accept only if all data comes from these JSON recipes, and matches the chain")
     .option("--origin-rpc <url...>", "more JSON-RPC URLs for checking the data: archive endpoints, or another chain's")
@@ -79,7 +80,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
       import("@quorate/runtimes"),
     ]);
   requireDestination(options);
-  const required = await parseRequirements(options);
+  const required = parseRequirements(options);
   if (options.badge !== undefined) requireWritableFile(options.badge);
   if (options.save !== undefined && existsSync(options.save))
     throw new FatalError("FILE_EXISTS", `${options.save} already exists. Choose a new folder.`);
@@ -105,6 +106,11 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     },
     again: options.again === true && (async (pkg) => previewIsolated(await withInterpreter(pkg), signal)),
     signal,
+  }).catch((cause: unknown) => {
+    // A script must be able to tell its own mistake from a refused certificate.
+    throw isQuorateError(cause, "ACCEPTS_INVALID")
+      ? new FatalError("USAGE_CERTIFICATE", cause.message, { cause })
+      : cause;
   });
   const {
     verdict,
@@ -157,44 +163,6 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     "",
     `The verdict again: ${sentence}`,
   ]);
-}
-
-/** The user's requirements, apart from the market. */
-async function parseRequirements({
-  program,
-  requester,
-  draw,
-  provider,
-  origin,
-  offline,
-}: CheckOptions): Promise<Pick<CertificateAccepts, "program" | "requester" | "draw" | "providers" | "origins">> {
-  const [{ parseAddress }, { findProgram }] = await Promise.all([
-    import("../input/units.ts"),
-    import("@quorate/programs"),
-  ]);
-  // A script would mistake exit code 0 for success.
-  if (offline === true && (program ?? requester ?? provider ?? origin) !== undefined) {
-    throw new FatalError(
-      "USAGE_CERTIFICATE",
-      "--program, --requester, --provider and --origin need the chain. Leave out --offline.",
-    );
-  }
-  if (draw !== undefined && requester === undefined)
-    throw new FatalError("USAGE_CERTIFICATE", "Any account can use a draw's name. Add --requester to --draw.");
-  if (program !== undefined && findProgram(program) === undefined && !/^(0x)?[0-9a-f]{64}$/i.test(program)) {
-    throw new FatalError(
-      "USAGE_CERTIFICATE",
-      `--program "${program}" is neither a ready program nor a SHA-256. ` +
-        "See quorate program list, or run sha256sum on the program's file.",
-    );
-  }
-  return {
-    program,
-    draw,
-    requester: requester === undefined ? undefined : parseAddress(requester, "--requester"),
-    providers: provider?.map((address) => parseAddress(address, "--provider")),
-    origins: readRecipes({ origin }),
-  };
 }
 
 /** Anyone can build the certificate of a public job. */

@@ -16,6 +16,12 @@ export function jobCommand(command: Command): void {
     .description("run a program locally for free, as providers would")
     .action(lazyAction(async () => (await import("../job/result.ts")).previewJob));
 
+  const rules = withPackageOptions(command.command("rules <program>"))
+    .description("print a hash of everything but a job's data, to publish beforehand")
+    .option("--announce <name>", "also cover this draw's name, your account and the chain")
+    .action(lazyAction(async () => (await import("../job/rules.ts")).showRules));
+  for (const option of rules.options) if (option.name().startsWith("origin")) option.hideHelp();
+
   withDrawOptions(withRequestOptions(withPackageOptions(command.command("request <program>"))))
     .description("encrypt the program and data, and ask providers for offers")
     .option(...VERBOSE)

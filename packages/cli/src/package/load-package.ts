@@ -16,6 +16,8 @@ export type ProgramOptions = PackageOptions &
   OriginOptions & {
     /** The files of `origin`, once they're fetched. */
     readonly origins?: readonly FetchedOrigin[] | undefined;
+    /** More files, by name, with their content. */
+    readonly files?: Readonly<Record<string, string>> | undefined;
     readonly set?: readonly string[];
     /** `name=Schüler`: what a column of the program is called in the table. */
     readonly column?: readonly string[] | undefined;
@@ -61,14 +63,14 @@ export async function loadPackage(
     const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
-  const { set, column, origins } = options;
+  const { set, column, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);
   if (unclear !== undefined) {
     throw new FatalError("USAGE_PROGRAM", `--set "${unclear}" isn't a setting. Write NAME=VALUE.`);
   }
   const table = { ...parseTableOptions(options), columns: column && settingsOf(column) };
   return await loadProgram(
-    { program, ...parsePackageOptions(options), settings: set && settingsOf(set), table },
+    { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table },
     { rehearse: mayRehearse, ask, origins, findProgram: (name) => findAnyProgram(home, name), spelling: FLAG_SPELLING },
   );
 }
