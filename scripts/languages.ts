@@ -26,6 +26,7 @@ function collectTexts(): ReadonlyMap<string, Text & { readonly file: string }> {
       "../../receipt-check/src/{verdict,words}.ts",
       "../../sdk/src/certificates/wording.ts",
       "../../sdk/src/origins/wording.ts",
+      "../../sdk/src/rules/wording.ts",
     ],
     { cwd: app },
   ).sort()) {

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { encodeCertificate, type FetchedOrigin, fetchOrigins, makePackage } from "@quorate/sdk";
+import { encodeCertificate, type FetchedOrigin, fetchOrigins, hashRules, makePackage } from "@quorate/sdk";
 import { loadProgram } from "@quorate/sdk/node";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { changeOneLine, deployHeldToken } from "../support/holders.ts";
@@ -43,6 +43,15 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await chooseFile(page, honest);
   const verdict = page.getByRole("region", { name: "Verdict" });
   const origin = page.getByRole("region", { name: "Origin of the data" });
+  await expect(verdict).toContainText("the requester chose the settings (total=50, decimals=6)");
+  await page.getByRole("button", { name: "Compare with the announcement" }).click();
+  await page.getByLabel("Announced settings").fill("total=500\ndecimals=6");
+  await page.getByRole("button", { name: "Compare", exact: true }).click();
+  await expect(verdict).toContainText("Not accepted. These settings differ from what you require: total.");
+  const announced = await loadProgram({ program: "holder-rewards", settings: { total: "50", decimals: "6" } });
+  await page.getByLabel("Announced settings").clear();
+  await page.getByLabel("Rules hash").fill(hashRules(announced).hash);
+  await page.getByRole("button", { name: "Compare", exact: true }).click();
   await expect(verdict).toContainText("Holder rewards 1.0, but the data's origin wasn't checked.");
   await expect(origin).toContainText("An archive endpoint is needed");
   await assertAccessible(page, "unchecked origin");

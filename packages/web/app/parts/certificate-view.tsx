@@ -20,6 +20,7 @@ import { toAppUrl } from "../lib/share.ts";
 import { routes } from "../routes.ts";
 import { Badge, Button, Disclosure, ErrorNote, Facts, Moment, Note, Wait } from "../ui/index.ts";
 import { run } from "../workers/run.ts";
+import type { Announcement } from "./announcement-form.tsx";
 import styles from "./certificate-view.module.css";
 import { settingTitle } from "./program-words.ts";
 import { summarize } from "./result.ts";
@@ -28,6 +29,7 @@ import { LinkCode, MAX_QR_LENGTH } from "./shared-link.tsx";
 import { verdictWords } from "./verdicts.ts";
 
 const RewardCard = lazy(() => import("./reward-card.tsx"));
+const AnnouncementForm = lazy(() => import("./announcement-form.tsx"));
 const OriginNote = lazy(() => import("./origin-note.tsx"));
 
 const wording: CertificateWording = {
@@ -39,8 +41,26 @@ const wording: CertificateWording = {
 
 /** Checks a certificate against the chain. `checkCertificate` makes the whole verdict: this page adds no claim of its own. */
 export function CertificateView({ text }: { readonly text: string }): ReactNode {
-  const { networks, network: selected } = useSession();
+  const [announced, setAnnounced] = useState<Announcement>({});
   const given = useMemo(() => tryParse(text), [text]);
+  return (
+    <>
+      <Suspense>{typeof given === "string" ? undefined : <AnnouncementForm onCheck={setAnnounced} />}</Suspense>
+      <CheckedView text={text} given={given} announced={announced} />
+    </>
+  );
+}
+
+function CheckedView({
+  text,
+  given,
+  announced,
+}: {
+  readonly text: string;
+  readonly given: Certificate | string;
+  readonly announced: Announcement;
+}): ReactNode {
+  const { networks, network: selected } = useSession();
   const network = findNetwork(given, networks.all) ?? selected;
   const { chainId, market, rpc, name } = network;
   const trust = useTrustPolicy(networkKey(network));
@@ -54,15 +74,16 @@ export function CertificateView({ text }: { readonly text: string }): ReactNode 
   // The text may be too long for a cache key.
   const id = useId();
   const query = useQuery<CheckedCertificate>({
-    queryKey: ["certificate", id, chainId, market, rpc, knownProviders, runs, extra],
+    queryKey: ["certificate", id, chainId, market, rpc, knownProviders, runs, extra, announced],
     enabled: trust.isLoaded,
     retry: false,
     gcTime: 0,
     staleTime: Number.POSITIVE_INFINITY,
-    placeholderData: (earlier) => (runs > 0 ? earlier : undefined),
+    // A verdict must not stay on screen once the reader requires something else.
+    placeholderData: (earlier, last) => (runs > 0 && last?.queryKey.at(-1) === announced ? earlier : undefined),
     queryFn: ({ signal }) => {
       const again = runs > 0 && runHere(signal);
-      const accepts = { chainId, market };
+      const accepts = { ...announced, chainId, market };
       return checkCertificate(given, { accepts, knownProviders, rpc, originRpc, again, wording, signal });
     },
   });

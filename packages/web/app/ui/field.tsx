@@ -53,7 +53,7 @@ export function TextField({
   readonly rows?: number;
   readonly placeholder?: string;
   readonly inputMode?: "text" | "decimal" | "numeric" | "url";
-  readonly type?: "text" | "password" | "date";
+  readonly type?: "text" | "password" | "date" | "datetime-local";
 }): ReactNode {
   return (
     <AriaTextField
