@@ -23,6 +23,7 @@ export {
   prepareTable,
   type TableProgram,
 } from "./prepare-table.ts";
+export { splitJsonArray, splitJsonObject, toJsonCell } from "./printed-json.ts";
 export { readOfficeTable } from "./read-office-table.ts";
 export { type Cells, interpretCells, readCells, readTable } from "./read-table.ts";
 export { describeReport, type TableReport } from "./report.ts";

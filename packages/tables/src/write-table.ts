@@ -16,13 +16,25 @@ function quoted(cell: string): string {
  *
  * @param lines The heading, then the rows.
  * @param decimalMark With a comma, cells are separated by semicolons, as spreadsheets expect.
+ * @param numberColumns Which columns get that decimal mark. Default: all.
  */
-export function writeForSpreadsheets(lines: readonly (readonly string[])[], decimalMark = "."): string {
-  const written = (cell: string): string =>
-    quoted(/^-?\d+\.\d+$/.test(cell) ? cell.replace(".", decimalMark) : asText(cell));
-  return lines.map((cells) => `${cells.map(written).join(decimalMark === "," ? ";" : ",")}\r\n`).join("");
+export function writeForSpreadsheets(
+  lines: readonly (readonly string[])[],
+  decimalMark = ".",
+  numberColumns?: readonly boolean[],
+): string {
+  const separator = decimalMark === "," ? ";" : ",";
+  const writeCell = (cell: string, row: number, column: number): string => {
+    const isInNumberColumn = numberColumns === undefined || (row > 0 && numberColumns[column]);
+    return quoted(isInNumberColumn && /^-?\d+\.\d+$/.test(cell) ? cell.replace(".", decimalMark) : asText(cell));
+  };
+  return lines
+    .map((cells, row) => `${cells.map((cell, column) => writeCell(cell, row, column)).join(separator)}\r\n`)
+    .join("");
 }
 
+/** A signed number or percentage can't call a function or refer to a cell. */
 function asText(cell: string): string {
-  return /^[=+\-@\t\r]/.test(cell) && Number.isNaN(Number(cell)) ? `'${cell}` : cell;
+  const isNumber = !Number.isNaN(Number(cell)) || /^[+-]\d[\d.,]* ?%?$/.test(cell);
+  return /^[=+\-@\t\r]/.test(cell) && !isNumber ? `'${cell}` : cell;
 }

@@ -124,15 +124,26 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   await savePicture(stranger.page, "certificate-print");
 });
 
-test("a script that imitates a draw isn't presented as one", async ({ visit, market }) => {
+test("a script that imitates a draw is shown as printed, and not as a draw", async ({ visit, market }) => {
   const requester = await seedRequester(market);
-  const winners = ["Gus", "Ben", "Dev"].map((name, index) => ({ place: index + 1, name }));
+  const winners = ["Gus", "Ben", "Dev"].map((name, index) => ({
+    place: index + 1,
+    name,
+    pH: ["3.1", "3.9", "3.10"][index],
+    "-5%": 12_345.678_901_2,
+  }));
   const script = `print(JSON.stringify(${JSON.stringify({ names: 7, seedFrom: "a die", winners })}));`;
   const settledJob = await requester.settleJob(realDraw({ args: DRAW_ARGS }, { "draw.js": script }));
   const { page, open } = await visit({ user: await requester.user() });
   const expectPlainTable = async (): Promise<void> => {
     const table = page.getByRole("region", { name: "Result: winners" });
-    await expect(table.getByRole("columnheader")).toHaveText(["place", "name"]);
+    await expect(table.getByRole("columnheader")).toHaveText(["place", "name", "pH", "-5%"]);
+    await expect(table.getByRole("row", { name: "Gus" }).getByRole("cell")).toHaveText([
+      "1",
+      "Gus",
+      "3.1",
+      "12345.6789012",
+    ]);
     await expect(page.getByText(WINNERS)).toHaveCount(0);
   };
   await open(`#/jobs/${settledJob}`);
@@ -142,4 +153,5 @@ test("a script that imitates a draw isn't presented as one", async ({ visit, mar
   await page.getByRole("link", { name: "Open the certificate" }).click();
   await expect(page.getByText(ACCEPTED)).toContainText("the program is custom code");
   await expectPlainTable();
+  await savePicture(page, "certificate-as-printed");
 });

@@ -113,7 +113,8 @@ export function describeTasks(result: Uint8Array): readonly string[] | undefined
   try {
     const lines = readTaskResults(result).map((task, index) => {
       const text = task.kind === "ok" ? new TextDecoder().decode(readProgramResult(task.output).output) : "(failed)";
-      return `task ${index + 1}: ${text.trim().replaceAll(/\s+/g, " ").slice(0, 100)}`;
+      const line = oneLine(text.trimEnd());
+      return `task ${index + 1}: ${line.slice(0, MAX_TASK_LENGTH)}${line.length > MAX_TASK_LENGTH ? "…" : ""}`;
     });
     return lines.length === 0 ? undefined : [...lines, "The whole table is results.csv, in the folder of job map."];
   } catch {
@@ -121,6 +122,7 @@ export function describeTasks(result: Uint8Array): readonly string[] | undefined
   }
 }
 
+const MAX_TASK_LENGTH = 100;
 const MAX_LISTED_FILES = 10;
 
 /**

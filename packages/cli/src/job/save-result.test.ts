@@ -97,7 +97,7 @@ test("prints one line per task in a terminal, and any other result unchanged", a
   const files = new Map([["main.js", utf8("export default ({ args }) => args[0].repeat(2)")]]);
   const result = await runPackage(packageTasks({ manifest, files }, [{ args: ["a\n"] }, { args: [] }]));
   assert.ok(result.kind === "ok");
-  assert.deepEqual(describeTasks(result.output)?.slice(0, 2), ["task 1: a a", "task 2: (failed)"]);
+  assert.deepEqual(describeTasks(result.output)?.slice(0, 2), ["task 1: a\\na", "task 2: (failed)"]);
   for (const other of [utf8("42"), utf8(""), await resultWith({ "1": "a file" })])
     assert.equal(describeTasks(other), undefined);
 });

@@ -28,6 +28,18 @@ test("a result never overwrites an input cell or loses digits", () => {
   assert.equal(failed, undefined);
 });
 
+test("writes names and values as they were printed", () => {
+  const write = (printed: string): string => taskTable([{ n: "1" }], [ok(printed)]).table;
+  assert.equal(
+    write('{"v":3.10,"-5%":"+5%","10":1e400,"9":0.12345678901234567891,"zero":-0.0,"none":null}'),
+    "n,v,-5%,10,9,zero,none\r\n1,3.10,+5%,1e400,0.12345678901234567891,-0.0,null\r\n",
+  );
+  assert.equal(write('{"a":1,"a":2}'), 'n,result\r\n1,"{""a"":1,""a"":2}"\r\n');
+  assert.equal(write('{"n":2,"n (result)":3}'), "n,n (result),n (result) (result)\r\n1,3,2\r\n");
+  assert.equal(write(" a \n"), "n,result\r\n1, a \r\n");
+  assert.equal(write("-5%+A1"), "n,result\r\n1,'-5%+A1\r\n");
+});
+
 test("extracts the failure reason for each language", () => {
   const { lines } = taskTable([{}], [{ kind: "failed", cause: "FuelExhausted", exitCode: 0 }]);
   assert.deepEqual(lines, [{ problem: "it needs more time, or never ends" }]);

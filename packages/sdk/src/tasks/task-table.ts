@@ -1,5 +1,5 @@
 import { fromUtf8, readProgramResult, type TaskResult } from "@quorate/core";
-import { writeForSpreadsheets } from "@quorate/tables";
+import { splitJsonObject, toJsonCell, writeForSpreadsheets } from "@quorate/tables";
 import { describeFailure } from "../internal/describe-failure.ts";
 import type { TaskRow } from "./read-tasks.ts";
 
@@ -20,7 +20,7 @@ export type TaskTable = {
 };
 
 /**
- * Puts each result next to its input. If all results are JSON objects, each member becomes a column.
+ * Puts each result next to its input, as printed. If all results are JSON objects, each member becomes a column.
  *
  * @param whole The results in task order, with undefined for missing ones.
  * @param reasons Known failure reasons, by task index.
@@ -48,8 +48,8 @@ export function taskTable(
     if (result.kind === "failed")
       return { problem: reasons.get(index) || describeFailure(result.cause, result.exitCode) };
     const object = objects[index];
-    if (isObjects && object !== undefined) return object;
-    const text = toText(result.output)?.trimEnd();
+    if (isObjects && object !== undefined) return Object.fromEntries(object);
+    const text = toText(result.output)?.replace(/(?<![\r\n])[\r\n]+$/, "");
     const fits = maxCellLength !== undefined || text?.includes("\n") === false;
     if (text !== undefined && fits && text.length <= (maxCellLength ?? MAX_CELL_LENGTH)) return { result: text };
     const name = `${index + 1}.${text === undefined ? "bin" : "txt"}`;
@@ -58,10 +58,19 @@ export function taskTable(
   });
   const failed = rows.filter((_, index) => results[index]?.kind !== "ok");
   const lines = appendCells(appendCells(rows, cells), folders);
+
+  // A row's own keys would put names such as 2027 first.
+  const names = lines.flatMap((line, index) => {
+    const printed = [...(objects[index]?.keys() ?? [])].flatMap((name) => [name, markAsResult(name)]);
+    const ordered = [...Object.keys(rows[index] ?? {}), ...printed, ...Object.keys(line)];
+    return ordered.filter((name) => Object.hasOwn(line, name));
+  });
+  const columns = [...new Set(names)];
+
   return {
-    columns: listColumns(lines),
+    columns,
     lines,
-    table: toCsv(lines),
+    table: toCsv(lines, columns),
     failed: failed.length === 0 ? undefined : toCsv(failed),
     files,
   };
@@ -77,11 +86,23 @@ function appendCells(lines: readonly TaskRow[], added: readonly (TaskRow | undef
       ),
     ),
   );
-  const getName = (name: string): string => (clashes.has(name) ? `${name} (result)` : name);
+  const taken = new Set([...listColumns(lines), ...entries.flat().map(([name]) => name)]);
+  const renamed = new Map<string, string>();
+  for (const name of clashes) {
+    let free = name;
+    while (taken.has(free)) free = markAsResult(free);
+    taken.add(free);
+    renamed.set(name, free);
+  }
+
   return lines.map((line, index) => ({
     ...line,
-    ...Object.fromEntries((entries[index] ?? []).map(([name, text]) => [getName(name), text])),
+    ...Object.fromEntries((entries[index] ?? []).map(([name, text]) => [renamed.get(name) ?? name, text])),
   }));
+}
+
+function markAsResult(name: string): string {
+  return `${name} (result)`;
 }
 
 function toText(bytes: Uint8Array): string | undefined {
@@ -92,31 +113,20 @@ function toText(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** JSON strings and numbers, plus what Python writes for non-finite numbers. */
-const VALUES = /"(?:[^"\\]|\\.)*"|-?(?:\d[\d.eE+-]*|Infinity)|NaN/g;
-
-/** Parses a JSON object, if all of its members fit in cells. */
-function parseFlatObject(result: TaskResult | undefined): TaskRow | undefined {
+/** Splits a JSON object, if all of its members fit in cells. */
+function parseFlatObject(result: TaskResult | undefined): ReadonlyMap<string, string> | undefined {
   if (result?.kind !== "ok" || result.output[0] !== 0x7b) return undefined;
-  try {
-    // Parse long numbers as strings, so that they keep every digit.
-    const json = fromUtf8(result.output).replace(VALUES, (value) =>
-      /^-?(\d{16}|[IN])/.test(value) ? `"${value}"` : value,
-    );
-    const entries = Object.entries(JSON.parse(json));
-    if (entries.some(([, value]) => typeof value === "object" && value !== null)) return undefined;
-    return Object.fromEntries(entries.map(([name, value]) => [name, value === null ? "" : String(value)]));
-  } catch {
-    return undefined;
-  }
+
+  const members = splitJsonObject(toText(result.output) ?? "");
+  if (members === undefined || [...members.values()].some((source) => /^[[{]/.test(source))) return undefined;
+  return new Map([...members].map(([name, source]) => [name, toJsonCell(source)]));
 }
 
 function listColumns(rows: readonly TaskRow[]): readonly string[] {
   return [...new Set(rows.flatMap((row) => Object.keys(row)))];
 }
 
-function toCsv(rows: readonly TaskRow[]): string {
-  const columns = listColumns(rows);
+function toCsv(rows: readonly TaskRow[], columns = listColumns(rows)): string {
   const lines = [
     columns,
     ...rows.map((row) => columns.map((name) => (Object.hasOwn(row, name) ? (row[name] as string) : ""))),

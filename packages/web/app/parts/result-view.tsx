@@ -9,12 +9,12 @@ import {
   classifyResult,
   type DisplayTable,
   describeDisplay,
+  findNumberColumns,
   findValues,
-  formatValue,
+  getCell,
   getExtension,
   guessDisplay,
   type Headings,
-  humanizeField,
   MAX_CHARACTERS,
   MAX_ROWS,
   type ResultTable,
@@ -69,7 +69,7 @@ function Content({ bytes, name, headings, summary, file }: ResultProps & { reado
     () => (summary === undefined ? found && guessDisplay(found) : describeDisplay(summary, headings)),
     [summary, found, headings],
   );
-  const table = found ?? (shown.kind === "json" ? toSingleRow(shown.value) : undefined);
+  const table = useMemo(() => found ?? (shown.kind === "json" ? toSingleRow(shown.text) : undefined), [found, shown]);
   return (
     <div className="stack">
       {display !== undefined && "text" in shown ? (
@@ -83,7 +83,8 @@ function Content({ bytes, name, headings, summary, file }: ResultProps & { reado
       <div className="row">
         {table !== undefined ? (
           <SheetButtons
-            headings={headings}
+            headings={summary && headings}
+            summary={summary}
             table={table}
             name={file?.replace(/\.\w+$/, "") ?? name}
             json={shown.kind === "json" ? bytes : undefined}
@@ -92,6 +93,7 @@ function Content({ bytes, name, headings, summary, file }: ResultProps & { reado
         {table === undefined || file !== undefined ? (
           <DownloadButton bytes={bytes} name={file ?? `${name}.${getExtension(shown)}`} />
         ) : undefined}
+        {shown.kind === "csv" && file === undefined ? <DownloadButton bytes={bytes} name={`${name}.txt`} /> : undefined}
       </div>
     </div>
   );
@@ -108,7 +110,7 @@ function Shown({ bytes, shown }: { readonly bytes: Uint8Array; readonly shown: S
     case "image":
       return <ImageView bytes={bytes} type={shown.type} />;
     case "json": {
-      const values = findValues(shown.value);
+      const values = findValues(shown.text);
       return values === undefined ? <TextView text={shown.text} /> : <Values values={values} />;
     }
     case "csv":
@@ -126,7 +128,12 @@ function Shown({ bytes, shown }: { readonly bytes: Uint8Array; readonly shown: S
 }
 
 function Values({ values }: { readonly values: ResultTable["beside"] }): ReactNode {
-  return <Facts rows={values.map(([field, value]) => [humanizeField(field), formatValue(value)] as const)} />;
+  return <Facts rows={values.map(([field, text]) => [visibleText(field), <Printed key={field} text={text} />])} />;
+}
+
+/** A program's text with its spaces and line breaks. Characters that could reorder it are shown as escapes. */
+export function Printed({ text }: { readonly text: string }): ReactNode {
+  return <span className={styles.printed}>{visibleText(text)}</span>;
 }
 
 /** Downloads a table as a workbook, CSV or JSON. */
@@ -135,12 +142,14 @@ export function SheetButtons({
   name,
   json,
   headings,
-}: Pick<ResultProps, "headings"> & {
+  summary,
+}: Pick<ResultProps, "headings" | "summary"> & {
   readonly table: Pick<ResultTable, "columns" | "rows">;
   readonly name: string;
   /** The result itself, if it's JSON. */
   readonly json?: Uint8Array | undefined;
 }): ReactNode {
+  const numberColumns = summary && findNumberColumns(table.columns, summary);
   return (
     <>
       <Button
@@ -148,14 +157,14 @@ export function SheetButtons({
         onPress={() => {
           // The workbook writer loads on demand.
           void import("./workbook.ts").then(({ writeWorkbook }) =>
-            saveBytes(`${name}.xlsx`, writeWorkbook(toCells(table, headings))),
+            saveBytes(`${name}.xlsx`, writeWorkbook(toCells(table, headings), numberColumns)),
           );
         }}
       >
         <Download size={16} aria-hidden />
         Excel
       </Button>
-      <Button isSmall onPress={() => saveBytes(`${name}.csv`, utf8(toCsv(toCells(table, headings))))}>
+      <Button isSmall onPress={() => saveBytes(`${name}.csv`, utf8(toCsv(toCells(table, headings), numberColumns)))}>
         <Download size={16} aria-hidden />
         CSV
       </Button>
@@ -182,12 +191,13 @@ function Tabular({
     <div className="stack-tight">
       <Table
         isWide
-        label={title === undefined ? "Result" : `Result: ${humanizeField(title)}`}
+        label={title === undefined ? "Result" : `Result: ${title}`}
         rows={[...rows.slice(0, MAX_ROWS).keys()]}
         keyOf={String}
         columns={columns.map((column) => ({
           ...column,
-          cell: (index: number) => formatCell(rows[index]?.[column.field], column.field),
+          title: visibleText(column.title),
+          cell: (index: number) => <Printed text={formatCell(getCell(rows[index], column.field), column.field)} />,
         }))}
       />
       {rows.length > MAX_ROWS ? (
@@ -217,7 +227,11 @@ function Bars({ columns, rows, formatCell, x, y }: DisplayTable & NonNullable<Di
     .map(({ field, title }) => ({ id: field, label: title }));
   const { id: field = "", label: title = "" } = options.find(({ id }) => id === chosen) ?? options.at(-1) ?? {};
   const bars = useMemo(
-    () => rows.map((row, index) => ({ name: String(x === undefined ? index + 1 : row[x]), value: row[field] })),
+    () =>
+      rows.map((row, index) => ({
+        name: String(x === undefined ? index + 1 : getCell(row, x)),
+        value: getCell(row, field),
+      })),
     [rows, x, field],
   );
   const draw = useCallback(
@@ -245,11 +259,12 @@ function Bars({ columns, rows, formatCell, x, y }: DisplayTable & NonNullable<Di
 
 function TextView({ text }: { readonly text: string }): ReactNode {
   const isCut = text.length > MAX_CHARACTERS;
+  const isOneLine = !text.trimEnd().includes("\n");
   return (
     <div className="stack-tight">
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard */}
       <section className={styles.text} aria-label="Result as text" tabIndex={0}>
-        <pre>{isCut ? text.slice(0, MAX_CHARACTERS) : text}</pre>
+        <pre className={isOneLine ? styles.printed : undefined}>{isCut ? text.slice(0, MAX_CHARACTERS) : text}</pre>
       </section>
       {isCut ? (
         <p className="soft small">

@@ -6,12 +6,12 @@ import { unzipSync } from "fflate";
 import {
   classifyResult,
   describeDisplay,
+  findNumberColumns,
   findTable,
   findValues,
-  formatValue,
+  getCell,
   getExtension,
   guessDisplay,
-  humanizeField,
   summarize,
   toCells,
   toCsv,
@@ -20,6 +20,9 @@ import {
 import { writeWorkbook } from "./workbook.ts";
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+const findRows = (value: unknown) => findTable(JSON.stringify(value));
+const readSheet = (workbook: Uint8Array): string => new TextDecoder().decode(unzipSync(workbook)["xl/sheet.xml"]);
 
 describe("classifyResult", () => {
   it("recognizes an image by its first bytes, never by its name, and never SVG", () => {
@@ -33,7 +36,10 @@ describe("classifyResult", () => {
     const groups = Array.from({ length: 20_000 }, (_, n) => ({ group: `person ${n}`, lines: 1, total: `${n}.5` }));
     const shown = classifyResult(utf8(JSON.stringify({ groups }, null, 2)));
     assert.equal(shown.kind === "json" && shown.table?.rows.length, 20_000);
-    assert.equal(findValues(Object.fromEntries(groups.map(({ group, total }) => [group, total]))), undefined);
+    assert.equal(
+      findValues(JSON.stringify(Object.fromEntries(groups.map(({ group, total }) => [group, total])))),
+      undefined,
+    );
   });
 
   it("tells JSON, text, binary and empty results apart", () => {
@@ -53,8 +59,14 @@ describe("classifyResult", () => {
     assert.equal(shown.text, text);
     const { rows, columns, formatCell } = guessDisplay(shown.table);
     assert.deepEqual(
-      columns.map(({ field }) => formatCell(rows[0]?.[field], field)),
-      ["12345678901234567891", "-123456789012345678.91", "1,700,000,000.5", "0.123457", '" 12345678901234567891'],
+      columns.map(({ field }) => formatCell(getCell(rows[0], field), field)),
+      [
+        "12345678901234567891",
+        "-123456789012345678.91",
+        "1700000000.50",
+        "0.12345678901234567891",
+        '" 12345678901234567891',
+      ],
     );
     assert.equal(toCells(shown.table)[1]?.[0], "12345678901234567891");
   });
@@ -68,39 +80,34 @@ describe("classifyResult", () => {
 
 describe("rows", () => {
   it("are found at the top and inside one object", () => {
-    assert.deepEqual(findTable([{ a: 1 }, { a: 2, b: "x" }])?.columns, ["a", "b"]);
-    const inside = findTable({ of: "MSFT", stocks: [{ symbol: "A", value: 1 }] });
+    assert.deepEqual(findRows([{ a: 1 }, { a: 2, b: "x" }])?.columns, ["a", "b"]);
+    const inside = findRows({ of: "MSFT", stocks: [{ symbol: "A", value: 1 }] });
     assert.equal(inside?.title, "stocks");
     assert.deepEqual(inside?.beside, [["of", "MSFT"]]);
   });
 
   it("aren't found in other values", () => {
-    assert.equal(findTable([1, 2]), undefined);
-    assert.equal(findTable([]), undefined);
-    assert.equal(findTable({ a: [{ x: 1 }], b: [{ y: 1 }] }), undefined);
-    assert.equal(findTable("text"), undefined);
+    assert.equal(findRows([1, 2]), undefined);
+    assert.equal(findRows([]), undefined);
+    assert.equal(findRows({ a: [{ x: 1 }], b: [{ y: 1 }] }), undefined);
+    assert.equal(findRows("text"), undefined);
   });
 
   it("can be charted when they have names and numbers", () => {
-    const table = findTable([
+    const table = findRows([
       { name: "a", value: 1, mixed: 1 },
       { name: "b", value: 2, mixed: "x" },
     ]);
     assert.ok(table !== undefined);
     assert.deepEqual(guessDisplay(table).chart, { x: "name", y: ["value"] });
-    const single = findTable([{ name: "a", value: 1 }]);
+    const single = findRows([{ name: "a", value: 1 }]);
     assert.ok(single !== undefined);
     assert.equal(guessDisplay(single).chart, undefined);
   });
 });
 
-it("turns field names into words", () => {
-  assert.equal(humanizeField("yearlyVolatility"), "yearly volatility");
-  assert.equal(humanizeField("rain_days"), "rain days");
-});
-
 it("what a program wrote stays text in spreadsheets, and exact amounts are numbers", () => {
-  const table = findTable([
+  const table = findRows([
     { name: "=1+1", paid: "-12.50" },
     { name: "@SUM(A1)", paid: "3", note: 'a "b"' },
   ]);
@@ -108,19 +115,22 @@ it("what a program wrote stays text in spreadsheets, and exact amounts are numbe
   assert.deepEqual(guessDisplay(table).chart, { x: "name", y: ["paid"] });
   const rows = toCells(table);
   assert.equal(toCsv(rows), `\ufeffname,paid,note\r\n'=1+1,-12.50,\r\n'@SUM(A1),3,"a ""b"""\r\n`);
-  assert.equal(toCsv(rows, ","), `\ufeffname;paid;note\r\n'=1+1;"-12,50";\r\n'@SUM(A1);3;"a ""b"""\r\n`);
-  assert.deepEqual(toCells(toSingleRow({ count: 5, sum: "1.5" }) ?? assert.fail()), [
+  assert.equal(
+    toCsv(rows, [false, true, false], ","),
+    `\ufeffname;paid;note\r\n'=1+1;"-12,50";\r\n'@SUM(A1);3;"a ""b"""\r\n`,
+  );
+  assert.deepEqual(toCells(toSingleRow('{"count":5,"sum":"1.5"}') ?? assert.fail()), [
     ["count", "sum"],
     ["5", "1.5"],
   ]);
-  const sheet = new TextDecoder().decode(unzipSync(writeWorkbook(rows))["xl/sheet.xml"]);
+  const sheet = readSheet(writeWorkbook(rows, [false, true, false]));
   assert.match(sheet, /<c t="inlineStr"><is><t xml:space="preserve">=1\+1<\/t><\/is><\/c><c><v>-12.50<\/v><\/c>/);
   assert.ok(!sheet.includes("<f>"));
-  assert.deepEqual(findValues({ count: 2, sum: "5" }), [
-    ["count", 2],
+  assert.deepEqual(findValues('{"count":2.0,"sum":"5"}'), [
+    ["count", "2.0"],
     ["sum", "5"],
   ]);
-  assert.equal(findValues({ rows: [] }), undefined);
+  assert.equal(findValues('{"rows":[]}'), undefined);
 });
 
 it("printed CSV is a table whose cells stay as they are, and prose isn't", () => {
@@ -140,11 +150,39 @@ it("printed CSV is a table whose cells stay as they are, and prose isn't", () =>
     assert.equal(classifyResult(utf8(text)).kind, "text", text);
 });
 
-it("years have no separator, and tiny numbers aren't 0", () => {
-  assert.deepEqual(
-    [2012, 12_345.678, 0.000_000_012_3].map((value) => formatValue(value)),
-    ["2012", "12,345.678", "0.0000000123"],
-  );
+describe("a custom program's result stays as printed", () => {
+  const cells = [
+    ["version", "mW", "-5%", "rain_days"],
+    ["3.1", "12345.6789012", "-5%", "null"],
+    ["3.10", "3", "1e-7", "[1.0]"],
+  ];
+  const csv = cells.map((row) => `${row.join(",")}\r\n`).join("");
+  const json = `[{"version":3.1,"mW":12345.6789012,"-5%":"-5%","rain_days":null},
+    {"version":3.10,"mW":3,"-5%":1e-7,"rain_days":[1.0]}]`;
+
+  it("on screen and in a CSV file, in every language", () => {
+    for (const printed of [csv, json]) {
+      const shown = classifyResult(utf8(printed));
+      assert.ok("table" in shown && shown.table !== undefined);
+      const { columns, rows, formatCell } = guessDisplay(shown.table);
+      const body = rows.map((row) => columns.map(({ field }) => formatCell(getCell(row, field), field)));
+
+      assert.deepEqual([columns.map(({ title }) => title), ...body], cells);
+      assert.equal(shown.text, printed);
+      assert.equal(toCsv(toCells(shown.table), undefined, ","), `\ufeff${csv}`);
+    }
+  });
+
+  it("in a workbook, where a column has numbers only if none changes", () => {
+    assert.deepEqual(readSheet(writeWorkbook(cells)).match(/(?<=<v>)[^<]+/g), ["12345.6789012", "3"]);
+    assert.match(readSheet(writeWorkbook([["_x0041_\r"]])), />_x005f_x0041__x000d_</);
+  });
+
+  it("with numeric, inherited or repeated names", () => {
+    const table = findTable('[{"10":1,"9":2,"constructor":3,"__proto__":4},{"9":5}]') ?? assert.fail();
+    assert.deepEqual(toCells(table).map(String), ["10,9,constructor,__proto__", "1,2,3,4", ",5,,"]);
+    assert.deepEqual([findTable('[{"a":1,"a":2}]'), findValues('{"a":1,"a":2}')], [undefined, undefined]);
+  });
 });
 
 describe("a ready program's result", () => {
@@ -175,6 +213,15 @@ describe("a ready program's result", () => {
     assert.equal(summarize(undefined, drawn), undefined);
   });
 
+  it("exports amounts as numbers, and labels as text", () => {
+    const printed = '{"lines":1,"total":"7.50","groups":[{"group":"3.10","lines":1,"total":"7.50"}]}';
+    const table = findTable(printed) ?? assert.fail();
+    const numbers = findNumberColumns(table.columns, summarize(identify("totals"), utf8(printed)) ?? assert.fail());
+
+    assert.equal(toCsv(toCells(table), numbers, ","), '\ufeffgroup;lines;total\r\n3.10;1;"7,50"\r\n');
+    assert.deepEqual(readSheet(writeWorkbook(toCells(table), numbers)).match(/(?<=<v>)[^<]+/g), ["1", "7.50"]);
+  });
+
   it("formats amounts but not names, under the user's own headings", () => {
     const groups = [
       { group: "2026", lines: 1, total: "2409.25" },
@@ -186,7 +233,7 @@ describe("a ready program's result", () => {
     assert.deepEqual(
       [
         columns.map(({ title }) => title),
-        ...rows.map((row) => columns.map(({ field }) => formatCell(row[field], field))),
+        ...rows.map((row) => columns.map(({ field }) => formatCell(getCell(row, field), field))),
       ],
       [
         ["Year", "Lines", "Total"],

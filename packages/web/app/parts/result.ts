@@ -1,18 +1,17 @@
 import { type ResultSummary, summarizeResult } from "@quorate/programs";
 import type { IdentifiedProgram } from "@quorate/sdk";
-import { CsvSplitter, writeForSpreadsheets } from "@quorate/tables";
+import { CsvSplitter, splitJsonArray, splitJsonObject, toJsonCell, writeForSpreadsheets } from "@quorate/tables";
 import { DECIMAL_MARK, formatDecimal } from "../lib/format.ts";
 import { locale } from "../lib/locale.ts";
 
-/** A JSON value. */
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+type Row = Readonly<Record<string, string>>;
 
-/** Rows with the same fields. */
+/** Rows with the same fields. Names and cells are the text that the program printed. */
 export type ResultTable = {
   readonly columns: readonly string[];
-  readonly rows: readonly { readonly [name: string]: Json }[];
+  readonly rows: readonly Row[];
   /** The other members of the object that holds the rows. */
-  readonly beside: readonly (readonly [name: string, value: Json])[];
+  readonly beside: readonly (readonly [name: string, value: string])[];
   /** The rows' key in that object. */
   readonly title: string | undefined;
 };
@@ -24,7 +23,7 @@ export type Headings = Readonly<Record<string, string | undefined>>;
 export type ShownResult =
   | { readonly kind: "empty" }
   | { readonly kind: "image"; readonly type: string }
-  | { readonly kind: "json"; readonly value: Json; readonly text: string; readonly table: ResultTable | undefined }
+  | { readonly kind: "json"; readonly text: string; readonly table: ResultTable | undefined }
   | { readonly kind: "csv"; readonly text: string; readonly table: ResultTable }
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "binary" };
@@ -56,25 +55,14 @@ export function classifyResult(bytes: Uint8Array): ShownResult {
   if (text === undefined || hasControls(text)) return { kind: "binary" };
   if (bytes.length <= MAX_JSON_BYTES && /^\s*[[{]/.test(text)) {
     try {
-      const rounded = JSON.parse(text) as Json;
-      const exact = quoteLongNumbers(text);
-      const value = exact === text ? rounded : (JSON.parse(exact) as Json);
-      const shown = exact === text ? JSON.stringify(value, null, 2) : text;
-      return { kind: "json", value, text: shown, table: findTable(value) };
+      JSON.parse(text);
+      return { kind: "json", text, table: findTable(text) };
     } catch {
       // Text that begins like JSON.
     }
   }
   const table = bytes.length <= MAX_JSON_BYTES ? parseCsvTable(text) : undefined;
   return table === undefined ? { kind: "text", text } : { kind: "csv", text, table };
-}
-
-/** In valid JSON, turns large numbers that would lose digits into strings. */
-function quoteLongNumbers(json: string): string {
-  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) => {
-    const isLarge = /^-?\d{10,}(\.\d+)?$/.test(token);
-    return isLarge && String(Number(token)) !== token.replace(/\.0+$|(\.\d*[1-9])0+$/, "$1") ? `"${token}"` : token;
-  });
 }
 
 /** What pandas, SQLite and others print: names, then lines with as many cells. Cells stay exactly as they were written. */
@@ -84,8 +72,8 @@ function parseCsvTable(text: string): ResultTable | undefined {
     // Sentences have a space after their commas.
     const hasNames = !/^.*, /.test(text) && !columns.some(isNumeric) && new Set(columns).size === columns.length;
     if (!hasNames || columns.length < 2 || lines.some(({ length }) => length !== columns.length)) return undefined;
-    const rows = lines.map((cells) => Object.fromEntries(columns.map((name, n) => [name, cells[n] ?? ""])));
-    return toTable(rows, undefined, []);
+    const rows = lines.map((cells) => new Map(columns.map((name, n) => [name, cells[n] ?? ""])));
+    return toTable(rows, String);
   } catch {
     // Text with stray quotes.
     return undefined;
@@ -119,37 +107,40 @@ function hasControls(text: string): boolean {
  *
  * @returns Undefined if it isn't a table.
  */
-export function findTable(value: Json): ResultTable | undefined {
-  if (isList(value)) return toTable(value, undefined, []);
-  if (!isRecord(value)) return undefined;
-  const lists = Object.entries(value).filter(([, part]) => isList(part) && toTable(part, undefined, []) !== undefined);
-  const [only] = lists;
-  if (lists.length !== 1 || only === undefined) return undefined;
-  const [title, list] = only;
-  return toTable(
-    list as readonly Json[],
-    title,
-    Object.entries(value).filter(([name]) => name !== title),
-  );
+export function findTable(json: string): ResultTable | undefined {
+  const members = splitJsonObject(json);
+  if (members === undefined) return parseJsonRows(json);
+
+  const [only, ...others] = [...members].flatMap(([title, source]) => {
+    const table = parseJsonRows(source);
+    return table === undefined ? [] : [{ ...table, title }];
+  });
+  if (only === undefined || others.length > 0) return undefined;
+
+  const beside = [...members].filter(([name]) => name !== only.title);
+  return { ...only, beside: beside.map(([name, source]) => [name, toJsonCell(source)]) };
+}
+
+function parseJsonRows(json: string): ResultTable | undefined {
+  const rows = splitJsonArray(json)?.map(splitJsonObject);
+  return rows?.every((row) => row !== undefined) ? toTable(rows, toJsonCell) : undefined;
 }
 
 function toTable(
-  list: readonly Json[],
-  title: string | undefined,
-  beside: readonly (readonly [string, Json])[],
+  list: readonly ReadonlyMap<string, string>[],
+  toCell: (source: string) => string,
 ): ResultTable | undefined {
-  if (list.length === 0 || !list.every(isRecord)) return undefined;
-  const columns = [...new Set(list.flatMap((row) => Object.keys(row)))];
+  const columns = [...new Set(list.flatMap((row) => [...row.keys()]))];
   if (columns.length === 0 || columns.length > 24) return undefined;
-  return { columns, rows: list, beside, title };
+
+  const rows = list.map((row) => Object.fromEntries([...row].map(([name, source]) => [name, toCell(source)])));
+  return { columns, rows, beside: [], title: undefined };
 }
 
-function isList(value: Json): value is readonly Json[] {
-  return Array.isArray(value);
-}
-
-function isRecord(value: Json): value is { readonly [name: string]: Json } {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+/** A missing cell is empty, even in a column named `constructor`. */
+export function getCell(row: Row | undefined, column: string): string {
+  const cell = row?.[column];
+  return typeof cell === "string" ? cell : "";
 }
 
 /** Only a ready program that was identified by its hash gets a summary: any script can print the same fields. */
@@ -162,7 +153,7 @@ export function summarize(program: IdentifiedProgram | undefined, bytes: Uint8Ar
 export type DisplayTable = {
   readonly columns: readonly { readonly field: string; readonly title: string; readonly isNumber: boolean }[];
   readonly rows: ResultTable["rows"];
-  readonly formatCell: (value: Json | undefined, field: string) => string;
+  readonly formatCell: (cell: string, field: string) => string;
   /** Bars are named by `x`, or else numbered. The reader picks one of `y`. */
   readonly chart: { readonly x: string | undefined; readonly y: readonly string[] } | undefined;
 };
@@ -170,21 +161,18 @@ export type DisplayTable = {
 /** More bars than this can't be read. */
 const MAX_BARS = 60;
 
-/** Lays out a custom program's table by what its cells look like. */
-export function guessDisplay(table: Pick<ResultTable, "columns" | "rows">): DisplayTable {
-  const { columns, rows } = table;
-  const numbers = columns.filter((field) => rows.every((row) => isNumeric(row[field])));
-  const x = columns.find(
-    (field) =>
-      new Set(rows.map((row) => row[field])).size === rows.length &&
-      rows.every((row) => typeof row[field] === "string"),
-  );
+/** Lays out a custom program's table. Only alignment and the chart's axes are guessed: all text stays as printed. */
+export function guessDisplay({ columns, rows }: Pick<ResultTable, "columns" | "rows">): DisplayTable {
+  const isNumber = (cell: string): boolean => isNumeric(cell.replace(/e[+-]?\d\d?$/i, ""));
+  const numbers = columns.filter((field) => rows.every((row) => isNumber(getCell(row, field))));
+  const unique = columns.filter((field) => new Set(rows.map((row) => row[field])).size === rows.length);
+
+  const x = unique.find((field) => !numbers.includes(field)) ?? unique.find((field) => field !== numbers.at(-1));
   const y = numbers.filter((field) => field !== x);
-  const places = new Map(columns.map((field) => [field, countPlaces(rows, field)]));
   return {
-    columns: columns.map((field) => ({ field, title: humanizeField(field), isNumber: numbers.includes(field) })),
+    columns: columns.map((field) => ({ field, title: field, isNumber: numbers.includes(field) })),
     rows,
-    formatCell: (value, field) => formatValue(value, places.get(field)),
+    formatCell: (cell) => cell,
     chart: y.length > 0 && canChart(rows) ? { x, y } : undefined,
   };
 }
@@ -202,8 +190,7 @@ export function describeDisplay({ table, chart }: ResultSummary, headings?: Head
       isNumber,
     })),
     rows,
-    formatCell: (value, field) =>
-      places.has(field) && isNumeric(value) ? formatDecimal(String(value), places.get(field)) : String(value),
+    formatCell: (cell, field) => (places.has(field) && isNumeric(cell) ? formatDecimal(cell, places.get(field)) : cell),
     chart: chart !== undefined && canChart(rows) ? { x: chart.x, y: [chart.y] } : undefined,
   };
 }
@@ -213,8 +200,8 @@ function canChart({ length }: ResultTable["rows"]): boolean {
 }
 
 /** Programs write exact amounts as text. Digits with a zero in front are a code, such as a ZIP code. */
-export function isNumeric(value: Json | undefined): boolean {
-  return typeof value === "number" || (typeof value === "string" && /^-?(0|[1-9]\d*)(\.\d+)?$/.test(value));
+export function isNumeric(cell: string | undefined): boolean {
+  return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(cell ?? "");
 }
 
 /**
@@ -222,19 +209,16 @@ export function isNumeric(value: Json | undefined): boolean {
  *
  * @returns Undefined when it holds lists or objects, or more values than a table shows.
  */
-export function findValues(value: Json): readonly (readonly [name: string, value: Json])[] | undefined {
-  if (!isRecord(value)) return undefined;
-  const entries = Object.entries(value);
-  return entries.length > 0 &&
-    entries.length <= MAX_ROWS &&
-    entries.every(([, part]) => typeof part !== "object" || part === null)
-    ? entries
-    : undefined;
+export function findValues(json: string): ResultTable["beside"] | undefined {
+  const members = [...(splitJsonObject(json) ?? [])];
+  const isFlat = members.every(([, source]) => !/^[[{]/.test(source));
+  if (!isFlat || members.length === 0 || members.length > MAX_ROWS) return undefined;
+  return members.map(([name, source]) => [name, toJsonCell(source)]);
 }
 
 /** Single values as a table of one row, for spreadsheets. */
-export function toSingleRow(value: Json): Pick<ResultTable, "columns" | "rows"> | undefined {
-  const facts = findValues(value);
+export function toSingleRow(json: string): Pick<ResultTable, "columns" | "rows"> | undefined {
+  const facts = findValues(json);
   return facts && { columns: facts.map(([name]) => name), rows: [Object.fromEntries(facts)] };
 }
 
@@ -243,53 +227,30 @@ export function toCells(
   { columns, rows }: Pick<ResultTable, "columns" | "rows">,
   headings: Headings = {},
 ): readonly (readonly string[])[] {
-  const toText = (value: Json | undefined): string =>
-    value === undefined || value === null ? "" : typeof value === "object" ? JSON.stringify(value) : String(value);
   return [
     columns.map((column) => getHeading(headings, column) ?? column),
-    ...rows.map((row) => columns.map((column) => toText(row[column]))),
+    ...rows.map((row) => columns.map((column) => getCell(row, column))),
   ];
+}
+
+/** For each column of a ready program's export, whether it may be written as numbers: all but its declared labels. */
+export function findNumberColumns(columns: readonly string[], { table }: ResultSummary): readonly boolean[] {
+  return columns.map((column) => table?.fields.find(({ name }) => name === column)?.isNumber ?? true);
 }
 
 /**
  * Rows as CSV for spreadsheets.
  *
  * @param rows - From {@link toCells}.
+ * @param numberColumns - From {@link findNumberColumns}. Without it, the file is the same in every language.
  */
-export function toCsv(rows: readonly (readonly string[])[], decimalMark: string = DECIMAL_MARK): string {
+export function toCsv(
+  rows: readonly (readonly string[])[],
+  numberColumns?: readonly boolean[],
+  decimalMark: string = DECIMAL_MARK,
+): string {
   // Spreadsheets recognize UTF-8 by the byte order mark.
-  return `\ufeff${writeForSpreadsheets(rows, decimalMark)}`;
-}
-
-/** A field's name as words: `yearlyVolatility` becomes "yearly volatility". */
-export function humanizeField(name: string): string {
-  return name
-    .replace(/([a-z0-9])([A-Z])/g, "$1 $2")
-    .replace(/[_-]+/g, " ")
-    .toLowerCase();
-}
-
-/** Years get no separator, and a tiny number isn't shown as 0. */
-const numbers = new Intl.NumberFormat(locale, {
-  maximumFractionDigits: 6,
-  maximumSignificantDigits: 3,
-  roundingPriority: "morePrecision",
-  useGrouping: "min2",
-});
-
-/**
- * A value in a cell.
- *
- * @param places - Decimals that an exact amount is padded to, so that a column lines up.
- */
-export function formatValue(value: Json | undefined, places = 0): string {
-  if (typeof value === "string" && isNumeric(value)) {
-    const [whole = "", fraction = ""] = value.split(".");
-    return fraction === "" && places === 0 ? whole : `${whole}${DECIMAL_MARK}${fraction.padEnd(places, "0")}`;
-  }
-  if (value === undefined || value === null) return "–";
-  if (typeof value === "number") return numbers.format(value);
-  return typeof value === "string" ? value : JSON.stringify(value);
+  return `\ufeff${writeForSpreadsheets(rows, numberColumns === undefined ? "." : decimalMark, numberColumns)}`;
 }
 
 /** The file extension for downloading a result. */

@@ -7,12 +7,13 @@ const SHEET = `${OFFICE}/spreadsheetml/2006/main`;
 const RELATIONS = `${OFFICE}/officeDocument/2006/relationships`;
 const TYPES = "application/vnd.openxmlformats-officedocument.spreadsheetml";
 
-/** Also drops the characters that XML can't hold. */
+/** Workbooks write what XML can't hold as `_xHHHH_`, so text of that form needs an escape too. */
 function escapeXml(text: string): string {
+  const toEscape = (character: string): string => `_x${character.charCodeAt(0).toString(16).padStart(4, "0")}_`;
   return (
     text
       // biome-ignore lint/suspicious/noControlCharactersInRegex: XML has no way to write these
-      .replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, "")
+      .replace(/[\u0000-\u0008\u000b-\u001f\ufffe\uffff]|_(?=x[\da-fA-F]{4}_)/g, toEscape)
       .replaceAll("&", "&amp;")
       .replaceAll("<", "&lt;")
       .replaceAll(">", "&gt;")
@@ -22,8 +23,19 @@ function escapeXml(text: string): string {
 /** Longer numbers lose digits in a spreadsheet, and stay text. */
 const MAX_DIGITS = 15;
 
-function writeCell(text: string): string {
-  if (isNumeric(text) && text.replace(/\D/g, "").length <= MAX_DIGITS) return `<c><v>${text}</v></c>`;
+function fitsNumberCell(text: string): boolean {
+  return isNumeric(text) && text.replace(/\D/g, "").length <= MAX_DIGITS;
+}
+
+/** As a number, 3.10 would become 3.1. Its whole column stays text, because a sum silently skips text among numbers. */
+function findLosslessColumns([names = [], ...body]: readonly (readonly string[])[]): readonly boolean[] {
+  const wouldChange = (text: string): boolean =>
+    /\d/.test(text) && !Number.isNaN(Number(text)) && !(fitsNumberCell(text) && String(Number(text)) === text);
+  return names.map((_, column) => !body.some((cells) => wouldChange(cells[column] ?? "")));
+}
+
+function writeCell(text: string, mayBeNumber: boolean): string {
+  if (mayBeNumber && fitsNumberCell(text)) return `<c><v>${text}</v></c>`;
   // An inline string is never evaluated as a formula.
   return `<c t="inlineStr"><is><t xml:space="preserve">${escapeXml(text)}</t></is></c>`;
 }
@@ -32,9 +44,16 @@ function writeCell(text: string): string {
  * Rows as an Excel workbook of one sheet.
  *
  * @param rows - Names of the columns, then their cells.
+ * @param numberColumns - Which columns hold numbers. Default: those in which no cell would change.
  */
-export function writeWorkbook(rows: readonly (readonly string[])[]): Uint8Array {
-  const lines = rows.map((cells) => `<row>${cells.map(writeCell).join("")}</row>`).join("");
+export function writeWorkbook(
+  rows: readonly (readonly string[])[],
+  numberColumns: readonly boolean[] = findLosslessColumns(rows),
+): Uint8Array {
+  const writeRow = (cells: readonly string[], row: number): string =>
+    cells.map((cell, column) => writeCell(cell, row > 0 && numberColumns[column] === true)).join("");
+  const lines = rows.map((cells, row) => `<row>${writeRow(cells, row)}</row>`).join("");
+
   const relation = (type: string, target: string): string =>
     `${XML}<Relationships xmlns="${OFFICE}/package/2006/relationships"><Relationship Id="r1" Type="${RELATIONS}/${type}" Target="${target}"/></Relationships>`;
   const files = {

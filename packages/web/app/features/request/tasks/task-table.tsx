@@ -1,7 +1,8 @@
 import type { TaskResult } from "@quorate/core";
 import { taskTable } from "@quorate/sdk/tasks";
 import { type ReactNode, useMemo } from "react";
-import { DownloadButton } from "../../../parts/result-view.tsx";
+import { getCell } from "../../../parts/result.ts";
+import { DownloadButton, Printed } from "../../../parts/result-view.tsx";
 import { LongTable } from "../../../ui/index.ts";
 
 /** Tasks with their results, one a line; what doesn't fit into a cell is a file. */
@@ -19,7 +20,8 @@ export function TaskTable({
   const { lines, columns, files } = useMemo(() => {
     const table = taskTable(rows, results, reasons);
     const shown = table.lines.map((line, index) => ({ index, line: results[index] ? line : (rows[index] ?? {}) }));
-    return { ...table, lines: shown, columns: [...new Set(shown.flatMap(({ line }) => Object.keys(line)))] };
+    const used = table.columns.filter((name) => shown.some(({ line }) => Object.hasOwn(line, name)));
+    return { ...table, lines: shown, columns: used };
   }, [rows, results, reasons]);
   return (
     <LongTable
@@ -29,9 +31,9 @@ export function TaskTable({
       columns={columns.map((column) => ({
         title: column,
         cell: ({ line }: (typeof lines)[number]) => {
-          const text = line[column] ?? "";
+          const text = getCell(line, column);
           const file = column === "result" ? files.get(text) : undefined;
-          return file === undefined ? text : <DownloadButton bytes={file} name={text} />;
+          return file === undefined ? <Printed text={text} /> : <DownloadButton bytes={file} name={text} />;
         },
       }))}
       moreLabel={(next, all) => `Show ${next} more of ${all}`}
