@@ -52,7 +52,9 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await page.getByLabel("Announced settings").clear();
   await page.getByLabel("Rules hash").fill(hashRules(announced).hash);
   await page.getByRole("button", { name: "Compare", exact: true }).click();
-  await expect(verdict).toContainText("Holder rewards 1.0, but the data's origin wasn't checked.");
+  await expect(verdict).toContainText(
+    "Holder rewards 1.0, but the data's origin wasn't checked, so holders may be missing",
+  );
   await expect(origin).toContainText("An archive endpoint is needed");
   await assertAccessible(page, "unchecked origin");
   await savePicture(page, "origin-unchecked");
@@ -61,6 +63,7 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await expect(origin).toContainText(/The data is what the chain held at block \d+\./);
   await expect(origin).toContainText(new RegExp(`contract ${token.address} .* from block ${token.block} `, "i"));
   await expect(verdict).toHaveText(/as the result of Holder rewards 1\.0\.$/);
+  await expect(origin).toContainText("total supply and a sample of balances match");
   await savePicture(page, "origin-checked");
   await page.getByLabel("Your address").fill(holders[1]);
   await page.getByRole("button", { name: "Look in the list" }).click();

@@ -14,7 +14,7 @@ import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import type { VerifiedDraw, VerifyDrawParameters } from "../draws/verify-draw.ts";
 import type { CheckedOrigin, OriginFindings } from "../origins/check-origins.ts";
 import type { OriginRecipe } from "../origins/recipe.ts";
-import { hasOrigins } from "../origins/variables.ts";
+import { hasOrigins, needsTokenHistory } from "../origins/variables.ts";
 import { type PackageRunner, previewPackage } from "../requester/preview-package.ts";
 import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, validateOptions } from "./accepts.ts";
 import { type CertificateCaveat, formatAcceptedSentence, listCaveats } from "./caveats.ts";
@@ -305,7 +305,7 @@ async function parseRequiredOrigins(recipes: readonly OriginRecipe[]): Promise<r
   }
 }
 
-/** Undefined if the job claims no origin, and the reader requires none. */
+/** Undefined if the job claims no origin, and neither the reader nor the program needs one. */
 async function checkData(
   certificate: Certificate,
   pkg: Package | undefined,
@@ -314,7 +314,8 @@ async function checkData(
   options: CheckCertificateOptions & { readonly wording: Required<CertificateWording> },
 ): Promise<OriginFindings | undefined> {
   const { client, originRpc = [], signal } = options;
-  if (required === undefined && (pkg === undefined || !hasOrigins(pkg.manifest))) return undefined;
+  const isNeeded = required !== undefined || needsTokenHistory(program);
+  if (!isNeeded && (pkg === undefined || !hasOrigins(pkg.manifest))) return undefined;
   const [{ checkOrigins }, wording] = await Promise.all([loadOrigins(), options.wording.origin()]);
   const rpc = (chainId: number): readonly string[] => [
     ...(typeof originRpc === "function" ? originRpc(chainId) : originRpc),

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { FatalError, isSafeFileName } from "@quorate/core";
 import { argumentsOf, findProgram, markTypedSeed, type Program, settingsProblem } from "@quorate/programs";
+import { requireHolders } from "../origins/require-holders.ts";
 import { addOrigins, requireAmounts, requireUnchanged } from "./add-origins.ts";
 import { withExtraFiles } from "./extra-files.ts";
 import { withConvertedCopies } from "./own-tables.ts";
@@ -14,10 +15,11 @@ import type { LoadedProgram, LoadOptions, OptionSpelling, ProgramSource } from "
 
 /**
  * Makes a job's package from a script, a WebAssembly module or a ready program, and its data. It picks the engine, the
- * interpreter and the limits, and checks a ready program's settings and table.
+ * interpreter and the limits, and checks a ready program's settings and table. For `holder-rewards`, it also asks the
+ * endpoints that `origins` came from for the token's balances.
  *
  * @throws FatalError `USAGE_PROGRAM`, `USAGE_FILE`, `USAGE_RUNTIME`, `RUNTIMES_NOT_INSTALLED`, `TABLE_UNREADABLE`,
- *   `MANIFEST_MALFORMED`, `ORIGIN_INVALID`
+ *   `MANIFEST_MALFORMED`, `ORIGIN_INVALID`, `ORIGIN_MISMATCH`
  */
 export async function loadProgram(source: ProgramSource, options: LoadOptions = {}): Promise<LoadedProgram> {
   const { origins = [] } = options;
@@ -70,7 +72,8 @@ async function loadReady(
       `${ready.name} takes its settings with ${spelling.option("settings")}, not with ${spelling.option("args")}.`,
     );
   }
-  if (ready.name === "holder-rewards") requireAmounts(origins);
+  const isForHolders = ready.name === "holder-rewards";
+  if (isForHolders) requireAmounts(origins);
   const later = ready.options.filter(({ comesLater }) => comesLater !== undefined);
   const isRehearsal =
     rehearse === true && later.length > 0 && later.every(({ name }) => source.settings?.[name] === undefined);
@@ -109,5 +112,10 @@ async function loadReady(
     { data: inMemory.length === 0 ? data : [], table: source.table, fixed: origins.map(({ origin }) => origin.file) },
     { ask, spelling },
   );
+
+  // Rules can be announced before there is any data.
+  const hasData = pkg.files.size > 1;
+  const warning = isForHolders && hasData ? await requireHolders(origins, pkg.manifest.args) : undefined;
+  if (warning !== undefined) return { ...pkg, notes: [...(pkg.notes ?? []), warning] };
   return isRehearsal ? { ...pkg, isRehearsal } : pkg;
 }

@@ -140,7 +140,8 @@ describe("holders' rewards are never green unless they follow from all of a toke
   const fetchFrom = (endpoint: Endpoint, changes: Partial<EventsRecipe>) =>
     fetchOrigins([{ ...recipe, ...changes }], { client: connect(endpoint) });
   const assertPartial = async (endpoint: Endpoint, changes: Partial<EventsRecipe>, words: RegExp): Promise<void> => {
-    const text = await certify(await fetchFrom(endpoint, changes));
+    // A copy skips the comparison before payment, as a sponsor could.
+    const text = await certify(structuredClone(await fetchFrom(endpoint, changes)));
     const { sentence, caveats } = await check(text, undefined, { client: connect(endpoint) });
     assert.match(sentence, /^Accepted .* holders may be missing or wrong/);
     assert.match(caveats.find(({ id }) => id === "originPartial")?.words ?? "", words);
@@ -262,7 +263,7 @@ test("the result of an earlier job is checked against the market", async () => {
   const { caveats, origins } = await check(await certify([fetched]), [job]);
   assert.deepEqual(
     caveats.map(({ id }) => id),
-    ["rulesUnconfirmed"],
+    ["originPartial", "rulesUnconfirmed"],
   );
   assert.equal(origins?.[0]?.sentence, `The file result is the result that the market accepted for job ${job.jobId}.`);
   await assertRefused(await certify([{ ...fetched, bytes: utf8("other") }]), /isn't a result that the market accepted/);

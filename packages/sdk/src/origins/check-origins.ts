@@ -6,12 +6,14 @@ import type { CaveatWords } from "../certificates/caveat-words.ts";
 import type { IdentifiedProgram } from "../certificates/identify-program.ts";
 import { knownInterpreters } from "../certificates/interpreters.ts";
 import { ACCEPTED } from "../certificates/read-settlement.ts";
+import { findHoldersDoubt } from "./check-holders.ts";
 import { describeTable, listChainCaveats } from "./describe.ts";
 import { NoAnswer, type OriginEndpoints } from "./endpoints.ts";
 import { CHECK_TIMEOUT_MS } from "./outlook.ts";
-import { readTable, type TableFacts } from "./read-table.ts";
+import { readTable } from "./read-table.ts";
 import { type ChainOrigin, decodeOrigins, matchesRecipe, type Origin, type OriginRecipe } from "./recipe.ts";
-import type { OriginWording } from "./wording.ts";
+import { needsTokenHistory } from "./variables.ts";
+import { type OriginWording, originWording } from "./wording.ts";
 
 export { parseOriginRecipe } from "./recipe.ts";
 
@@ -29,9 +31,10 @@ export type OriginFindings = {
   readonly state: "passed" | "refused" | "unknown";
   readonly words: string;
   readonly caveats: readonly (CaveatWords & { readonly id: "originUnchecked" | "originPartial" })[];
-  /** Like `disclaimer`, it's only set if all passed. */
+  /** Only set if all passed. */
   readonly origins?: readonly CheckedOrigin[];
-  readonly disclaimer?: string;
+  /** Replaces the general warning that the data may be untrue. */
+  readonly disclaimer?: string | undefined;
 };
 
 /** What {@link checkOrigins} needs. */
@@ -51,7 +54,6 @@ export type CheckOriginsParameters = {
 };
 
 const MAX_QUOTED_LENGTH = 400;
-const ERC20_TRANSFER = "Transfer(address indexed from, address indexed to, uint256 value)";
 
 /** Thrown with the reason why the data isn't what its origin says. */
 class Refusal extends Error {}
@@ -62,14 +64,17 @@ class Refusal extends Error {}
  * @throws Only the signal's reason.
  */
 export async function checkOrigins(parameters: CheckOriginsParameters): Promise<OriginFindings> {
-  const { pkg, program, isWhole, required, endpoints, wording } = parameters;
+  const { pkg, program, isWhole, required, endpoints } = parameters;
+  const wording = { ...originWording, ...parameters.wording };
+  const toCaveat = needsTokenHistory(program) ? wording.holdersUncheckedCaveat : wording.uncheckedCaveat;
   const stop = (state: "refused" | "unknown", words: string): OriginFindings => {
-    return { state, words, caveats: [{ id: "originUnchecked", ...wording.uncheckedCaveat(words) }] };
+    return { state, words, caveats: [{ id: "originUnchecked", ...toCaveat(words) }] };
   };
   if (pkg === undefined) return stop("refused", wording.hidden);
   const origins = decodeOrigins(pkg.manifest);
   if (origins === "malformed") return stop("refused", wording.malformed);
   if (origins === "newer") return stop("unknown", wording.newer);
+  if (origins.length === 0 && required === undefined) return stop("unknown", wording.notFromChain);
   if (!isWhole) return stop(required === undefined ? "unknown" : "refused", wording.hidden);
   if (origins.some(({ file }) => !pkg.files.has(file))) return stop("refused", wording.malformed);
   const otherFiles = listDataFiles(pkg, program).filter((name) => !origins.some(({ file }) => file === name));
@@ -80,7 +85,7 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
   const signal = AbortSignal.any([timeout, ...(endpoints.signal === undefined ? [] : [endpoints.signal])]);
   const client = parameters.connect(signal);
   if (client === undefined) return stop("unknown", wording.offline);
-  const context = { ...parameters, client, endpoints: { ...endpoints, signal } };
+  const context = { ...parameters, client, wording, endpoints: { ...endpoints, signal } };
   const isOnlyData = origins.length === 1 && otherFiles.length === 0;
   // A custom transport may ignore the signal.
   const aborted = untilAborted(signal).then(() => undefined);
@@ -111,7 +116,11 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
   const partial = { id: "originPartial", ...wording.otherFilesCaveat(otherFiles.join(", ")) } as const;
   const caveats = otherFiles.length === 0 ? [] : [partial];
   if (holdersDoubt !== undefined) caveats.push({ id: "originPartial", ...wording.holdersCaveat(holdersDoubt) });
-  return { state: "passed", words, caveats, origins: checked, disclaimer: wording.disclaimer };
+
+  // An earlier job can print anything.
+  const isAllFromChain = caveats.length === 0 && origins.every(({ kind }) => kind !== "job");
+  const disclaimer = isAllFromChain ? wording.disclaimer : undefined;
+  return { state: "passed", words, caveats, origins: checked, disclaimer };
 }
 
 /** Every file but the program and its interpreter, including shared ones that aren't shown. */
@@ -132,7 +141,7 @@ function meetsRequirement(origins: readonly Origin[], required: readonly OriginR
   );
 }
 
-type Context = CheckOriginsParameters & { readonly client: PublicClient };
+type Context = CheckOriginsParameters & { readonly client: PublicClient; readonly wording: Required<OriginWording> };
 /** `doubt` says why true data may still not be what the program takes it for. */
 type Found = Omit<CheckedOrigin, "origin"> & { readonly doubt?: string | undefined };
 
@@ -151,21 +160,18 @@ async function checkTable(
   }
 
   const sentence = isOnlyData ? wording.held(block) : wording.fileHeld(file, block);
-  const isForHolders = program.kind === "ready" && program.name === "holder-rewards";
-  const doubt = isForHolders ? findHoldersDoubt(origin, table, wording) : undefined;
-  return { sentence, description: describeTable(origin, table, wording), doubt };
-}
+  const description = describeTable(origin, table, wording);
+  if (program.kind !== "ready" || !needsTokenHistory(program)) return { sentence, description };
 
-/** Balances only follow from all of a token's transfers, and the program can't tell if it has them. */
-function findHoldersDoubt(origin: ChainOrigin, table: TableFacts, wording: OriginWording): string | undefined {
-  if (origin.kind !== "events" || origin.event !== ERC20_TRANSFER) return wording.notTransfers;
-  return table.isFromCreation ? listChainCaveats(origin, wording)[0] : wording.lateStart;
+  const doubt = await findHoldersDoubt({ ...table, origin, endpoints }, program.args, wording);
+  if (doubt !== undefined) return { sentence, description, doubt: doubt.words };
+  return { sentence, description: `${description} ${wording.balancesMatch}` };
 }
 
 async function checkResult(
   { file, jobId, resultKey }: Origin & { kind: "job" },
   bytes: Uint8Array,
-  { client, market, wording }: Context,
+  { client, market, program, wording }: Context,
 ): Promise<Found> {
   const call = { address: market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
   const { value: state, sure } = await quorumRead(client, (reader) => reader.readContract(call));
@@ -173,7 +179,8 @@ async function checkResult(
   if (!isAccepted || !resultHashOf(hexToBytes(resultKey), bytes).startsWith(state.resultHash))
     throw new Refusal(wording.notResult(file, jobId));
   const description = [wording.checkThatJob, ...(sure ? [] : [wording.oneEndpoint])].join(" ");
-  return { sentence: wording.result(file, jobId), description };
+  const doubt = needsTokenHistory(program) ? wording.notFromChain : undefined;
+  return { sentence: wording.result(file, jobId), description, doubt };
 }
 
 /** Quotes the first line in which two files differ. */

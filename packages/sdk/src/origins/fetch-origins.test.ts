@@ -273,7 +273,13 @@ describe("calls", () => {
   });
 
   test("to an address without a contract fail", () =>
-    assert.rejects(fetchOne(recipe, createArchive([])), { code: "ORIGIN_MISMATCH" }));
+    assert.rejects(
+      fetchOne(
+        recipe,
+        createArchive([], () => "0x"),
+      ),
+      { code: "ORIGIN_MISMATCH" },
+    ));
 });
 
 describe("a recipe", () => {

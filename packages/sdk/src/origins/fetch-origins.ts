@@ -1,6 +1,7 @@
 import { FatalError, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
+import type { ChainTable } from "./check-holders.ts";
 import { describeTable, listChainCaveats } from "./describe.ts";
 import {
   askEndpoints,
@@ -35,6 +36,14 @@ export type FetchedOrigin = {
 };
 
 const MAX_TABLE_BYTES = 64 * 1_048_576;
+
+// Kept apart from the files, which callers may log or store: an endpoint's URL can hold an API key.
+const chainTables = new WeakMap<FetchedOrigin, ChainTable>();
+
+/** Finds where {@link fetchOrigins} read a file, so that a program's own checks can ask the same endpoints. */
+export function findChainTable(fetched: FetchedOrigin): ChainTable | undefined {
+  return chainTables.get(fetched);
+}
 
 /**
  * Fetches data files from their recipes. If two RPC endpoints answer, they must agree. Recipes without a block share
@@ -78,7 +87,10 @@ export async function fetchOrigins(
       const table = await readTable(origin, options, MAX_TABLE_BYTES);
       if (typeof table === "string") throw mismatch(file, wording.mismatches[table]);
       if (table.bytes.length > MAX_TABLE_BYTES) throw new NoAnswer("tooLarge");
-      fetched.push({ origin, bytes: table.bytes, description: describeTable(origin, table, wording) });
+
+      const data = { origin, bytes: table.bytes, description: describeTable(origin, table, wording) };
+      chainTables.set(data, { ...table, origin, endpoints: options });
+      fetched.push(data);
 
       checkRequests += estimateCheckRequests(origin, table.rows);
       warnOfSlowCheck(file, checkRequests);

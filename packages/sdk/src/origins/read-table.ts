@@ -33,7 +33,8 @@ type Answer =
   | Mismatch;
 
 const CALL_GAS = numberToHex(10_000_000);
-const CALLS_AT_ONCE = 4;
+/** How many calls an endpoint gets in parallel. */
+export const CALLS_AT_ONCE = 4;
 
 /**
  * Builds the CSV file that an origin defines. docs/protocol/origins.md has the format.
@@ -112,16 +113,8 @@ function decodeLog({ inputs }: Signature, log: Log): readonly string[] | undefin
 async function readCalls(send: Send, origin: ChainOrigin & { kind: "calls" }, maxLength: number): Promise<Answer> {
   const { hash, inputs, outputs, columns } = parseSignature("function", origin.function);
   const calls = origin.args.map((args) => args.map(String));
-  const call = async (args: readonly string[]): Promise<Hex | undefined> => {
-    const data = concat([slice(hash, 0, 4), encodeCells(inputs, args) as Hex]);
-    const message = { from: zeroAddress, to: origin.contract, gas: CALL_GAS, data };
-    try {
-      return hexData().parse(await send("eth_call", message, numberToHex(origin.block)));
-    } catch (error) {
-      if (isReverted(error)) return undefined;
-      throw error;
-    }
-  };
+  const call = (args: readonly string[]): Promise<Hex | undefined> =>
+    callContract(send, origin, concat([slice(hash, 0, 4), encodeCells(inputs, args) as Hex]));
   let text = toLine(columns);
   let [rows, others] = [0, 0];
   while (rows < calls.length && text.length <= maxLength) {
@@ -134,6 +127,21 @@ async function readCalls(send: Send, origin: ChainOrigin & { kind: "calls" }, ma
     }
   }
   return { text, rows, others, isFromCreation: false };
+}
+
+/** Calls a contract on the state after a block. Undefined if it reverts. */
+export async function callContract(
+  send: Send,
+  { contract, block }: Pick<ChainOrigin, "contract" | "block">,
+  data: Hex,
+): Promise<Hex | undefined> {
+  const message = { from: zeroAddress, to: contract, gas: CALL_GAS, data };
+  try {
+    return hexData().parse(await send("eth_call", message, numberToHex(block)));
+  } catch (error) {
+    if (isReverted(error)) return undefined;
+    throw error;
+  }
 }
 
 /** Whether the contract refused a call. A revert reason is the contract's own text, and can sound like any other error. */

@@ -1,4 +1,5 @@
 import type { Manifest } from "@quorate/core";
+import type { IdentifiedProgram } from "../certificates/identify-program.ts";
 
 /** A job's recipes are in the environment variables with this prefix and a number. */
 export const ORIGINS_PREFIX = "QUORATE_ORIGINS_";
@@ -8,6 +9,11 @@ const isOriginVariable = (name: string): boolean => /^QUORATE_ORIGINS_\d+$/.test
 /** Whether a job claims an origin for any of its files. */
 export function hasOrigins({ env }: Pick<Manifest, "env">): boolean {
   return Object.keys(env).some(isOriginVariable);
+}
+
+/** Whether a program's result only means something if its data is a token's whole history. */
+export function needsTokenHistory(program: IdentifiedProgram): boolean {
+  return program.kind === "ready" && program.name === "holder-rewards";
 }
 
 /** The environment variables that could change a program. No engine or interpreter acts on those with recipes. */

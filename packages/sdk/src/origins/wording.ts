@@ -40,8 +40,16 @@ export type OriginWording = {
   holdersCaveat(words: string): CaveatWords;
   readonly lateStart: string;
   readonly notTransfers: string;
-  /** Default: the English text. */
+  /** Like the other optional texts, it defaults to English. */
   readonly bridgeEvents?: string;
+  holdersUncheckedCaveat?(words: string): CaveatWords;
+  readonly notFromChain?: string;
+  readonly earlyEnd?: string;
+  readonly balancesMatch?: string;
+  balanceDiffers?(block: number, account: string, listed: string, reported: string): string;
+  supplyDiffers?(block: number, listed: string, reported: string): string;
+  notCompared?(obstacle: string): string;
+  readonly noBalances?: string;
   /** Replaces the general one when the data's origin was checked. */
   readonly disclaimer: string;
 };
@@ -107,6 +115,20 @@ export const originWording: Required<OriginWording> = {
   notTransfers: "The list isn't of a token's standard Transfer events, so it may not give the holders' balances.",
   bridgeEvents:
     "Some of Polygon's RPC endpoints leave out bridge deposits from before its Madhugiri upgrade, so events may be missing, and honest endpoints may differ.",
+  holdersUncheckedCaveat: (words) => ({
+    label: "holders not confirmed",
+    clause: "the data's origin wasn't checked, so holders may be missing or wrong",
+    words,
+  }),
+  notFromChain: "Nothing ties this list of transfers to a token, so it could be made up.",
+  earlyEnd: "The list ends before the block of an earlier round, so it may lack transfers for that round.",
+  balancesMatch: "The token's total supply and a sample of balances match the list.",
+  balanceDiffers: (block, account, listed, reported) =>
+    `At block ${block}, the list gives ${account} a balance of ${listed}, but the token reports ${reported}.`,
+  supplyDiffers: (block, listed, reported) =>
+    `At block ${block}, the list gives the rewarded holders ${listed} in all, but by the token's total supply they have ${reported}.`,
+  notCompared: (obstacle) => `The list wasn't compared with the token's balances. ${obstacle}`,
+  noBalances: "The contract doesn't report its total supply or a balance.",
   disclaimer:
     "Whoever requested the job chose the data's origin and named its columns, so compare both with what was announced. This doesn't prove that the providers are independent of each other, or that this was the only job.",
 };

@@ -1,5 +1,15 @@
 import { bloomOf } from "@quorate/chain";
-import { type Address, concat, type Hex, keccak256, numberToHex, pad, toEventSelector } from "viem";
+import {
+  type Address,
+  concat,
+  type Hex,
+  keccak256,
+  numberToHex,
+  pad,
+  slice,
+  toEventSelector,
+  toFunctionSelector,
+} from "viem";
 
 /** A JSON-RPC request. */
 export type Call = { readonly method: string; readonly params?: readonly unknown[] };
@@ -7,6 +17,7 @@ export type Call = { readonly method: string; readonly params?: readonly unknown
 export type Endpoint = (call: Call) => unknown;
 /** A log before it has a place in its block. */
 export type TestLog = { block: number; address?: Address; topics: readonly Hex[]; data: Hex };
+type OnCall = (data: Hex, block: number) => Hex;
 
 export const TOKEN: Address = `0x${"ab".repeat(20)}`;
 export const TRANSFER = "Transfer(address indexed from, address indexed to, uint256 value)";
@@ -22,8 +33,23 @@ export function makeTransfer(block: number, from: number, to: number, value: num
   return { block, topics: [toEventSelector(TRANSFER), toWords(from), toWords(to)], data: toWords(value) };
 }
 
+/** Answers `totalSupply` and `balanceOf` as a token with these transfers does. */
+export function createToken(transfers: readonly TestLog[]): OnCall {
+  return (data, block) => {
+    const past = transfers.filter((transfer) => transfer.block <= block);
+    const sum = (side: number, account: Hex): bigint =>
+      past.reduce((total, log) => (log.topics[side] === account ? total + BigInt(log.data) : total), 0n);
+    const getBalance = (account: Hex): bigint => sum(2, account) - sum(1, account);
+
+    if (data === toFunctionSelector("totalSupply()")) return toWords(-getBalance(toWords(0)));
+    if (!data.startsWith(toFunctionSelector("balanceOf(address)"))) return "0x";
+    const account = slice(data, 4);
+    return toWords(account === toWords(0) ? 0 : getBalance(account));
+  };
+}
+
 /** An honest archive endpoint of chain 31337 with these logs. `TOKEN` is created in the first one's block. */
-export function createArchive(given: readonly TestLog[], onCall: (data: Hex) => Hex = () => "0x"): Endpoint {
+export function createArchive(given: readonly TestLog[], onCall: OnCall = createToken(given)): Endpoint {
   const logs = given.map(({ block, address = TOKEN, topics, data }, index) => ({
     address,
     topics,
@@ -56,7 +82,7 @@ export function createArchive(given: readonly TestLog[], onCall: (data: Hex) => 
       case "eth_getCode":
         return Number(second) < (given[0]?.block ?? 0) ? "0x" : "0x00";
       case "eth_call":
-        return onCall((first as { data: Hex }).data);
+        return onCall((first as { data: Hex }).data, Number(second));
       default:
         throw new Error(`The method ${method} does not exist.`);
     }

@@ -1,11 +1,11 @@
-import type { CheckedCertificate } from "@quorate/sdk";
+import { type CheckedCertificate, hasOrigins } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
 import { Button, Note, TextField } from "../ui/index.ts";
 import styles from "./certificate-view.module.css";
 
 /** Where a certificate's data came from. If that wasn't checked, the reader can name another RPC endpoint. */
 export default function OriginNote({
-  checked: { origins, steps, shows, caveats, program },
+  checked: { origins, steps, shows, caveats, program, package: shown },
   endpoint,
   onCheck,
 }: {
@@ -38,12 +38,13 @@ export default function OriginNote({
   );
   // Only an archive endpoint can confirm that no transfer is missing.
   const isForHolders = program?.kind === "ready" && program.name === "holder-rewards";
+  const isFromChain = origins?.some(({ origin }) => origin.kind !== "job");
   return (
     <section aria-label="Origin of the data">
       {origins === undefined ? (
         <Note tone="warn">
           <p>{steps.find(({ isOrigin }) => isOrigin)?.words}</p>
-          {shows === "everything" ? endpointField : undefined}
+          {shows === "everything" && shown !== undefined && hasOrigins(shown.manifest) ? endpointField : undefined}
         </Note>
       ) : (
         <Note tone={partial === undefined ? "good" : "warn"}>
@@ -56,7 +57,7 @@ export default function OriginNote({
             </div>
           ))}
           {partial === undefined ? undefined : <p>{partial.words}</p>}
-          {partial !== undefined && isForHolders ? endpointField : undefined}
+          {partial !== undefined && isForHolders && isFromChain ? endpointField : undefined}
         </Note>
       )}
     </section>

@@ -128,10 +128,8 @@ function Tried({
   readonly outputLimit: number;
 }): ReactNode {
   const { tone, title, text } = describePreview(ended);
-  const summary = useMemo(
-    () => (ended.kind === "ok" ? summarize(identifyProgram(parts), ended.output) : undefined),
-    [ended, parts],
-  );
+  const program = useMemo(() => (ended.kind === "ok" ? identifyProgram(parts) : undefined), [ended, parts]);
+  const summary = useMemo(() => (ended.kind === "ok" ? summarize(program, ended.output) : undefined), [ended, program]);
   const said = "diagnostics" in ended ? ended.diagnostics.trim() : "";
   const output =
     said === "" ? undefined : (
@@ -148,6 +146,11 @@ function Tried({
               <p>
                 <strong>This is a trial.</strong> The real draw needs a number that nobody knows yet.
               </p>
+            </Note>
+          ) : undefined}
+          {program?.kind === "ready" && program.name === "holder-rewards" ? (
+            <Note tone="warn">
+              <p>Holders may be missing or wrong. To compare this list with the token, use the command line.</p>
             </Note>
           ) : undefined}
           {summary && <p>{summary.headline}</p>}
