@@ -119,6 +119,8 @@ function makeLogs({
 export function mockJobMarket(): MockJobMarket {
   const jobs: Settled[] = [];
   const accepts = { chainId: CHAIN_ID, market: MARKET };
+  // Both endpoints must agree on a block, even if they're asked in different seconds.
+  const timestamp = numberToHex(Math.floor(Date.now() / 1_000));
 
   const readState = (jobId: Hex): Hex => {
     const job = jobs.find((settled) => settled.jobId === jobId);
@@ -169,7 +171,7 @@ export function mockJobMarket(): MockJobMarket {
       case "eth_getBlockByNumber":
         return {
           number: params[0] === "latest" ? numberToHex(BLOCKS.settled) : params[0],
-          timestamp: numberToHex(Math.floor(Date.now() / 1_000)),
+          timestamp,
           transactions: [],
         };
       default:
