@@ -47,7 +47,7 @@ const PARTS: Readonly<Record<JobPart, Readonly<Record<"ready" | "custom", Treatm
   },
   // The other variables hold origins, which belong to the data and have their own check.
   env: always(rule("environment", ({ manifest }) => toRecord(listOwnVariables(manifest)))),
-  stdin: always(rule("stdin", ({ manifest }) => manifest.stdin)),
+  stdin: always(rule("standardInput", ({ manifest }) => manifest.stdin)),
   tasks: always(rule("tasks", ({ manifest }) => manifest.tasks)),
   shared: always(rule("interpreter", readSharedCode)),
   files: { ready: rule("files", readFormatsByName), custom: rule("files", readFiles) },

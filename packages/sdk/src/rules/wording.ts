@@ -2,7 +2,15 @@
 import type { CaveatWords } from "../certificates/caveat-words.ts";
 
 /** What a verdict calls a rule. */
-export type RuleTopic = "engine" | "settings" | "environment" | "stdin" | "tasks" | "interpreter" | "files" | "limits";
+export type RuleTopic =
+  | "engine"
+  | "settings"
+  | "environment"
+  | "standardInput"
+  | "tasks"
+  | "interpreter"
+  | "files"
+  | "limits";
 
 /** The texts about what a requester chose, and what a reader requires of it. */
 export type RulesWording = {
@@ -25,7 +33,7 @@ export const rulesWording: RulesWording = {
     engine: "the engine",
     settings: "the settings",
     environment: "the environment variables",
-    stdin: "the standard input",
+    standardInput: "the standard input",
     tasks: "the tasks",
     interpreter: "the interpreter",
     files: "the file names",

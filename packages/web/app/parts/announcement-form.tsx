@@ -42,9 +42,10 @@ export default function AnnouncementForm({
         />
         <TextField
           label="Announced settings"
-          hint="One on each line, such as winners=3."
+          hint="Write one on each line."
+          placeholder="winners=3"
           rows={2}
-          error={areSettings ? undefined : "Write each setting once, as name=value."}
+          error={areSettings ? undefined : "Write each setting once, with an equals sign between its name and value."}
           {...bind("settings")}
         />
         <TextField
