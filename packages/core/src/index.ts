@@ -54,6 +54,7 @@ export * from "./settings.ts";
 export * from "./settlement.ts";
 export * from "./shared-file.ts";
 export * from "./shell-word.ts";
+export * from "./signature-privacy.ts";
 export * from "./signer.ts";
 export * from "./standing.ts";
 export * from "./status.ts";

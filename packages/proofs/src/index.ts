@@ -8,6 +8,7 @@ export type { AnsweredQuestion, Revealed } from "./internal/combine-answers.ts";
 export { ALL_VALUES, countValues, type Interval, type KnownAnswer, remainingValues } from "./knowledge.ts";
 export * from "./query.ts";
 export * from "./record.ts";
+export * from "./recovery-key.ts";
 export * from "./review.ts";
 export {
   attributeDefinitionSchema,

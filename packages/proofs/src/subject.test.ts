@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { markSignaturesPrivate } from "@quorate/core";
 import { FIELD_MODULUS } from "@quorate/receipt-check/questions";
 import { assertCode } from "@quorate/testkit";
 import { privateKeyToAccount } from "viem/accounts";
@@ -107,7 +108,7 @@ describe("a secret from a wallet", () => {
         return `${signature.slice(0, -2)}${signature.endsWith("1b") ? "00" : "01"}` as `0x${string}`;
       },
     };
-    assert.deepEqual(await deriveSubjectSecret(zeroV, PROVIDER), secret);
+    assert.deepEqual(await deriveSubjectSecret(markSignaturesPrivate(zeroV), PROVIDER), secret);
     assert.notDeepEqual(await deriveSubjectSecret(wallet, ASKER), secret);
   });
 
@@ -115,6 +116,7 @@ describe("a secret from a wallet", () => {
     const seen: unknown[] = [];
     await deriveSubjectSecret(
       {
+        ...account,
         signTypedData: async (parameters) => {
           seen.push(parameters);
           return await wallet.signTypedData(parameters);
@@ -129,13 +131,18 @@ describe("a secret from a wallet", () => {
     assert.match(shown.purpose, /Quorate/);
   });
 
+  test("is never requested from a signer whose signatures others may see", async () => {
+    const unknown: TypedDataSigner = { signTypedData: async () => assert.fail("it was asked to sign") };
+    await assertCode(deriveSubjectSecret(unknown, PROVIDER), "SIGNATURE_NOT_PRIVATE");
+  });
+
   test("is rejected if the wallet's signatures are randomized or aren't ECDSA", async () => {
     let n = 0;
     const random: TypedDataSigner = {
       signTypedData: async () => `0x${`${++n}`.padStart(130, "0")}`,
     };
-    await assertCode(deriveSubjectSecret(random, PROVIDER), "WALLET_NOT_DETERMINISTIC");
+    await assertCode(deriveSubjectSecret(markSignaturesPrivate(random), PROVIDER), "WALLET_NOT_DETERMINISTIC");
     const contract: TypedDataSigner = { signTypedData: async () => `0x${"00".repeat(200)}` };
-    await assertCode(deriveSubjectSecret(contract, PROVIDER), "WALLET_NOT_DETERMINISTIC");
+    await assertCode(deriveSubjectSecret(markSignaturesPrivate(contract), PROVIDER), "WALLET_NOT_DETERMINISTIC");
   });
 });

@@ -2,7 +2,15 @@ import { babyjubjub } from "@noble/curves/misc.js";
 import { blake512 } from "@noble/hashes/blake1.js";
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { concatBytes, FatalError, key32, subjectKeyDomain, subjectKeyTypes, utf8 } from "@quorate/core";
+import {
+  concatBytes,
+  FatalError,
+  key32,
+  requirePrivateSignatures,
+  subjectKeyDomain,
+  subjectKeyTypes,
+  utf8,
+} from "@quorate/core";
 import { FIELD_MODULUS, hash } from "@quorate/receipt-check/questions";
 import { type Address, getAddress, type Hex, hexToBytes } from "viem";
 
@@ -52,11 +60,16 @@ export function generateSubjectSecret(): Uint8Array {
  * Derives a 32-byte subject secret from a wallet, as HKDF-SHA256 of an EIP-712 signature. It signs twice, because
  * randomized signatures would give an unrecoverable key.
  *
- * @param wallet The subject's externally owned account.
+ * @param wallet The subject's externally owned account, whose signatures nobody else sees.
  * @param provider Each data provider gets a different key.
- * @throws FatalError `WALLET_NOT_DETERMINISTIC`, also for contract signatures.
+ * @throws FatalError `SIGNATURE_NOT_PRIVATE` before anything is signed. `WALLET_NOT_DETERMINISTIC`, also for contract signatures.
  */
 export async function deriveSubjectSecret(wallet: TypedDataSigner, provider: Address): Promise<Uint8Array> {
+  requirePrivateSignatures(
+    wallet,
+    "Use generateRecoveryKey(), or markSignaturesPrivate(wallet) if they stay on this device.",
+  );
+
   const parameters = {
     domain: subjectKeyDomain,
     types: subjectKeyTypes,

@@ -1,4 +1,4 @@
-import { FatalError } from "@quorate/core";
+import { FatalError, hasPrivateSignatures, isLoopbackUrl, markSignaturesPrivate } from "@quorate/core";
 import {
   type Address,
   createWalletClient,
@@ -38,10 +38,22 @@ export async function fromEthersSigner(signer: EthersSigner): Promise<WalletClie
   const address = getAddress(await signer.getAddress());
   const request = ({ method, params = [] }: { method: string; params?: unknown[] }): Promise<unknown> =>
     send(signer, method, params);
-  return createWalletClient({
+  const wallet = createWalletClient({
     account: (await isRemote(signer, address)) ? address : toLocalAccount(signer, address),
     transport: custom({ request }, { retryCount: 0 }),
   });
+  return isPrivate(signer) ? markSignaturesPrivate(wallet) : wallet;
+}
+
+/** Applies the rule of `hasPrivateSignatures` to the signers of ethers. */
+function isPrivate(signer: EthersSigner): boolean {
+  if (hasPrivateSignatures(signer) || "signingKey" in signer) return true;
+
+  const isNonceManager = "increment" in signer && "signer" in signer;
+  if (isNonceManager) return isPrivate(signer.signer as EthersSigner);
+
+  const provider = signer.provider as { _getConnection?(): { readonly url: string } } | null;
+  return "sendUncheckedTransaction" in signer && isLoopbackUrl(provider?._getConnection?.().url ?? "");
 }
 
 async function send({ provider }: EthersSigner, method: string, params: unknown[]): Promise<unknown> {

@@ -1,4 +1,4 @@
-export { type ProgramResult, readProgramResult } from "@quorate/core";
+export { hasPrivateSignatures, markSignaturesPrivate, type ProgramResult, readProgramResult } from "@quorate/core";
 export * from "./actions/announce-job.ts";
 export * from "./actions/answer.ts";
 export * from "./actions/answer-batch.ts";

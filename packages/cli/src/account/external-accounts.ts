@@ -12,13 +12,20 @@ export type SignerAccount = {
   readonly address: Address;
   /** An HTTP URL, or the path of an IPC socket. */
   readonly endpoint: string;
+  /** Its owner says that nobody else sees its signatures, although it's on another machine. */
+  readonly isTrusted?: boolean | undefined;
 };
 
 export type ExternalAccount = SignerAccount | { readonly type: "safe"; readonly address: Address };
 
 const common = { version: z.literal(1), address: addressSetting };
 const schema = z.discriminatedUnion("type", [
-  z.object({ ...common, type: z.enum(["clef", "wallet"]), endpoint: z.string().min(1) }),
+  z.object({
+    ...common,
+    type: z.enum(["clef", "wallet"]),
+    endpoint: z.string().min(1),
+    isTrusted: z.boolean().optional(),
+  }),
   z.object({ ...common, type: z.literal("safe") }),
 ]);
 

@@ -1,6 +1,6 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
-import { describeExternalAccount, readExternalAccount } from "../account/external-accounts.ts";
+import { describeExternalAccount, readExternalAccount, writeExternalAccount } from "../account/external-accounts.ts";
 import { keyFile, listKeyNames, listReadableKeys, newKeyFile, readKeyAddress } from "../account/key-files.ts";
 import { createSafeOption } from "../account/safe-option.ts";
 import { action, lazyAction } from "../framework/action.ts";
@@ -56,6 +56,25 @@ export function accountCommand(command: Command): void {
     .option("--address <address>", "which of the signer's accounts, if it has several")
     .option("--safe <address>", "a Safe, whose commands write files for its Transaction Builder")
     .action(lazyAction(async () => (await import("../account/connect.ts")).connect));
+
+  command
+    .command("trust-signer <name>")
+    .description("allow keys from the signatures of a signer on another machine, if nobody else can see them")
+    .option("--undo", "stop allowing it")
+    .action(
+      action(async ({ home, output }, name: string, { undo = false }: { undo?: boolean }) => {
+        const external = readExternalAccount(home, name);
+        if (external === undefined || external.type === "safe")
+          throw new FatalError("USAGE_SIGNER", `"${name}" isn't an account at a signer. See quorate account list.`);
+
+        writeExternalAccount(home, name, { ...external, isTrusted: !undo });
+        output.result({ name, isTrusted: !undo }, [
+          undo
+            ? `Keys come from the signatures of "${name}" only if its signer is on this machine.`
+            : `Keys may now come from the signatures of "${name}". Anyone who sees those signatures has the keys.`,
+        ]);
+      }),
+    );
 
   command
     .command("list")

@@ -8,11 +8,13 @@ import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseAddress, parseDuration } from "../input/units.ts";
+import { enroll, recover } from "../query/enroll.ts";
 import { loadDataset, loadQueries } from "../query/queries.ts";
 import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../query/statement-options.ts";
 import {
   chooseDataProvider,
   getSubjectClient,
+  getSubjectSecret,
   type KnownDataProvider,
   rememberDataProvider,
 } from "../query/subject-files.ts";
@@ -29,13 +31,12 @@ export function subjectCommand(command: Command): void {
       action(async (context, provider: string) => {
         const address = parseAddress(provider, "The provider");
         const { proofs } = await loadQueries();
-        const account = await context.messageSigner();
-        const secret = await proofs.deriveSubjectSecret(account, address);
+        const secret = await getSubjectSecret(context, address);
         const { publicKey } = proofs.subjectFromSecret(secret, address);
         context.output.result({ provider: address, subjectKey: publicKey }, [
           `Your key for ${address}:`,
           ...publicKey.map((part) => part.toString()),
-          "It's derived from your account's key. Keep the state folder too: it remembers what you saw and consented to.",
+          "It comes from your account or your recovery key. Keep the state folder too: it remembers what you saw and consented to.",
         ]);
       }),
     );
@@ -67,18 +68,36 @@ export function subjectCommand(command: Command): void {
 
   withIdentityOptions(withDataProviderOptions(command.command("enroll <code>").alias("enrol")))
     .description("link your records to your key, with the code from the data provider")
+    .option("--new-key", "replace your key with a random one, and print its recovery key")
     .action(
-      action(async (context, code: string, options: DataProviderOptions & IdentityOptions) => {
+      action(async (context, code: string, options: DataProviderOptions & IdentityOptions & { newKey?: boolean }) => {
         const papers = parseIdentityDocument(options);
         const { sdk } = await loadQueries();
         const read = sdk.parseEnrollmentCode(code);
         const domain = await resolveDataProvider(context, options);
-        const subject = await getSubjectClient(context, domain);
-        const enrolled = await context.sending(() => subject.enrol({ code: read, papers }));
+        const enrolled = await enroll(context, domain, { code: read, papers }, options.newKey === true);
         context.output.result({ provider: domain.provider, ...enrolled }, [
           `Enrolled with ${domain.provider}${enrolled.person === 0n ? ", without ID details" : ""}.`,
+          ...(enrolled.recoveryKey === undefined
+            ? []
+            : [
+                `Your recovery key: ${enrolled.recoveryKey}`,
+                "Save it, and keep it secret. It opens your records on any device, and can consent for you.",
+              ]),
           "Next: quorate subject record, once the provider has published. " +
             "Then quorate subject card, for anyone who wants to ask.",
+        ]);
+      }),
+    );
+
+  withDataProviderOptions(command.command("recover"))
+    .description("open your records with a recovery key, from a prompt or standard input")
+    .action(
+      action(async (context, options: DataProviderOptions) => {
+        const domain = await resolveDataProvider(context, options);
+        const enrolled = await recover(context, domain);
+        context.output.result({ provider: domain.provider, ...enrolled }, [
+          `This folder now uses your recovery key for ${domain.provider}. Next: ${context.next("subject record")}`,
         ]);
       }),
     );

@@ -9,6 +9,7 @@ import { findKey } from "../account/key-files.ts";
 import type { Context } from "../framework/context.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { preview, runOnProvidersEngine } from "../package/preview.ts";
+import { getPrivateSigner } from "../signer/private-signer.ts";
 import { getRunStore } from "../state/run-store.ts";
 import { readTrust } from "../state/trust-file.ts";
 import { readSavedJob } from "./saved-jobs.ts";
@@ -62,10 +63,14 @@ export type ClientNeeds = {
 };
 
 /** Deriving the keys of jobs from other machines takes two signatures, so an external signer is asked only if needed. */
-async function shouldDeriveSecrets({ home, address }: Context, { signs, opens }: ClientNeeds): Promise<boolean> {
+async function shouldDeriveSecrets(context: Context, { signs, opens }: ClientNeeds): Promise<boolean> {
+  const { home, address } = context;
   if (!signs) return false;
   if (readExternalAccount(home, requireKeyName(home, address())) === undefined) return true;
-  return opens !== undefined && (await readSavedJob(home, opens)) === undefined;
+  if (opens === undefined || (await readSavedJob(home, opens)) !== undefined) return false;
+
+  await getPrivateSigner(context, "open the job where you requested it: this folder doesn't have its keys");
+  return true;
 }
 
 /** The low-level requester behind {@link getJobClient}. */

@@ -6,8 +6,10 @@ import type { SubjectClient } from "@quorate/sdk/queries";
 import * as z from "zod";
 import type { Context } from "../framework/context.ts";
 import { parseFile } from "../input/json-file.ts";
+import { getPrivateSigner } from "../signer/private-signer.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { getFileSecrets, loadQueries } from "./queries.ts";
+import { readRecoveryKeys } from "./recovery-keys.ts";
 
 /** A data provider that the subject has used. */
 export type KnownDataProvider = {
@@ -87,16 +89,41 @@ export function chooseDataProvider(context: Context, provider: string | undefine
 }
 
 /**
- * Creates the subject client for the selected key and a data provider. Its secret is derived from a signature by that
- * key.
+ * The subject's secret for a data provider: from their recovery key if they have one, else from the account's signature.
+ *
+ * @throws FatalError `SIGNATURE_NOT_PRIVATE`, `KEY_STORE_DAMAGED`
  */
-export async function getSubjectClient(context: Context, domain: KnownDataProvider): Promise<SubjectClient> {
+export async function getSubjectSecret(context: Context, provider: Address): Promise<Uint8Array> {
+  const { proofs } = await loadQueries();
+  const { current } = await readRecoveryKeys(context, provider);
+  if (current !== undefined) return proofs.recoverSubjectSecret(current);
+
+  const account = await getPrivateSigner(
+    context,
+    "use a recovery key: quorate subject recover takes yours, and quorate subject enroll with a new code makes one",
+  );
+  return await proofs.deriveSubjectSecret(account, provider);
+}
+
+/**
+ * Creates the subject client for the selected key and a data provider.
+ *
+ * @param recoveryKey - Takes the place of {@link getSubjectSecret}.
+ */
+export async function getSubjectClient(
+  context: Context,
+  domain: KnownDataProvider,
+  recoveryKey?: string,
+): Promise<SubjectClient> {
   const { network } = context.network();
   const { proofs, sdk } = await loadQueries();
-  const account = await context.messageSigner();
+  const secret =
+    recoveryKey === undefined
+      ? await getSubjectSecret(context, domain.provider)
+      : proofs.recoverSubjectSecret(recoveryKey);
   return sdk.createSubject({
     client: await context.queryReader(),
-    secret: await proofs.deriveSubjectSecret(account, domain.provider),
+    secret,
     provider: domain.provider,
     providerUrl: domain.url,
     dataset: domain.dataset as Hex | undefined,

@@ -1,6 +1,6 @@
 // A viem account that signs at an external signer, and believes nothing that it gets back.
 import { jobMarketAbi, queryMarketAbi } from "@quorate/abi";
-import { FatalError, type Hex, recoverSigner } from "@quorate/core";
+import { FatalError, type Hex, markSignaturesPrivate, recoverSigner } from "@quorate/core";
 import {
   type Abi,
   bytesToHex,
@@ -30,7 +30,7 @@ import { toAccount } from "viem/accounts";
 import type { SignerAccount } from "../account/external-accounts.ts";
 import type { Caller } from "../chain/interactive-transport.ts";
 import { signerMismatch, toSignerError } from "./errors.ts";
-import { callSigner } from "./rpc.ts";
+import { callSigner, isLocalEndpoint } from "./rpc.ts";
 
 /**
  * Asks a signer for something that sends no transaction.
@@ -54,7 +54,10 @@ export async function askSigner(
 }
 
 /** Creates the account. Only Clef's can sign a transaction without sending it. */
-export function createRemoteAccount({ type, address, endpoint }: SignerAccount, caller: Caller): LocalAccount {
+export function createRemoteAccount(
+  { type, address, endpoint, isTrusted }: SignerAccount,
+  caller: Caller,
+): LocalAccount {
   const isClef = type === "clef";
 
   /** Returns the usual encoding, with v as 27 or 28. Hardware wallets may use 0 or 1. */
@@ -68,7 +71,7 @@ export function createRemoteAccount({ type, address, endpoint }: SignerAccount, 
     throw signerMismatch(endpoint, `signed another message, or with another account than ${address}`);
   }
 
-  return toAccount({
+  const account = toAccount({
     address,
     async signMessage({ message }) {
       const raw = typeof message === "string" ? stringToHex(message) : message.raw;
@@ -106,6 +109,7 @@ export function createRemoteAccount({ type, address, endpoint }: SignerAccount, 
       return raw as Hex;
     },
   });
+  return isTrusted === true || isLocalEndpoint(endpoint) ? markSignaturesPrivate(account) : account;
 }
 
 /** Signers need the domain's type, and numbers as strings. */

@@ -5,7 +5,7 @@ import { request as requestHttps } from "node:https";
 import { connect } from "node:net";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { FatalError } from "@quorate/core";
+import { FatalError, isLoopbackUrl } from "@quorate/core";
 import * as z from "zod";
 
 /** The signer answered with an error. */
@@ -37,13 +37,17 @@ export function parseEndpoint(text: string): string {
   const isHostAndPort = /^[^/\\]+:\d+(\/|$)/.test(text);
   if (!isUrl(text) && !isHostAndPort) return resolve(text);
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(url?.hostname ?? "");
-  if (url?.protocol === "https:" || (url?.protocol === "http:" && isLoopback)) return url.href;
+  if (url?.protocol === "https:" || (url?.protocol === "http:" && isLoopbackUrl(text))) return url.href;
   throw new FatalError(
     "USAGE_SIGNER",
     "--signer takes an http:// URL on this machine, an https:// URL, or the path of an IPC socket. " +
       "For example: --signer http://127.0.0.1:1248",
   );
+}
+
+/** Whether an endpoint is an IPC socket or a loopback URL. */
+export function isLocalEndpoint(endpoint: string): boolean {
+  return !isUrl(endpoint) || isLoopbackUrl(endpoint);
 }
 
 /** An endpoint without any credentials in its URL. */

@@ -1,7 +1,16 @@
 // A wallet such as Frame signs and broadcasts in one step, so its reply can be lost after money has moved. Each request
 // therefore names its nonce: a request and its repetition can't both be mined.
 import { estimateGasLimit } from "@quorate/chain";
-import { type Address, FatalError, type Hex, isQuorateError, pause, RetryableError } from "@quorate/core";
+import {
+  type Address,
+  FatalError,
+  type Hex,
+  hasPrivateSignatures,
+  isQuorateError,
+  markSignaturesPrivate,
+  pause,
+  RetryableError,
+} from "@quorate/core";
 import { toContractError } from "@quorate/sdk";
 import {
   createWalletClient,
@@ -171,6 +180,7 @@ export function createSendingWallet(
     chain: node.chain,
     transport: custom({ request }, { retryCount: 0 }),
   });
+  if (hasPrivateSignatures(account)) markSignaturesPrivate(client);
   const signTypedData = async (typedData: never): Promise<Hex> => {
     await requireChainAndAccount();
     return await account.signTypedData(typedData);

@@ -2,15 +2,7 @@ import { hkdfSync } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { isLocalChain } from "@quorate/chain";
-import {
-  type Address,
-  addressSetting,
-  FatalError,
-  isQuorateError,
-  type Logger,
-  silentLogger,
-  urlSetting,
-} from "@quorate/core";
+import { type Address, addressSetting, FatalError, type Logger, silentLogger, urlSetting } from "@quorate/core";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import * as z from "zod";
 import { getMarketDomain, type MarketClient, type Paymaster } from "../client.ts";
@@ -19,13 +11,13 @@ import { requireAccount } from "../internal/send-call.ts";
 import { fileRunStore } from "../jobs/file-run-store.ts";
 import type { RunStore } from "../jobs/run-store.ts";
 import type { Network } from "../network.ts";
-import { deriveRequesterSecrets } from "../requester/derive-job-keys.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { loadToken, type Token } from "./amounts.ts";
 import { findNetwork, getDefaultHome } from "./find-network.ts";
 import { createMarketClient, type Wallet } from "./market-client.ts";
 import { checkOptions } from "./options.ts";
 import { toSendingStore } from "./sending-store.ts";
+import { deriveStoreSecrets } from "./store-secrets.ts";
 import { resolveTrust, type Trust } from "./trust.ts";
 
 /** Options of `connect`. */
@@ -49,7 +41,7 @@ export type ConnectOptions = {
   readonly directory?: string | undefined;
   /** The command line's state folder. Default: `QUORATE_HOME`, else `~/.quorate`. */
   readonly home?: string | undefined;
-  /** Encrypts the stored keys. Default: they're encrypted under a signature of the wallet. */
+  /** Encrypts the stored keys. Default: they're encrypted under a signature of the wallet, if that's private. */
   readonly passphrase?: string | undefined;
   /** Receives what you should know before paying, such as a file that isn't UTF-8. Default: `console.warn`. */
   readonly onWarning?: ((message: string) => void) | undefined;
@@ -108,12 +100,12 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const address = options.token ?? network.token;
   const token = address && (await loadToken(client, address, warn));
   const directory = await makeDirectory(options.directory ?? join(found.folder ?? home, "sdk"), client, network);
-  const secrets = passphrase === undefined ? await deriveSecrets(client) : [];
+  const secrets = passphrase === undefined ? await deriveStoreSecrets(client, directory) : [];
   const key = secrets[0] && new Uint8Array(hkdfSync("sha256", secrets[0], "", "quorate/sdk/key-store/v1", 32));
   if (key === undefined && passphrase === undefined)
     warn(
-      `This wallet signs the same message differently each time, so the keys in ${directory} aren't encrypted. ` +
-        "Pass a passphrase to encrypt them.",
+      `This wallet's signatures vary or may be seen by others, so the keys in ${directory} aren't encrypted. ` +
+        "To encrypt keys, pass a passphrase and an empty directory.",
     );
   const runStore = fileRunStore({ directory: join(directory, "runs") });
   return {
@@ -151,13 +143,4 @@ async function makeDirectory(
     );
   }
   return directory;
-}
-
-async function deriveSecrets(client: MarketClient): Promise<readonly Uint8Array[]> {
-  try {
-    return await deriveRequesterSecrets(client);
-  } catch (error) {
-    if (isQuorateError(error, "WALLET_NOT_DETERMINISTIC")) return [];
-    throw error;
-  }
 }

@@ -1,5 +1,5 @@
 import { chainOf, nodeTransport } from "@quorate/chain";
-import { FatalError, RetryableError } from "@quorate/core";
+import { FatalError, hasPrivateSignatures, markSignaturesPrivate, RetryableError } from "@quorate/core";
 import {
   type Chain,
   createPublicClient,
@@ -67,7 +67,11 @@ async function inspectWallet(wallet: Wallet): Promise<{ account?: LocalAccount; 
     const isEthers = "getAddress" in wallet;
     const client = isEthers ? await fromEthersSigner(wallet as EthersSigner) : (wallet as WalletClient);
     const own = isEthers && !(wallet as EthersSigner).provider ? {} : { own: client };
-    if (client.account?.type === "local") return { account: client.account, ...own };
+    if (client.account?.type === "local") {
+      // The account gets a new client, which wouldn't have this one's mark.
+      const account = hasPrivateSignatures(client) ? markSignaturesPrivate({ ...client.account }) : client.account;
+      return { account, ...own };
+    }
     if (client.account !== undefined) return own;
   }
   // The value stays out of the message: it may be a private key.

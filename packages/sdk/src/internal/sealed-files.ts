@@ -34,6 +34,8 @@ export type SealedFiles = {
   /** Reads what needs no secret: the unencrypted part, or all of a plain file. Undefined if there's nothing. */
   peek(id: Hex): Promise<{ readonly open: PlainHeader } | { readonly text: string } | undefined>;
   ids(): Promise<readonly Hex[]>;
+  /** Whether any record is encrypted with `key`. */
+  needsKey(): Promise<boolean>;
   delete(id: Hex): Promise<void>;
 };
 
@@ -183,6 +185,13 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
       return { open: file.kdf === "key" ? file.open : {} };
     },
     ids: listIds,
+    async needsKey() {
+      for (const id of await listIds()) {
+        const file = parse((await toText(id)) ?? "{}");
+        if (file?.kdf === "key") return true;
+      }
+      return false;
+    },
     async delete(id) {
       await rm(join(directory, getFile(id)), { force: true });
       await syncDirectory(directory).catch(() => undefined);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { silentLogger, systemClock } from "@quorate/core";
+import { markSignaturesPrivate, silentLogger, systemClock } from "@quorate/core";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { createPublicClient, createWalletClient, custom, HttpRequestError, RpcRequestError, TimeoutError } from "viem";
 import { withdraw } from "../actions/withdraw.ts";
@@ -194,5 +194,12 @@ test("an unanswered request stays in the journal when its repetition is refused"
 });
 
 test("derives no keys from the empty signature of a Safe that signs on chain", async () => {
-  await assertCode(deriveRequesterSecret(connect({ eth_signTypedData_v4: () => "0x" })), "WALLET_NOT_DETERMINISTIC");
+  const client = connect({ eth_signTypedData_v4: () => "0x" });
+  markSignaturesPrivate(client.wallet as object);
+  await assertCode(deriveRequesterSecret(client), "WALLET_NOT_DETERMINISTIC");
+});
+
+test("never asks an unknown wallet for the signature that job keys come from", async () => {
+  const client = connect({ eth_signTypedData_v4: () => assert.fail("it was asked to sign") });
+  await assertCode(deriveRequesterSecret(client), "SIGNATURE_NOT_PRIVATE");
 });

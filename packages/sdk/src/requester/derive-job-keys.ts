@@ -4,6 +4,7 @@ import {
   FatalError,
   type MarketDomain,
   recoverSigner,
+  requirePrivateSignatures,
 } from "@quorate/core";
 import {
   type Address,
@@ -50,7 +51,8 @@ const secretTypes = {
  * this market. The EIP-712 domain name shows users what they're signing.
  *
  * @returns 32 secret bytes, which are the same in any wallet app with this key.
- * @throws FatalError `WALLET_NOT_DETERMINISTIC` (use random keys and back up the key store instead), `WALLET_MISSING`.
+ * @throws FatalError `SIGNATURE_NOT_PRIVATE` or `WALLET_NOT_DETERMINISTIC` (use random keys and back up the key store
+ *   instead), `WALLET_MISSING`.
  */
 export async function deriveRequesterSecret(client: MarketClient): Promise<Uint8Array> {
   const [secret] = await deriveRequesterSecrets(client);
@@ -66,6 +68,11 @@ export async function deriveRequesterSecret(client: MarketClient): Promise<Uint8
  */
 export async function deriveRequesterSecrets(client: MarketClient): Promise<readonly [Uint8Array, ...Uint8Array[]]> {
   const account = requireAccount(client);
+  requirePrivateSignatures(
+    client.wallet,
+    "Use random keys with a backup, or markSignaturesPrivate(wallet) if they stay on this device.",
+  );
+
   const typedData = {
     domain: { name: "Quorate requester keys", version: "1" },
     types: secretTypes,

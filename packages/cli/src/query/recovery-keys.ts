@@ -1,0 +1,56 @@
+// A subject's recovery keys in the state folder, encrypted with the account's storage key.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type Address, FatalError, openNote, sealNote } from "@quorate/core";
+import { bytesToHex } from "viem";
+import * as z from "zod";
+import type { Context } from "../framework/context.ts";
+import { parseFile } from "../input/json-file.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
+
+/** The recovery keys for one data provider. */
+export type RecoveryKeys = {
+  /** Takes the place of the key that's derived from the account. */
+  readonly current?: string | undefined;
+  /** A new key that the data provider hasn't confirmed. It may have it all the same, if its reply was lost. */
+  readonly pending?: string | undefined;
+};
+
+const fileSchema = z.object({ version: z.literal(1), sealed: z.string() });
+
+/** @throws FatalError `KEY_STORE_DAMAGED` */
+export async function readRecoveryKeys(context: Context, provider: Address): Promise<RecoveryKeys> {
+  const file = getFile(context, provider);
+  if (!existsSync(file)) return {};
+
+  const text = await openNote(readSealed(file), await getFileKey(context));
+  if (text !== undefined) return JSON.parse(text) as RecoveryKeys;
+  throw new FatalError(
+    "KEY_STORE_DAMAGED",
+    `${file} is damaged, or from a newer version. Enter your recovery key again: ${context.next("subject recover")}`,
+  );
+}
+
+/** Replaces what's stored for a data provider. */
+export async function writeRecoveryKeys(context: Context, provider: Address, keys: RecoveryKeys): Promise<void> {
+  const sealed = await sealNote(JSON.stringify(keys), await getFileKey(context));
+  safeWriteFile(getFile(context, provider), `${JSON.stringify({ version: 1, sealed })}\n`);
+}
+
+/** Empty for a damaged file. */
+function readSealed(file: string): string {
+  try {
+    return fileSchema.parse(parseFile(file)).sealed;
+  } catch {
+    return "";
+  }
+}
+
+function getFile(context: Context, provider: Address): string {
+  return join(context.home, "subject", context.address().toLowerCase(), `recovery-${provider.toLowerCase()}.json`);
+}
+
+async function getFileKey(context: Context): Promise<string> {
+  const account = await context.storageKey();
+  return bytesToHex(account.deriveSecret("recovery-keys"));
+}
