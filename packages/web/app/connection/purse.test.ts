@@ -3,7 +3,7 @@ import { it } from "node:test";
 import type { MarketClient } from "@quorate/sdk";
 import { testAddress } from "@quorate/testkit";
 import { createWalletClient, custom, type Hex } from "viem";
-import { privateKeyToAccount } from "viem/accounts";
+import { privateKeyToAccount, privateKeyToAddress } from "viem/accounts";
 import { findPurses, getPurseClient, newPurse } from "./purse.ts";
 
 const token = testAddress(2);
@@ -50,4 +50,23 @@ it("finds a batch's money with only the wallet, after the browser's data was cle
     [second],
     "gas money is money, too; what a withdrawal leaves isn't worth one",
   );
+});
+
+it("finds the money of a released batch, but never pays into such an account again", async () => {
+  const released = "0x717175f86f611e8d6a590f25bb5e70c252aadad2f8671e6f82e77c2f338f7b43";
+  assert.notEqual(await newPurse(marketWith(new Map(), new Map()), []), released);
+
+  const funds = new Map([[privateKeyToAddress(released), 40n]]);
+  assert.deepEqual(await findPurses(marketWith(funds, funds), [token]), [{ key: released, token, free: 40n }]);
+});
+
+it("uses random keys, and asks for no signature, if others may see it", async () => {
+  const funds = new Map<string, bigint>();
+  const transport = custom({ request: async () => assert.fail("the wallet isn't asked") });
+  const client = { ...marketWith(funds, funds), wallet: createWalletClient({ account: testAddress(4), transport }) };
+  const key = await newPurse(client, []);
+  assert.notEqual(await newPurse(client, []), key);
+
+  funds.set(privateKeyToAddress(key), 40n);
+  assert.deepEqual(await findPurses(client, [token], [key]), [{ key, token, free: 40n }]);
 });

@@ -1,3 +1,4 @@
+import { hasPrivateSignatures, requirePrivateSignatures } from "@quorate/core";
 import { getAccount, type MarketClient } from "@quorate/sdk";
 import {
   type Address,
@@ -10,7 +11,7 @@ import {
   numberToHex,
   slice,
 } from "viem";
-import { privateKeyToAccount } from "viem/accounts";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 
 /** The job market for an account whose key this browser made: it signs without asking anybody. */
 export function getPurseClient(client: MarketClient, key: Hex): MarketClient {
@@ -21,12 +22,17 @@ export function getPurseClient(client: MarketClient, key: Hex): MarketClient {
   };
 }
 
-/** Secrets that were signed on this page, by market and account. */
+/** Secrets that were signed on this page, by market, account and version. */
 const secrets = new Map<string, Hex>();
 /** So many accounts in a row that nobody ever used end the search. */
 const UNUSED = 5;
 /** What a purse keeps once it was emptied is less than this much gas costs. */
 const WORTH_GAS = 1_000_000n;
+
+/** The version of the signed message for new purses. */
+const VERSION = "2";
+/** Releases asked for this one over WalletConnect too, so its purses are only emptied. */
+const RELEASED_VERSION = "1";
 
 const types = {
   PayingAccounts: [
@@ -40,15 +46,17 @@ const types = {
  * What the keys of all purses of a wallet follow from: whoever loses this browser finds their money with the wallet alone. It asks for a
  * signature, once a page.
  */
-async function getSecret({ wallet, market, chainId }: MarketClient): Promise<Hex> {
+async function getSecret({ wallet, market, chainId }: MarketClient, version: string): Promise<Hex> {
   const account = wallet?.account;
   if (wallet === undefined || account === undefined) throw new TypeError("there is no wallet");
-  const at = [chainId, market, account.address].join("/").toLowerCase();
+  requirePrivateSignatures(wallet);
+
+  const at = [chainId, market, account.address, version].join("/").toLowerCase();
   const known = secrets.get(at);
   if (known !== undefined) return known;
   const signature = await wallet.signTypedData({
     account,
-    domain: { name: "Quorate paying accounts", version: "1" },
+    domain: { name: "Quorate paying accounts", version },
     types,
     primaryType: "PayingAccounts",
     message: {
@@ -68,12 +76,14 @@ async function getSecret({ wallet, market, chainId }: MarketClient): Promise<Hex
 const keyOf = (secret: Hex, number: number): Hex => keccak256(concatHex([secret, numberToHex(number, { size: 32 })]));
 
 /**
- * Makes the key of a purse that nobody used yet.
+ * Makes the key of a purse that nobody used yet. It's random if others may see the wallet's signatures.
  *
  * @param taken - Keys stored in this browser, whose accounts may not be funded yet.
  */
 export async function newPurse(client: MarketClient, taken: readonly (Hex | undefined)[]): Promise<Hex> {
-  const secret = await getSecret(client);
+  if (!hasPrivateSignatures(client.wallet)) return generatePrivateKey();
+
+  const secret = await getSecret(client, VERSION);
   for (let number = 0; ; number++) {
     const key = keyOf(secret, number);
     if (!taken.includes(key) && (await balanceIfUsed(client, privateKeyToAccount(key).address)) === undefined)
@@ -84,17 +94,26 @@ export async function newPurse(client: MarketClient, taken: readonly (Hex | unde
 /** What a purse still has: base units of a token in the market, and some gas money. */
 export type FoundPurse = { readonly key: Hex; readonly token: Address; readonly free: bigint };
 
-/** Finds the purses of a wallet that have money, whatever this browser remembers. */
-export async function findPurses(client: MarketClient, tokens: readonly Address[]): Promise<readonly FoundPurse[]> {
-  const secret = await getSecret(client);
+/**
+ * Finds the purses of a wallet that have money. It looks for derived ones only if the wallet's signatures are private.
+ *
+ * @param stored - Keys that this browser made, or restored from a backup.
+ */
+export async function findPurses(
+  client: MarketClient,
+  tokens: readonly Address[],
+  stored: readonly Hex[] = [],
+): Promise<readonly FoundPurse[]> {
+  const keys = [...stored];
+  if (hasPrivateSignatures(client.wallet)) {
+    for (const version of [VERSION, RELEASED_VERSION]) keys.push(...(await findUsedKeys(client, version)));
+  }
+
   const { maxFeePerGas } = await client.public.estimateFeesPerGas();
   const found: FoundPurse[] = [];
-  for (let number = 0, unused = 0; unused < UNUSED; number++) {
-    const key = keyOf(secret, number);
+  for (const key of new Set(keys)) {
     const { address: account } = privateKeyToAccount(key);
-    const wei = await balanceIfUsed(client, account);
-    unused = wei === undefined ? unused + 1 : 0;
-    if (wei === undefined) continue;
+    const wei = await client.public.getBalance({ address: account });
     const all = await Promise.all(
       tokens.map(async (token) => ({ key, token, free: (await getAccount(client, { token, account })).free })),
     );
@@ -102,6 +121,18 @@ export async function findPurses(client: MarketClient, tokens: readonly Address[
     found.push(...(paid.length === 0 && wei > WORTH_GAS * maxFeePerGas ? all.slice(0, 1) : paid));
   }
   return found;
+}
+
+async function findUsedKeys(client: MarketClient, version: string): Promise<readonly Hex[]> {
+  const secret = await getSecret(client, version);
+  const keys: Hex[] = [];
+  for (let number = 0, unused = 0; unused < UNUSED; number++) {
+    const key = keyOf(secret, number);
+    const isUsed = (await balanceIfUsed(client, privateKeyToAccount(key).address)) !== undefined;
+    if (isUsed) keys.push(key);
+    unused = isUsed ? 0 : unused + 1;
+  }
+  return keys;
 }
 
 async function balanceIfUsed({ public: node }: MarketClient, address: Address): Promise<bigint | undefined> {

@@ -42,8 +42,9 @@ export function useJobClient({
   // Another wallet would open a prompt out of the blue.
   const selfHelp = (isHelping ?? (purse !== undefined || account?.isBurner === true)) ? "late" : "off";
   const via = purse === undefined && account?.isContract === true ? "chain" : "relays";
+  const isRandom = hasRandomKeys || account?.signsPrivately !== true;
   return useMemo(() => {
-    const [secret] = hasRandomKeys ? [] : (secrets ?? []);
+    const [secret] = isRandom ? [] : (secrets ?? []);
     return createJobClient({
       client,
       relays,
@@ -62,5 +63,5 @@ export function useJobClient({
       earlierSecrets: secrets ?? [],
       ...(secret === undefined ? {} : { secret }),
     });
-  }, [client, selfHelp, via, relays, sources, policy, history, network, secrets, hasRandomKeys]);
+  }, [client, selfHelp, via, relays, sources, policy, history, network, secrets, isRandom]);
 }

@@ -33,7 +33,7 @@ export function useSecret(): Uint8Array | undefined {
 /**
  * Derives the secret from the wallet: it signs the same words twice, and must sign them alike.
  *
- * @throws FatalError `WALLET_NOT_DETERMINISTIC`, `WALLET_MISSING`.
+ * @throws FatalError `SIGNATURE_NOT_PRIVATE`, `WALLET_NOT_DETERMINISTIC`, `WALLET_MISSING`.
  */
 export async function unlockSecret(client: MarketClient): Promise<void> {
   secrets.set(keyOf(client), await deriveRequesterSecrets(client));

@@ -5,6 +5,7 @@ import {
   chainOf as profileOf,
   viemBlockSource,
 } from "@quorate/chain";
+import { markSignaturesPrivate } from "@quorate/core";
 import { getWalletCapabilities, isContractAccount, type MarketClient } from "@quorate/sdk";
 import { createRelayClient, type RelayClient } from "@quorate/wire";
 import { useQuery } from "@tanstack/react-query";
@@ -32,6 +33,7 @@ import { sendingStore } from "../data/sending.ts";
 import { type HubOptions, MarketProvider } from "../market/index.ts";
 import { burnerConnector, isBurner } from "./burner.ts";
 import type { CreateConnectors } from "./connectors.ts";
+import { isLocalWallet } from "./local-wallet.ts";
 import { type Networks, networkKey } from "./networks.ts";
 
 /** Who is connected. */
@@ -46,8 +48,8 @@ export type ConnectedAccount = {
   readonly batchesCalls: boolean;
   /** The wallet lets a paymaster pay for gas (EIP-5792). */
   readonly takesPaymaster: boolean;
-  /** Connected as a Safe App or through WalletConnect. */
-  readonly isRemote: boolean;
+  /** Nobody else sees its signatures, so keys may be derived from them. Undefined until known. */
+  readonly signsPrivately: boolean | undefined;
   /** The wallet is on another chain than the app; nothing can be signed meanwhile. */
   readonly isOnWrongNetwork: boolean;
 };
@@ -127,14 +129,18 @@ function Connected({
   const address = connection.status === "connected" ? connection.address : undefined;
   const isOnWrongNetwork = address !== undefined && connection.chainId !== network.chainId;
   const canSign = address !== undefined && !isOnWrongNetwork;
-  const { data: wallet, refetch } = useWalletClient({ query: { enabled: canSign } });
+  const { data: walletClient, refetch } = useWalletClient({ query: { enabled: canSign } });
   const code = useQuery({
     queryKey: ["code", networkKey(network), address],
     queryFn: async () => address !== undefined && (await isContractAccount(publicClient, address)),
     enabled: address !== undefined,
   });
   const { connector } = connection;
-  const isRemote = connector?.type === "safe" || connector?.type === "walletConnect";
+  const { data: isInBrowser } = useQuery({
+    queryKey: ["local wallet", connector?.uid],
+    queryFn: () => isLocalWallet(connector as Connector),
+    enabled: address !== undefined,
+  });
   const { data: walletName = connector?.name ?? "Wallet" } = useQuery({
     queryKey: ["wallet name", connector?.uid, address],
     queryFn: () => getWalletName(connector as Connector),
@@ -144,16 +150,27 @@ function Connected({
     queryKey: ["capabilities", networkKey(network), address, connector?.id],
     queryFn: async () => {
       const { chainId, market } = network;
-      const found = await getWalletCapabilities({ public: publicClient, chainId, market, wallet: wallet as never });
+      const found = await getWalletCapabilities({
+        public: publicClient,
+        chainId,
+        market,
+        wallet: walletClient as never,
+      });
       // A smart account has no code until its first transaction. A key that can do both has delegation code.
       const isUndeployed =
         found.isAtomic && found.takesPaymaster && !(await publicClient.getCode({ address: address as Address }));
       return { ...found, isUndeployed };
     },
-    enabled: canSign && wallet !== undefined,
+    enabled: canSign && walletClient !== undefined,
   });
   const { isAtomic = false, takesPaymaster = false, isUndeployed = false } = capabilities ?? {};
   const isContract = isUndeployed || code.data;
+  // A contract's owners collect their signatures at a service, however they're connected.
+  const signsPrivately = isContract === undefined ? undefined : !isContract && isInBrowser;
+  const wallet = useMemo(
+    () => (signsPrivately && walletClient ? markSignaturesPrivate({ ...walletClient }) : walletClient),
+    [signsPrivately, walletClient],
+  );
   useEffect(() => {
     // A wallet's client belongs to its account and its chain: while it was on another one there was none.
     if (canSign && address !== undefined) void refetch();
@@ -191,7 +208,7 @@ function Connected({
               isContract,
               batchesCalls: isAtomic,
               takesPaymaster,
-              isRemote,
+              signsPrivately,
               isOnWrongNetwork,
             },
     };
@@ -208,7 +225,7 @@ function Connected({
     isContract,
     isAtomic,
     takesPaymaster,
-    isRemote,
+    signsPrivately,
     isOnWrongNetwork,
   ]);
   return <SessionContext value={session}>{children}</SessionContext>;

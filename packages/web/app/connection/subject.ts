@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
-import { deriveSubjectSecret, type TypedDataSigner } from "@quorate/proofs";
+import { deriveSubjectSecret, recoverSubjectSecret, type TypedDataSigner } from "@quorate/proofs";
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
-import { useCallback, useMemo, useSyncExternalStore } from "react";
+import { useMemo, useSyncExternalStore } from "react";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import { subjectStore } from "../data/query-stores.ts";
 import { useSetting } from "../data/settings.ts";
@@ -29,28 +29,31 @@ export type SubjectDomain = {
 export type SubjectAtProvider = {
   /** Undefined until {@link unlock} was called on this page. */
   readonly subject: SubjectClient | undefined;
+  /** The recovery key that this browser has for the provider. */
+  readonly recoveryKey: string | undefined;
+  /** Whether `recoveryKey` was read yet. */
+  readonly isLoaded: boolean;
   /**
-   * Derives the subject's key from the wallet, which signs the same words twice.
+   * Opens the records with a recovery key, which this browser then keeps. Without one, the wallet signs twice.
    *
-   * @throws FatalError `WALLET_MISSING`, `WALLET_NOT_DETERMINISTIC`.
+   * @throws FatalError `RECOVERY_KEY_INVALID`, `WALLET_MISSING`, `SIGNATURE_NOT_PRIVATE`, `WALLET_NOT_DETERMINISTIC`.
    */
-  readonly unlock: () => Promise<void>;
+  readonly unlock: (recoveryKey?: string) => Promise<void>;
+  /** Closes the records, and removes the recovery key from this browser. */
+  readonly forget: () => Promise<void>;
 };
 
-/**
- * The connected account as a subject at a provider.
- *
- * @param domain - Nothing can be unlocked while it's undefined.
- * @param dataset - Default: the provider's only dataset.
- */
-export function useSubject(domain: SubjectDomain | undefined, dataset?: Hex): SubjectAtProvider {
-  const { questions, account, network } = useSession();
-  const key = `${account?.address ?? ""}/${domain?.provider ?? ""}`.toLowerCase();
-  const secret = useSyncExternalStore(subscribe, () => secrets.get(key));
-  const provider = domain?.provider;
-  const url = domain?.url;
-  const subject = useMemo(() => {
-    if (secret === undefined || questions === undefined || provider === undefined || url === undefined) return;
+type StoredRecoveryKey = { readonly version: 1; readonly key: string };
+
+/** The client for a secret. Undefined without a secret or a query market. */
+export function useSubjectClient(
+  { provider, url }: SubjectDomain,
+  secret: Uint8Array | undefined,
+  dataset?: Hex,
+): SubjectClient | undefined {
+  const { questions, network } = useSession();
+  return useMemo(() => {
+    if (secret === undefined || questions === undefined) return;
     return createSubject({
       client: questions,
       secret,
@@ -61,26 +64,49 @@ export function useSubject(domain: SubjectDomain | undefined, dataset?: Hex): Su
       verifiers: knownVerifiers(network),
     });
   }, [secret, questions, provider, url, dataset, network]);
-  const wallet = questions?.wallet;
-  const isShared = account?.isContract === true && account.isRemote;
-  const unlock = useCallback(async () => {
-    if (wallet?.account === undefined || provider === undefined) {
+}
+
+/**
+ * The visitor as a subject at a provider.
+ *
+ * @param dataset - Default: the provider's only dataset.
+ */
+export function useSubject(domain: SubjectDomain, dataset?: Hex): SubjectAtProvider {
+  const { questions, account, networkKey } = useSession();
+  const provider = domain.provider.toLowerCase();
+  const key = `${account?.address ?? ""}/${provider}`.toLowerCase();
+  const secret = useSyncExternalStore(subscribe, () => secrets.get(key));
+  const subject = useSubjectClient(domain, secret, dataset);
+  const stored = useSetting<StoredRecoveryKey>(`recovery-key/${networkKey}/${provider}`);
+
+  const deriveFromWallet = (): Promise<Uint8Array> => {
+    const wallet = questions?.wallet;
+    if (wallet?.account === undefined) {
       throw new FatalError(
         "WALLET_MISSING",
         "Your key for this data provider comes from your wallet's signature. Connect it on this network first.",
       );
     }
-    // A Safe publishes its signatures, and the key would follow from one.
-    if (isShared) {
-      throw new FatalError(
-        "WALLET_NOT_DETERMINISTIC",
-        "A contract account such as a Safe can't keep the key to your records secret. Connect a personal wallet.",
-      );
+    return deriveSubjectSecret(wallet as unknown as TypedDataSigner, domain.provider);
+  };
+
+  const unlock = async (recoveryKey?: string): Promise<void> => {
+    const unlocked = recoveryKey === undefined ? await deriveFromWallet() : recoverSubjectSecret(recoveryKey);
+    if (recoveryKey !== undefined) {
+      await stored.write({ version: 1, key: recoveryKey });
+      void navigator.storage?.persist?.();
     }
-    secrets.set(key, await deriveSubjectSecret(wallet as unknown as TypedDataSigner, provider));
+    secrets.set(key, unlocked);
     for (const listener of listeners) listener();
-  }, [wallet, provider, key, isShared]);
-  return { subject, unlock };
+  };
+
+  const forget = async (): Promise<void> => {
+    await stored.write(undefined);
+    secrets.clear();
+    for (const listener of listeners) listener();
+  };
+
+  return { subject, recoveryKey: stored.value?.key, isLoaded: stored.isLoaded, unlock, forget };
 }
 
 /** Data providers that a person may have records at. */

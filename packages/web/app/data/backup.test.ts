@@ -22,8 +22,14 @@ const open = (json: unknown): Promise<Records> => openBackup(new Blob([JSON.stri
 
 const of = { chainId: 1, market: testAddress(2), provider: testAddress(1), subjectKey: [1n, 2n] as const };
 const state: SubjectState = { version: 1, stateId: subjectStateId(of), ...of, persons: {}, seen: [], consents: [] };
-const records: Records = { jobs: {}, runs: {}, queries: {}, subjects: { [state.stateId]: encodeSubjectState(state) } };
-const nothing: Records = { jobs: {}, runs: {}, queries: {}, subjects: {} };
+const records: Records = {
+  purses: {},
+  jobs: {},
+  runs: {},
+  queries: {},
+  subjects: { [state.stateId]: encodeSubjectState(state) },
+};
+const nothing: Records = { purses: {}, jobs: {}, runs: {}, queries: {}, subjects: {} };
 
 test("a damaged backup either opens intact or is rejected with an error code", async () => {
   const sample = await buildBackup(JSON.stringify(records));
@@ -39,7 +45,7 @@ test("a damaged backup either opens intact or is rejected with an error code", a
 });
 
 test("a backup from before there were runs still opens", async () => {
-  const { runs: _, ...released } = records;
+  const { runs: _, purses: __, ...released } = records;
   assert.deepEqual(await open(await buildBackup(JSON.stringify(released))), records);
 });
 

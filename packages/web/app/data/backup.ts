@@ -3,10 +3,11 @@ import { decodeJobRecord } from "@quorate/sdk";
 import { checkRunKey, parseRun, RUN_PREFIX } from "@quorate/sdk/jobs";
 import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/queries";
 import { type Database, notify, openDatabase, unavailable } from "./db.ts";
+import { decodePurse, readPurseRecords, writePurseRecord } from "./purse-keys.ts";
 import { runStore } from "./stores.ts";
 
 /** Stores whose loss costs something. */
-export const backedUp = ["jobs", "runs", "queries", "subjects"] as const;
+export const backedUp = ["jobs", "runs", "queries", "subjects", "purses"] as const;
 
 /** One of {@link backedUp}. */
 export type BackedUp = (typeof backedUp)[number];
@@ -30,26 +31,39 @@ const getId: Readonly<Record<BackedUp, (text: string, key: string) => string | u
   jobs: (text) => decodeJobRecord(text).jobId,
   queries: (text) => decodeQueryRecord(text).queryId,
   subjects: (text) => decodeSubjectState(text).stateId,
+  purses: (text) => decodePurse(text)?.address,
 };
 
 /** Reads everything that a backup holds. */
 export async function readRecords(): Promise<Records> {
   const database = await openDatabase();
-  const read = async (store: Exclude<BackedUp, "runs">): Promise<Record<string, string>> => {
+  const read = async (store: Exclude<BackedUp, "runs" | "purses">): Promise<Record<string, string>> => {
     const transaction = database.transaction(store);
     const [keys, values] = await Promise.all([transaction.store.getAllKeys(), transaction.store.getAll()]);
     return Object.fromEntries(keys.map((key, index) => [key, values[index] ?? ""]));
   };
   const runs: Record<string, string> = {};
   for (const key of await runStore.keys(RUN_PREFIX)) runs[key] = (await runStore.get(key)) ?? "";
-  return { jobs: await read("jobs"), runs, queries: await read("queries"), subjects: await read("subjects") };
+  return {
+    jobs: await read("jobs"),
+    runs,
+    queries: await read("queries"),
+    subjects: await read("subjects"),
+    purses: await readPurseRecords(),
+  };
 }
 
 /** Ids of entries that cannot be read, by store. */
 export function damagedRecords(records: Records): Readonly<Record<BackedUp, readonly string[]>> {
   const damaged = (store: BackedUp): string[] =>
     Object.entries(records[store]).flatMap(([key, text]) => (isReadable(store, key, text) ? [] : [key]));
-  return { jobs: damaged("jobs"), runs: damaged("runs"), queries: damaged("queries"), subjects: damaged("subjects") };
+  return {
+    jobs: damaged("jobs"),
+    runs: damaged("runs"),
+    queries: damaged("queries"),
+    subjects: damaged("subjects"),
+    purses: damaged("purses"),
+  };
 }
 
 function isReadable(store: BackedUp, key: string, text: unknown): text is string {
@@ -140,6 +154,7 @@ function readContent(plain: Uint8Array): Records {
     runs: getStore("runs"),
     queries: getStore("queries"),
     subjects: getStore("subjects"),
+    purses: getStore("purses"),
   };
 }
 
@@ -251,7 +266,10 @@ export async function importRecords(entries: readonly ImportEntry[]): Promise<vo
   try {
     const transaction = database.transaction(["jobs", "queries", "subjects"], "readwrite", { durability: "strict" });
     await Promise.all(
-      entries.map(({ store, key, text }) => store !== "runs" && transaction.objectStore(store).put(text, key)),
+      entries.map(
+        ({ store, key, text }) =>
+          store !== "runs" && store !== "purses" && transaction.objectStore(store).put(text, key),
+      ),
     );
     await transaction.done;
   } catch (cause) {
@@ -259,6 +277,7 @@ export async function importRecords(entries: readonly ImportEntry[]): Promise<vo
   }
   for (const { store, key, text } of entries) {
     if (store === "runs") await runStore.put(key, text);
+    else if (store === "purses") await writePurseRecord(key, text);
     else notify(store, key);
   }
 }

@@ -119,6 +119,7 @@ function buildRecords(...states: readonly SubjectState[]): Records {
   return {
     jobs: {},
     runs: {},
+    purses: {},
     queries: {},
     subjects: Object.fromEntries(states.map((state) => [state.stateId, encodeSubjectState(state)])),
   };

@@ -66,7 +66,7 @@ export default function AccountPage(): ReactNode {
         <KeysCard />
         {account?.isBurner ? (
           <BurnerCard />
-        ) : account === undefined || account.isContract ? undefined : (
+        ) : account === undefined ? undefined : (
           <RunMoney tokens={[...listed, ...unlisted]} account={account} />
         )}
       </div>

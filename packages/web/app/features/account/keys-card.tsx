@@ -17,6 +17,7 @@ import { onChange } from "../../data/db.ts";
 import { count, formatInteger } from "../../lib/format.ts";
 import { saveText } from "../../lib/save.ts";
 import { useTask } from "../../lib/use-task.ts";
+import { SharedSignatures } from "../../parts/shared-signatures.tsx";
 import { Button, Card, Disclosure, ErrorNote, Facts, FileDrop, Note, TextField, Wait } from "../../ui/index.ts";
 
 const titles: Readonly<Record<BackedUp, string>> = {
@@ -24,6 +25,7 @@ const titles: Readonly<Record<BackedUp, string>> = {
   runs: "Their budgets and rounds",
   queries: "Questions you asked",
   subjects: "What you consented to",
+  purses: "Accounts that pay for runs",
 };
 
 /** Brings the requester's client, which the rest of the page does without. */
@@ -35,7 +37,7 @@ export function KeysCard(): ReactNode {
   useEffect(
     () =>
       onChange(({ store }) => {
-        if (backedUp.some((name) => name === store)) void refetch();
+        if (store === "settings" || backedUp.some((name) => name === store)) void refetch();
       }),
     [refetch],
   );
@@ -46,7 +48,7 @@ export function KeysCard(): ReactNode {
       <div className="stack">
         <p className="soft">
           They open your results and answers. Anyone who uses this browser can read them, and clearing its data deletes
-          them. Your money stays with your wallet.
+          them. Your wallet's own money isn't affected.
         </p>
         {error ? <ErrorNote error={error} /> : undefined}
         {bad.length === 0 ? undefined : (
@@ -86,6 +88,7 @@ function Unlock(): ReactNode {
   const secret = useSecret();
   const { isBusy: isAsking, error, run } = useTask();
   if (account === undefined || account.isContract === true) return;
+  if (account.signsPrivately === false) return <SharedSignatures />;
   return (
     <div className="stack-tight">
       <p className="soft small">
@@ -96,7 +99,7 @@ function Unlock(): ReactNode {
         <div className="row">
           <Button
             isSmall
-            isDisabled={isAsking || jobs.wallet === undefined}
+            isDisabled={isAsking || !account.signsPrivately || jobs.wallet === undefined}
             onPress={() => void run(() => unlockSecret(jobs))}
           >
             Derive keys from my wallet

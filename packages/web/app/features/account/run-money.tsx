@@ -9,6 +9,7 @@ import {
   getPurseClient,
   useSession,
 } from "../../connection/index.ts";
+import { readPurseKeys } from "../../data/purse-keys.ts";
 import { useTaskRuns } from "../../data/task-runs.ts";
 import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, ErrorNote, Note, Wait } from "../../ui/index.ts";
@@ -30,7 +31,8 @@ export function RunMoney({
   const { isBusy, error, run } = useTask();
   const look = async (): Promise<void> => {
     const known = new Set((runs ?? []).map(({ purse }) => purse));
-    setFound((await findPurses(jobs, tokens)).filter(({ key }) => !known.has(key)));
+    const stored = await readPurseKeys(account.address);
+    setFound((await findPurses(jobs, tokens, stored)).filter(({ key }) => !known.has(key)));
   };
   const takeBack = async ({ key, token }: FoundPurse): Promise<void> => {
     const purse = getPurseClient(jobs, key);
@@ -44,19 +46,30 @@ export function RunMoney({
     <Card isPlain title="Money left from earlier runs">
       <div className="stack">
         <p className="soft">
-          When you pay for several jobs at once, a separate account holds the money. Your wallet can find it, even if
-          this browser has lost the run. It signs once, for free.
+          {account.signsPrivately
+            ? "When you pay for several jobs at once, a separate account holds the money. Your wallet signs twice, for free, to find it. If you paid over WalletConnect, restore your keys from a file first."
+            : "When you pay for several jobs at once, a separate account holds the money. If this browser has lost the run, restore your keys from a file first."}
         </p>
         {found === undefined || isBusy ? (
           <div className="row">
-            <Button isSmall isDisabled={isBusy || jobs.wallet === undefined} onPress={() => void run(look)}>
+            <Button
+              isSmall
+              isDisabled={isBusy || account.signsPrivately === undefined || jobs.wallet === undefined}
+              onPress={() => void run(look)}
+            >
               Look for it
             </Button>
-            {isBusy ? <Wait>Looking, once your wallet has signed</Wait> : undefined}
+            {isBusy ? (
+              <Wait>{account.signsPrivately ? "Looking, once your wallet has signed" : "Looking for the money"}</Wait>
+            ) : undefined}
           </div>
         ) : found.length === 0 ? (
           <Note tone="good">
-            <p>No forgotten money found.</p>
+            <p>
+              {account.signsPrivately
+                ? "No forgotten money found."
+                : "No forgotten money found with the keys in this browser."}
+            </p>
           </Note>
         ) : (
           found.map((purse) => (

@@ -158,7 +158,7 @@ function Request({
           dataset={request.dataset}
           title="What they'd learn"
           label="Show me"
-          words="Open your record to see what the answer would be. Your wallet signs twice to unlock it. You aren't agreeing to anything yet, and nothing is sent."
+          words="Open your record to see what the answer would be. You aren't agreeing to anything yet, and nothing is sent."
           wallet="Connect the wallet that your records are linked to."
           actions={<Button onPress={() => setDeclined(true)}>No</Button>}
         >

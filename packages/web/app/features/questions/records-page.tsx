@@ -1,6 +1,6 @@
 import type { SubjectClient } from "@quorate/sdk/queries";
 import { useQuery } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { isAddressEqual } from "viem";
 import { useDemo } from "../../connection/demo.ts";
 import { useNames, useSession } from "../../connection/index.ts";
@@ -14,6 +14,8 @@ import { Log } from "./records/log.tsx";
 import { OwnCard } from "./records/own-card.tsx";
 import { Records } from "./records/records.tsx";
 import { Unlock } from "./unlock.tsx";
+
+const ManageKey = lazy(() => import("./keys/manage-key.tsx"));
 
 const OTHER = "other";
 
@@ -64,7 +66,8 @@ export default function RecordsPage(): ReactNode {
               domain={domain}
               title="Open your records"
               label="Unlock my records"
-              words="Your wallet signs twice, and the signature unlocks your records. The same wallet unlocks them on any device. Nothing is sent."
+              words="Your records are locked with a key that only you have."
+              canEnroll
               wallet="Connect a wallet. Use the same one each time."
               actions={
                 demo !== undefined && isAddressEqual(demo.person.provider, domain.provider) ? (
@@ -74,7 +77,14 @@ export default function RecordsPage(): ReactNode {
                 ) : undefined
               }
             >
-              {(subject) => <Unlocked domain={domain} subject={subject} />}
+              {(subject) => (
+                <>
+                  <Unlocked domain={domain} subject={subject} />
+                  <Suspense>
+                    <ManageKey domain={domain} />
+                  </Suspense>
+                </>
+              )}
             </Unlock>
           )}
         </>

@@ -1,13 +1,15 @@
 import type { Hex } from "@quorate/core";
 import type { SubjectClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
-import type { ReactNode } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useSession } from "../../connection/index.ts";
 import { type SubjectDomain, useSubject } from "../../connection/subject.ts";
 import { Button, Card, ErrorNote, Wait } from "../../ui/index.ts";
 import { NeedsWallet, useCanSign } from "./parts.tsx";
 
-/** Derives the visitor's key for a data provider from their wallet, then renders its children. */
+const RecoveryForm = lazy(() => import("./keys/recovery-form.tsx"));
+
+/** Gets the visitor's key for a data provider from their recovery key or their wallet, then renders its children. */
 export function Unlock({
   domain,
   dataset,
@@ -16,6 +18,7 @@ export function Unlock({
   words,
   wallet,
   actions,
+  canEnroll = false,
   children,
 }: {
   readonly domain: SubjectDomain;
@@ -30,28 +33,72 @@ export function Unlock({
   readonly wallet: string;
   /** Beside the button. */
   readonly actions?: ReactNode;
+  /** Whether the children take a code, so that a new recovery key is of use. */
+  readonly canEnroll?: boolean;
   readonly children: (subject: SubjectClient) => ReactNode;
 }): ReactNode {
   const { account } = useSession();
-  const { subject, unlock } = useSubject(domain, dataset);
-  const canSign = useCanSign();
-  const unlocking = useMutation({ mutationFn: unlock });
+  const { subject, recoveryKey, isLoaded, unlock } = useSubject(domain, dataset);
+  const canDerive = useCanSign() && account?.signsPrivately === true;
+  const [wantsForm, setWantsForm] = useState(false);
+  const unlocking = useMutation({ mutationFn: (key: string | undefined) => unlock(key) });
   if (subject !== undefined) return children(subject);
+
+  const hasKey = recoveryKey !== undefined;
+  const needsKey = isLoaded && !hasKey && account?.signsPrivately === false;
+  const isBusy = !isLoaded || unlocking.isPending;
+  const isSigning = unlocking.isPending && unlocking.variables === undefined;
+  if (needsKey || wantsForm) {
+    return (
+      <Card title={title}>
+        <div className="stack">
+          <p>{words}</p>
+          <Suspense>
+            <RecoveryForm label={label} canCreate={canEnroll && !hasKey} onKey={unlock}>
+              {needsKey ? (
+                actions
+              ) : (
+                <Button kind="quiet" onPress={() => setWantsForm(false)}>
+                  Back
+                </Button>
+              )}
+            </RecoveryForm>
+          </Suspense>
+        </div>
+      </Card>
+    );
+  }
+
   return (
     <Card title={title}>
       <div className="stack">
         <p>{words}</p>
-        <NeedsWallet>{wallet}</NeedsWallet>
-        {account === undefined ? undefined : (
+        {hasKey ? <p className="soft">This browser has your recovery key.</p> : <NeedsWallet>{wallet}</NeedsWallet>}
+        {canDerive && !hasKey ? <p className="soft">Your wallet signs twice, for free.</p> : undefined}
+        {account === undefined && !hasKey ? undefined : (
           <div className="row">
-            <Button kind="primary" isDisabled={!canSign || unlocking.isPending} onPress={() => unlocking.mutate()}>
+            <Button
+              kind="primary"
+              isDisabled={isBusy || !(hasKey || canDerive)}
+              onPress={() => unlocking.mutate(recoveryKey)}
+            >
               {label}
             </Button>
             {actions}
-            {unlocking.isPending ? <Wait>Confirm twice in {account.wallet}</Wait> : undefined}
+            {isSigning && account ? <Wait>Confirm twice in {account.wallet}</Wait> : undefined}
           </div>
         )}
         {unlocking.error === null ? undefined : <ErrorNote error={unlocking.error} />}
+        <div className="row">
+          <Button isSmall onPress={() => setWantsForm(true)}>
+            {hasKey ? "Use another recovery key" : "Use a recovery key instead"}
+          </Button>
+          {hasKey && canDerive ? (
+            <Button isSmall isDisabled={isBusy} onPress={() => unlocking.mutate(undefined)}>
+              Use my wallet instead
+            </Button>
+          ) : undefined}
+        </div>
       </div>
     </Card>
   );

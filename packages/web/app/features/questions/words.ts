@@ -63,9 +63,9 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
     advice: "Ask for a new link.",
   },
   CONSENT_REFUSED_SUBJECT: {
-    title: "This question isn't about the wallet you're using",
+    title: "This question isn't for the key you're using",
     advice:
-      "Connect the wallet that your records are linked to. If you only have this one, the question is about someone else.",
+      "Reload this page, and use the wallet or recovery key that your records are linked to. If you replaced your key, give the asker your new link.",
   },
   CONSENT_REFUSED_VERIFIER: {
     title: "An unknown contract would check the proof",

@@ -15,7 +15,7 @@ import { type SubjectDomain, useSubjectDomains } from "../../../connection/subje
 import { writeSetting } from "../../../data/settings.ts";
 import { Button, ButtonLink, Card, ErrorNote, Note, Select, Wait } from "../../../ui/index.ts";
 import { Review } from "../consent/review.tsx";
-import { Price } from "../parts.tsx";
+import { NeedsWallet, Price, useCanSign } from "../parts.tsx";
 import { type Returning, returningSetting } from "../returning.ts";
 import { Unlock } from "../unlock.tsx";
 import { useDataset } from "../use-dataset.ts";
@@ -28,6 +28,7 @@ export function AboutMyself({
   readonly statement: Statement;
   readonly returning: Returning;
 }): ReactNode {
+  const canSign = useCanSign();
   const { domains, isWaiting } = useSubjectDomains();
   const getName = useNames();
   const [chosen, setChosen] = useState<string>();
@@ -60,10 +61,16 @@ export function AboutMyself({
         domain={domain}
         title="Open your records"
         label="Unlock my records"
-        words="Your wallet signs twice to unlock them. Nothing goes to the site."
+        words="Unlocking them sends nothing to the site."
         wallet="Connect the wallet that your records are linked to."
       >
-        {(subject) => <Ask subject={subject} domain={domain} statement={statement} returning={returning} />}
+        {(subject) =>
+          canSign ? (
+            <Ask subject={subject} domain={domain} statement={statement} returning={returning} />
+          ) : (
+            <NeedsWallet>Connect a wallet to pay for the answer.</NeedsWallet>
+          )
+        }
       </Unlock>
     </>
   );

@@ -24,7 +24,7 @@ export function Enroll({
   return (
     <div className="stack">
       <p>
-        The data provider gave you a code when you showed your ID. It links your records to your wallet. Everything you
+        The data provider gave you a code when you showed your ID. It links your records to your key. Everything you
         type goes to the data provider, encrypted.
       </p>
       <TextField

@@ -23,27 +23,25 @@ export function KeysChoice({
         throw thrown;
       }
     });
-  const isContract = account?.isContract === true;
+  const isRandomOnly = account?.signsPrivately === false;
   return (
     <div className="stack">
       <h3>Who can open the result</h3>
       <p className="soft">This browser keeps the keys of the job. If you lose them, you lose the result.</p>
-      {isContract ? (
+      {isRandomOnly ? (
         <Note>
-          <p>
-            Your account is a contract, so your wallet can't make the keys again. Save a copy of them on the account
-            page.
-          </p>
+          <p>Others may see what your wallet signs, so the keys are random. Save a copy of them on the account page.</p>
         </Note>
       ) : (
         <Checkbox isSelected={derivedKeys} onChange={onDerivedKeys}>
           Let my wallet open it in other browsers too.{" "}
           <span className="soft">
             You sign the same message twice, for free. Never sign it on another site, which could then read your jobs.
+            Leave this off if you ever signed it over WalletConnect.
           </span>
         </Checkbox>
       )}
-      {derivedKeys && !isContract ? (
+      {derivedKeys && !isRandomOnly ? (
         secret !== undefined ? (
           <Note tone="good">
             <p>Your wallet can open this job in any browser.</p>
@@ -52,7 +50,7 @@ export function KeysChoice({
           <Wait>Waiting for your wallet to sign the same message twice</Wait>
         ) : (
           <div>
-            <Button isDisabled={account === undefined} onPress={() => void unlock()}>
+            <Button isDisabled={!account?.signsPrivately} onPress={() => void unlock()}>
               Sign now
             </Button>
           </div>

@@ -76,7 +76,8 @@ function Pay({
   const startJob = useStartJob(order);
   const startBatch = useStartBatch(stored);
   if (account === undefined || parts === undefined) return undefined;
-  const needsSecret = batch === undefined && stored.draft.derivedKeys && !account.isContract && secret === undefined;
+  const needsSecret =
+    batch === undefined && stored.draft.derivedKeys && account.signsPrivately !== false && secret === undefined;
   const isConnected = !account.isOnWrongNetwork && account.isContract !== undefined && jobs.wallet !== undefined;
   const isTyped = ready?.isFixed === false && ready.program.options.some(({ comesLater }) => comesLater !== undefined);
   const start = (): Promise<void> =>

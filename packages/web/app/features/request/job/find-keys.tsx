@@ -3,6 +3,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import type { Hex } from "viem";
 import { unlockSecret, useRequester, useSecret, useSession } from "../../../connection/index.ts";
 import { useTask } from "../../../lib/use-task.ts";
+import { SharedSignatures } from "../../../parts/shared-signatures.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, ButtonLink, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 
@@ -25,7 +26,7 @@ export function FindKeys({
 }
 
 function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
-  const { jobs } = useSession();
+  const { jobs, account } = useSession();
   const secret = useSecret();
   const requester = useRequester();
   const asking = useTask();
@@ -51,6 +52,14 @@ function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
     });
   };
 
+  if (account?.signsPrivately === false) {
+    return (
+      <>
+        <Backup />
+        <SharedSignatures />
+      </>
+    );
+  }
   if (isQuorateError(error, "JOB_UNKNOWN")) {
     return (
       <>
@@ -71,7 +80,7 @@ function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
       ) : secret !== undefined && error === undefined ? (
         <Wait>Looking for the job's keys</Wait>
       ) : (
-        <Button isSmall isDisabled={jobs.wallet === undefined} onPress={() => void ask()}>
+        <Button isSmall isDisabled={!account?.signsPrivately || jobs.wallet === undefined} onPress={() => void ask()}>
           Open it with my wallet
         </Button>
       )}

@@ -13,16 +13,16 @@ export function PayCard({ jobs }: { readonly jobs: number }): ReactNode {
       {needsPurse(jobs) ? (
         <div className="stack">
           <p>
-            {account.isContract ? "" : "To sign once, for free. "}
+            {account.signsPrivately ? "To sign once, for free, and then to pay. " : ""}
             {account.batchesCalls
-              ? "Then to send the total and some gas money to an account of this run."
-              : "Then three times, however many jobs there are: to send gas money to an account of this run, to let the market take the total, and to pay it in."}{" "}
+              ? "To send the total and some gas money to an account of this run."
+              : "Three times, however many jobs there are: to send gas money to an account of this run, to let the market take the total, and to pay it in."}{" "}
             That account opens the jobs without asking you.
           </p>
           <p className="soft">
             What's left returns to your wallet by itself.{" "}
-            {account.isContract
-              ? "The account's key stays in this browser, so don't clear the data of this site before the end."
+            {!account.signsPrivately
+              ? "Only this browser has the account's key. Once the run has started, back up your keys on the account page."
               : "If this browser loses the run, your account's page finds the money."}
           </p>
         </div>

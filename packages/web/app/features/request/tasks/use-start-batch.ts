@@ -1,8 +1,8 @@
 import type { Hex } from "viem";
-import { generatePrivateKey } from "viem/accounts";
 import { navigate } from "wouter/use-hash-location";
 import { type ConnectedAccount, newPurse, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
+import { savePurse } from "../../../data/purse-keys.ts";
 import { addRun, readRuns, readWork, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
 import { count } from "../../../lib/format.ts";
 import { routes } from "../../../routes.ts";
@@ -25,10 +25,10 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
     const inputs = draft.each === "lines" ? (files.each?.[0]?.name ?? "") : count(tasks.length, "file");
     const createPurse = async (): Promise<Hex | undefined> => {
       if (!needsPurse(quote.jobs)) return undefined;
-      // Several people may sign for a contract, and their signatures differ.
-      if (owner.isContract) return generatePrivateKey();
       const taken = (await readRuns(networkKey)).map(({ purse }) => purse);
-      return await newPurse(jobs, taken);
+      const key = await newPurse(jobs, taken);
+      await savePurse(owner.address, key);
+      return key;
     };
     const run = {
       id,

@@ -1,0 +1,45 @@
+// The keys of batches' accounts, kept apart from their batches so that a backup can hold them.
+import { type Address, type Hex, isAddress, isAddressEqual } from "viem";
+import { privateKeyToAddress } from "viem/accounts";
+import { openDatabase } from "./db.ts";
+import { readSetting, writeSetting } from "./settings.ts";
+
+const PREFIX = "purse/";
+
+type PurseRecord = { readonly address: Address; readonly owner: Address; readonly key: Hex };
+
+/** Undefined for a damaged record, or one of another version. */
+export function decodePurse(text: string): PurseRecord | undefined {
+  try {
+    const { version, owner, key } = JSON.parse(text);
+    return version === 1 && isAddress(owner) ? { address: privateKeyToAddress(key), owner, key } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Stores a key before its account gets money. */
+export async function savePurse(owner: Address, key: Hex): Promise<void> {
+  await writePurseRecord(privateKeyToAddress(key), JSON.stringify({ version: 1, owner, key }));
+}
+
+/** Stores a record as a backup holds it. */
+export async function writePurseRecord(address: string, text: string): Promise<void> {
+  await writeSetting(PREFIX + address.toLowerCase(), text);
+}
+
+/** All records, by their account's address. */
+export async function readPurseRecords(): Promise<Record<string, string>> {
+  const database = await openDatabase();
+  const records: Record<string, string> = {};
+  for (const name of await database.getAllKeys("settings")) {
+    if (name.startsWith(PREFIX)) records[name.slice(PREFIX.length)] = (await readSetting<string>(name)) ?? "";
+  }
+  return records;
+}
+
+/** The keys of the accounts that a wallet has funded. */
+export async function readPurseKeys(owner: Address): Promise<readonly Hex[]> {
+  const records = Object.values(await readPurseRecords()).map(decodePurse);
+  return records.flatMap((record) => (record && isAddressEqual(record.owner, owner) ? [record.key] : []));
+}
