@@ -25,6 +25,7 @@ import {
   JobStatus,
   jobIdOf,
   type MarketDomain,
+  type Offer,
   type Opening,
   Outcome,
   offerTypes,
@@ -354,7 +355,7 @@ export class TestMarket implements AsyncDisposable {
   }
 
   /** A provider without an agent offers by hand; returns when the relay has it. */
-  async offerByHand(job: TestJob, { account }: TestProvider): Promise<void> {
+  async offerByHand(job: TestJob, { account }: TestProvider, changes: Partial<Offer> = {}): Promise<void> {
     const offer = {
       jobId: job.jobId,
       provider: account.address,
@@ -362,6 +363,7 @@ export class TestMarket implements AsyncDisposable {
       encryptionKey: generateEncryptionKeyPair().publicKey,
       roles: 7,
       expiry: job.request.expiry,
+      ...changes,
     };
     const signature = await account.signTypedData({
       domain: typedDomain(this.domain),

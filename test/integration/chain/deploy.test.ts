@@ -24,6 +24,7 @@ import {
   concat,
   createWalletClient,
   erc20Abi,
+  getAddress,
   type Hex,
   http,
   keccak256,
@@ -38,6 +39,7 @@ import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { parseSiteConfig } from "../../../packages/web/src/config.ts";
 import { lazy, step } from "../../support/fixtures.ts";
+import released from "../../vectors/released-job-orders.json" with { type: "json" };
 import { devKeys, localChain, startAnvil } from "./anvil.ts";
 import { withChainRules } from "./chain-rules.ts";
 import { fund, placeTokens } from "./held-tokens.ts";
@@ -246,6 +248,30 @@ test("anyone adds the order contract to a network without one, and one of anothe
   await anvil.test.setCode({ address: foreign, bytecode });
   const refused = await joinWith("misled", { jobOrders: foreign, jobOrdersDeployment: undefined });
   assert.match(refused.error.message, /belongs to the market 0x1111/);
+});
+
+test("a network with the released order contract verifies, and keeps it after an upgrade", async () => {
+  const { market } = await deployed();
+  const hash = await anvil.wallet.deployContract({ abi: jobOrdersAbi, bytecode: released.bytecode, args: [market] });
+  await anvil.mine();
+  const old = getAddress((await anvil.public.waitForTransactionReceipt({ hash })).contractAddress);
+  for (const who of ["upgrader", "member"])
+    assert.equal((await joinWith(who, { jobOrders: old, jobOrdersDeployment: hash })).error, undefined);
+
+  await fund(anvil.url, [], (await quorate("upgrader", "account", "new", "main")).address);
+  await quorate("upgrader", "network", "add", "ours", "--confirmations", "1");
+  assert.equal((await quorate("upgrader", "network", "deploy-orders")).isNew, false);
+  const { address } = await quorate("upgrader", "network", "deploy-orders", "--upgrade");
+  assert.equal((await quorate("upgrader", "network", "deploy-orders", "--upgrade")).address, address);
+
+  const file = getNetworkFile("upgraded");
+  await quorate("upgrader", "network", "export", "--out", file);
+  assert.equal((await quorate("member", "network", "add", "ours", "--file", file)).error, undefined);
+  const { findings } = await quorate("member", "network", "verify-bytecode");
+  assert.deepEqual(findings.slice(1, 3), [
+    { contract: "order contract", address, confirmedBy: 1 },
+    { contract: "previous order contract", address: old, confirmedBy: 1 },
+  ]);
 });
 
 test("a data provider is set up with the keys of the verifiers' ceremony alone", async () => {

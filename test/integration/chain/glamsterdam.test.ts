@@ -210,7 +210,7 @@ test("with Glamsterdam's prices, every transaction stays within its limits", asy
     const openings = commitments.map(({ place }) => ({ place, ...vote }));
     const { hash, receipt } = await send(other, market, "reveal", jobId, jobTerms, commitments, openings);
     const [called] = parseEventLogs({ abi: jobMarketAbi, eventName: "CallbackCalled", logs: receipt.logs });
-    assert.deepEqual([called?.args.success, await getBalance()], [true, 1n]);
+    assert.deepEqual([called?.args.success, await getBalance()], [true, getOrderStake(terms)]);
 
     const options = { disableMemory: true, disableStack: true, disableStorage: true };
     const { structLogs } = (await ask("debug_traceTransaction", [hash, options])) as { structLogs: TraceStep[] };
@@ -220,8 +220,8 @@ test("with Glamsterdam's prices, every transaction stays within its limits", asy
     const used = SETTLEMENT_GAS - Number(callback.at(-1)?.gas);
     const writes = callback.filter(({ op }) => op === "SSTORE").length;
     t.diagnostic(`onJobSettled: ${used} of ${SETTLEMENT_GAS} gas, with ${writes} writes`);
-    // It did pay for a new slot, and has room for EIP-8038's 12,100 per write, which Hardhat doesn't charge.
-    assert.ok(used > 97_920 && used + 12_100 * writes < SETTLEMENT_GAS);
+    // It fills no new slot, and has room for EIP-8038's 12,100 per write, which Hardhat doesn't charge.
+    assert.ok(used < 97_920 && used + 12_100 * writes < SETTLEMENT_GAS);
 
     await send(keeper, jobOrders, "deliver", order, jobId, toHex(resultKey), result);
     assert.equal((await getOrderState(keeper, { jobOrders, orderId })).status, "delivered");
