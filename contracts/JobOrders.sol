@@ -65,10 +65,10 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         _requireShort(input);
         terms.validate(minWindow, maxWindow);
         // Effect:
-        _debit(terms.token, msg.sender, terms.budget());
+        Account storage account = _debit(terms.token, msg.sender, terms.budget());
         Order memory order = Order({
             consumer: msg.sender,
-            nonce: _accounts[terms.token][msg.sender].orders++,
+            nonce: account.orders++,
             programId: programId,
             inputHash: sha256(input),
             terms: terms
@@ -319,7 +319,8 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
     function _recordSettlement(bytes32 orderId, bytes32 jobId, uint8 outcome) private {
         OrderState storage state = _states[orderId];
         (address token, address keeper, uint96 stake) = (state.token, state.keeper, state.stake);
-        uint96 cost = stake - uint96(_collectRefund(token, keeper, stake)); // at most the stake
+        uint96 refund = uint96(_collectRefund(token, stake)); // at most the stake
+        uint96 cost = stake - refund;
 
         OrderStatus status = OrderStatus.Waiting;
         if (outcome == OUTCOME_OK) status = OrderStatus.JobOk;
@@ -328,9 +329,10 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
 
         if (status == OrderStatus.Waiting) {
             (state.token, state.stake) = (address(0), 0);
+            _credit(token, keeper, refund);
         } else {
             state.stake = cost;
-            _credit(token, keeper, cost);
+            _credit(token, keeper, stake);
         }
         emit OrderJobSettled({orderId: orderId, jobId: jobId, status: status, cost: cost});
     }
@@ -366,8 +368,12 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
         uint256 refund = terms.budget() - state.stake - forOpening - forEnding;
 
         (state.status, state.token, state.stake) = (ending, address(0), 0);
-        _credit(terms.token, state.keeper, forOpening);
-        _credit(terms.token, isKeepersTurn ? state.keeper : msg.sender, forEnding);
+        if (isKeepersTurn) {
+            _credit(terms.token, state.keeper, forOpening + forEnding);
+        } else {
+            _credit(terms.token, state.keeper, forOpening);
+            _credit(terms.token, msg.sender, forEnding);
+        }
         _credit(terms.token, order.consumer, refund);
         return uint96(refund); // fits: it was in a balance
     }

@@ -20,7 +20,7 @@ abstract contract Balances is IJobOrders {
     }
 
     IJobMarket internal immutable _market;
-    mapping(address token => mapping(address owner => Account account)) internal _accounts;
+    mapping(address token => mapping(address owner => Account account)) private _accounts;
     /// @dev All balances and budgets. Whatever the market account has beyond it is a refund or a donation. A token's
     /// hook can settle a job, so this must be exact at every external call.
     mapping(address token => uint256 amount) private _owed;
@@ -39,7 +39,8 @@ abstract contract Balances is IJobOrders {
         IERC20(token).forceApprove(address(_market), amount);
         _market.deposit(token, address(this), amount);
         // Effect:
-        _enter(token, account, amount);
+        _credit(token, account, amount);
+        _owed[token] += amount;
         emit Deposited({token: token, account: account, payer: msg.sender, amount: amount});
     }
 
@@ -64,44 +65,39 @@ abstract contract Balances is IJobOrders {
         return _accounts[token][account].balance;
     }
 
-    /// @dev Credits a job's refund to `owner`. The market doesn't report it, so it's measured.
-    function _collectRefund(address token, address owner, uint256 escrow) internal returns (uint256 refund) {
+    /// @dev Counts a job's refund as owed, for the caller to credit. The market doesn't report it, so it's measured.
+    function _collectRefund(address token, uint256 escrow) internal returns (uint256 refund) {
         (uint96 free, ) = _market.accountOf(token, address(this));
         refund = Math.min(free - _owed[token], escrow);
-        _enter(token, owner, refund);
+        _owed[token] += refund;
     }
 
     /// @dev From a keeper's balance into a job's escrow.
     function _stake(address token, address keeper, uint256 amount) internal {
-        _accounts[token][keeper].hasStaked = true;
-        _leave(token, keeper, amount);
+        Account storage account = _leave(token, keeper, amount);
+        account.hasStaked = true;
     }
 
     /// @dev From a balance into a budget.
-    function _debit(address token, address owner, uint256 amount) internal {
-        _requireBalance(token, owner, amount);
-        _accounts[token][owner].balance -= uint96(amount);
+    function _debit(address token, address owner, uint256 amount) internal returns (Account storage account) {
+        account = _requireBalance(token, owner, amount);
+        account.balance -= uint96(amount);
     }
 
-    /// @dev From a budget into a balance.
+    /// @dev From a budget, a refund or a deposit into a balance.
     function _credit(address token, address owner, uint256 amount) internal {
         _accounts[token][owner].balance += uint96(amount);
     }
 
-    function _requireBalance(address token, address owner, uint256 amount) internal view {
-        uint96 balance = _accounts[token][owner].balance;
-        if (balance < amount) revert InsufficientBalance(token, owner, balance, amount);
-    }
-
-    /// @dev Into a balance, for what has arrived in the market account.
-    function _enter(address token, address owner, uint256 amount) private {
-        _credit(token, owner, amount);
-        _owed[token] += amount;
+    function _requireBalance(address token, address owner, uint256 amount) internal view returns (Account storage) {
+        Account storage account = _accounts[token][owner];
+        if (account.balance < amount) revert InsufficientBalance(token, owner, account.balance, amount);
+        return account;
     }
 
     /// @dev From a balance out of the market account.
-    function _leave(address token, address owner, uint256 amount) private {
-        _debit(token, owner, amount);
+    function _leave(address token, address owner, uint256 amount) private returns (Account storage account) {
+        account = _debit(token, owner, amount);
         _owed[token] -= amount;
     }
 
