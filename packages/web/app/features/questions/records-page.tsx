@@ -66,7 +66,7 @@ export default function RecordsPage(): ReactNode {
               domain={domain}
               title="Open your records"
               label="Unlock my records"
-              words="Your records are locked with a key that only you have."
+              words="You need your key to see your records."
               canEnroll
               wallet="Connect a wallet. Use the same one each time."
               actions={

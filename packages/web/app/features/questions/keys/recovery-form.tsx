@@ -48,6 +48,7 @@ export default function RecoveryForm({
       ) : undefined}
       <TextField
         label="Your recovery key"
+        rows={2}
         value={typed}
         onChange={setTyped}
         hint="The 32 letters and digits that you saved. This browser keeps them."
