@@ -424,6 +424,27 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     },
   );
 
+  await step(t, "a new key replaces the account's, and its recovery key works in another folder", async () => {
+    const { subjectKey: oldKey } = await ok(["subject", "key", provider.address], applicant);
+    const enroll = ["subject", "enroll", "--new-key", ...ID_DOCUMENT];
+    assert.match((await quorate([...enroll, "0000-0000-0000-0000"], applicant)).stderr, /CANNOT_ANSWER/);
+    assert.deepEqual((await ok(["subject", "key", provider.address], applicant)).subjectKey, oldKey);
+
+    const { code } = await ok(["domain", "register", "E-1"], provider);
+    const { recoveryKey, subjectId } = await ok([...enroll, code as string], applicant);
+    const elsewhere = { ...lender, stdin: `${recoveryKey}\n` };
+    const recovered = await ok(["subject", "recover", "--provider", provider.address, "--url", url], elsewhere);
+    assert.equal(recovered.subjectId, subjectId);
+
+    const isPublished = async (): Promise<boolean> => {
+      const { records } = (await ok(["subject", "record"], applicant)) as { records: { state: string }[] };
+      return records[0]?.state === "published";
+    };
+    await until(isPublished, { timeoutMs: 60_000, what: "the new key's record" });
+    const card = await ok(["subject", "card", "--out", file("card.json")], applicant);
+    assert.notDeepEqual(card.subjectKey, oldKey);
+  });
+
   await step(
     t,
     "a provider that goes silent pays: the price comes back by one command, and its bond is burnt",

@@ -2,22 +2,13 @@ import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { jobMarketAbi } from "@quorate/abi";
 import { type Address, erc20Abi, type Hex, parseEther, parseUnits } from "viem";
+import { file, fillBatch } from "./support/batch-form.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { checkPage, sizes } from "./support/looks.ts";
 import { getPayButton, TRUSTED } from "./support/request-form.ts";
 import { seedRequester } from "./support/seed.ts";
 import { setWalletMode } from "./support/wallet.ts";
-
-const PROGRAM = `import csv, sys
-
-rate = float(sys.argv[1].removeprefix("rate="))
-with open("readings.csv", newline="") as file:
-    print(round(sum(float(row["value"]) for row in csv.DictReader(file)) * rate, 2))
-`;
-const TABLE = "rate;name\r\n0.5;half\r\nmuch;typo\r\n2;double\r\n10;ten\r\n";
-
-const file = (name: string, text: string) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
 
 test("a Python program runs for each line of a table, is paid for once, and survives a reload", async ({
   visit,
@@ -141,27 +132,7 @@ async function balanceOf({ client, token: address }: WebMarket, account: Address
 }
 
 async function fillIn(page: Page): Promise<void> {
-  await page
-    .locator("input[type=file]")
-    .first()
-    .setInputFiles([
-      file("params.csv", TABLE),
-      file("analysis.py", PROGRAM),
-      file("readings.csv", "day,value\n1,2.5\n2,4\n"),
-    ]);
-  await page.getByRole("button", { name: "Run it for each line or file" }).click();
-  await page.getByText("For each line of a table").click();
-  await page.getByRole("button", { name: "params.csv", exact: true }).click();
-  await expect(page.getByText("analysis.py rate=0.5 name=half")).toBeVisible();
-  // A task takes nearly 8 million steps, and a job has room for four times that: two fit into one.
-  await page.getByRole("button", { name: "Arguments, input and limits" }).click();
-  await page.getByLabel("Compute limit").fill("76");
-  await page.getByRole("button", { name: "Run it here" }).click();
-  await expect(page.getByText("It runs.")).toBeVisible();
-  await page.getByRole("button", { name: "Advanced" }).click();
-  await page.getByLabel("Maximum price per provider").fill("150");
-  await page.getByLabel("Spare providers", { exact: true }).fill("0");
-  await expect(page.getByText("4 runs, in 2 jobs")).toBeVisible();
+  await fillBatch(page);
   // The requester trusts them already.
   const selected = page.getByRole("list", { name: "Selected providers" }).getByRole("listitem");
   await expect(selected).toContainText([...TRUSTED]);

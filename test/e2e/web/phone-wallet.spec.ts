@@ -1,13 +1,17 @@
 import assert from "node:assert/strict";
-import type { BrowserContext } from "@playwright/test";
-import { generatePrivateKey } from "viem/accounts";
+import type { BrowserContext, Page } from "@playwright/test";
+import { jobMarketAbi } from "@quorate/abi";
+import { parseEther } from "viem";
+import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
+import { fillBatch } from "./support/batch-form.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { assertAccessible, assertFits, savePicture } from "./support/looks.ts";
 import { startSite } from "./support/own-site.ts";
-import { fillPapers, PAY } from "./support/question-form.ts";
+import { fillPapers, hrefOf, PAY } from "./support/question-form.ts";
 import { readCode } from "./support/read-code.ts";
-import { seedSubject } from "./support/seed.ts";
-import { startWalletApp } from "./support/wallet-app.ts";
+import { getPayButton, selectProviders } from "./support/request-form.ts";
+import { type Employee, seedEmployee, seedRequester, seedSubject } from "./support/seed.ts";
+import { startWalletApp, type WalletApp } from "./support/wallet-app.ts";
 
 /** Stops and lists the requests of a browser that would leave this machine. */
 async function stopOutgoing(context: BrowserContext): Promise<readonly string[]> {
@@ -22,16 +26,60 @@ async function stopOutgoing(context: BrowserContext): Promise<readonly string[]>
   return stopped;
 }
 
-test("a question is answered from a phone's browser, with a wallet app over WalletConnect", async ({
+/** Connects a phone's browser to the wallet app. */
+async function pair(page: Page, wallet: WalletApp): Promise<void> {
+  await page.getByRole("button", { name: "Connect a wallet app" }).click();
+  const href = await page.getByRole("link", { name: "Open Rainbow" }).getAttribute("href");
+  await savePicture(page, "wallet-pairing-phone");
+  await wallet.pair(new URL(href ?? "").searchParams.get("uri") ?? "");
+}
+
+/** Saves the new recovery key that the page shows, and enrolls with it. */
+async function enrollNewKey(page: Page, { code, papers }: Employee): Promise<string> {
+  const key = await page.getByText(/^\w{4}(-\w{4}){7}$/).textContent();
+  await expect(page.getByRole("button", { name: "Use this key" })).toBeDisabled();
+  await page.getByText("I've saved it outside this device.").click();
+  await page.getByRole("button", { name: "Use this key" }).click();
+
+  await page.getByRole("textbox", { name: "Your code" }).fill(code);
+  await page.getByRole("textbox", { name: "Name", exact: true }).fill(papers.name);
+  await page.getByLabel("Birth date").last().fill(papers.birthDate);
+  await page.getByRole("textbox", { name: "Document number" }).fill(papers.documentNumber);
+  await page.getByRole("button", { name: "Link my records" }).click();
+  return key ?? "";
+}
+
+const PHONE = { size: "phone", hasTouch: true } as const;
+
+test("a person with a wallet app enrolls on one phone and consents on a new one, and the relay learns no secret", async ({
   visit,
   market,
 }) => {
-  const { papers, cardLink, user } = await seedSubject(market);
-  await using wallet = await startWalletApp((await user()).privateKey, market.network.chainId);
+  const employee = await seedEmployee(market);
+  const { papers } = employee;
+  await using wallet = await startWalletApp(generatePrivateKey(), market.network.chainId);
   await using site = await startSite(market, { walletConnect: wallet.settings });
 
+  const old = await visit(PHONE);
+  await stopOutgoing(old.context);
+  await old.open(`${site.url}#/records`);
+  await pair(old.page, wallet);
+  await expect(old.page.getByText("Others may see what your wallet signs")).toBeVisible();
+  await savePicture(old.page, "recovery-key-choice");
+  await old.page.getByRole("button", { name: "Make a recovery key" }).click();
+  await assertAccessible(old.page, "a new recovery key");
+  await assertFits(old.page, "a new recovery key");
+  await savePicture(old.page, "recovery-key-new");
+  const recoveryKey = await enrollNewKey(old.page, employee);
+  await expect(old.page.getByText("Ready", { exact: true })).toBeVisible();
+  const cardLink = await hrefOf(old.page, "Link for asking about you");
+  await old.page.getByRole("button", { name: "See my recovery key" }).click();
+  await old.page.getByRole("button", { name: "Remove it from this browser" }).click();
+  await expect(old.page.getByRole("textbox", { name: "Your recovery key" })).toBeEmpty();
+  await old.leave();
+
   const asker = await visit({ wallet: { isConnected: true } });
-  await asker.open(`${site.url}${cardLink}`);
+  await asker.open(`${site.url}${new URL(cardLink, site.url).hash}`);
   await asker.page.getByRole("textbox", { name: "Value" }).fill("90000");
   await fillPapers(asker.page, papers);
   await asker.page.getByRole("button", { name: "Ask for consent" }).click();
@@ -45,29 +93,27 @@ test("a question is answered from a phone's browser, with a wallet app over Wall
   });
   const outgoing = await stopOutgoing(context);
   await open(link);
-  const pair = async (): Promise<void> => {
-    await page.getByRole("button", { name: "Connect a wallet app" }).click();
-    const href = await page.getByRole("link", { name: "Open Rainbow" }).getAttribute("href");
-    await savePicture(page, "wallet-pairing-phone");
-    await wallet.pair(new URL(href ?? "").searchParams.get("uri") ?? "");
-  };
   await expect(page.getByRole("link", { name: "Open Coinbase Wallet" })).toBeVisible();
   await assertFits(page, "the choice of wallets");
   await savePicture(page, "wallet-choice-phone");
   wallet.isRejecting = true;
-  await pair();
+  await pair(page, wallet);
   await expect(page.getByText("You declined in the wallet.")).toBeVisible();
   wallet.isRejecting = false;
-  await pair();
-  await expect(page.getByRole("button", { name: "Show me" })).toBeEnabled();
-  expect(wallet.peers, "the link's secret stays in the browser").toMatchObject([{ url: new URL(link).origin }]);
-
-  // Phones drop a page while its wallet app is in front.
-  await page.reload();
-  wallet.isRejecting = true;
+  await pair(page, wallet);
+  await page.getByRole("textbox", { name: "Your recovery key" }).fill(recoveryKey.slice(1));
+  expect(wallet.peers.at(-1), "the link's secret stays in the browser").toMatchObject({ url: new URL(link).origin });
   await page.getByRole("button", { name: "Show me" }).click();
-  await expect(page.getByText("You declined in the wallet.")).toBeVisible();
-  wallet.isRejecting = false;
+  await expect(page.getByText("This isn't a recovery key, or it has a typo.")).toBeVisible();
+  await assertAccessible(page, "entering a recovery key");
+  await savePicture(page, "recovery-key-enter");
+  await page.getByRole("textbox", { name: "Your recovery key" }).fill(recoveryKey.toLowerCase());
+  await page.getByRole("button", { name: "Show me" }).click();
+  await expect(page.getByRole("button", { name: "I agree" })).toBeVisible();
+
+  // Phones drop a page while another app is in front.
+  await page.reload();
+  await expect(page.getByRole("banner").getByRole("button", { name: /^0x/ })).toBeVisible();
   await page.getByRole("button", { name: "Show me" }).click();
   await page.getByRole("button", { name: "I agree" }).click();
   await expect(page.getByText("They have your consent.")).toBeVisible();
@@ -77,6 +123,100 @@ test("a question is answered from a phone's browser, with a wallet app over Wall
   await asker.page.getByRole("button", { name: PAY }).click();
   await expect(asker.page.getByText(/^Yes: annual income is at least 90,000 USD/)).toBeVisible();
   await asker.leave();
+  expect(wallet.frames.join().toUpperCase()).not.toContain(recoveryKey);
+});
+
+test("a key from a wallet's signature opens its records in the wallet's browser, until it's replaced", async ({
+  visit,
+  market,
+}) => {
+  const { sdk, user, issueCode, papers } = await seedSubject(market);
+  const { page, open } = await visit({ ...PHONE, user: await user() });
+  await open("#/records");
+  await page.getByRole("button", { name: "Unlock my records" }).click();
+  await expect(page.getByText("Ready", { exact: true })).toBeVisible();
+  const oldLink = await hrefOf(page, "Link for asking about you");
+
+  await page.getByRole("button", { name: "Replace my key" }).click();
+  await savePicture(page, "recovery-key-replace");
+  await enrollNewKey(page, { code: await issueCode(), papers });
+  await expect(page.getByText("Your old key no longer opens")).toBeVisible();
+  await expect(page.getByText("Ready", { exact: true })).toBeVisible();
+  await assert.rejects(sdk.records(), { code: "CANNOT_ANSWER" });
+  expect(await hrefOf(page, "Link for asking about you")).not.toBe(oldLink);
+
+  await page.reload();
+  await expect(page.getByText("This browser has your recovery key.")).toBeVisible();
+  await page.getByRole("button", { name: "Unlock my records" }).click();
+  await expect(page.getByText("Ready", { exact: true })).toBeVisible();
+});
+
+test("a batch that's paid over WalletConnect shows the relay only a permit, and a backup finds its money", async ({
+  visit,
+  market,
+}) => {
+  const user = await (await seedRequester(market)).user();
+  await using wallet = await startWalletApp(user.privateKey, market.network.chainId, market.rpc);
+  await using site = await startSite(market, { walletConnect: wallet.settings });
+  const openAccount = async () => {
+    const visitor = await visit({ ...PHONE, expectsConsole: /status of 404/ });
+    await stopOutgoing(visitor.context);
+    await visitor.open(`${site.url}#/records`);
+    await pair(visitor.page, wallet);
+    await expect(visitor.page.getByRole("button", { name: "Make a recovery key" })).toBeVisible();
+    await visitor.open(`${site.url}#/account`);
+    await expect(visitor.page.getByRole("button", { name: "Look for it" })).toBeEnabled();
+    await expect(visitor.page.getByRole("button", { name: "Derive keys from my wallet" })).toHaveCount(0);
+    return visitor;
+  };
+
+  const { page, open, leave } = await openAccount();
+  await open(`${site.url}#/request`);
+  await fillBatch(page);
+  await selectProviders(page);
+  wallet.isRejecting = true;
+  await getPayButton(page).click();
+  await expect(page.getByText("You declined in the wallet.")).toBeVisible();
+  wallet.isRejecting = false;
+  await page.getByRole("button", { name: "Try again" }).click();
+  await expect(page.getByText("What was left is back in your wallet.")).toBeVisible();
+  expect(wallet.listExposed(), "the relay does get signatures").toStrictEqual(["Permit"]);
+
+  await open(`${site.url}#/account`);
+  await page.getByRole("button", { name: "Back them up to an encrypted file" }).click();
+  await page.getByLabel("Passphrase for the file").fill("correct horse");
+  await page.getByLabel("Repeat the passphrase").fill("correct horse");
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    page.getByRole("button", { name: "Export the keys" }).click(),
+  ]);
+  const backup = test.info().outputPath("keys.json");
+  await download.saveAs(backup);
+  await leave();
+
+  const opened = await market.client.getContractEvents({
+    address: market.network.market,
+    abi: jobMarketAbi,
+    fromBlock: 0n,
+    eventName: "JobOpened",
+  });
+  const purse = opened.at(-1)?.args.requester;
+  assert.ok(purse && purse !== privateKeyToAddress(user.privateKey));
+  await market.fund(purse, 0);
+
+  const next = await openAccount();
+  await next.page.getByRole("button", { name: "Restore them from a file" }).click();
+  await next.page.locator("input[type=file]").setInputFiles(backup);
+  await next.page.getByLabel("Its passphrase").fill("correct horse");
+  await next.page.getByRole("button", { name: "Open the file" }).click();
+  await next.page.getByRole("button", { name: "Add what is new" }).click();
+  await expect(next.page.getByText(/in this browser now/)).toBeVisible();
+  await next.page.getByRole("button", { name: "Look for it" }).click();
+  await next.page.getByRole("button", { name: "Take it back" }).click();
+  await expect(next.page.getByText("No forgotten money found")).toBeVisible();
+  await savePicture(next.page, "account-over-walletconnect");
+  expect(await market.client.getBalance({ address: purse })).toBeLessThan(parseEther("0.01"));
+  await next.leave();
 });
 
 test("a desktop shows a wallet app a QR code, and loads WalletConnect only for that", async ({ visit, market }) => {

@@ -4,10 +4,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, type TestContext, test } from "node:test";
+import { hasPrivateSignatures } from "@quorate/core";
 import { getAccount, getAgentReserve, getAuthorization } from "@quorate/sdk";
 import { startFaultProxy, testAddress, until } from "@quorate/testkit";
 import { type Address, getContractAddress, verifyMessage } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { writeExternalAccount } from "../../../packages/cli/src/account/external-accounts.ts";
 import { createContext } from "../../../packages/cli/src/framework/context.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { runHere } from "../../e2e/cli/quorate.ts";
@@ -184,6 +186,28 @@ describe("an external account", { timeout: 600_000 }, () => {
     assert.deepEqual((await run("account", "list")).keys, [
       { name: "cold", address, external: "in an external wallet" },
     ]);
+  });
+
+  test("makes keys from signatures only on this machine, or once its signer is trusted", async (t) => {
+    const { home, run, address, signer } = await connect(t, "frame");
+    const showKey = () => run("subject", "key", testAddress(5));
+    const { subjectKey } = await showKey();
+    assert.equal(subjectKey.length, 2);
+
+    // The same stand-in, under a spelling that doesn't count as this machine.
+    const endpoint = signer.endpoint.replace("127.0.0.1", "[::ffff:127.0.0.1]");
+    writeExternalAccount(home, "cold", { type: "wallet", address, endpoint });
+    assert.equal((await showKey()).error.code, "SIGNATURE_NOT_PRIVATE");
+
+    await run("account", "trust-signer", "cold");
+    const silent = { write: () => true };
+    const output = createOutput({ json: true, stdout: silent, stderr: silent });
+    const { wallet } = await createContext({ home, json: true }, output, t.signal).signer();
+    assert.equal(hasPrivateSignatures(wallet), true);
+
+    await run("account", "trust-signer", "cold", "--undo");
+    assert.equal((await showKey()).error.code, "SIGNATURE_NOT_PRIVATE");
+    assert.equal((await run("account", "trust-signer", "nobody")).error.code, "USAGE_SIGNER");
   });
 
   test("that is a Safe gets files that do what the commands would", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
+import { markSignaturesPrivate } from "@quorate/core";
 import { getFunds } from "@quorate/sdk";
 import { packageScript, type RunEvent } from "@quorate/sdk/jobs";
 import { type Connection, type ConnectOptions, connect, type JobRequest, loadProgram } from "@quorate/sdk/node";
@@ -214,7 +215,7 @@ describe("connect", () => {
   it("warns if the wallet can't provide a key for the store, unless there's a passphrase", async (t) => {
     const account = privateKeyToAccount(market.privateKey);
     let count = 0;
-    const wallet = toAccount({ ...account, signTypedData: async () => `0x0${++count}` });
+    const wallet = markSignaturesPrivate(toAccount({ ...account, signTypedData: async () => `0x0${++count}` }));
     const seen: string[] = [];
     await open(t, { wallet, onWarning: (message) => seen.push(message) });
     assert.match(seen.join(), /aren't encrypted/);

@@ -8,6 +8,7 @@ import { type Address, createWalletClient, getAddress, type Hex, http, parseAbi 
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { deployAccount } from "./contract-account.ts";
 import type { WebMarket } from "./local-market.ts";
+import { assertPublic } from "./public-signatures.ts";
 
 /** What the first owner has proposed. It has a transaction hash once it's executed. */
 type Proposal = { readonly safeTxHash: Hex; readonly txs: readonly { to: Address; data: Hex }[]; txHash?: Hex };
@@ -48,6 +49,7 @@ export async function startSafe(market: WebMarket): Promise<Safe> {
   await market.fund(owner.account.address, 0);
   await market.fund(address, 5_000);
   const proposals: Proposal[] = [];
+  const signed: string[] = [];
   const polled = new Set<Hex>();
   const methods: Readonly<Record<string, (params: never) => unknown>> = {
     getSafeInfo: () => ({ safeAddress: address, chainId: market.network.chainId, threshold: 2, isReadOnly: false }),
@@ -70,6 +72,7 @@ export async function startSafe(market: WebMarket): Promise<Safe> {
     if (request.method === "GET") return void response.setHeader("content-type", "text/html").end(PAGE);
     try {
       const { method, params } = (await json(request)) as { method: string; params: never };
+      if (method.startsWith("sign")) signed.push(Object(params).typedData?.primaryType ?? method);
       assert.ok(methods[method], `Safe has no method ${method}`);
       response.end(JSON.stringify({ success: true, data: await methods[method](params) }));
     } catch (error) {
@@ -95,6 +98,7 @@ export async function startSafe(market: WebMarket): Promise<Safe> {
     async [Symbol.asyncDispose]() {
       server.closeAllConnections();
       await server[Symbol.asyncDispose]();
+      assertPublic(signed, "The Safe's service");
     },
   };
   return safe;

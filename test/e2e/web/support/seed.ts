@@ -133,7 +133,7 @@ function stockExample(): ReturnType<typeof makePackage> {
 export type Employee = { readonly papers: IdentityDocument; readonly code: string };
 
 /** Adds a person who earns 150,000 a year to the running payroll provider, as its operator would. */
-export async function seedEmployee({ folder }: WebMarket): Promise<Employee> {
+export async function seedEmployee({ folder }: WebMarket): Promise<Employee & Pick<SeededSubject, "issueCode">> {
   const home = join(folder, "payroll");
   const passphrase = readFileSync(join(home, "passphrase"), "utf8").trim();
   const account = await loadKeystore(join(home, "keys/agent.json"), passphrase);
@@ -166,7 +166,7 @@ export async function seedEmployee({ folder }: WebMarket): Promise<Employee> {
     },
   });
   const { code } = await registerSubject({ ...access, reference, papers });
-  return { papers, code };
+  return { papers, code, issueCode: async () => (await registerSubject({ ...access, reference })).code };
 }
 
 /** An employee who has enrolled with their wallet, and whose record is published. */
@@ -174,6 +174,8 @@ export type SeededSubject = {
   readonly sdk: SubjectClient;
   readonly address: Address;
   readonly papers: IdentityDocument;
+  /** Has the data provider issue another enrollment code. */
+  issueCode(): Promise<string>;
   /** The app's address for asking about them. */
   readonly cardLink: string;
   /** The subject as a user of the app, with what they have seen and agreed to so far. */
@@ -186,7 +188,7 @@ export async function seedSubject(market: WebMarket): Promise<SeededSubject> {
   assert.ok(queryMarket && demo);
   // The demo person's provider is the payroll provider.
   const { provider, providerUrl } = demo;
-  const { papers, code } = await seedEmployee(market);
+  const { papers, code, issueCode } = await seedEmployee(market);
   const privateKey = generatePrivateKey();
   const account = privateKeyToAccount(privateKey);
   const sdk = createSubject({
@@ -204,6 +206,7 @@ export async function seedSubject(market: WebMarket): Promise<SeededSubject> {
     sdk,
     address: account.address,
     papers,
+    issueCode,
     cardLink: `#/ask/${toDenseLinkPart(toJson(await sdk.card()))}`,
     async user() {
       const states = (await sdk.states()).map((state) => [state.stateId, encodeSubjectState(state)]);

@@ -1,16 +1,23 @@
 // A wallet app made with WalletConnect's own client, and a stand-in for the relay between it and the web app.
+
+import assert from "node:assert/strict";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { SignClient } from "@walletconnect/sign-client";
-import type { Hex } from "viem";
+import { createWalletClient, type Hex, http } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { type WebSocket, WebSocketServer } from "ws";
+import { assertPublic } from "./public-signatures.ts";
 
 /** The app's settings for this relay, and the wallet at its other end. */
 export type WalletApp = AsyncDisposable & {
   readonly settings: { readonly projectId: string; readonly relayUrl: string };
   /** What the wallet was told about the site that paired with it. */
   readonly peers: readonly { readonly url: string }[];
+  /** Every frame that the relay has received. */
+  readonly frames: readonly string[];
+  /** The type of the signed message, for each signature that can be read in those frames. */
+  listExposed(): readonly string[];
   /** Whether its owner declines the next prompts. */
   isRejecting: boolean;
   /** Takes a `wc:` link, as from a QR code. */
@@ -20,7 +27,7 @@ export type WalletApp = AsyncDisposable & {
 type Params = Readonly<Record<string, string>> & { readonly topics?: readonly string[] };
 
 /** Passes each message to a topic's other subscribers, also to those that come later. */
-async function startRelay(): Promise<WebSocketServer> {
+async function startRelay(frames: string[]): Promise<WebSocketServer> {
   const server = new WebSocketServer({ host: "127.0.0.1", port: 0 });
   const subscribers = new Map<string, Set<WebSocket>>();
   let mailbox: { readonly topic: string; readonly message: string; readonly from: WebSocket }[] = [];
@@ -50,6 +57,7 @@ async function startRelay(): Promise<WebSocketServer> {
         publish(pairingTopic, sessionProposalResponse) && publish(subscribe(sessionTopic), sessionSettlementRequest),
     };
     socket.on("message", (text) => {
+      frames.push(String(text));
       // IDs have more digits than a number holds.
       const { id, method, params } = JSON.parse(String(text).replace(/"id":(\d+)/, '"id":"$1"'));
       if (method === undefined) return;
@@ -61,10 +69,16 @@ async function startRelay(): Promise<WebSocketServer> {
   return server;
 }
 
-/** Starts the relay, and a wallet that signs typed data with a key. */
-export async function startWalletApp(privateKey: Hex, chainId: number): Promise<WalletApp> {
+/**
+ * Starts the relay, and a wallet that signs typed data with a key. Disposing of it fails the test if a secret may follow
+ * from the relay's frames, or if the wallet was even asked for such a signature.
+ *
+ * @param rpc - Where the wallet sends transactions, if it has to.
+ */
+export async function startWalletApp(privateKey: Hex, chainId: number, rpc?: string): Promise<WalletApp> {
   const account = privateKeyToAccount(privateKey);
-  const relay = await startRelay();
+  const frames: string[] = [];
+  const relay = await startRelay(frames);
   const settings = { projectId: "0".repeat(32), relayUrl: `ws://127.0.0.1:${(relay.address() as AddressInfo).port}` };
   const client = await SignClient.init({
     ...settings,
@@ -82,18 +96,43 @@ export async function startWalletApp(privateKey: Hex, chainId: number): Promise<
     if (app.isRejecting) return await client.reject({ id, reason: rejection });
     peers.push(params.proposer.metadata);
     const accounts = [`eip155:${chainId}:${account.address}`];
-    const eip155 = { accounts, methods: ["eth_signTypedData_v4"], events: ["chainChanged", "accountsChanged"] };
+    const eip155 = {
+      accounts,
+      methods: ["eth_signTypedData_v4", "personal_sign", "eth_sendTransaction"],
+      events: ["chainChanged", "accountsChanged"],
+    };
     await client.approve({ id, namespaces: { eip155 } });
   });
-  client.on("session_request", async ({ id, topic, params }) => {
-    const answer = app.isRejecting
-      ? { error: rejection }
-      : { result: await account.signTypedData(JSON.parse(params.request.params[1])) };
+  const requested: string[] = [];
+  const typeBySignature = new Map<string, string>();
+  const perform = async ({ method, params }: { method: string; params: unknown[] }): Promise<Hex> => {
+    if (method === "eth_sendTransaction") {
+      assert.ok(rpc);
+      const { to, data, value } = params[0] as { to: Hex; data: Hex; value?: Hex };
+      const sender = createWalletClient({ account, transport: http(rpc) });
+      return await sender.sendTransaction({ to, data, value: BigInt(value ?? 0), chain: null });
+    }
+    if (method === "personal_sign") return await account.signMessage({ message: { raw: params[0] as Hex } });
+
+    const typedData = JSON.parse(params[1] as string);
+    const signature = await account.signTypedData(typedData);
+    typeBySignature.set(signature.slice(2), typedData.primaryType);
+    return signature;
+  };
+  client.on("session_request", async ({ id, topic, params: { request } }) => {
+    if (request.method === "personal_sign") requested.push(request.method);
+    if (request.method === "eth_signTypedData_v4") requested.push(JSON.parse(request.params[1]).primaryType);
+    const answer = app.isRejecting ? { error: rejection } : { result: await perform(request) };
     await client.respond({ topic, response: { jsonrpc: "2.0", id, ...answer } });
   });
   const app: WalletApp = {
     settings,
     peers,
+    frames,
+    listExposed() {
+      const signatures = frames.join().match(/[\da-f]{128,}/gi) ?? [];
+      return signatures.map((signature) => typeBySignature.get(signature) ?? "unknown");
+    },
     isRejecting: false,
     pair: async (uri) => void (await client.pair({ uri })),
     async [Symbol.asyncDispose]() {
@@ -101,6 +140,7 @@ export async function startWalletApp(privateKey: Hex, chainId: number): Promise<
       await client.core.relayer.transportClose();
       for (const socket of relay.clients) socket.terminate();
       relay.close();
+      assertPublic([...app.listExposed(), ...requested], "WalletConnect's relay");
     },
   };
   return app;
