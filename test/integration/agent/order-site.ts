@@ -181,7 +181,7 @@ export class Site implements AsyncDisposable {
       program = squares,
       ...changes
     }: Partial<OrderTerms> & { count?: number; program?: OrderProgram } = {},
-  ): Promise<PlacedOrder> {
+  ): ReturnType<typeof placeOrder> {
     const providers = listed.map(({ address }) => address);
     const terms = {
       ...{ token: this.market.token, providers, seats: 2, quorum: 2, spares: 0 },

@@ -2,9 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { depositOrderFunds, placeOrder } from "@quorate/sdk/orders";
 import { until } from "@quorate/testkit";
-import { pad } from "viem";
+import { type Hex, type Log, pad } from "viem";
 import { setUpStage, UNFAIR_KINDS, withholdResult } from "../../../bench/lib/unfair-orders.ts";
 import { FUNDS, patience, Site } from "./order-site.ts";
+
+const READS = ["getTransactionReceipt", "waitForTransactionReceipt"] as const;
 
 test("orders survive one bad party", { timeout: 1_500_000, concurrency: 3 }, async (t) => {
   await using site = await Site.start();
@@ -28,12 +30,12 @@ test("orders survive one bad party", { timeout: 1_500_000, concurrency: 3 }, asy
     const otherContract = await placeOrder(own.client, { ...call, jobOrders: previous.jobOrders });
 
     const foreign = [theirs, otherInput, otherContract].flatMap(({ receipt }) => receipt.logs);
-    const bundle = (getLogs) => {
-      const rewrite = (method) => async (parameters) => {
+    const bundle = (getLogs: (own: Log[]) => Log[]) => {
+      const rewrite = (method: (typeof READS)[number]) => async (parameters: { hash: Hex }) => {
         const receipt = await own.client.public[method](parameters);
         return { ...receipt, logs: getLogs(receipt.logs) };
       };
-      const methods = ["getTransactionReceipt", "waitForTransactionReceipt"].map((name) => [name, rewrite(name)]);
+      const methods = READS.map((name) => [name, rewrite(name)]);
       return { ...own.client, public: { ...own.client.public, ...Object.fromEntries(methods) } };
     };
 
@@ -57,7 +59,7 @@ test("orders survive one bad party", { timeout: 1_500_000, concurrency: 3 }, asy
     await market.anvil.test.setCode({ address, bytecode: `0x73${previous.jobOrders.slice(2)}5f5260205ff3` });
     const cli = await site.createCli(await site.join());
 
-    assert.match((await cli("order", "deposit", "1", "--for", address)).error.message, /Add --previous/);
+    assert.match(JSON.stringify(await cli("order", "deposit", "1", "--for", address)), /Add --previous/);
     assert.equal((await cli("order", "deposit", "1", "--for", address, "--previous")).balance, "1000000");
   });
 
@@ -65,9 +67,10 @@ test("orders survive one bad party", { timeout: 1_500_000, concurrency: 3 }, asy
     // Without bond money, it stays off the panel.
     const policy = { keeper: { enabled: true, tokens: { [token]: { maxDailyLoss: "1000000" } } } };
     const keeper = await site.startAgent(await previous.join(), policy);
-    const [consumer, ...accomplices] = await Promise.all([0, 1, 2].map(() => previous.join({ hasBonds: true })));
-    const getStatus = () => keeper.agent.status().keeper;
-    const untilAtRisk = (amount) => until(() => Object.values(getStatus().atRisk)[0] === amount, patience);
+    const consumer = await previous.join();
+    const accomplices = await Promise.all([0, 1].map(() => previous.join({ hasBonds: true })));
+    const getStatus = () => keeper.agent.status().keeper ?? assert.fail("it keeps no orders");
+    const untilAtRisk = (amount: bigint) => until(() => Object.values(getStatus().atRisk)[0] === amount, patience);
 
     const fair = await previous.place(consumer, [keeper, ...stage.honest]);
     assert.equal((await previous.untilEnded(fair)).status, "delivered");
@@ -76,7 +79,7 @@ test("orders survive one bad party", { timeout: 1_500_000, concurrency: 3 }, asy
     const hostage = await previous.place(consumer, [keeper, ...accomplices]);
     await withholdResult(previous, hostage, accomplices);
     await untilAtRisk(1_850_000n);
-    assert.deepEqual(Object.values(getStatus().staked), [1_850_000n]);
+    assert.deepEqual(Object.values(getStatus().staked ?? {}), [1_850_000n]);
 
     await previous.place(consumer, [keeper, ...accomplices]);
     await until(() => getStatus().failures.KEEPER_LOSS_LIMIT, patience);

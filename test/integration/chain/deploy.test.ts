@@ -252,9 +252,13 @@ test("anyone adds the order contract to a network without one, and one of anothe
 
 test("a network with the released order contract verifies, and keeps it after an upgrade", async () => {
   const { market } = await deployed();
-  const hash = await anvil.wallet.deployContract({ abi: jobOrdersAbi, bytecode: released.bytecode, args: [market] });
+  const hash = await anvil.wallet.deployContract({
+    abi: jobOrdersAbi,
+    bytecode: released.bytecode as Hex,
+    args: [market],
+  });
   await anvil.mine();
-  const old = getAddress((await anvil.public.waitForTransactionReceipt({ hash })).contractAddress);
+  const old = getAddress((await anvil.public.waitForTransactionReceipt({ hash })).contractAddress as Hex);
   for (const who of ["upgrader", "member"])
     assert.equal((await joinWith(who, { jobOrders: old, jobOrdersDeployment: hash })).error, undefined);
 

@@ -21,7 +21,7 @@ export async function readKeeperStatus(
   policy: Policy | undefined,
   account: Address,
 ): Promise<{ readonly funds: readonly KeeperFunds[]; readonly lines: readonly string[] } | undefined> {
-  const { jobOrders } = context.network().network;
+  const { jobOrders, previousJobOrders } = context.network().network;
   if (!policy?.keeper?.enabled) return undefined;
   if (jobOrders === undefined) return { funds: [], lines: ["Keeper    can't work: the network has no order contract"] };
   const [client, { getKeeperLimits, readKeptOrders }] = await Promise.all([context.reader(), loadAgent()]);
@@ -43,6 +43,10 @@ export async function readKeeperStatus(
     const advice = missing > 0n ? `. That's too little: ${fix}` : "";
     lines.push(`${label}${count} under way, ${format(balance)} for stakes${advice}`);
     funds.push({ token, balance, missing, orders: orders.length });
+
+    if (previousJobOrders === undefined) continue;
+    const previous = await getOrderBalance(client, { jobOrders: previousJobOrders, token, account });
+    lines.push(`${"".padEnd(10)}${format(previous)} for stakes in the previous order contract`);
   }
   return { funds, lines };
 }
