@@ -33,40 +33,42 @@ export default function AnnouncementForm({
   return (
     <div className={styles.screenOnly}>
       <Disclosure title="Compare with the announcement">
-        <p>Enter what the organizer announced before the job ran. Don't copy it from this certificate.</p>
-        <TextField
-          label="Rules hash"
-          hint="It covers the program, the settings and the engine, but not the data."
-          error={isHash ? undefined : "Paste the whole hash: 0x and 64 more characters."}
-          {...bind("rules")}
-        />
-        <TextField
-          label="Announced settings"
-          hint="Write one on each line."
-          placeholder="winners=3"
-          rows={2}
-          error={areSettings ? undefined : "Write each setting once, with an equals sign between its name and value."}
-          {...bind("settings")}
-        />
-        <TextField
-          label="Engine"
-          error={isEngine ? undefined : "Write its name and version, such as wasi-p1@1.3.0."}
-          {...bind("engine")}
-        />
-        <TextField
-          label="For a draw: when you saw the announcement"
-          hint="In your local time. A list that was locked earlier isn't accepted."
-          type="datetime-local"
-          {...bind("notBefore")}
-        />
-        <div className="row">
-          <Button
-            isSmall
-            isDisabled={!(isHash && isEngine && areSettings)}
-            onPress={() => onCheck({ rules, settings, engine, notBefore })}
-          >
-            Compare
-          </Button>
+        <div className="stack">
+          <p>Enter what the organizer announced before the job ran. Don't copy it from this certificate.</p>
+          <TextField
+            label="Rules hash"
+            hint="It covers the program, the settings and the engine, but not the data."
+            error={isHash ? undefined : "Paste the whole hash: 0x and 64 more characters."}
+            {...bind("rules")}
+          />
+          <TextField
+            label="Announced settings"
+            hint="Write one on each line."
+            placeholder="winners=3"
+            rows={2}
+            error={areSettings ? undefined : "Write each setting once, with an equals sign between its name and value."}
+            {...bind("settings")}
+          />
+          <TextField
+            label="Engine"
+            error={isEngine ? undefined : "Write its name and version, such as wasi-p1@1.3.0."}
+            {...bind("engine")}
+          />
+          <TextField
+            label="For a draw: when you saw the announcement"
+            hint="In your local time. A list that was locked earlier isn't accepted."
+            type="datetime-local"
+            {...bind("notBefore")}
+          />
+          <div className="row">
+            <Button
+              isSmall
+              isDisabled={!(isHash && isEngine && areSettings)}
+              onPress={() => onCheck({ rules, settings, engine, notBefore })}
+            >
+              Compare
+            </Button>
+          </div>
         </div>
       </Disclosure>
     </div>

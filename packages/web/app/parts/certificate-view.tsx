@@ -19,7 +19,6 @@ import { locale } from "../lib/locale.ts";
 import { toAppUrl } from "../lib/share.ts";
 import { routes } from "../routes.ts";
 import { Badge, Button, Disclosure, ErrorNote, Facts, Moment, Note, Wait } from "../ui/index.ts";
-import { run } from "../workers/run.ts";
 import type { Announcement } from "./announcement-form.tsx";
 import styles from "./certificate-view.module.css";
 import { settingTitle } from "./program-words.ts";
@@ -141,6 +140,7 @@ function findNetwork(given: Certificate | string, all: readonly NetworkConfig[])
 /** Runs in a worker. A run that this browser cuts short says nothing about the result. */
 function runHere(signal: AbortSignal): PackageRunner {
   return async (pkg) => {
+    const { run } = await import("../workers/run.ts");
     const tried = await run(pkg, signal);
     if (tried.kind !== "out-of-time" && tried.kind !== "stopped") return tried;
     const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
