@@ -79,9 +79,10 @@ abstract contract Balances is IJobOrders {
     }
 
     /// @dev From a balance into a budget.
-    function _debit(address token, address owner, uint256 amount) internal returns (Account storage account) {
-        account = _requireBalance(token, owner, amount);
+    function _debit(address token, address owner, uint256 amount) internal returns (Account storage) {
+        Account storage account = _requireBalance(token, owner, amount);
         account.balance -= uint96(amount);
+        return account;
     }
 
     /// @dev From a budget, a refund or a deposit into a balance.
@@ -96,9 +97,10 @@ abstract contract Balances is IJobOrders {
     }
 
     /// @dev From a balance out of the market account.
-    function _leave(address token, address owner, uint256 amount) private returns (Account storage account) {
-        account = _debit(token, owner, amount);
+    function _leave(address token, address owner, uint256 amount) private returns (Account storage) {
+        Account storage account = _debit(token, owner, amount);
         _owed[token] -= amount;
+        return account;
     }
 
     function _requireUseful(address account) private view {
