@@ -255,6 +255,7 @@ test("a network with the released order contract verifies, and keeps it after an
   const hash = await anvil.wallet.deployContract({
     abi: jobOrdersAbi,
     bytecode: released.bytecode as Hex,
+    chain: null,
     args: [market],
   });
   await anvil.mine();
@@ -269,7 +270,7 @@ test("a network with the released order contract verifies, and keeps it after an
   assert.equal((await quorate("upgrader", "network", "deploy-orders", "--upgrade")).address, address);
 
   const file = getNetworkFile("upgraded");
-  await quorate("upgrader", "network", "export", "--out", file);
+  writeFileSync(file, JSON.stringify(await quorate("upgrader", "network", "export")));
   assert.equal((await quorate("member", "network", "add", "ours", "--file", file)).error, undefined);
   const { findings } = await quorate("member", "network", "verify-bytecode");
   assert.deepEqual(findings.slice(1, 3), [

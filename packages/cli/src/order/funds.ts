@@ -1,5 +1,4 @@
 import { FatalError, isQuorateError } from "@quorate/core";
-import { toContractError } from "@quorate/sdk";
 import { depositOrderFunds, getOrderBalance, withdrawOrderFunds } from "@quorate/sdk/orders";
 import { type Address, isAddressEqual, parseAbi } from "viem";
 import { parseReceiver } from "../account/funds.ts";
@@ -46,12 +45,8 @@ async function requireUsableDeposit(context: Context, jobOrders: Address, accoun
   const client = await context.reader();
   const own = await client.public
     .readContract({ address: account, abi: consumerAbi, functionName: "jobOrders" })
-    .catch((error: unknown) => {
-      // A keeper, or a contract of another kind, has no such function.
-      const failure = toContractError(error);
-      if (isQuorateError(failure, "NODE_UNREACHABLE")) throw failure;
-      return jobOrders;
-    });
+    // A keeper, or a contract of another kind, has no such function.
+    .catch(() => jobOrders);
   if (isAddressEqual(own, jobOrders)) return;
 
   const isPrevious = own.toLowerCase() === context.network().network.previousJobOrders?.toLowerCase();

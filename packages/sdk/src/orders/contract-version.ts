@@ -1,22 +1,16 @@
-import { jobOrdersAbi } from "@quorate/abi";
-import { BaseError, ContractFunctionRevertedError, ExecutionRevertedError } from "viem";
-import { toContractError } from "../errors.ts";
+import { toFunctionSelector } from "viem";
+import { read } from "../internal/read.ts";
 import type { Keeper } from "./keeper.ts";
 
+const PUSH4 = "63";
+
 /**
- * Reads the version of `JobOrders`. Version 1 has no function for that, so a revert means 1.
+ * Whether `JobOrders` is version 1, which has no `version()`. This looks for that function in the code, because RPC
+ * endpoints word an empty revert in too many ways to tell it from their own failures.
  *
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
  */
-export async function getContractVersion({ client, jobOrders }: Pick<Keeper, "client" | "jobOrders">): Promise<number> {
-  try {
-    return Number(await client.public.readContract({ address: jobOrders, abi: jobOrdersAbi, functionName: "version" }));
-  } catch (error) {
-    if (error instanceof BaseError && error.walk(isRevert) !== null) return 1;
-    throw toContractError(error);
-  }
-}
-
-function isRevert(error: unknown): boolean {
-  return error instanceof ContractFunctionRevertedError || error instanceof ExecutionRevertedError;
+export async function isVersion1({ client, jobOrders }: Pick<Keeper, "client" | "jobOrders">): Promise<boolean> {
+  const code = (await read(client.public.getCode({ address: jobOrders }))) ?? "0x";
+  return !code.includes(PUSH4 + toFunctionSelector("version()").slice(2));
 }

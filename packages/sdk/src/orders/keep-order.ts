@@ -7,7 +7,7 @@ import { ContractRefused } from "../errors.ts";
 import { type BlockHead, getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
 import { hasAddress } from "../jobs/gather-offers.ts";
-import { getContractVersion } from "./contract-version.ts";
+import { isVersion1 } from "./contract-version.ts";
 import { deliverOrder } from "./deliver-order.ts";
 import {
   getKeeperAccount,
@@ -300,10 +300,9 @@ async function recoverSettlement(context: KeeperContext, jobId: Hex, request: Re
   if (!job.callbackPending) return;
 
   const retry = encodeFunctionData({ ...market, functionName: "retryCallback", args: [request] });
-  const call =
-    (await getContractVersion(context)) === 1
-      ? { to: client.market, data: retry, value: 0n as const }
-      : encodeOrderCall(jobOrders, { functionName: "recoverSettlement", args: [jobId] });
+  const call = (await isVersion1(context))
+    ? { to: client.market, data: retry, value: 0n as const }
+    : encodeOrderCall(jobOrders, { functionName: "recoverSettlement", args: [jobId] });
   await sendKeeperCall(context, { ...call, step: "settle" });
 }
 

@@ -12,7 +12,7 @@ import { memoryKeyStore } from "../requester/key-store.ts";
 import { makePackage } from "../requester/make-package.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";
 import type { ChosenOffer } from "../trust/select-offers.ts";
-import { getContractVersion } from "./contract-version.ts";
+import { isVersion1 } from "./contract-version.ts";
 import { type KeeperContext, sendKeeperCall } from "./keeper.ts";
 import { getNoncePrefix, getOrderJobOptions, getOrderStake } from "./order.ts";
 import { encodeOrderCall } from "./order-actions.ts";
@@ -45,7 +45,7 @@ export async function openOrderJob(
 ): Promise<void> {
   const { seats, quorum } = context.order.terms;
   await requireStake(context);
-  const minSeats = (await getContractVersion(context)) === 1 ? seats : quorum;
+  const minSeats = (await isVersion1(context)) ? seats : quorum;
 
   for (let requests = 1; ; requests++) {
     let chosen: readonly ChosenOffer[] = [];

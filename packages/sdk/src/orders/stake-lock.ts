@@ -1,5 +1,5 @@
 import { FatalError, longestLock } from "@quorate/core";
-import { getContractVersion } from "./contract-version.ts";
+import { isVersion1 } from "./contract-version.ts";
 import type { KeeperContext } from "./keeper.ts";
 
 const HOUR = 3_600;
@@ -18,7 +18,7 @@ export async function requireShortLock(context: KeeperContext): Promise<void> {
   if (untilEnd <= maxLockSeconds) return;
 
   // Version 1 only repays the stake when the order ends.
-  const lock = (await getContractVersion(context)) === 1 ? untilEnd : longestLock(order.terms);
+  const lock = (await isVersion1(context)) ? untilEnd : longestLock(order.terms);
   if (lock <= maxLockSeconds) return;
 
   throw new FatalError(
