@@ -64,7 +64,7 @@ test("has these commands, and the reference lists them all", () => {
       "would-take",
     ].map((name) => `provider ${name}`),
     ...["ask", "status", "answer", "receipt", "verify"].map((name) => `query ${name}`),
-    ...["key", "card", "enroll", "record", "consent", "audit"].map((name) => `subject ${name}`),
+    ...["key", "card", "enroll", "recover", "record", "consent", "audit"].map((name) => `subject ${name}`),
     ...[
       "setup",
       "init",
@@ -78,7 +78,7 @@ test("has these commands, and the reference lists them all", () => {
       "status",
       "audit",
     ].map((name) => `data-provider ${name}`),
-    ...["new", "import", "connect", "list", "use", "show", "deposit", "withdraw", "claim"].map(
+    ...["new", "import", "connect", "trust-signer", "list", "use", "show", "deposit", "withdraw", "claim"].map(
       (name) => `account ${name}`,
     ),
     ...["show", "accept", "allow", "deny", "forget"].map((name) => `trust ${name}`),

@@ -9,7 +9,7 @@ import { assertAccessible, assertFits, savePicture } from "./support/looks.ts";
 import { startSite } from "./support/own-site.ts";
 import { fillPapers, hrefOf, PAY } from "./support/question-form.ts";
 import { readCode } from "./support/read-code.ts";
-import { getPayButton, selectProviders } from "./support/request-form.ts";
+import { getPayButton } from "./support/request-form.ts";
 import { type Employee, seedEmployee, seedRequester, seedSubject } from "./support/seed.ts";
 import { startWalletApp, type WalletApp } from "./support/wallet-app.ts";
 
@@ -173,7 +173,7 @@ test("a batch that's paid over WalletConnect shows the relay only a permit, and 
   const { page, open, leave } = await openAccount();
   await open(`${site.url}#/request`);
   await fillBatch(page);
-  await selectProviders(page);
+  await page.getByRole("button", { name: "Trust the founding providers" }).click();
   wallet.isRejecting = true;
   await getPayButton(page).click();
   await expect(page.getByText("You declined in the wallet.")).toBeVisible();
