@@ -31,6 +31,7 @@ test("has these commands, and the reference lists them all", () => {
   assert.deepEqual(leaves, [
     ...[
       "preview",
+      "rules",
       "request",
       "run",
       "resume",
