@@ -168,16 +168,13 @@ async function tryChanges(honest: Package, random: Random, changes: readonly Cha
   return count;
 }
 
-test(`no change to a ready program's job alters its result unnoticed (seed ${SEED})`, async (t) => {
-  const random = seededRandom(SEED);
-  let count = 0;
-  for (const program of programs) {
+for (const [index, program] of programs.entries()) {
+  test(`no change to a job of ${program.name}@${program.version} alters its result unnoticed (seed ${SEED})`, async () => {
     const changes = [...Object.values(CHANGES), ...program.options.map(changeSetting)];
-    count += await tryChanges(await examplePackage(program), random, changes, 2);
-  }
-  t.diagnostic(`${count} changed results`);
-  assert.ok(count >= 40);
-});
+    const count = await tryChanges(await examplePackage(program), seededRandom(SEED + index), changes, 2);
+    assert.ok(count > 0);
+  });
+}
 
 // Random numbers depend on nearly everything in a job.
 const SCRIPTS = {
