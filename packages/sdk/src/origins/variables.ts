@@ -1,5 +1,4 @@
 import type { Manifest } from "@quorate/core";
-import type { IdentifiedProgram } from "../certificates/identify-program.ts";
 
 /** A job's recipes are in the environment variables with this prefix and a number. */
 export const ORIGINS_PREFIX = "QUORATE_ORIGINS_";
@@ -12,7 +11,7 @@ export function hasOrigins({ env }: Pick<Manifest, "env">): boolean {
 }
 
 /** Whether a program's result only means something if its data is a token's whole history. */
-export function needsTokenHistory(program: IdentifiedProgram): boolean {
+export function needsTokenHistory(program: { readonly kind: string; readonly name?: string }): boolean {
   return program.kind === "ready" && program.name === "holder-rewards";
 }
 
