@@ -12,7 +12,11 @@ import type { CaveatWords, CertificateWording } from "./wording.ts";
 
 /** Something that a check couldn't establish, and that a reader has to know before relying on the result. */
 export type CertificateCaveat = CaveatWords & {
-  readonly id: keyof CertificateWording["caveats"] | RuleCaveat["id"] | "draw" | "originUnchecked" | "originPartial";
+  readonly id:
+    | keyof CertificateWording["caveats"]
+    | RuleCaveat["id"]
+    | "draw"
+    | OriginFindings["caveats"][number]["id"];
 };
 
 /** What a check found, once every requirement is met. */

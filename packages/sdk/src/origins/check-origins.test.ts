@@ -224,6 +224,37 @@ test("a required origin can't be hidden, swapped or joined by another", async ()
   await assertRefused(await certify(two, { program: "main.js", files: { "main.js": "" } }), /Not all/, [recipe]);
 });
 
+async function listOpenChoices(text: string, required?: readonly OriginRecipe[]): Promise<string> {
+  const { verdict, caveats } = await check(text, required);
+  assert.equal(verdict, "accepted");
+  return caveats.flatMap(({ id, clause }) => (id === "originUnconfirmed" ? clause : [])).join();
+}
+
+test("custom code has a caveat until the reader requires its origin's block", async () => {
+  const text = await certify([honest], { program: "main.js", files: { "main.js": "" } });
+  assert.match(await listOpenChoices(text), /chose the data's origin/);
+  assert.match(await listOpenChoices(text, [recipe]), /chose the data's origin/);
+  assert.equal(await listOpenChoices(text, [{ ...recipe, block: 5_000 }]), "");
+});
+
+test("required origins that could trade places have a caveat", async () => {
+  const [early, late] = [
+    { ...recipe, block: 20 },
+    { ...recipe, block: 30 },
+  ];
+  const named = [{ ...early, file: "previous.csv" }, late];
+  const source = { program: "main.js", files: { "main.js": "" } };
+  const text = await certify(await fetchOrigins(named, { client: connect(archive) }), source);
+  assert.match(await listOpenChoices(text, [early, late]), /which file has which origin/);
+  assert.equal(await listOpenChoices(text, named), "");
+  await assertRefused(text, /Not all/, [early, { ...late, file: "previous.csv" }]);
+
+  const earlier = parseCertificate(market.certificate("1"));
+  const mixed = [late, { version: 1, kind: "job", jobId: jobIdOf(earlier.request, market.accepts) } as const];
+  const defaults = await fetchOrigins(mixed, { client: connect(archive), certify: async () => earlier });
+  assert.equal(await listOpenChoices(await certify(defaults, source), mixed), "");
+});
+
 test("a recipe is part of the job, so a certificate can't change it", async () => {
   const json = JSON.parse(await certify([honest]));
   json.package.bytes = btoa(atob(json.package.bytes).replace('"fromBlock\\":10', '"fromBlock\\":11'));

@@ -11,7 +11,14 @@ import { describeTable, listChainCaveats } from "./describe.ts";
 import { NoAnswer, type OriginEndpoints } from "./endpoints.ts";
 import { CHECK_TIMEOUT_MS } from "./outlook.ts";
 import { readTable } from "./read-table.ts";
-import { type ChainOrigin, decodeOrigins, matchesRecipe, type Origin, type OriginRecipe } from "./recipe.ts";
+import {
+  type ChainOrigin,
+  decodeOrigins,
+  getFileName,
+  matchesRecipe,
+  type Origin,
+  type OriginRecipe,
+} from "./recipe.ts";
 import { needsTokenHistory } from "./variables.ts";
 import { type OriginWording, originWording } from "./wording.ts";
 
@@ -30,7 +37,9 @@ export type CheckedOrigin = {
 export type OriginFindings = {
   readonly state: "passed" | "refused" | "unknown";
   readonly words: string;
-  readonly caveats: readonly (CaveatWords & { readonly id: "originUnchecked" | "originPartial" })[];
+  readonly caveats: readonly (CaveatWords & {
+    readonly id: "originUnchecked" | "originPartial" | "originUnconfirmed";
+  })[];
   /** Only set if all passed. */
   readonly origins?: readonly CheckedOrigin[];
   /** Replaces the general warning that the data may be untrue. */
@@ -120,7 +129,27 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
   // An earlier job can print anything.
   const isAllFromChain = caveats.length === 0 && origins.every(({ kind }) => kind !== "job");
   const disclaimer = isAllFromChain ? wording.disclaimer : undefined;
-  return { state: "passed", words, caveats, origins: checked, disclaimer };
+
+  const choices = [
+    ...(program.kind === "custom" && !required?.every(isPinned) ? [wording.openRecipeCaveat] : []),
+    ...(required !== undefined && mayBeSwapped(origins, required) ? [wording.openFilesCaveat] : []),
+  ].map((choice) => ({ id: "originUnconfirmed", ...choice }) as const);
+  return { state: "passed", words, caveats: [...caveats, ...choices], origins: checked, disclaimer };
+}
+
+/**
+ * Custom code can read its recipes, and they seed its random numbers, so a requirement may leave nothing open. The
+ * chain determines a block's hash and a result's key, and file names are among the job's rules.
+ */
+function isPinned(recipe: OriginRecipe): boolean {
+  return recipe.kind === "job" || recipe.block !== undefined;
+}
+
+/** Recipes without a file name can trade places, unless each file has its default name. */
+function mayBeSwapped(origins: readonly Origin[], required: readonly OriginRecipe[]): boolean {
+  const unnamed = required.filter(({ file }) => file === undefined);
+  const withDefaults = required.map((recipe) => ({ ...recipe, file: getFileName(recipe) }));
+  return unnamed.length > 1 && !meetsRequirement(origins, withDefaults);
 }
 
 /** Every file but the program and its interpreter, including shared ones that aren't shown. */

@@ -156,12 +156,15 @@ export function parseOriginRecipe(value: unknown): OriginRecipe {
  */
 export function parseJobRecipes(values: readonly unknown[]): readonly (OriginRecipe & { readonly file: string })[] {
   if (values.length > MAX_ORIGINS) throw invalidOrigin(`a job can have at most ${MAX_ORIGINS}`);
-  const recipes = values
-    .map(parseOriginRecipe)
-    .map((recipe) => ({ ...recipe, file: recipe.file ?? (recipe.kind === "job" ? "result" : `${recipe.kind}.csv`) }));
+  const recipes = values.map(parseOriginRecipe).map((recipe) => ({ ...recipe, file: getFileName(recipe) }));
   if (new Set(recipes.map(({ file }) => file)).size < recipes.length)
     throw invalidOrigin("two of them make the same file, so give one another name as file");
   return recipes.sort((a, b) => (a.file < b.file ? -1 : 1));
+}
+
+/** The name of the file that a job makes from a recipe. */
+export function getFileName({ kind, file }: OriginRecipe): string {
+  return file ?? (kind === "job" ? "result" : `${kind}.csv`);
 }
 
 /**

@@ -50,6 +50,8 @@ export type OriginWording = {
   supplyDiffers?(block: number, listed: string, reported: string): string;
   notCompared?(obstacle: string): string;
   readonly noBalances?: string;
+  readonly openRecipeCaveat?: CaveatWords;
+  readonly openFilesCaveat?: CaveatWords;
   /** Replaces the general one when the data's origin was checked. */
   readonly disclaimer: string;
 };
@@ -129,6 +131,17 @@ export const originWording: Required<OriginWording> = {
     `At block ${block}, the list gives the rewarded holders ${listed} in all, but by the token's total supply they have ${reported}.`,
   notCompared: (obstacle) => `The list wasn't compared with the token's balances. ${obstacle}`,
   noBalances: "The contract doesn't report its total supply or a balance.",
+  openRecipeCaveat: {
+    label: "origin not confirmed",
+    clause: "the requester chose the data's origin",
+    words:
+      "Custom code can give another result for the same data from another block or job. Require the announced origins, each with its block or job.",
+  },
+  openFilesCaveat: {
+    label: "origin not confirmed",
+    clause: "the requester chose which file has which origin",
+    words: "Swapping two files can change the result. Name the file in each origin that you require.",
+  },
   disclaimer:
     "Whoever requested the job chose the data's origin and named its columns, so compare both with what was announced. This doesn't prove that the providers are independent of each other, or that this was the only job.",
 };
