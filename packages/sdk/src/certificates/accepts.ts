@@ -130,7 +130,8 @@ export function findUnmetRequirement(
   const names = program.kind === "ready" ? [program.name, `${program.name}@${program.version}`] : [];
   if (!names.includes(accepts.program) && HASH.exec(accepts.program)?.[1]?.toLowerCase() !== program.sha256)
     return "The job ran another program than the one that you require.";
-  if (program.kind === "ready") return undefined;
+  // A rules hash covers the environment and all other code.
+  if (program.kind === "ready" || accepts.rules !== undefined) return undefined;
   if (listOwnVariables(pkg?.manifest).length > 0)
     return "The job has the program that you require, but also environment variables that could change it.";
   if (program.loadsModules && (program.mayHaveHiddenFiles || program.otherCode.length > 0))

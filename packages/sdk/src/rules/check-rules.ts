@@ -8,13 +8,14 @@ import type { IdentifiedProgram } from "../certificates/identify-program.ts";
 import { isSurelyAfter } from "../draws/not-before.ts";
 import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import { getReadyProgram, type IdentifiedJob, listDecidingSettings, listRules } from "./coverage.ts";
+import { listRunnableData } from "./data-as-code.ts";
 import { formatEngine, isCurrentEngine } from "./engines.ts";
 import { type AnnouncedDraw, getRulesHash } from "./hash-rules.ts";
 import { findUnmetRule } from "./requirements.ts";
 import type { RulesWording, RuleTopic } from "./wording.ts";
 
 /** A choice of the requester's that the reader didn't require. */
-export type RuleCaveat = CaveatWords & { readonly id: "rulesUnconfirmed" | "otherEngine" | "drawDate" };
+export type RuleCaveat = CaveatWords & { readonly id: "rulesUnconfirmed" | "otherEngine" | "dataAsCode" | "drawDate" };
 
 /** What {@link checkRules} needs. */
 export type CheckRulesParameters = {
@@ -104,6 +105,9 @@ function* listRuleCaveats(
     const topics = [...open].map((topic) => describeTopic(job, topic, wording));
     yield { id: "rulesUnconfirmed", ...wording.unconfirmed(new Intl.ListFormat(locale).format(topics)) };
   }
+
+  const runnable = isProgramTrusted ? listRunnableData(job) : [];
+  if (runnable.length > 0) yield { id: "dataAsCode", ...wording.dataAsCode(runnable.join(", ")) };
 
   if (accepts.draw !== undefined && !isSurelyAfter(draw?.committedAt ?? 0, accepts.notBefore))
     yield { id: "drawDate", ...wording.drawDate };

@@ -45,7 +45,7 @@ const PARTS: Readonly<Record<JobPart, Readonly<Record<"ready" | "custom", Treatm
     ),
     custom: rule("settings", ({ program: { args } }) => (args.length === 0 ? undefined : args)),
   },
-  // The other variables hold origins, which belong to the data and have their own check.
+  // The other variables hold origins, whose own check adds a caveat if custom code has one that the reader left open.
   env: always(rule("environment", ({ manifest }) => toRecord(listOwnVariables(manifest)))),
   stdin: always(rule("standardInput", ({ manifest }) => manifest.stdin)),
   tasks: always(rule("tasks", ({ manifest }) => manifest.tasks)),
@@ -92,6 +92,24 @@ const SETTINGS: Readonly<Record<ReadySetting, "rule" | "ruleUnlessDefault" | "se
   withdrawn: "rule",
 };
 
+/** In other letter case, these give the same result or none. */
+const CASELESS: readonly ReadySetting[] = [
+  "decimal",
+  "exclude",
+  "for",
+  "lower",
+  "method",
+  "seed",
+  "total-line",
+  "tree",
+  "twice",
+];
+
+/** Spells a setting's value as ready programs read it. */
+export function normalizeSetting(name: string, value: string = ""): string {
+  return CASELESS.includes(name as ReadySetting) ? value.trim().toLowerCase() : value.trim();
+}
+
 /** Lists everything that can change a job's result, other than its program's source, its data and a draw's seed. */
 export function listRules(job: IdentifiedJob): readonly Rule[] {
   return (Object.keys(PARTS) as JobPart[]).flatMap((part) => {
@@ -110,7 +128,7 @@ export function listDecidingSettings(
 ): readonly (readonly [name: string, value: string])[] {
   return options.flatMap(({ name, otherwise }) => {
     const treatment = SETTINGS[name as ReadySetting];
-    const value = settings[name]?.trim() ?? "";
+    const value = normalizeSetting(name, settings[name]);
     const isDefault = value === "" || (treatment === "ruleUnlessDefault" && value === otherwise);
     return isDefault || treatment === "seed" || treatment === "harmless" ? [] : [[name, value] as const];
   });

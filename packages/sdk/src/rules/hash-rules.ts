@@ -3,6 +3,7 @@ import { type Address, type Hex, sha256 } from "viem";
 import { identifyProgram } from "../certificates/identify-program.ts";
 import { parseDrawName } from "../draws/draw-name.ts";
 import { type IdentifiedJob, listDataFiles, listRules } from "./coverage.ts";
+import { listRunnableData } from "./data-as-code.ts";
 
 /** Who will commit to a draw, where, and under which name. */
 export type AnnouncedDraw = { readonly chainId: number; readonly requester: Address; readonly name: string };
@@ -13,6 +14,8 @@ export type HashedRules = {
   readonly hash: Hex;
   /** The files of custom code that count as data: the hash covers their names, but not their content. */
   readonly dataFiles: readonly string[];
+  /** Those that the program could run as code. Any of them gives its certificates a caveat. */
+  readonly runnableData: readonly string[];
 };
 
 /**
@@ -35,7 +38,11 @@ export function hashRules(pkg: Package, options: { readonly draw?: AnnouncedDraw
 
   const job = { ...pkg, program };
   const draw = options.draw && { ...options.draw, name: parseDrawName(options.draw.name) };
-  return { hash: getRulesHash(job, draw), dataFiles: program.kind === "ready" ? [] : listDataFiles(job) };
+  return {
+    hash: getRulesHash(job, draw),
+    dataFiles: program.kind === "ready" ? [] : listDataFiles(job),
+    runnableData: listRunnableData(job),
+  };
 }
 
 /** The SHA-256 of a job's rules as canonical JSON. */

@@ -1,6 +1,6 @@
 import { getSettingName, type Program, settingsOf } from "@quorate/programs";
 import type { CertificateAccepts } from "../certificates/accepts.ts";
-import { getReadyProgram, type IdentifiedJob, listDecidingSettings } from "./coverage.ts";
+import { getReadyProgram, type IdentifiedJob, listDecidingSettings, normalizeSetting } from "./coverage.ts";
 import { formatEngine } from "./engines.ts";
 import type { RulesWording } from "./wording.ts";
 
@@ -41,7 +41,7 @@ function listDifferingSettings(ready: Program, required: Settings, given: Settin
     const [[, wanted] = []] = listDecidingSettings(ready, { [name]: value });
     const isRule = wanted !== undefined || deciding.has(name);
     if (isRule) return wanted !== deciding.get(name);
-    return (value.trim() || otherwise) !== (given[name]?.trim() || otherwise);
+    return (normalizeSetting(name, value) || otherwise) !== (normalizeSetting(name, given[name]) || otherwise);
   });
 
   const added = [...deciding.keys()]

@@ -42,6 +42,7 @@ test("published hashes never change", async () => {
   assert.deepEqual(hashRules(script), {
     hash: "0xd75941fd6b884bfc1274dc7ba200efff94240e5832291b73baae7d75eb427065",
     dataFiles: ["votes.csv"],
+    runnableData: [],
   });
   assert.equal(
     hashRules(await loadElection({ winners: "2" })).hash,
@@ -68,6 +69,24 @@ test("required settings match under either name, and allow no others", async () 
       await check(pkg, { settings }),
       `Not accepted. These settings differ from what you require: ${names}.`,
     );
+});
+
+test("letter case only matters where the program reads it", async () => {
+  const pkg = await loadElection({ method: "Scottish", "total-line": "Data" });
+  assert.equal(await check(pkg, { settings: { method: "scottish", "total-line": "DATA" } }), "");
+  assert.equal(await check(pkg, { rules: hashRules(await loadElection({ method: "scottish" })).hash }), "");
+  assert.equal(await check(await loadElection({ method: "Meek" }), {}), "");
+});
+
+test("requiring the program too doesn't refuse what the rules hash covers", async () => {
+  const files = { "main.lua": "print(1)", "lib.lua": "" };
+  const load = (zone: string) => loadProgram({ program: "main.lua", files, env: { TZ: zone } });
+  const pkg = await load("UTC");
+  const rules = hashRules(pkg).hash;
+  assert.equal(await check(pkg, { rules, program }), "");
+  assert.match(await check(pkg, { program }), /^Not accepted/);
+  assert.match(await check(pkg, { rules, program: "stv" }), /^Not accepted/);
+  assert.match(await check(await load("CET"), { rules, program }), /^Not accepted/);
 });
 
 test("custom code on a superseded engine has a caveat, unless the reader requires that engine", async () => {

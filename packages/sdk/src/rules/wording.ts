@@ -17,6 +17,7 @@ export type RulesWording = {
   readonly topics: Readonly<Record<RuleTopic, string>>;
   unconfirmed(topics: string): CaveatWords;
   readonly otherEngine: CaveatWords;
+  dataAsCode(files: string): CaveatWords;
   readonly drawDate: CaveatWords;
   readonly lockedEarly: string;
   readonly notLocked: string;
@@ -49,6 +50,11 @@ export const rulesWording: RulesWording = {
     clause: "it ran on an outdated or unknown engine",
     words: "The same program can give another result on the current engine. Running it again doesn't show that.",
   },
+  dataAsCode: (files) => ({
+    label: "data could be code",
+    clause: "the program could run its data as code",
+    words: `The program loads code in a way that could run these files, and whoever requested the job supplied them: ${files}`,
+  }),
   drawDate: {
     label: "draw date not confirmed",
     clause: "the list could have been locked before the draw was announced",

@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { utf8 } from "@quorate/core";
+import { loadProgram } from "../load/load-program.ts";
+import { hashRules } from "./hash-rules.ts";
+
+const DATA = { "v.json": "", "v.txt": "" };
+
+/** Scripts, by the files that they could run. */
+const SCRIPTS: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+  "main.js": {
+    "": [
+      'import fs from "node:fs"\n// Reads from "v.txt"\nprint(fs.readFileSync("v.txt"), import.meta.url)',
+      'if (require.main === module) print(require("./v.json"), require("fs").readFileSync("v.txt"))',
+      '// We require a quorum, and import votes.\nawait import("./lib.js"); Array.from("v.txt")',
+      'print(kind === "import" ? 1 : 2)',
+    ],
+    "v.json": ['import v from "./v.json" with { type: "json" }', "import(`./v.json`)"],
+    "v.txt": ['require("./v.txt/a/..")', "require(name)", "const load = require;", 'requ\\u0069re("./v.txt")'],
+    "v.json v.txt": ['import("./v" + ending)', 'import "./v\\x2ejson"', "eval(text)", "new Function(text)"],
+  },
+  "main.lua": {
+    "": ['require "lib"; dofile("lib.lua"); io.lines("v.txt") -- load votes', 'package.path = "lib/?.lua"'],
+    "v.txt": ['dofile "v.txt"', 'loadfile("v.txt")()'],
+    "v.json v.txt": ["dofile()", 'load("return " .. text)', 'package.path = "?.txt"'],
+  },
+  "main.py": {
+    "": ['import json\njson.load(open("v.json"))', "ast.literal_eval(text)"],
+    "v.json v.txt": ["exec(text)", "eval(input())", "runpy.run_path(name)", "pickle.load(file)"],
+  },
+  "main.rb": {
+    "": ['require "json"\n# load votes\nJSON.load(File.read("v.json"))', 'load "lib.rb"', "load = 3"],
+    "v.txt": ['load "v.txt"', 'load("v.txt")'],
+    "v.json v.txt": ["load name", "eval text"],
+  },
+  "main.sql": { "": ["select * from v;"], "v.txt": [".read v.txt"] },
+};
+
+for (const [program, groups] of Object.entries(SCRIPTS)) {
+  test(`finds the data that ${program} could run, and not what it only reads`, async () => {
+    const { manifest, files } = await loadProgram({ program, files: { [program]: "", ...DATA } });
+    for (const [expected, sources] of Object.entries(groups)) {
+      for (const source of sources) {
+        const { runnableData } = hashRules({ manifest, files: new Map(files).set(program, utf8(source)) });
+        assert.equal(runnableData.join(" "), expected, source);
+      }
+    }
+  });
+}
+
+test("finds data that a module or an environment variable loads", async () => {
+  for (const source of [
+    { program: "main.js", files: { "main.js": 'import "./lib.js"', "lib.js": 'import "./v.txt"', ...DATA } },
+    { program: "main.lua", files: { "main.lua": "", ...DATA }, env: { LUA_INIT: "@v.txt" } },
+  ])
+    assert.ok(hashRules(await loadProgram(source)).runnableData.includes("v.txt"));
+});
