@@ -126,6 +126,7 @@ test("a hash from before the data existed gives the job a green badge", async (t
   writeFileSync(path("count.lua"), "print(1)");
   const jobs = [
     [path("count.lua"), { data: [path("my votes.csv")], stdin: path("in.txt"), arg: ["2"] }],
+    [path("count.lua"), { data: [path("in.txt")], stdin: path("in.txt") }],
     ["reward-root", { data: [path("may.csv")], set: ["decimals=6", `previous=${path("april.csv")}`] }],
   ] as const;
 
@@ -135,6 +136,12 @@ test("a hash from before the data existed gives the job a green badge", async (t
     hashes.push(JSON.parse((await quorate("--json", "job", "rules", program, ...flags)).text).rules);
   }
   assert.match((await quorate("job", "rules", path("count.lua"), "--data", "lib.lua")).text, /lib\.lua could be code/);
+
+  const announce = async (...flags: string[]) => (await quorate("job", "rules", path("count.lua"), ...flags)).text;
+  for (const flag of ["--data", "--stdin"])
+    assert.equal(await announce(flag, "v.xlsx", "--sheet", "S", "--header", "2"), await announce(flag, "v.csv"));
+  writeFileSync(path("run.lua"), 'dofile("v.txt")');
+  assert.match((await quorate("job", "rules", path("run.lua"), "--data", "v.txt")).text, /could run v\.txt as code/);
 
   for (const name of ["my votes.csv", "in.txt", "may.csv", "april.csv"])
     writeFileSync(path(name), (findProgram("reward-root") as Program).example.text);

@@ -35,7 +35,10 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
   const files = new Map<string, Uint8Array>();
   const notes: string[] = [];
   let bytes = 0;
-  const data = paths.flatMap(expandData);
+  // Standard input is also a file of the package, so naming it again adds nothing.
+  const isStdin = (path: string): boolean =>
+    stdin !== undefined && !inMemory.has(stdin) && normalize(path) === normalize(stdin);
+  const data = paths.flatMap(expandData).filter((path) => !isStdin(path));
   const count = data.length + [...inMemory.keys()].filter((name) => name !== program).length;
   if (count >= MAX_FILES)
     throw new FatalError(
