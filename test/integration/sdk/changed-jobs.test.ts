@@ -4,6 +4,7 @@ import { test } from "node:test";
 import {
   equalBytes,
   isQuorateError,
+  jobIdOf,
   type Manifest,
   type Package,
   type RunLimits,
@@ -20,6 +21,7 @@ import {
   makePackage,
   type PreparedPackage,
   type ProgramFile,
+  parseCertificate,
 } from "@quorate/sdk";
 import { loadProgram } from "@quorate/sdk/node";
 import { mockJobMarket } from "@quorate/sdk/testing";
@@ -87,7 +89,7 @@ const changeSetting =
   ({ name, otherwise = " " }: ProgramOption): Change =>
   (pkg, random) => {
     const other = random.pick(VALUES[name as ReadySetting].split("|"));
-    const value = random.next() < 0.7 ? other : random.pick(["", otherwise]);
+    const value = random.next() < 0.7 ? other : random.pick(["", otherwise, otherwise.toUpperCase()]);
     return edit(pkg, { args: [`${name}=${value}`, ...pkg.manifest.args.filter((arg) => !arg.startsWith(`${name}=`))] });
   };
 
@@ -175,6 +177,79 @@ for (const [index, program] of programs.entries()) {
     assert.ok(count > 0);
   });
 }
+
+/** Runs a job, and checks its certificate. */
+async function runAndCheck(
+  market: ReturnType<typeof mockJobMarket>,
+  pkg: Package,
+  required: Partial<CertificateAccepts>,
+) {
+  const run = await runPackage(pkg);
+  assert.equal(run.kind, "ok");
+
+  const accepts = { ...market.accepts, providers: market.providers, ...required };
+  const certificate = market.certificate(run.output, { prepared: makePackage(pkg) });
+  const { verdict, caveats } = await checkCertificate(certificate, { client: market.client, accepts });
+  return { output: new TextDecoder().decode(run.output), isGreen: verdict === "accepted" && caveats.length === 0 };
+}
+
+test("no choice of origins for the same data gives a second result without a caveat", async () => {
+  const market = mockJobMarket();
+  const settle = () => {
+    const { request, resultKey } = parseCertificate(market.certificate("Yes"));
+    return { version: 1, kind: "job", jobId: jobIdOf(request, market.accepts), resultKey } as const;
+  };
+  const [first, second, third] = [settle(), settle(), settle()];
+
+  const source = { program: "main.js", files: { "main.js": "print(Math.random())" } };
+  const plain = await loadProgram({ ...source, files: { ...source.files, "0.csv": "Yes", "1.csv": "Yes" } });
+  const jobs = [plain];
+  for (const pair of [
+    [first, second],
+    [second, first],
+    [first, third],
+  ]) {
+    const origins = pair.map((origin, index) => ({ origin: { ...origin, file: `${index}.csv` }, bytes: utf8("Yes") }));
+    jobs.push(await loadProgram(source, { origins }));
+  }
+
+  const rules = hashRules(plain).hash;
+  for (const [origins, expected] of [
+    [undefined, [0]],
+    [[first, second], []],
+    [[{ ...first, file: "0.csv" }, second], [1]],
+  ] as const) {
+    const runs = [];
+    for (const job of jobs) runs.push(await runAndCheck(market, job, { rules, origins }));
+    assert.equal(new Set(runs.map(({ output }) => output)).size, jobs.length);
+    assert.deepEqual(
+      runs.flatMap(({ isGreen }, index) => (isGreen ? index : [])),
+      expected,
+    );
+  }
+});
+
+test(`data never runs as code without a caveat (seed ${SEED})`, async () => {
+  const market = mockJobMarket();
+  const random = seededRandom(SEED);
+  const forms = [
+    "import~@",
+    'import~*~as v from~@ with { type: "json" }',
+    "export~{}~from~@",
+    "await import~(~@~)",
+    "require~(~@~)",
+    "[@].map(require~)",
+  ];
+  const paths = ['"./v.txt"', "'./v.txt'", '"./v\\x2etxt"', '"./\\u0076.txt"', '"./v.t\\\nxt"'];
+  const gaps = ["", " ", "\n", '/* "; */', "// it's (\n"];
+
+  for (const form of [...forms, ...forms, ...forms]) {
+    const source = form.replace("@", random.pick(paths)).replaceAll("~", () => random.pick(gaps));
+    const pkg = await loadProgram({ program: "main.js", files: { "main.js": source, "v.txt": 'print("code")' } });
+    const found = await runAndCheck(market, pkg, { rules: hashRules(pkg).hash });
+    assert.deepEqual(found, { output: "code\n", isGreen: false }, source);
+  }
+});
 
 // Random numbers depend on nearly everything in a job.
 const SCRIPTS = {
