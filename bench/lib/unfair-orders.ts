@@ -1,7 +1,7 @@
 // "Two of three" orders with two honest agents and one unfair party. Each kind checks that its fault took place.
 import assert from "node:assert/strict";
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
-import { type Address, type Hex, Role } from "@quorate/core";
+import { type Address, FatalError, type Hex, Role } from "@quorate/core";
 import { getStanding } from "@quorate/sdk";
 import { getOrderLogs, type KeeperCall, keepOrder, type OrderTerms, type PlacedOrder } from "@quorate/sdk/orders";
 import { until } from "@quorate/testkit";
@@ -92,6 +92,30 @@ export const UNFAIR_KINDS: Readonly<Record<string, (stage: Stage) => Promise<Unf
       keepOrder(site.toKeeper(next), placed, { signal: site.stop.signal }),
       offerUntilOpened(site, placed, (job) => site.offer(job, rogue), 2).then(() => site.voteInSecret(placed, [rogue])),
     ]);
+    return judge(site, placed);
+  },
+
+  async "a provider reverts full panels without a trace, and splits the vote of small ones"({ site, honest }) {
+    const [anna, ben] = honest;
+    const [keeper, rogue] = await Promise.all([site.join(), site.join({ hasBonds: true })]);
+    const placed = await site.place(rogue, [keeper, anna, ben, rogue], { ...TWO_OF_THREE, turn: 10, keeperFee: 0n });
+
+    const send = async ({ to, data }: KeeperCall): Promise<{ readonly hash: Hex }> => {
+      const isFullPanel = [anna, ben, rogue].every(({ address }) => findOfferExpiry(data, address) !== undefined);
+      if (isFullPanel) throw new FatalError("TRANSACTION_REVERTED", "The RPC endpoint didn't say why.");
+      return sendCall(keeper.client, { to, data, value: 0n });
+    };
+    // The highest price makes it the last to be suspected.
+    const offer = (job: TestJob) => site.offer(job, rogue, { price: placed.order.terms.maxPrice });
+    const sabotage = async (): Promise<void> => {
+      await offerUntilOpened(site, placed, offer);
+      await site.voteInSecret(placed, [rogue]);
+      await offerUntilOpened(site, placed, offer, 2);
+    };
+
+    const options = { signal: site.stop.signal, excluded: [keeper.address] };
+    const sender = { address: keeper.address, send };
+    await Promise.all([keepOrder({ ...site.toKeeper(keeper), sender }, placed, options), sabotage()]);
     return judge(site, placed);
   },
 

@@ -79,7 +79,7 @@ test("orders survive one bad party", { timeout: 1_500_000, concurrency: 3 }, asy
     const hostage = await previous.place(consumer, [keeper, ...accomplices]);
     await withholdResult(previous, hostage, accomplices);
     await untilAtRisk(1_850_000n);
-    assert.deepEqual(Object.values(getStatus().staked ?? {}), [1_850_000n]);
+    assert.deepEqual(Object.values(getStatus().staked ?? {}), ["1850000"]);
 
     await previous.place(consumer, [keeper, ...accomplices]);
     await until(() => getStatus().failures.KEEPER_LOSS_LIMIT, patience);

@@ -49,8 +49,8 @@ export type KeeperStatus = {
   readonly failures: Readonly<Record<string, number>>;
   /** What counts against `maxDailyLoss`, in base units by token. */
   readonly atRisk: Readonly<Record<Address, bigint>>;
-  /** The stakes that haven't come back yet, in base units by token. */
-  readonly staked?: Readonly<Record<Address, bigint>>;
+  /** The stakes that haven't come back yet, as decimal strings of base units by token. */
+  readonly staked?: Readonly<Record<Address, string>>;
 };
 
 /** A job's phase, as shown in status output and metrics. */

@@ -1,12 +1,10 @@
-import { deriveResultKey, FatalError, RetryableError, resultHashOf } from "@quorate/core";
+import { FatalError, RetryableError, resultHashOf } from "@quorate/core";
 import { bytesToHex, type Hex } from "viem";
 import { getJob } from "../actions/get-job.ts";
-import { getMarketDomain } from "../client.ts";
-import { deriveJobKeys, publicSecret } from "../requester/derive-job-keys.ts";
 import { type KeeperContext, sendKeeperCall } from "./keeper.ts";
 import { createOrderJobClient } from "./open-order-job.ts";
 import { encodeOrderCall } from "./order-actions.ts";
-import { findLatestJob } from "./order-jobs.ts";
+import { findLatestJob, getResultKey } from "./order-jobs.ts";
 import type { PreparedOrder } from "./prepare-order.ts";
 
 /**
@@ -17,9 +15,9 @@ import type { PreparedOrder } from "./prepare-order.ts";
  */
 export async function deliverOrder(context: KeeperContext, local: PreparedOrder["result"] | undefined): Promise<void> {
   const { client, jobOrders, order } = context;
-  const { jobId, request } = (await findLatestJob(context)).args;
-  const { packageKey } = await deriveJobKeys(publicSecret, request.nonce, getMarketDomain(client));
-  const resultKey = deriveResultKey(packageKey, jobId);
+  const job = await findLatestJob(context);
+  const { jobId } = job.args;
+  const resultKey = await getResultKey(client, job);
   const result = await (local === undefined ? fetchResult(context, jobId) : confirm(context, jobId, resultKey, local));
   const args = [order, jobId, bytesToHex(resultKey), bytesToHex(result)] as const;
   await sendKeeperCall(context, { ...encodeOrderCall(jobOrders, { functionName: "deliver", args }), step: "deliver" });

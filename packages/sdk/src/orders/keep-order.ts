@@ -71,7 +71,7 @@ class OrderKeeper {
   #isDeclined = false;
   /** The attempts since the order's state last changed. */
   readonly #attempts = new Map<KeeperStep, { readonly count: number; readonly notBefore: number }>();
-  /** Local runs and announcements so far. They cost CPU time and gas. */
+  /** The attempts so far that ran the program or announced a job. They cost CPU time and gas. */
   #costs = 0;
 
   constructor(context: KeeperContext) {
@@ -188,7 +188,7 @@ class OrderKeeper {
     if (prepared?.hasTimeToSpare !== true)
       return [{ step: "prepare", at: Number(earliest) - order.terms.turn, perform: (each) => this.#prepare(each) }];
 
-    const perform = (each: KeeperContext) => openOrderJob(each, prepared.program, state, this.#planner);
+    const perform = (each: KeeperContext) => openOrderJob(each, prepared, state, this.#planner);
     return [{ step: "open", at: Number(earliest), perform }];
   }
 
@@ -258,6 +258,10 @@ class OrderKeeper {
       stop.abort();
       await watching;
     }
+
+    // One attempt can take several announcements.
+    this.#costs = Math.min(this.#costs, costs + 1);
+
     // Even a success isn't repeated at once, because a lagging endpoint may not show it yet.
     const { turn } = this.#context.order.terms;
     const count = (this.#attempts.get(step)?.count ?? 0) + 1;

@@ -16,9 +16,9 @@ import { isVersion1 } from "./contract-version.ts";
 import { type KeeperContext, sendKeeperCall } from "./keeper.ts";
 import { getNoncePrefix, getOrderJobOptions, getOrderStake } from "./order.ts";
 import { encodeOrderCall } from "./order-actions.ts";
-import { listReliableProviders } from "./order-jobs.ts";
+import { listFailedProviders } from "./order-jobs.ts";
 import type { PanelPlan, PanelPlanner } from "./panel-planner.ts";
-import { loadSharedBlocks } from "./prepare-order.ts";
+import { loadSharedBlocks, type PreparedOrder } from "./prepare-order.ts";
 import { type OrderProgram, withOrderInput } from "./program.ts";
 import { getOrderBalance, type OrderState } from "./read-orders.ts";
 
@@ -39,13 +39,14 @@ const MAX_REQUESTS = 3;
  */
 export async function openOrderJob(
   context: KeeperContext,
-  program: OrderProgram,
+  { program, result }: PreparedOrder,
   state: OrderState,
   planner: PanelPlanner,
 ): Promise<void> {
   const { seats, quorum } = context.order.terms;
   await requireStake(context);
   const minSeats = (await isVersion1(context)) ? seats : quorum;
+  const failed = state.keeper === undefined ? [] : await listFailedProviders(context, result);
 
   for (let requests = 1; ; requests++) {
     let chosen: readonly ChosenOffer[] = [];
@@ -54,11 +55,11 @@ export async function openOrderJob(
     };
 
     try {
-      return await requestAndOpen(context, program, state, { ...planner.plan(minSeats), minSeats, onOffers });
+      return await requestAndOpen(context, program, state, { ...planner.plan(minSeats), minSeats, failed, onOffers });
     } catch (error) {
       const seated = chosen.filter(({ role }) => role === "seat");
       if (isQuorateError(error, "TOO_FEW_OFFERS")) planner.noteShortage(listProviders(seated));
-      else if (isUnexplainedRevert(error)) planner.noteRevert(listProviders(chosen));
+      else if (isUnexplainedRevert(error)) planner.noteRevert(listProviders(chosen), failed);
       else throw error;
 
       if (requests === MAX_REQUESTS || !planner.hasFallback(minSeats)) throw error;
@@ -77,6 +78,7 @@ function isUnexplainedRevert(error: unknown): boolean {
 
 type Attempt = PanelPlan & {
   readonly minSeats: number;
+  readonly failed: readonly Address[];
   readonly onOffers: (offers: GatheredOffers) => Promise<void>;
 };
 
@@ -84,12 +86,11 @@ async function requestAndOpen(
   context: KeeperContext,
   program: OrderProgram,
   state: OrderState,
-  { seats, minSeats, candidates, onOffers }: Attempt,
+  { seats, minSeats, candidates, failed, onOffers }: Attempt,
 ): Promise<void> {
   const { client, jobOrders, order, signal } = context;
   const { terms } = order;
-  const isFirstJob = state.keeper === undefined;
-  const reliable = isFirstJob ? terms.providers : await listReliableProviders(context);
+  const reliable = terms.providers.filter((provider) => !hasAddress(failed, provider));
 
   const sharedBlocks = await loadSharedBlocks(context, program);
   const latest = state.orderedAt + terms.timeout - longestLock(terms);
@@ -118,8 +119,9 @@ async function requestAndOpen(
     { signal },
   );
 
-  // A small panel may be why an earlier job failed, so slow providers then get all the time for offers.
-  const fallback = seats > minSeats ? { minSeats: isFirstJob ? minSeats : seats } : undefined;
+  // A small panel may be why this keeper's last job failed, so slow providers then get all the time for offers.
+  const isRetry = state.keeper?.toLowerCase() === context.account.toLowerCase();
+  const fallback = seats > minSeats ? { minSeats: isRetry ? seats : minSeats } : undefined;
   await openJobOfRun(jobs, (run.attempts[0] as RunAttempt).jobId, run, {
     signal,
     fallback,

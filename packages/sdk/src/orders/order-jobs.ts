@@ -1,12 +1,16 @@
-import { jobOrdersAbi } from "@quorate/abi";
-import { RetryableError, Verdict } from "@quorate/core";
-import { type Address, encodeEventTopics, type Hex } from "viem";
-import { findLog } from "../internal/find-log.ts";
+import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
+import { deriveResultKey, Outcome, RetryableError, resultHashOf, Verdict } from "@quorate/core";
+import { type Address, decodeEventLog, encodeEventTopics, type Hex } from "viem";
+import { getMarketDomain, type MarketClient } from "../client.ts";
+import { findLog, findLogs } from "../internal/find-log.ts";
 import { read } from "../internal/read.ts";
-import { hasAddress } from "../jobs/gather-offers.ts";
+import { deriveJobKeys, publicSecret } from "../requester/derive-job-keys.ts";
 import { findJobLogInBlock, findJobLogNear, type JobLog } from "../requester/job-logs.ts";
 import type { KeeperContext } from "./keeper.ts";
+import type { PreparedOrder } from "./prepare-order.ts";
 import { getOrderLogs } from "./read-orders.ts";
+
+type LocalResult = PreparedOrder["result"];
 
 /** Finds how an order's latest job was opened. */
 export async function findLatestJob(context: KeeperContext): Promise<JobLog<"JobOpened">> {
@@ -23,22 +27,54 @@ export async function findLatestJob(context: KeeperContext): Promise<JobLog<"Job
 
 const UNHELPFUL: readonly number[] = [Verdict.Reported, Verdict.Declined, Verdict.Late];
 
-/** Lists the order's providers, except those that failed to compute one of its earlier jobs. */
-export async function listReliableProviders(context: KeeperContext): Promise<readonly Address[]> {
+/**
+ * Lists the providers that failed one of an order's earlier jobs, the latest last.
+ *
+ * @param local What the program gives here. It shows who was wrong in a split vote, which the market can't.
+ */
+export async function listFailedProviders(context: KeeperContext, local: LocalResult): Promise<readonly Address[]> {
   const logs = await getOrderLogs(context.client, context);
   const failed: Address[] = [];
   for (const settled of logs) {
     if (settled.eventName !== "OrderJobSettled") continue;
     const { jobId } = settled.args;
     const opened = logs.find((log) => log.eventName === "OrderOpened" && log.args.jobId === jobId);
-    const places = (opened && (await findInBlock(context, jobId, opened)))?.args.places ?? [];
+    const job = opened && (await findInBlock(context, jobId, opened));
+    if (job === undefined) continue;
+
     // A recovered settlement is in an earlier block.
-    const near = { hint: settled.blockNumber, fromBlock: context.blockNumber, signal: context.signal };
+    const near = { hint: settled.blockNumber, fromBlock: job.blockNumber, signal: context.signal };
     const results = (await findJobLogNear(context.client, jobId, "JobSettled", near))?.args.results ?? [];
-    for (const [place, { provider }] of places.entries())
-      if (UNHELPFUL.includes(results[place]?.verdict ?? Verdict.None)) failed.push(provider);
+    const wrong = await listWrongPlaces(context, job, local);
+
+    for (const [place, { provider }] of job.args.places.entries())
+      if (wrong.includes(place) || UNHELPFUL.includes(results[place]?.verdict ?? Verdict.None)) failed.push(provider);
   }
-  return context.order.terms.providers.filter((provider) => !hasAddress(failed, provider));
+  return failed;
+}
+
+async function listWrongPlaces(
+  { client, signal }: KeeperContext,
+  job: JobLog<"JobOpened">,
+  local: LocalResult,
+): Promise<readonly number[]> {
+  if (local.kind !== "ok") return [];
+  const expected = resultHashOf(await getResultKey(client, job), local.output);
+
+  const event = { abi: jobMarketAbi, eventName: "CommitmentOpened" } as const;
+  const filter = encodeEventTopics({ ...event, args: { jobId: job.args.jobId } }).slice(0, 2) as Hex[];
+  const places: number[] = [];
+  for await (const { topics, data } of findLogs(client, filter, job.blockNumber, { signal })) {
+    const { place, outcome, resultHash } = decodeEventLog({ ...event, topics: topics as [Hex], data }).args;
+    if (outcome !== Outcome.Ok || resultHash !== expected) places.push(place);
+  }
+  return places;
+}
+
+/** Derives the result key of an order's job, which is public. */
+export async function getResultKey(client: MarketClient, { args }: JobLog<"JobOpened">): Promise<Uint8Array> {
+  const { packageKey } = await deriveJobKeys(publicSecret, args.request.nonce, getMarketDomain(client));
+  return deriveResultKey(packageKey, args.jobId);
 }
 
 /** The market's event is in the same transaction as the order's. */

@@ -23,12 +23,18 @@ test("asks everyone again when too few are left for the contract", () => {
   assert.deepEqual(planner.plan(3), everyone);
 });
 
-test("leaves out another provider after each unexplained revert, also across jobs", () => {
+test("leaves out another provider after each unexplained revert", () => {
   const planner = createPlanner();
-  planner.noteRevert(everyone.candidates);
+  planner.noteRevert(everyone.candidates, []);
   assert.deepEqual(planner.plan(2).candidates, [self, third]);
 
-  planner.reset();
-  planner.noteRevert(everyone.candidates);
+  planner.noteRevert([self, third], []);
+  assert.deepEqual(planner.plan(2).candidates, [self, second]);
+});
+
+test("first suspects whoever failed a job last", () => {
+  const planner = createPlanner();
+  planner.noteRevert(everyone.candidates, [second, third]);
+
   assert.deepEqual(planner.plan(2).candidates, [self, second]);
 });

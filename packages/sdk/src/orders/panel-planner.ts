@@ -1,5 +1,4 @@
-import type { Address } from "viem";
-import { hasAddress } from "../jobs/gather-offers.ts";
+import { type Address, isAddressEqual } from "viem";
 
 /** Whom a request is for. */
 export type PanelPlan = { readonly seats: number; readonly candidates: readonly Address[] };
@@ -26,7 +25,7 @@ export class PanelPlanner {
 
   /** @param minSeats The fewest seats that the contract accepts. */
   plan(minSeats: number): PanelPlan {
-    if (!this.hasFallback(minSeats)) this.reset();
+    if (!this.hasFallback(minSeats)) this.#candidates = this.#providers;
 
     const available = Math.min(this.#seats, this.#candidates.length);
     return { seats: Math.max(available, minSeats), candidates: this.#candidates };
@@ -42,18 +41,29 @@ export class PanelPlanner {
     this.#candidates = offered;
   }
 
-  /** Opening with this panel reverted without naming anyone, so its members are left out in turn. */
-  noteRevert(panel: readonly Address[]): void {
-    const others = panel.filter((provider) => !hasAddress([this.#self], provider));
-    const [suspect] = others.sort((a, b) => this.#suspects.lastIndexOf(a) - this.#suspects.lastIndexOf(b));
+  /**
+   * Opening with this panel reverted without naming anyone, so its members are left out in turn.
+   *
+   * @param failed Those who failed the order's earlier jobs. The last of them is left out first.
+   */
+  noteRevert(panel: readonly Address[], failed: readonly Address[]): void {
+    const [suspect] = panel
+      .filter((provider) => !isAddressEqual(provider, this.#self))
+      .sort((a, b) => findLast(failed, b) - findLast(failed, a))
+      .sort((a, b) => findLast(this.#suspects, a) - findLast(this.#suspects, b));
     if (suspect === undefined) return;
 
     this.#suspects.push(suspect);
-    this.#candidates = this.#providers.filter((provider) => !hasAddress([suspect], provider));
+    this.#candidates = this.#providers.filter((provider) => !isAddressEqual(provider, suspect));
   }
 
-  /** The next request is for everyone again. */
+  /** Starts over, once the order has had another job. */
   reset(): void {
+    this.#suspects.length = 0;
     this.#candidates = this.#providers;
   }
+}
+
+function findLast(list: readonly Address[], provider: Address): number {
+  return list.findLastIndex((each) => isAddressEqual(each, provider));
 }

@@ -74,7 +74,8 @@ export class OrderKeeper {
 
   status(): KeeperStatus {
     const tokens = Object.keys(this.#ports.policy.tokens) as Address[];
-    const byToken = (sum: (token: Address) => bigint) => Object.fromEntries(tokens.map((token) => [token, sum(token)]));
+    const byToken = <Sum>(sum: (token: Address) => Sum) =>
+      Object.fromEntries(tokens.map((token) => [token, sum(token)]));
     const tasks = [...this.#tasks.values()];
 
     return {
@@ -82,7 +83,7 @@ export class OrderKeeper {
       sent: { ...this.#sent },
       failures: { ...this.#failures },
       atRisk: byToken((token) => this.#store.sumRisk(token, this.#now()) + sumStakes(tasks.filter(isSettled), token)),
-      staked: byToken((token) => sumStakes(tasks, token)),
+      staked: byToken((token) => String(sumStakes(tasks, token))),
     };
   }
 
@@ -128,9 +129,7 @@ export class OrderKeeper {
     if (placed === undefined || !isListed(placed.order.terms, provider)) return undefined;
     const { orderId, order } = placed;
     // The same order in the other contract must not replace one that holds a stake.
-    if (this.#store.has(orderId)) return undefined;
-
-    const reason = judgeOrder(policy, provider, order);
+    const reason = this.#store.has(orderId) ? "an order with its ID is under way" : judgeOrder(policy, provider, order);
     logger.info(reason === undefined ? "order_picked_up" : "order_declined", { orderId, reason });
     if (reason !== undefined) return undefined;
     this.#store.add(orderId, deadline, log);
