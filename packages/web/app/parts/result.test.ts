@@ -32,6 +32,11 @@ describe("classifyResult", () => {
     assert.equal(classifyResult(utf8("BMW and others")).kind, "text");
   });
 
+  it("leaves text alone that only resembles a table or an image", () => {
+    for (const text of ["Alice: 1,234 votes\nBob: 2,100 votes", "Preis 1,5 kg\nRest 2,5 kg", "GIF89a is a format"])
+      assert.deepEqual(classifyResult(utf8(text)), { kind: "text", text });
+  });
+
   it("finds a table with 20,000 rows", () => {
     const groups = Array.from({ length: 20_000 }, (_, n) => ({ group: `person ${n}`, lines: 1, total: `${n}.5` }));
     const shown = classifyResult(utf8(JSON.stringify({ groups }, null, 2)));

@@ -50,7 +50,7 @@ export const MAX_CHARACTERS = 100_000;
 export function classifyResult(bytes: Uint8Array): ShownResult {
   if (bytes.length === 0) return { kind: "empty" };
   const image = images.find(([, magic]) => magic.every((byte, index) => byte === undefined || bytes[index] === byte));
-  if (image !== undefined && !(image[0] === "image/bmp" && isText(bytes))) return { kind: "image", type: image[0] };
+  if (image !== undefined && !isText(bytes)) return { kind: "image", type: image[0] };
   const text = decode(bytes);
   if (text === undefined || hasControls(text)) return { kind: "binary" };
   if (bytes.length <= MAX_JSON_BYTES && /^\s*[[{]/.test(text)) {
@@ -69,8 +69,9 @@ export function classifyResult(bytes: Uint8Array): ShownResult {
 function parseCsvTable(text: string): ResultTable | undefined {
   try {
     const [columns = [], ...lines] = new CsvSplitter(",").push(text, true).map(({ cells }) => cells);
-    // Sentences have a space after their commas.
-    const hasNames = !/^.*, /.test(text) && !columns.some(isNumeric) && new Set(columns).size === columns.length;
+    // Sentences have a space after their commas, and a comma between digits is part of a number.
+    const hasNames =
+      !/^.*(, |\d,\d)/.test(text) && !columns.some(isNumeric) && new Set(columns).size === columns.length;
     if (!hasNames || columns.length < 2 || lines.some(({ length }) => length !== columns.length)) return undefined;
     const rows = lines.map((cells) => new Map(columns.map((name, n) => [name, cells[n] ?? ""])));
     return toTable(rows, String);
