@@ -161,6 +161,14 @@ contract BatchAuctionTest is MarketTest {
         auction.bid(1, 50);
     }
 
+    function test_SalesAddUp() public {
+        bidThree();
+        clearWith(abi.encode(7));
+        auction.claim(1);
+        auction.claim(2);
+        same(auction.sold(), SUPPLY, "both winners count");
+    }
+
     function test_TheLastOfAFullListCanWin() public {
         for (uint256 i; i < 256; ++i) {
             ready(i, 5);
