@@ -1,20 +1,15 @@
-import type { SubjectClient } from "@quorate/sdk/queries";
-import { useQuery } from "@tanstack/react-query";
 import { lazy, type ReactNode, Suspense, useState } from "react";
 import { isAddressEqual } from "viem";
 import { useDemo } from "../../connection/demo.ts";
 import { useNames, useSession } from "../../connection/index.ts";
-import { type SubjectDomain, useSubjectDomains } from "../../connection/subject.ts";
-import { Button, Card, Disclosure, Page, Select, Wait } from "../../ui/index.ts";
+import { useSubjectDomains } from "../../connection/subject.ts";
+import { Button, Page, Select, Wait } from "../../ui/index.ts";
 import { AsDemoPerson } from "./demo/as-demo-person.tsx";
 import { NoQueryMarket } from "./parts.tsx";
 import { AddProvider } from "./records/add-provider.tsx";
-import { Enroll } from "./records/enroll.tsx";
-import { Log } from "./records/log.tsx";
-import { OwnCard } from "./records/own-card.tsx";
-import { Records } from "./records/records.tsx";
 import { Unlock } from "./unlock.tsx";
 
+const Unlocked = lazy(() => import("./records/unlocked.tsx"));
 const ManageKey = lazy(() => import("./keys/manage-key.tsx"));
 
 const OTHER = "other";
@@ -59,7 +54,13 @@ export default function RecordsPage(): ReactNode {
           {domain === undefined ? (
             <AddProvider onAdded={setChosen} />
           ) : demo !== undefined && isDemo ? (
-            <AsDemoPerson demo={demo}>{(subject) => <Unlocked domain={domain} subject={subject} />}</AsDemoPerson>
+            <AsDemoPerson demo={demo}>
+              {(subject) => (
+                <Suspense>
+                  <Unlocked domain={domain} subject={subject} />
+                </Suspense>
+              )}
+            </AsDemoPerson>
           ) : (
             <Unlock
               key={domain.provider}
@@ -78,45 +79,15 @@ export default function RecordsPage(): ReactNode {
               }
             >
               {(subject) => (
-                <>
+                <Suspense>
                   <Unlocked domain={domain} subject={subject} />
-                  <Suspense>
-                    <ManageKey domain={domain} />
-                  </Suspense>
-                </>
+                  <ManageKey domain={domain} />
+                </Suspense>
               )}
             </Unlock>
           )}
         </>
       )}
     </Page>
-  );
-}
-
-function Unlocked({ domain, subject }: { readonly domain: SubjectDomain; readonly subject: SubjectClient }): ReactNode {
-  const { networkKey } = useSession();
-  const key = subject.publicKey[0].toString();
-  const states = useQuery({
-    queryKey: ["subject", networkKey, domain.provider, key],
-    queryFn: () => subject.states(),
-  });
-  const kept = states.data ?? [];
-  if (!states.isFetched) return <Wait>Loading your records</Wait>;
-  if (kept.length === 0) {
-    return (
-      <Card title="Enter your code">
-        <Enroll subject={subject} onEnrolled={() => void states.refetch()} />
-      </Card>
-    );
-  }
-  return (
-    <>
-      <Records subject={subject} onRead={() => void states.refetch()} />
-      <OwnCard subject={subject} />
-      <Log subject={subject} consents={kept.flatMap(({ consents }) => consents)} />
-      <Disclosure title="Enter another code">
-        <Enroll subject={subject} onEnrolled={() => void states.refetch()} />
-      </Disclosure>
-    </>
   );
 }
