@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createWalletClient, custom, http } from "viem";
 import { mnemonicToAccount, privateKeyToAccount, toAccount } from "viem/accounts";
-import { hasPrivateSignatures, markSignaturesPrivate } from "./signature-privacy.ts";
+import { hasPrivateSignatures, markSignaturesPrivate, rejectExposedSignatures } from "./signature-privacy.ts";
 
 const account = privateKeyToAccount(`0x${"11".repeat(32)}`);
 const transport = custom({ request: async () => assert.fail("nothing is requested") });
@@ -34,4 +34,21 @@ test("every other signer is private only once it's marked", () => {
     assert.equal(hasPrivateSignatures(markSignaturesPrivate(signer)), true);
   }
   assert.equal(hasPrivateSignatures(undefined), false);
+});
+
+test("a caller's own signer gets a warning, and a refusal if it seems remote", (t) => {
+  const warn = t.mock.method(console, "warn", () => {});
+  const unknown = createWalletClient({ account: account.address, transport });
+  const assertRefused = (signer: object) =>
+    assert.throws(() => rejectExposedSignatures(signer, ""), { code: "SIGNATURE_NOT_PRIVATE" });
+
+  rejectExposedSignatures(unknown, "");
+  assertRefused(signingAt("https://signer.example"));
+  assertRefused({ type: "smart" });
+
+  Reflect.set(globalThis, "_walletConnectCore_", {});
+  t.after(() => Reflect.deleteProperty(globalThis, "_walletConnectCore_"));
+  assertRefused(unknown);
+  rejectExposedSignatures(account, "");
+  assert.equal(warn.mock.callCount(), 1);
 });

@@ -54,6 +54,28 @@ export function requirePrivateSignatures(signer: object | undefined, remedy = "U
   );
 }
 
+/**
+ * Like {@link requirePrivateSignatures}, for a caller that asks for such a secret by name and may know its signer. It
+ * only refuses a signer that shows signs of being remote, and warns of any other unknown one.
+ *
+ * @throws FatalError `SIGNATURE_NOT_PRIVATE`
+ */
+export function rejectExposedSignatures(signer: object | undefined, remedy: string): void {
+  if (hasPrivateSignatures(signer)) return;
+  if (seemsRemote(signer ?? {})) requirePrivateSignatures(signer, remedy);
+
+  console.warn(`quorate: Anyone who sees this wallet's signatures gets the key that is made from one. ${remedy}`);
+}
+
+function seemsRemote({ type, account, transport }: SignerShape): boolean {
+  const accountType = account?.type ?? type;
+  const signsAtUrl = accountType === "json-rpc" && transport?.url !== undefined;
+
+  // A transport hides its provider, but WalletConnect's client registers itself globally.
+  const usesWalletConnect = Object.keys(globalThis).some((name) => name.startsWith("_walletConnectCore_"));
+  return accountType === "smart" || signsAtUrl || usesWalletConnect;
+}
+
 /** Whether a URL names this machine. */
 export function isLoopbackUrl(url: string): boolean {
   try {

@@ -132,8 +132,8 @@ describe("a secret from a wallet", () => {
   });
 
   test("is never requested from a signer whose signatures others may see", async () => {
-    const unknown: TypedDataSigner = { signTypedData: async () => assert.fail("it was asked to sign") };
-    await assertCode(deriveSubjectSecret(unknown, PROVIDER), "SIGNATURE_NOT_PRIVATE");
+    const smart = { type: "smart", signTypedData: async () => assert.fail("it was asked to sign") };
+    await assertCode(deriveSubjectSecret(smart, PROVIDER), "SIGNATURE_NOT_PRIVATE");
   });
 
   test("is rejected if the wallet's signatures are randomized or aren't ECDSA", async () => {

@@ -6,7 +6,7 @@ import {
   concatBytes,
   FatalError,
   key32,
-  requirePrivateSignatures,
+  rejectExposedSignatures,
   subjectKeyDomain,
   subjectKeyTypes,
   utf8,
@@ -65,7 +65,7 @@ export function generateSubjectSecret(): Uint8Array {
  * @throws FatalError `SIGNATURE_NOT_PRIVATE` before anything is signed. `WALLET_NOT_DETERMINISTIC`, also for contract signatures.
  */
 export async function deriveSubjectSecret(wallet: TypedDataSigner, provider: Address): Promise<Uint8Array> {
-  requirePrivateSignatures(
+  rejectExposedSignatures(
     wallet,
     "Use generateRecoveryKey(), or markSignaturesPrivate(wallet) if they stay on this device.",
   );

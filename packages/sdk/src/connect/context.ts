@@ -100,7 +100,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const address = options.token ?? network.token;
   const token = address && (await loadToken(client, address, warn));
   const directory = await makeDirectory(options.directory ?? join(found.folder ?? home, "sdk"), client, network);
-  const secrets = passphrase === undefined ? await deriveStoreSecrets(client, directory) : [];
+  const secrets = passphrase === undefined ? await deriveStoreSecrets(client, directory, warn) : [];
   const key = secrets[0] && new Uint8Array(hkdfSync("sha256", secrets[0], "", "quorate/sdk/key-store/v1", 32));
   if (key === undefined && passphrase === undefined)
     warn(

@@ -1,24 +1,30 @@
 import { join } from "node:path";
-import { hasPrivateSignatures, isQuorateError, requirePrivateSignatures } from "@quorate/core";
+import { hasPrivateSignatures, isQuorateError, markSignaturesPrivate } from "@quorate/core";
+import type { WalletClient } from "viem";
 import type { MarketClient } from "../client.ts";
 import { sealedFiles } from "../internal/sealed-files.ts";
 import { deriveRequesterSecrets } from "../requester/derive-job-keys.ts";
 
 /**
  * Derives the secrets that encrypt a connection's folder. Empty if the wallet can't provide any.
- *
- * @throws FatalError `SIGNATURE_NOT_PRIVATE` if the folder needs a signature that others may see.
+ * A wallet that isn't known to be private is only asked if the folder is already encrypted under its signature.
  */
-export async function deriveStoreSecrets(client: MarketClient, directory: string): Promise<readonly Uint8Array[]> {
-  if (!hasPrivateSignatures(client.wallet) && !(await needsSignature(directory))) return [];
-  requirePrivateSignatures(
-    client.wallet,
-    `The keys in ${directory} are encrypted under such a signature. To open them anyway, pass ` +
-      "markSignaturesPrivate(wallet). For new jobs, pass a passphrase and another directory.",
-  );
+export async function deriveStoreSecrets(
+  client: MarketClient,
+  directory: string,
+  warn: (message: string) => void,
+): Promise<readonly Uint8Array[]> {
+  if (!hasPrivateSignatures(client.wallet)) {
+    if (!(await needsSignature(directory))) return [];
+    warn(
+      `The keys in ${directory} are encrypted under a signature that others may see. ` +
+        "For new jobs, pass a passphrase and another directory.",
+    );
+  }
 
   try {
-    return await deriveRequesterSecrets(client);
+    const wallet = markSignaturesPrivate({ ...(client.wallet as WalletClient) });
+    return await deriveRequesterSecrets({ ...client, wallet });
   } catch (error) {
     if (isQuorateError(error, "WALLET_NOT_DETERMINISTIC")) return [];
     throw error;

@@ -199,7 +199,8 @@ test("derives no keys from the empty signature of a Safe that signs on chain", a
   await assertCode(deriveRequesterSecret(client), "WALLET_NOT_DETERMINISTIC");
 });
 
-test("never asks an unknown wallet for the signature that job keys come from", async () => {
+test("never asks a remote wallet for the signature that job keys come from", async () => {
   const client = connect({ eth_signTypedData_v4: () => assert.fail("it was asked to sign") });
+  Object.assign(client.wallet?.transport ?? {}, { url: "https://signer.example" });
   await assertCode(deriveRequesterSecret(client), "SIGNATURE_NOT_PRIVATE");
 });

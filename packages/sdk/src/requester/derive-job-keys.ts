@@ -4,7 +4,7 @@ import {
   FatalError,
   type MarketDomain,
   recoverSigner,
-  requirePrivateSignatures,
+  rejectExposedSignatures,
 } from "@quorate/core";
 import {
   type Address,
@@ -68,7 +68,7 @@ export async function deriveRequesterSecret(client: MarketClient): Promise<Uint8
  */
 export async function deriveRequesterSecrets(client: MarketClient): Promise<readonly [Uint8Array, ...Uint8Array[]]> {
   const account = requireAccount(client);
-  requirePrivateSignatures(
+  rejectExposedSignatures(
     client.wallet,
     "Use random keys with a backup, or markSignaturesPrivate(wallet) if they stay on this device.",
   );

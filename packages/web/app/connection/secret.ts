@@ -1,3 +1,4 @@
+import { requirePrivateSignatures } from "@quorate/core";
 import { deriveRequesterSecrets, type MarketClient } from "@quorate/sdk";
 import { useSyncExternalStore } from "react";
 import { useSession } from "./session-provider.tsx";
@@ -36,6 +37,7 @@ export function useSecret(): Uint8Array | undefined {
  * @throws FatalError `SIGNATURE_NOT_PRIVATE`, `WALLET_NOT_DETERMINISTIC`, `WALLET_MISSING`.
  */
 export async function unlockSecret(client: MarketClient): Promise<void> {
+  if (client.wallet !== undefined) requirePrivateSignatures(client.wallet);
   secrets.set(keyOf(client), await deriveRequesterSecrets(client));
   for (const listener of listeners) listener();
 }
