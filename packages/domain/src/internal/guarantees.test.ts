@@ -48,6 +48,43 @@ const used = (world: World): unknown[] =>
     .all()
     .map(({ i }) => i);
 
+describe("enrollment", () => {
+  const issueCode = (world: World, lifeS = 86_400): string =>
+    createSubjects(world.state).createCode(1, startS, lifeS).code;
+  const enroll = async (world: World, subject: Subject, code?: string): Promise<string> => {
+    const reply = await world.speak("enrol", { nk: subject.nk, papers, ...(code && { code }) }, subject);
+    return reply.kind === "refused" ? reply.code : reply.kind;
+  };
+
+  it("refuses a wrong or expired code even with a known key", async () => {
+    using world = await World.start();
+    await assertCode(enroll(world, world.subject, "0000-0000-0000-0000"), "CANNOT_ANSWER");
+    await assertCode(enroll(world, world.subject, issueCode(world, -1)), "CANNOT_ANSWER");
+    assert.equal(await enroll(world, world.subject), "enrolled");
+  });
+
+  it("repeats a lost reply after the code's expiry, but only to the key that used it", async () => {
+    using world = await World.start();
+    const code = issueCode(world);
+    await enroll(world, getSubject(world, 8), code);
+    world.state.db.exec("UPDATE enrolment_code SET expiry = 0");
+
+    assert.equal(await enroll(world, getSubject(world, 8), code), "enrolled");
+    await assertCode(enroll(world, getSubject(world, 9), code), "CANNOT_ANSWER");
+  });
+
+  it("refuses a replaced key, and leaves the code valid", async () => {
+    using world = await World.start();
+    const renewed = getSubject(world, 8);
+    await enroll(world, renewed, issueCode(world));
+
+    const code = issueCode(world);
+    assert.equal(await enroll(world, world.subject, code), "KEY_RETIRED");
+    await assertCode(world.records(), "CANNOT_ANSWER");
+    assert.equal(await enroll(world, renewed, code), "enrolled");
+  });
+});
+
 describe("a nullifier key", () => {
   it("of another subject is refused like an unknown code, and invalidates the code", async () => {
     const logger = recordingLogger();
@@ -88,7 +125,7 @@ describe("a nullifier key", () => {
     const { code: another } = await world.register("E2");
     await world.open();
     const reply = await world.speak("enrol", { ...asFirst, code: another });
-    assert.deepEqual([reply.kind, reply.kind === "refused" && reply.code], ["refused", "KEY_TAKEN"]);
+    assert.deepEqual([reply.kind, reply.kind === "refused" && reply.code], ["refused", "KEY_RETIRED"]);
   });
 
   it("shared by two subjects from an earlier version costs no bond, and they share a budget until one rekeys", async () => {

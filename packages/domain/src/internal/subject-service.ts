@@ -49,6 +49,16 @@ export type SubjectService = {
 
 const NK_BITS = 250n;
 
+const keyTaken = refused(
+  "KEY_TAKEN",
+  "This key is already linked to other records of yours. Enroll with a different key.",
+);
+/** On `KEY_TAKEN`, a client would derive its next key from the same secret, which may be exposed. */
+const keyRetired = refused(
+  "KEY_RETIRED",
+  "This key was replaced, and can't be used again. Use your recovery key, or make a new one. The code is still valid.",
+);
+
 /** Creates the service through which subjects enroll and view their data. */
 export function createSubjectService(ports: SubjectServicePorts): SubjectService {
   const { identity, state, datasets, subjects, records, publications, questions, uses, logger } = ports;
@@ -59,11 +69,14 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
       throw refusal("KEYS_INVALID", "The person's keys aren't valid.");
     const known = subjects.byKey(subjectKey);
     const found = code === undefined ? undefined : subjects.byCode(code, now);
-    // A retry after a lost reply. The code is checked first, since it may be for the same person's other records.
-    const isAgain = known?.keys?.nk === nk && (found === undefined || (found.isUsed && found.subject.id === known.id));
-    if (known !== undefined && isAgain) return enrolled(known);
+
+    // A known key doesn't excuse a wrong code, which may be meant for the same person's other records.
+    const isRetry = found?.isUsed === true && found.subject.id === known?.id;
+    if (known?.keys?.nk === nk && (code === undefined || isRetry)) return enrolled(known);
     if (code === undefined || found === undefined || (found.isUsed && known === undefined))
       throw refusal("CODE_UNKNOWN", "The code is unknown, used, or expired.");
+    if (found.isUsed) return keyTaken;
+
     const { subject } = found;
     const problem = describeMismatch(subject, papers);
     if (problem !== undefined) {
@@ -76,8 +89,8 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
       return refused("PAPERS_DIFFER", `${problem.message} ${next}.`);
     }
     const claim = subjects.checkKeyClaim(subject.id, subjectKey, nk);
-    if (claim === "bound" || found.isUsed)
-      return refused("KEY_TAKEN", "This key is already linked to other records of yours. Enroll with a different key.");
+    if (claim === "retired") return keyRetired;
+    if (claim === "bound") return keyTaken;
     if (claim === "foreign") {
       // Only the subject and this provider know a nullifier key. Someone who tries another's must not learn, from this
       // or later responses, whether that subject exists.

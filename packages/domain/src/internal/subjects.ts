@@ -47,9 +47,9 @@ export type EnrollmentCode = {
 
 /**
  * Who owns an enrollment's keys. `free`: nobody else has used them. `bound`: the enrolling person holds them, and they
- * belong to other records. `foreign`: the nullifier key is another subject's.
+ * belong to other records. `foreign`: the nullifier key is another subject's. `retired`: another key has replaced them.
  */
-export type KeyClaim = "free" | "bound" | "foreign";
+export type KeyClaim = "free" | "bound" | "foreign" | "retired";
 
 /** A subject that was added or found. */
 export type Upserted = {
@@ -89,7 +89,7 @@ export type Subjects = {
   rename(subject: StoredSubject, reference: string): void;
   /** Issues a one-time code, and invalidates the subject's earlier codes. */
   createCode(subjectId: number, now: number, lifeS: number): EnrollmentCode;
-  /** Finds an unexpired code's subject, and whether they enrolled with it. */
+  /** Finds a code's subject, and whether they enrolled with it. Only an unused code expires, so a late retry works. */
   byCode(code: string, now: number): { readonly subject: StoredSubject; readonly isUsed: boolean } | undefined;
   /**
    * Counts a failed attempt with a code, which is invalidated after a few.
@@ -139,6 +139,7 @@ export function createSubjects({ db, vault }: State): Subjects {
   const openCode = db.prepare("SELECT 1 FROM enrolment_code WHERE subject_id = ? AND used = 0");
   const count = db.prepare("SELECT count(*) AS subjects, count(key_tag) AS enrolled FROM subject");
   const othersWith = db.prepare("SELECT subject_id FROM held_key WHERE tag = ? AND subject_id <> ?");
+  const holders = db.prepare("SELECT subject_id FROM held_key WHERE tag = ?");
   const holds = db.prepare("SELECT 1 FROM held_key WHERE tag = ? AND subject_id = ?");
   const hold = db.prepare("INSERT INTO held_key VALUES (?, ?) ON CONFLICT DO NOTHING");
   // A subject who takes a new key leaves a shared one to the others.
@@ -187,6 +188,14 @@ export function createSubjects({ db, vault }: State): Subjects {
     const isFree = [keyTag(publicKey), nkTag(nk)].every((tag) => othersWith.get(tag, id) === undefined);
     return isBack && isFree ? former.keys : undefined;
   };
+
+  /** Whether a key's holder has enrolled with another since. A change of identity document alone retires no key. */
+  const isRetired = (publicKey: PublicKey): boolean =>
+    holders.all(keyTag(publicKey)).some((row) => {
+      const { keys, former } = demand(row.subject_id as number);
+      const latest = (keys ?? former?.keys)?.publicKey;
+      return latest !== undefined && (latest[0] !== publicKey[0] || latest[1] !== publicKey[1]);
+    });
 
   return {
     byReference: (reference) => read(byReference.get(vault.tag("reference", reference))),
@@ -262,7 +271,7 @@ export function createSubjects({ db, vault }: State): Subjects {
     },
     byCode(code, now) {
       const row = selectCode.get(codeTag(code));
-      if (row === undefined || (row.expiry as number) <= now) return undefined;
+      if (row === undefined || (row.used === 0 && (row.expiry as number) <= now)) return undefined;
       return { subject: demand(row.subject_id as number), isUsed: row.used === 1 };
     },
     failCode(code) {
@@ -272,6 +281,7 @@ export function createSubjects({ db, vault }: State): Subjects {
     },
     dropCode: (code) => void dropCode.run(codeTag(code)),
     checkKeyClaim(subjectId, publicKey, nk) {
+      if (isRetired(publicKey)) return "retired";
       if (othersWith.get(keyTag(publicKey), subjectId) !== undefined) return "bound";
       if (othersWith.get(nkTag(nk), subjectId) === undefined) return "free";
       return holds.get(nkTag(nk), subjectId) === undefined ? "foreign" : "bound";

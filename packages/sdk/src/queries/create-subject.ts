@@ -347,13 +347,13 @@ function codeRejected(cause: unknown): FatalError {
   );
 }
 
-/** Only the subject's own key is used here, so there's just one possible reason. */
+/** Only the subject's own key is used here, so the provider doesn't know that key. */
 function unknownKey(cause: unknown): never {
   if (!isQuorateError(cause, "CANNOT_ANSWER")) throw cause;
   throw new FatalError(
     "CANNOT_ANSWER",
-    "The provider has nobody with your key. It may have changed your ID details since you enrolled. " +
-      "Ask it to check them, or for a new code.",
+    "The provider has nobody with your key. If you replaced the key, use your newest recovery key. " +
+      "Otherwise, ask the provider whether it changed your ID details, or for a new code.",
     { cause, docsPath: "use/queries.md#give-consent" },
   );
 }
