@@ -209,7 +209,11 @@ test("no choice of origins for the same data gives a second result without a cav
     [second, first],
     [first, third],
   ]) {
-    const origins = pair.map((origin, index) => ({ origin: { ...origin, file: `${index}.csv` }, bytes: utf8("Yes") }));
+    const origins = pair.map((origin, index) => ({
+      origin: { ...origin, file: `${index}.csv` },
+      bytes: utf8("Yes"),
+      description: "",
+    }));
     jobs.push(await loadProgram(source, { origins }));
   }
 
