@@ -1,9 +1,10 @@
-import { FatalError } from "@quorate/core";
+import { FatalError, requirePrivateSignatures } from "@quorate/core";
 import { deriveSubjectSecret, recoverSubjectSecret, type TypedDataSigner } from "@quorate/proofs";
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
-import { useMemo, useSyncExternalStore } from "react";
+import { useCallback, useMemo, useSyncExternalStore } from "react";
 import { type Address, type Hex, isAddressEqual } from "viem";
 import { subjectStore } from "../data/query-stores.ts";
+import type { RecoverySlot, StoredRecoveryKeys } from "../data/recovery-keys.ts";
 import { useSetting } from "../data/settings.ts";
 import { knownVerifiers } from "./asker.ts";
 import { useDomains } from "./names.tsx";
@@ -29,41 +30,45 @@ export type SubjectDomain = {
 export type SubjectAtProvider = {
   /** Undefined until {@link unlock} was called on this page. */
   readonly subject: SubjectClient | undefined;
-  /** The recovery key that this browser has for the provider. */
+  /** Creates the client for another secret, without unlocking it. */
+  readonly createClient: (secret: Uint8Array | undefined) => SubjectClient | undefined;
+  /** The recovery key that this browser has for the provider and the connected account. */
   readonly recoveryKey: string | undefined;
+  /** Where that key is stored. */
+  readonly slot: RecoverySlot;
   /** Whether `recoveryKey` was read yet. */
   readonly isLoaded: boolean;
   /**
-   * Opens the records with a recovery key, which this browser then keeps. Without one, the wallet signs twice.
+   * Opens the records with a recovery key. Without one, the wallet signs twice.
    *
    * @throws FatalError `RECOVERY_KEY_INVALID`, `WALLET_MISSING`, `SIGNATURE_NOT_PRIVATE`, `WALLET_NOT_DETERMINISTIC`.
    */
   readonly unlock: (recoveryKey?: string) => Promise<void>;
-  /** Closes the records, and removes the recovery key from this browser. */
+  /** Closes the records, and removes the slot's recovery keys from this browser. */
   readonly forget: () => Promise<void>;
 };
 
-type StoredRecoveryKey = { readonly version: 1; readonly key: string };
-
-/** The client for a secret. Undefined without a secret or a query market. */
-export function useSubjectClient(
+/** Creates the client for a secret. It returns undefined without a secret or a query market. */
+function useSubjectFactory(
   { provider, url }: SubjectDomain,
-  secret: Uint8Array | undefined,
   dataset?: Hex,
-): SubjectClient | undefined {
+): (secret: Uint8Array | undefined) => SubjectClient | undefined {
   const { questions, network } = useSession();
-  return useMemo(() => {
-    if (secret === undefined || questions === undefined) return;
-    return createSubject({
-      client: questions,
-      secret,
-      provider,
-      providerUrl: url,
-      dataset,
-      store: subjectStore,
-      verifiers: knownVerifiers(network),
-    });
-  }, [secret, questions, provider, url, dataset, network]);
+  return useCallback(
+    (secret) => {
+      if (secret === undefined || questions === undefined) return;
+      return createSubject({
+        client: questions,
+        secret,
+        provider,
+        providerUrl: url,
+        dataset,
+        store: subjectStore,
+        verifiers: knownVerifiers(network),
+      });
+    },
+    [questions, provider, url, dataset, network],
+  );
 }
 
 /**
@@ -73,11 +78,12 @@ export function useSubjectClient(
  */
 export function useSubject(domain: SubjectDomain, dataset?: Hex): SubjectAtProvider {
   const { questions, account, networkKey } = useSession();
-  const provider = domain.provider.toLowerCase();
-  const key = `${account?.address ?? ""}/${provider}`.toLowerCase();
+  const key = `${account?.address ?? ""}/${domain.provider}`.toLowerCase();
   const secret = useSyncExternalStore(subscribe, () => secrets.get(key));
-  const subject = useSubjectClient(domain, secret, dataset);
-  const stored = useSetting<StoredRecoveryKey>(`recovery-key/${networkKey}/${provider}`);
+  const createClient = useSubjectFactory(domain, dataset);
+  const subject = useMemo(() => createClient(secret), [createClient, secret]);
+  const slot: RecoverySlot = `recovery-key/${networkKey}/${key}`;
+  const stored = useSetting<StoredRecoveryKeys>(slot);
 
   const deriveFromWallet = (): Promise<Uint8Array> => {
     const wallet = questions?.wallet;
@@ -87,15 +93,12 @@ export function useSubject(domain: SubjectDomain, dataset?: Hex): SubjectAtProvi
         "Your key for this data provider comes from your wallet's signature. Connect it on this network first.",
       );
     }
+    requirePrivateSignatures(wallet, "Use a recovery key.");
     return deriveSubjectSecret(wallet as unknown as TypedDataSigner, domain.provider);
   };
 
   const unlock = async (recoveryKey?: string): Promise<void> => {
     const unlocked = recoveryKey === undefined ? await deriveFromWallet() : recoverSubjectSecret(recoveryKey);
-    if (recoveryKey !== undefined) {
-      await stored.write({ version: 1, key: recoveryKey });
-      void navigator.storage?.persist?.();
-    }
     secrets.set(key, unlocked);
     for (const listener of listeners) listener();
   };
@@ -106,7 +109,7 @@ export function useSubject(domain: SubjectDomain, dataset?: Hex): SubjectAtProvi
     for (const listener of listeners) listener();
   };
 
-  return { subject, recoveryKey: stored.value?.key, isLoaded: stored.isLoaded, unlock, forget };
+  return { subject, createClient, recoveryKey: stored.value?.key, slot, isLoaded: stored.isLoaded, unlock, forget };
 }
 
 /** Data providers that a person may have records at. */

@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { isQuorateError } from "@quorate/core";
 import { encodeSubjectState, type SubjectState, subjectStateId } from "@quorate/sdk/queries";
 import { assertCode, damagedJson, testAddress } from "@quorate/testkit";
-import { openBackup, planImport, type Records } from "./backup.ts";
+import { planImport, type Records } from "./backup.ts";
+import { openBackup } from "./backup-file.ts";
 
 const header = { format: "quorate-backup", version: 1, kdf: "PBKDF2-SHA-256", iterations: 1, cipher: "AES-256-GCM" };
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
@@ -24,12 +25,13 @@ const of = { chainId: 1, market: testAddress(2), provider: testAddress(1), subje
 const state: SubjectState = { version: 1, stateId: subjectStateId(of), ...of, persons: {}, seen: [], consents: [] };
 const records: Records = {
   purses: {},
+  recoveryKeys: {},
   jobs: {},
   runs: {},
   queries: {},
   subjects: { [state.stateId]: encodeSubjectState(state) },
 };
-const nothing: Records = { purses: {}, jobs: {}, runs: {}, queries: {}, subjects: {} };
+const nothing: Records = { purses: {}, recoveryKeys: {}, jobs: {}, runs: {}, queries: {}, subjects: {} };
 
 test("a damaged backup either opens intact or is rejected with an error code", async () => {
   const sample = await buildBackup(JSON.stringify(records));
@@ -45,7 +47,7 @@ test("a damaged backup either opens intact or is rejected with an error code", a
 });
 
 test("a backup from before there were runs still opens", async () => {
-  const { runs: _, purses: __, ...released } = records;
+  const { runs: _, purses: __, recoveryKeys: ___, ...released } = records;
   assert.deepEqual(await open(await buildBackup(JSON.stringify(released))), records);
 });
 

@@ -3,8 +3,11 @@ import { type Address, type Hex, isAddress, isAddressEqual } from "viem";
 import { privateKeyToAddress } from "viem/accounts";
 import { openDatabase } from "./db.ts";
 import { readSetting, writeSetting } from "./settings.ts";
+import type { TaskRun } from "./task-runs.ts";
 
 const PREFIX = "purse/";
+/** Releases stored a key only in its network's list of batches. */
+const BATCH_LIST = /^tasks\/[^/]+$/;
 
 type PurseRecord = { readonly address: Address; readonly owner: Address; readonly key: Hex };
 
@@ -18,9 +21,13 @@ export function decodePurse(text: string): PurseRecord | undefined {
   }
 }
 
+function encodePurse(owner: Address, key: Hex): string {
+  return JSON.stringify({ version: 1, owner, key });
+}
+
 /** Stores a key before its account gets money. */
 export async function savePurse(owner: Address, key: Hex): Promise<void> {
-  await writePurseRecord(privateKeyToAddress(key), JSON.stringify({ version: 1, owner, key }));
+  await writePurseRecord(privateKeyToAddress(key), encodePurse(owner, key));
 }
 
 /** Stores a record as a backup holds it. */
@@ -34,6 +41,11 @@ export async function readPurseRecords(): Promise<Record<string, string>> {
   const records: Record<string, string> = {};
   for (const name of await database.getAllKeys("settings")) {
     if (name.startsWith(PREFIX)) records[name.slice(PREFIX.length)] = (await readSetting<string>(name)) ?? "";
+    if (!BATCH_LIST.test(name)) continue;
+
+    for (const { owner, purse } of (await readSetting<readonly TaskRun[]>(name)) ?? []) {
+      if (purse !== undefined) records[privateKeyToAddress(purse).toLowerCase()] = encodePurse(owner, purse);
+    }
   }
   return records;
 }

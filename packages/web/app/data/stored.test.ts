@@ -6,18 +6,13 @@ import { isQuorateError } from "@quorate/core";
 import { encodeSubjectState, type SubjectState, subjectStateId } from "@quorate/sdk/queries";
 import { testAddress, testHash } from "@quorate/testkit";
 import { jobLog } from "../market/testing.ts";
-import {
-  damagedRecords,
-  exportBackup,
-  importRecords,
-  openBackup,
-  planImport,
-  type Records,
-  readRecords,
-} from "./backup.ts";
+import { damagedRecords, importRecords, planImport, type Records, readRecords } from "./backup.ts";
+import { exportBackup, openBackup } from "./backup-file.ts";
 import { adoptHistory, followerStore, forgetIndex, historySetting, logsAbove, writeBatch } from "./follower-store.ts";
 import type { StoredLog } from "./log.ts";
-import { readSetting } from "./settings.ts";
+import { readPurseKeys } from "./purse-keys.ts";
+import { activateRecoveryKey } from "./recovery-keys.ts";
+import { readSetting, writeSetting } from "./settings.ts";
 
 const KEY = "31337-test";
 
@@ -120,6 +115,7 @@ function buildRecords(...states: readonly SubjectState[]): Records {
     jobs: {},
     runs: {},
     purses: {},
+    recoveryKeys: {},
     queries: {},
     subjects: Object.fromEntries(states.map((state) => [state.stateId, encodeSubjectState(state)])),
   };
@@ -156,6 +152,30 @@ test("an import adds what is new, and says what differs instead of replacing it"
   await importRecords(plan.add);
   assert.deepEqual((await readRecords()).subjects, buildRecords(a, b).subjects, "the one that differs stays as it was");
   assert.deepEqual(damagedRecords(broken).jobs, [testHash(9)]);
+});
+
+test("a backup carries every recovery key, and never displaces the one in use", async () => {
+  const slot = "recovery-key/test";
+  for (const key of ["A", "B", "B"]) await activateRecoveryKey(slot, key);
+  const backup = await readRecords();
+
+  await writeSetting(slot, undefined);
+  await importRecords(planImport(backup, await readRecords()).add);
+  assert.deepEqual(await readSetting(slot), { version: 1, key: "B", others: ["A"] });
+
+  await writeSetting(slot, { version: 1, key: "C" });
+  await importRecords(planImport(backup, await readRecords()).add);
+  assert.deepEqual(await readSetting(slot), { version: 1, key: "C", others: ["B", "A"] });
+});
+
+test("a backup carries the account of a batch that a release started", async () => {
+  const [owner, purse] = [testAddress(1), testHash(7)];
+  await writeSetting(`tasks/${KEY}`, [{ owner, purse }, { owner }]);
+  const backup = await readRecords();
+
+  await writeSetting(`tasks/${KEY}`, undefined);
+  await importRecords(planImport(backup, await readRecords()).add);
+  assert.deepEqual(await readPurseKeys(owner), [purse]);
 });
 
 test("a backup carries runs, and never takes one back to before its second panel", async () => {

@@ -18,6 +18,8 @@ export type TaskRun = {
   readonly owner: Hex;
   /** Key of an account of its own that got this money, to ask and pay without prompts; the owner does it if absent. */
   readonly purse?: Hex | undefined;
+  /** Absent where an earlier release derived that key, from a signature that others may have seen. */
+  readonly isPursePrivate?: boolean | undefined;
   /** `full` while the money is there, `empty` once what was left is back. */
   readonly purseState?: "full" | "empty" | undefined;
   /** Tasks. */
@@ -62,6 +64,11 @@ export function countJobs({ count, perJob, opened, costs }: TaskRun): { readonly
 /** Whether all results are here, and have been through the sample check. */
 export function isComplete(run: TaskRun): boolean {
   return Object.keys(run.costs).length === countJobs(run).all && run.progress?.isFinished !== false;
+}
+
+/** Whether others may have the key of a batch's account. */
+export function mayBeExposed({ purse, isPursePrivate }: Pick<TaskRun, "purse" | "isPursePrivate">): boolean {
+  return purse !== undefined && isPursePrivate !== true;
 }
 
 /** The account that pays for a batch's jobs on chain. */

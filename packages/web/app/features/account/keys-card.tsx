@@ -5,11 +5,9 @@ import {
   type BackedUp,
   backedUp,
   damagedRecords,
-  exportBackup,
   type ImportPlan,
   importRecords,
   MIN_PASSPHRASE_LENGTH,
-  openBackup,
   planImport,
   readRecords,
 } from "../../data/backup.ts";
@@ -26,6 +24,7 @@ const titles: Readonly<Record<BackedUp, string>> = {
   queries: "Questions you asked",
   subjects: "What you consented to",
   purses: "Accounts that pay for runs",
+  recoveryKeys: "Recovery keys for your records",
 };
 
 /** Brings the requester's client, which the rest of the page does without. */
@@ -125,6 +124,7 @@ function Export(): ReactNode {
   const save = (): Promise<void> => {
     setDone(false);
     return run(async () => {
+      const { exportBackup } = await import("../../data/backup-file.ts");
       saveText("quorate-keys.json", await exportBackup(await readRecords(), passphrase));
       setDone(true);
       setPassphrase("");
@@ -173,7 +173,10 @@ function Import(): ReactNode {
   const { isBusy, error, run } = useTask();
   const [done, setDone] = useState<string>();
   const open = (chosen: File): Promise<void> =>
-    run(async () => setPlan(planImport(await openBackup(chosen, passphrase), await readRecords())));
+    run(async () => {
+      const { openBackup } = await import("../../data/backup-file.ts");
+      setPlan(planImport(await openBackup(chosen, passphrase), await readRecords()));
+    });
   const take = (entries: ImportPlan["add"]): Promise<void> =>
     run(async () => {
       await importRecords(entries);

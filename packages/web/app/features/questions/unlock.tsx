@@ -38,7 +38,8 @@ export function Unlock({
   readonly children: (subject: SubjectClient) => ReactNode;
 }): ReactNode {
   const { account } = useSession();
-  const { subject, recoveryKey, isLoaded, unlock } = useSubject(domain, dataset);
+  const person = useSubject(domain, dataset);
+  const { subject, recoveryKey, isLoaded, unlock } = person;
   const canDerive = useCanSign() && account?.signsPrivately === true;
   const [wantsForm, setWantsForm] = useState(false);
   const unlocking = useMutation({ mutationFn: (key: string | undefined) => unlock(key) });
@@ -54,7 +55,7 @@ export function Unlock({
         <div className="stack">
           <p>{words}</p>
           <Suspense>
-            <RecoveryForm label={label} canCreate={canEnroll && !hasKey} onKey={unlock}>
+            <RecoveryForm label={label} canCreate={canEnroll && !hasKey} person={person}>
               {needsKey ? (
                 actions
               ) : (

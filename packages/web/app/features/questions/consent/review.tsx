@@ -88,7 +88,7 @@ export function Review({
               )}
               {elsewhere === 0 ? undefined : (
                 <Bullet icon={Eye}>
-                  They may work out more from {count(elsewhere, "question")} that you agreed to in another browser.
+                  They may work out more from {count(elsewhere, "question")} that this browser has no record of.
                 </Bullet>
               )}
               <Bullet icon={Eye}>They can prove the answer to anyone, forever. You can't take it back.</Bullet>

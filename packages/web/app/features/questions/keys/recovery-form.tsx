@@ -1,31 +1,34 @@
 import { isQuorateError } from "@quorate/core";
 import { type ReactNode, useState } from "react";
 import { useSession } from "../../../connection/index.ts";
+import type { SubjectAtProvider } from "../../../connection/subject.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { SharedSignatures } from "../../../parts/shared-signatures.tsx";
 import { routes } from "../../../routes.ts";
 import { Button, ErrorNote, TextField } from "../../../ui/index.ts";
 import { NewKey } from "./new-key.tsx";
+import { useRecoveryKeys } from "./use-recovery-keys.ts";
 
 /** Takes a person's recovery key, or makes their first one. */
 export default function RecoveryForm({
   label,
   canCreate,
-  onKey,
+  person,
   children,
 }: {
   /** Of the button. */
   readonly label: string;
   readonly canCreate: boolean;
-  readonly onKey: (recoveryKey: string) => Promise<void>;
+  readonly person: SubjectAtProvider;
   /** Beside the button. */
   readonly children: ReactNode;
 }): ReactNode {
   const { account } = useSession();
+  const { enter } = useRecoveryKeys(person);
   const [typed, setTyped] = useState("");
   const [isNew, setNew] = useState(false);
   const { isBusy, error, run } = useTask();
-  const submit = (key: string): void => void run(() => onKey(key));
+  const submit = (key: string): void => void run(() => enter(key));
   const hasTypo = isQuorateError(error, "RECOVERY_KEY_INVALID");
   const failure = error === undefined || hasTypo ? undefined : <ErrorNote error={error} />;
   if (isNew)

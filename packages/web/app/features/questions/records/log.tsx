@@ -35,7 +35,7 @@ const logColumns: readonly Column<LogRow>[] = [
     title: "Question",
     cell: ({ statement, query }) => (
       <div className="stack-tight">
-        <span>{statement ? `Is it true that ${statement}?` : "You agreed to this in another browser."}</span>
+        <span>{statement ? `Is it true that ${statement}?` : "This browser has no record of this question."}</span>
         <span className="soft small">
           Question <Hash value={numberToHex(query, { size: 32 })} label="question ID" />
         </span>

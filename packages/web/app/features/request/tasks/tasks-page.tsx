@@ -6,6 +6,7 @@ import {
   countJobs,
   forgetRun,
   isComplete as hasAllResults,
+  mayBeExposed,
   type TaskRun,
   useTaskRuns,
 } from "../../../data/task-runs.ts";
@@ -126,6 +127,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
   const replaced = [...withoutResults.keys()].filter((jobId) => !Object.values(run.jobs).includes(jobId));
   const lost = replaced.reduce((sum, jobId) => sum + (withoutResults.get(jobId) ?? 0n), 0n);
   const hasMoney = run.purse !== undefined && run.purseState !== "empty";
+  const isAtRisk = !isDone && mayBeExposed(run) && account?.isBurner !== true;
   const forget = (): void => void forgetRun(networkKey, run).then(() => navigate(routes.jobs.slice(1)));
   const { step, problems, error } = running;
   return (
@@ -154,6 +156,14 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
             The remaining jobs cost at most <Amount value={estimateRest(run).maxTotal} token={wishes.token} />.
           </p>
         )}
+        {isAtRisk ? (
+          <Note tone="warn">
+            <p>
+              If you started this over WalletConnect, others may be able to take the money in its account, including any
+              that you add by continuing. In that case, send back what's left and make a new request for the rest.
+            </p>
+          </Note>
+        ) : undefined}
         {step !== undefined || (isDone && !hasMoney) ? undefined : running.canStart ? (
           <div className="row">
             {isDone ? undefined : (

@@ -35,6 +35,7 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
       label: draft.label || `${work.manifest.program}, ${inputs}`,
       createdAt: Date.now(),
       owner: owner.address,
+      isPursePrivate: true,
       count: tasks.length,
       perJob,
       wishes: quote.options,
