@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -430,8 +430,19 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     assert.match((await quorate([...enroll, "0000-0000-0000-0000"], applicant)).stderr, /CANNOT_ANSWER/);
     assert.deepEqual((await ok(["subject", "key", provider.address], applicant)).subjectKey, oldKey);
 
+    // A copy of the folder gets the reply, so this one has lost it.
+    const first = await ok(["domain", "register", "E-1"], provider);
+    const copy = { ...applicant, home: file("applicant-copy") };
+    cpSync(applicant.home, copy.home, { recursive: true });
+    const { recoveryKey: firstKey } = await ok([...enroll, first.code as string], copy);
+    assert.match((await quorate(["subject", "audit"], applicant)).stderr, /took your new recovery key/);
+
     const { code } = await ok(["domain", "register", "E-1"], provider);
     const { recoveryKey, subjectId } = await ok([...enroll, code as string], applicant);
+    await ok(["subject", "recover"], { ...applicant, stdin: `${recoveryKey}\n` });
+    const { current, earlier } = await ok(["subject", "recovery-keys"], applicant);
+    assert.deepEqual([current, earlier], [recoveryKey, [firstKey]]);
+
     const elsewhere = { ...lender, stdin: `${recoveryKey}\n` };
     const recovered = await ok(["subject", "recover", "--provider", provider.address, "--url", url], elsewhere);
     assert.equal(recovered.subjectId, subjectId);

@@ -10,6 +10,7 @@ import { readJsonFile } from "../input/json-file.ts";
 import { parseAddress, parseDuration } from "../input/units.ts";
 import { enroll, recover } from "../query/enroll.ts";
 import { loadDataset, loadQueries } from "../query/queries.ts";
+import { readRecoveryKeys } from "../query/recovery-keys.ts";
 import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../query/statement-options.ts";
 import {
   chooseDataProvider,
@@ -31,6 +32,10 @@ export function subjectCommand(command: Command): void {
       action(async (context, provider: string) => {
         const address = parseAddress(provider, "The provider");
         const { proofs } = await loadQueries();
+        const { pending } = await readRecoveryKeys(context, address);
+        if (pending !== undefined)
+          context.output.warn(`A new key may have replaced this one. To find out: ${context.next("subject record")}`);
+
         const secret = await getSubjectSecret(context, address);
         const { publicKey } = proofs.subjectFromSecret(secret, address);
         context.output.result({ provider: address, subjectKey: publicKey }, [
@@ -101,6 +106,12 @@ export function subjectCommand(command: Command): void {
         ]);
       }),
     );
+
+  command
+    .command("recovery-keys")
+    .description("print your secret recovery keys, including earlier ones")
+    .option("--provider <address>", "data provider, if you have several")
+    .action(action(printRecoveryKeys));
 
   withDataProviderOptions(command.command("record"))
     .description("show your records, checked against the chain")
@@ -184,6 +195,17 @@ async function resolveDataProvider(
   const domain = { provider: address, url, dataset: found.dataset };
   rememberDataProvider(context, domain);
   return domain;
+}
+
+async function printRecoveryKeys(context: Context, options: DataProviderOptions): Promise<void> {
+  const { provider } = chooseDataProvider(context, options.provider);
+  const { current, pending, earlier = [] } = await readRecoveryKeys(context, provider);
+
+  const lines = [current === undefined ? "No recovery key is in use." : `${current}  in use`];
+  if (pending !== undefined) lines.push(`${pending}  not confirmed by the data provider`);
+  for (const key of earlier) lines.push(`${key}  earlier`);
+  if (earlier.length > 0) lines.push(`To switch keys: ${context.next("subject recover")}`);
+  context.output.result({ provider, current, pending, earlier }, lines);
 }
 
 async function consent(

@@ -1,10 +1,10 @@
 import { text } from "node:stream/consumers";
-import { hasPrivateSignatures } from "@quorate/core";
+import { hasPrivateSignatures, isQuorateError } from "@quorate/core";
 import type { SubjectClient } from "@quorate/sdk/queries";
 import { readPassphrase } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
 import { loadQueries } from "./queries.ts";
-import { readRecoveryKeys, writeRecoveryKeys } from "./recovery-keys.ts";
+import { activateRecoveryKey, readRecoveryKeys, reservePendingKey } from "./recovery-keys.ts";
 import { getSubjectClient, type KnownDataProvider } from "./subject-files.ts";
 
 type Enrolled = Awaited<ReturnType<SubjectClient["enrol"]>>;
@@ -16,7 +16,7 @@ export async function enroll(
   enrollment: Parameters<SubjectClient["enrol"]>[0],
   wantsNewKey: boolean,
 ): Promise<Enrolled & { readonly recoveryKey?: string }> {
-  const { current, pending } = await readRecoveryKeys(context, domain.provider);
+  const { current } = await readRecoveryKeys(context, domain.provider);
   const hasKey = current !== undefined || hasPrivateSignatures(await context.messageSigner());
   if (hasKey && !wantsNewKey) {
     const subject = await getSubjectClient(context, domain);
@@ -24,14 +24,22 @@ export async function enroll(
   }
 
   const { proofs } = await loadQueries();
-  const recoveryKey = pending ?? proofs.generateRecoveryKey();
+  // The old key stays in use until the data provider has taken the new one.
+  const recoveryKey = await context.sending(() =>
+    reservePendingKey(context, domain.provider, proofs.generateRecoveryKey()),
+  );
   const subject = await getSubjectClient(context, domain, recoveryKey);
   return await context.sending(async () => {
-    // The old key stays in use until the data provider has taken the new one.
-    await writeRecoveryKeys(context, domain.provider, { current, pending: recoveryKey });
-    const enrolled = await subject.enrol(enrollment);
-    await writeRecoveryKeys(context, domain.provider, { current: recoveryKey });
-    return { ...enrolled, recoveryKey };
+    try {
+      const enrolled = await subject.enrol(enrollment);
+      await activateRecoveryKey(context, domain.provider, recoveryKey);
+      return { ...enrolled, recoveryKey };
+    } catch (error) {
+      const isRefused = isQuorateError(error, "CANNOT_ANSWER") || isQuorateError(error, "SUBJECT_REFUSED");
+      if (!isRefused)
+        context.output.warn(`The data provider may have taken your new recovery key. Save it: ${recoveryKey}`);
+      throw error;
+    }
   });
 }
 
@@ -45,7 +53,7 @@ export async function recover(context: Context, domain: KnownDataProvider): Prom
   const subject = await getSubjectClient(context, domain, recoveryKey);
   return await context.sending(async () => {
     const enrolled = await subject.enrol({});
-    await writeRecoveryKeys(context, domain.provider, { current: recoveryKey });
+    await activateRecoveryKey(context, domain.provider, recoveryKey.trim().toUpperCase());
     return enrolled;
   });
 }

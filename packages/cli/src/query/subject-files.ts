@@ -1,6 +1,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, addressSetting, FatalError, type Hex, hashSetting, urlSetting } from "@quorate/core";
+import {
+  type Address,
+  addressSetting,
+  FatalError,
+  type Hex,
+  hashSetting,
+  isQuorateError,
+  urlSetting,
+} from "@quorate/core";
 import { fileSubjectStore } from "@quorate/sdk/node";
 import type { SubjectClient } from "@quorate/sdk/queries";
 import * as z from "zod";
@@ -9,7 +17,7 @@ import { parseFile } from "../input/json-file.ts";
 import { getPrivateSigner } from "../signer/private-signer.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { getFileSecrets, loadQueries } from "./queries.ts";
-import { readRecoveryKeys } from "./recovery-keys.ts";
+import { activateRecoveryKey, readRecoveryKeys } from "./recovery-keys.ts";
 
 /** A data provider that the subject has used. */
 export type KnownDataProvider = {
@@ -115,6 +123,8 @@ export async function getSubjectClient(
   domain: KnownDataProvider,
   recoveryKey?: string,
 ): Promise<SubjectClient> {
+  if (recoveryKey === undefined) await tryPendingKey(context, domain);
+
   const { network } = context.network();
   const { proofs, sdk } = await loadQueries();
   const secret =
@@ -131,4 +141,26 @@ export async function getSubjectClient(
     verifiers: sdk.getTrustedProofs(network).verifiers,
     signal: context.signal,
   });
+}
+
+/** Finishes an enrollment whose reply was lost. */
+async function tryPendingKey(context: Context, domain: KnownDataProvider): Promise<void> {
+  const { pending } = await readRecoveryKeys(context, domain.provider);
+  if (pending === undefined) return;
+
+  const subject = await getSubjectClient(context, domain, pending);
+  try {
+    await context.sending(async () => {
+      await subject.enrol({});
+      await activateRecoveryKey(context, domain.provider, pending);
+    });
+  } catch (error) {
+    if (isQuorateError(error, "CANNOT_ANSWER")) return;
+    throw error;
+  }
+
+  context.output.warn(
+    "The data provider took your new recovery key, so this folder now uses it. " +
+      `To see it: ${context.next(`subject recovery-keys --provider ${domain.provider}`)}`,
+  );
 }
