@@ -66,11 +66,6 @@ export function isComplete(run: TaskRun): boolean {
   return Object.keys(run.costs).length === countJobs(run).all && run.progress?.isFinished !== false;
 }
 
-/** Whether others may have the key of a batch's account. */
-export function mayBeExposed({ purse, isPursePrivate }: Pick<TaskRun, "purse" | "isPursePrivate">): boolean {
-  return purse !== undefined && isPursePrivate !== true;
-}
-
 /** The account that pays for a batch's jobs on chain. */
 export function getPayer({ purse, owner }: Pick<TaskRun, "purse" | "owner">): Hex {
   return purse === undefined ? owner : privateKeyToAddress(purse);

@@ -6,7 +6,6 @@ import {
   countJobs,
   forgetRun,
   isComplete as hasAllResults,
-  mayBeExposed,
   type TaskRun,
   useTaskRuns,
 } from "../../../data/task-runs.ts";
@@ -127,7 +126,8 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
   const replaced = [...withoutResults.keys()].filter((jobId) => !Object.values(run.jobs).includes(jobId));
   const lost = replaced.reduce((sum, jobId) => sum + (withoutResults.get(jobId) ?? 0n), 0n);
   const hasMoney = run.purse !== undefined && run.purseState !== "empty";
-  const isAtRisk = !isDone && mayBeExposed(run) && account?.isBurner !== true;
+  const mayBeExposed = run.purse !== undefined && run.isPursePrivate !== true;
+  const isAtRisk = !isDone && mayBeExposed && account?.isBurner !== true;
   const forget = (): void => void forgetRun(networkKey, run).then(() => navigate(routes.jobs.slice(1)));
   const { step, problems, error } = running;
   return (

@@ -2,7 +2,6 @@ import type { Hex } from "viem";
 import { navigate } from "wouter/use-hash-location";
 import { type ConnectedAccount, newPurse, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
-import { savePurse } from "../../../data/purse-keys.ts";
 import { addRun, readRuns, readWork, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
 import { count } from "../../../lib/format.ts";
 import { routes } from "../../../routes.ts";
@@ -27,6 +26,7 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
       if (!needsPurse(quote.jobs)) return undefined;
       const taken = (await readRuns(networkKey)).map(({ purse }) => purse);
       const key = await newPurse(jobs, taken);
+      const { savePurse } = await import("../../../data/purse-keys.ts");
       await savePurse(owner.address, key);
       return key;
     };
