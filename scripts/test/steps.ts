@@ -50,6 +50,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "e2e cli/cli": {},
   "e2e cli": { after: ["compile"] },
   "integration agent/orders": {},
+  "integration agent/unfair-orders": {},
   "integration agent/kill": {},
   "integration agent": {},
   "integration chain": { isolation: "process" },

@@ -255,6 +255,7 @@ test("a network with the released order contract verifies, and keeps it after an
   const hash = await anvil.wallet.deployContract({
     abi: jobOrdersAbi,
     bytecode: released.bytecode as Hex,
+    account: anvil.wallet.account ?? null,
     chain: null,
     args: [market],
   });

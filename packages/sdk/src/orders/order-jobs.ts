@@ -65,7 +65,7 @@ async function listWrongPlaces(
   const filter = encodeEventTopics({ ...event, args: { jobId: job.args.jobId } }).slice(0, 2) as Hex[];
   const places: number[] = [];
   for await (const { topics, data } of findLogs(client, filter, job.blockNumber, { signal })) {
-    const { place, outcome, resultHash } = decodeEventLog({ ...event, topics: topics as [Hex], data }).args;
+    const { place, outcome, resultHash } = decodeEventLog({ ...event, topics: topics as [Hex, ...Hex[]], data }).args;
     if (outcome !== Outcome.Ok || resultHash !== expected) places.push(place);
   }
   return places;
