@@ -47,7 +47,9 @@ test("a Python program runs for each line of a table, is paid for once, and surv
 
   // Interrupted under an earlier release, continued, and then closed again while jobs are under way.
   await expect(page.getByText("Its 2 jobs")).toBeVisible();
+  await expect(page.getByText("If you started this over WalletConnect")).toHaveCount(0);
   await storeAsReleased(page);
+  await expect(page.getByText("If you started this over WalletConnect")).toBeVisible();
   await expect(page.getByText(/Looking for providers and paying them|Providers are working on it/)).toBeVisible();
   await page.reload();
   await expect(page.getByText("4 of 4")).toBeVisible();
@@ -105,6 +107,7 @@ async function storeAsReleased(page: Page): Promise<void> {
     const keys = await wait(settings.getAllKeys());
     const key = keys.find((each) => String(each).startsWith("tasks/") && !String(each).endsWith("/work")) as string;
     const [{ secondPanel: _, progress: __, requested: ___, ...released }] = await wait(settings.get(key));
+    delete released.isPursePrivate;
     settings.put([released], key);
     await new Promise((resolve) => transaction.addEventListener("complete", resolve));
     database.close();

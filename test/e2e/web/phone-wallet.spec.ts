@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { BrowserContext, Page } from "@playwright/test";
 import { jobMarketAbi } from "@quorate/abi";
+import { generateRecoveryKey } from "@quorate/proofs";
 import { parseEther } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { fillBatch } from "./support/batch-form.ts";
@@ -131,7 +132,7 @@ test("a key from a wallet's signature opens its records in the wallet's browser,
   market,
 }) => {
   const { sdk, user, issueCode, papers } = await seedSubject(market);
-  const { page, open } = await visit({ ...PHONE, user: await user() });
+  const { page, open } = await visit({ ...PHONE, user: await user(), expectsConsole: /status of 403/ });
   await open("#/records");
   await page.getByRole("button", { name: "Unlock my records" }).click();
   await expect(page.getByText("Ready", { exact: true })).toBeVisible();
@@ -144,6 +145,13 @@ test("a key from a wallet's signature opens its records in the wallet's browser,
   await expect(page.getByText("Ready", { exact: true })).toBeVisible();
   await assert.rejects(sdk.records(), { code: "CANNOT_ANSWER" });
   expect(await hrefOf(page, "Link for asking about you")).not.toBe(oldLink);
+
+  // A key that the data provider doesn't know leaves the stored one in use.
+  await page.reload();
+  await page.getByRole("button", { name: "Use another recovery key" }).click();
+  await page.getByRole("textbox", { name: "Your recovery key" }).fill(generateRecoveryKey());
+  await page.getByRole("button", { name: "Unlock my records" }).click();
+  await expect(page.getByText("use your newest recovery key").first()).toBeVisible();
 
   await page.reload();
   await expect(page.getByText("This browser has your recovery key.")).toBeVisible();
