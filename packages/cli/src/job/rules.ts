@@ -45,6 +45,9 @@ export async function showRules(context: Context, program: string, options: Rule
     hash,
     `It covers everything that can change the result, except ${data}${pkg.isRehearsal ? " and the seed" : ""}.`,
     ...(draw === undefined ? [] : [`It names the draw "${draw.name}" by ${draw.requester} on chain ${draw.chainId}.`]),
+    ...(draw === undefined && pkg.isRehearsal
+      ? ["To cover the draw's name and account too, add --announce NAME."]
+      : []),
     ...(runnableData.length === 0 ? [] : [describeRunnable(runnableData)]),
     "Publish it with this command before the job runs. Readers then check the certificate with",
     `  quorate check FILE --rules ${hash}${draw === undefined ? "" : " --not-before TIME"}`,
