@@ -65,7 +65,9 @@ test("has these commands, and the reference lists them all", () => {
       "would-take",
     ].map((name) => `provider ${name}`),
     ...["ask", "status", "answer", "receipt", "verify"].map((name) => `query ${name}`),
-    ...["key", "card", "enroll", "recover", "record", "consent", "audit"].map((name) => `subject ${name}`),
+    ...["key", "card", "enroll", "recover", "recovery-keys", "record", "consent", "audit"].map(
+      (name) => `subject ${name}`,
+    ),
     ...[
       "setup",
       "init",

@@ -50,6 +50,13 @@ async function followQueryGuides({ run }: Terminal): Promise<void> {
   const [enroll] = /^quorate subject enroll .*\n/m.exec(readme) ?? assert.fail(readme);
   const more = 'quorate query status\nquorate subject audit\nquorate subject key "$(visitor provider)"';
   assert.match(await run(readTutorial("first-query").replace(enroll, "") + more), VERIFIED_ANSWER);
+
+  // The only code is used, so the data provider doesn't take a new key.
+  const replace = `${readme.slice(0, readme.indexOf(enroll))}! ${enroll.trim()} --new-key 2>&1`;
+  assert.match(await run(replace), /^CANNOT_ANSWER/m);
+  const home = "--home .quorate/devnet/requester --passphrase-file .quorate/devnet/requester/passphrase";
+  const { pending } = JSON.parse(await run(`quorate subject recovery-keys ${home} --json`));
+  assert.match(await run(`! quorate subject recover ${home} <<< ${pending} 2>&1`), /^CANNOT_ANSWER/m);
 }
 
 test("the installed package on the oldest supported Node", { concurrency: 4 }, async (t) => {

@@ -33,6 +33,9 @@ export async function runJobInSteps(terminal: Terminal, market: Market): Promise
   await run("quorate trust accept anyone");
   write("square.js", SQUARE);
 
+  const { rules } = JSON.parse(await run("quorate job rules square.js --arg side=7 --json"));
+  assert.match(rules, /^0x[0-9a-f]{64}$/);
+
   const { jobId } = JSON.parse(await run("quorate job request square.js --arg side=7 --price 150 --json"));
   await run(`quorate job offers ${jobId}`);
   await run(`quorate job open ${jobId} --yes`);
@@ -133,6 +136,7 @@ export async function manageAccounts(terminal: Terminal, market: Market): Promis
 
   await run("quorate account new second");
   await run(`quorate account connect treasury --safe ${testAddress(1)}`);
+  assert.match(await run("! quorate account trust-signer treasury 2>&1"), /^USAGE_SIGNER/m);
   await run("quorate account use me");
   await run("quorate account deposit 500");
   await run("quorate account withdraw 123");
