@@ -12,12 +12,27 @@ import type { CaveatWords, CertificateWording } from "./wording.ts";
 
 /** Something that a check couldn't establish, and that a reader has to know before relying on the result. */
 export type CertificateCaveat = CaveatWords & {
-  readonly id:
-    | keyof CertificateWording["caveats"]
-    | RuleCaveat["id"]
-    | "draw"
-    | OriginFindings["caveats"][number]["id"];
+  /** Its category. Programs switch on it, so the list is fixed. */
+  readonly id: keyof CertificateWording["caveats"] | "draw" | "originUnchecked" | "originPartial";
+  /** A finer distinction within the category, if there is one. Later versions may add values. */
+  readonly reason?: string;
 };
+
+type Reason = RuleCaveat["id"] | "originUnconfirmed";
+
+const CATEGORIES: Readonly<Record<Reason, CertificateCaveat["id"]>> = {
+  dataAsCode: "otherCode",
+  drawDate: "drawAccount",
+  originUnconfirmed: "originPartial",
+  otherEngine: "oldVersion",
+  rulesUnconfirmed: "typedChoice",
+};
+
+const isReason = (id: string): id is Reason => id in CATEGORIES;
+
+function categorize({ id, ...words }: RuleCaveat | OriginFindings["caveats"][number]): CertificateCaveat {
+  return isReason(id) ? { id: CATEGORIES[id], reason: id, ...words } : { id, ...words };
+}
 
 /** What a check found, once every requirement is met. */
 export type Findings = {
@@ -37,9 +52,9 @@ export type Findings = {
 export function listCaveats(findings: Findings, wording: Required<CertificateWording>): readonly CertificateCaveat[] {
   return [
     ...listProgramCaveats(findings, wording),
-    ...(findings.origin?.caveats ?? []),
+    ...(findings.origin?.caveats ?? []).map(categorize),
     ...listDrawCaveats(findings, wording),
-    ...findings.rules.listCaveats(findings.draw),
+    ...findings.rules.listCaveats(findings.draw).map(categorize),
     ...listProviderCaveats(findings, wording),
     ...(findings.isNotRunAgain ? [{ id: "notRunAgain", ...wording.caveats.notRunAgain } as const] : []),
   ];

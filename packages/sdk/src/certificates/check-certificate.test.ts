@@ -96,7 +96,7 @@ describe("the first sentence", () => {
       const pkg = await examplePackage(findProgram("stv") as Program, { options: { seats: "1", ...setting } });
       const { caveats } = await check(certify({ prepared: makePackage(pkg) }), { program: "stv" });
       assert.deepEqual(
-        caveats.map(({ id }) => id),
+        caveats.map(({ id, reason }) => reason ?? id),
         expected,
       );
     }

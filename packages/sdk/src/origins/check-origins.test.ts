@@ -132,7 +132,10 @@ describe("an origin that can't be checked is a caveat, and never meets a require
   test("a check without a chain", async () => {
     const options = { client: undefined, originRpc: () => assert.fail("nothing is asked") };
     const { verdict, caveats } = await check(await certify([honest]), undefined, options);
-    assert.deepEqual([verdict, caveats.map(({ id }) => id)], ["unanchored", ["originUnchecked", "rulesUnconfirmed"]]);
+    assert.deepEqual(
+      [verdict, caveats.map(({ id, reason }) => reason ?? id)],
+      ["unanchored", ["originUnchecked", "rulesUnconfirmed"]],
+    );
   });
 });
 
@@ -227,7 +230,7 @@ test("a required origin can't be hidden, swapped or joined by another", async ()
 async function listOpenChoices(text: string, required?: readonly OriginRecipe[]): Promise<string> {
   const { verdict, caveats } = await check(text, required);
   assert.equal(verdict, "accepted");
-  return caveats.flatMap(({ id, clause }) => (id === "originUnconfirmed" ? clause : [])).join();
+  return caveats.flatMap(({ reason, clause }) => (reason === "originUnconfirmed" ? clause : [])).join();
 }
 
 test("custom code has a caveat until the reader requires its origin's block", async () => {
@@ -293,7 +296,7 @@ test("the result of an earlier job is checked against the market", async () => {
   const [fetched = assert.fail()] = await fetchOrigins([job], { certify: async () => earlier });
   const { caveats, origins } = await check(await certify([fetched]), [job]);
   assert.deepEqual(
-    caveats.map(({ id }) => id),
+    caveats.map(({ id, reason }) => reason ?? id),
     ["originPartial", "rulesUnconfirmed"],
   );
   assert.equal(origins?.[0]?.sentence, `The file result is the result that the market accepted for job ${job.jobId}.`);
