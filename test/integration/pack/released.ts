@@ -124,9 +124,12 @@ export function findNarrower(project: string, release: string): readonly string[
         const old = `typeof ${before}.${each}`;
         const sameParameters = `${old} extends (...given: infer T) => unknown ? (...given: T) => unknown : unknown`;
         const wanted = takeMore.includes(each) ? "unknown" : changed[entry]?.includes(each) ? sameParameters : old;
+        const now = `typeof ${after}.${each}`;
+        const isAbi = name === "abi" && wanted === old && /(Abi|Artifact)$/.test(each);
+        const check = isAbi ? keepsAbiItems(old, now) : `(now: ${now}): ${wanted} => now`;
         const text = each.startsWith("type ")
           ? `import { ${each} as _${lines.length} } from "@quorate/${entry}";`
-          : `export const _${lines.length} = (now: typeof ${after}.${each}): ${wanted} => now;`;
+          : `export const _${lines.length} = ${check};`;
         lines.push({ label: `${entry}: ${each}`, text });
       }
     }
@@ -139,6 +142,12 @@ export function findNarrower(project: string, release: string): readonly string[
   );
   assert.match(control ?? printed, /^control: error TS2305/);
   return [...findings, ...errors];
+}
+
+/** An expression that compiles if an ABI, or an artifact, has every item that it had. It may have more. */
+function keepsAbiItems(old: string, now: string): string {
+  if (old.endsWith("Abi")) return `(item: (${old})[number]): (${now})[number] => item`;
+  return `[(item: (${old}.abi)[number]): (${now}.abi)[number] => item, (now: ${now}): Omit<${old}, "abi"> => now]`;
 }
 
 /**
