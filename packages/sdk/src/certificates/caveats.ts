@@ -3,7 +3,7 @@ import { findProgram } from "@quorate/programs";
 import type { VerifiedDraw } from "../draws/verify-draw.ts";
 import type { OriginFindings } from "../origins/check-origins.ts";
 import { listOwnVariables } from "../origins/variables.ts";
-import type { RuleCaveat, RuleFindings } from "../rules/check-rules.ts";
+import type { RuleFindings } from "../rules/check-rules.ts";
 import type { CertificateAccepts } from "./accepts.ts";
 import type { CertificateShows } from "./certificate.ts";
 import type { IdentifiedProgram } from "./identify-program.ts";
@@ -17,22 +17,6 @@ export type CertificateCaveat = CaveatWords & {
   /** A finer distinction within the category, if there is one. Later versions may add values. */
   readonly reason?: string;
 };
-
-type Reason = RuleCaveat["id"] | "originUnconfirmed";
-
-const CATEGORIES: Readonly<Record<Reason, CertificateCaveat["id"]>> = {
-  dataAsCode: "otherCode",
-  drawDate: "drawAccount",
-  originUnconfirmed: "originPartial",
-  otherEngine: "oldVersion",
-  rulesUnconfirmed: "typedChoice",
-};
-
-const isReason = (id: string): id is Reason => id in CATEGORIES;
-
-function categorize({ id, ...words }: RuleCaveat | OriginFindings["caveats"][number]): CertificateCaveat {
-  return isReason(id) ? { id: CATEGORIES[id], reason: id, ...words } : { id, ...words };
-}
 
 /** What a check found, once every requirement is met. */
 export type Findings = {
@@ -52,9 +36,9 @@ export type Findings = {
 export function listCaveats(findings: Findings, wording: Required<CertificateWording>): readonly CertificateCaveat[] {
   return [
     ...listProgramCaveats(findings, wording),
-    ...(findings.origin?.caveats ?? []).map(categorize),
+    ...(findings.origin?.caveats ?? []),
     ...listDrawCaveats(findings, wording),
-    ...findings.rules.listCaveats(findings.draw).map(categorize),
+    ...findings.rules.listCaveats(findings.draw),
     ...listProviderCaveats(findings, wording),
     ...(findings.isNotRunAgain ? [{ id: "notRunAgain", ...wording.caveats.notRunAgain } as const] : []),
   ];

@@ -38,7 +38,8 @@ export type OriginFindings = {
   readonly state: "passed" | "refused" | "unknown";
   readonly words: string;
   readonly caveats: readonly (CaveatWords & {
-    readonly id: "originUnchecked" | "originPartial" | "originUnconfirmed";
+    readonly id: "originUnchecked" | "originPartial";
+    readonly reason?: string;
   })[];
   /** Only set if all passed. */
   readonly origins?: readonly CheckedOrigin[];
@@ -133,7 +134,7 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
   const choices = [
     ...(program.kind === "custom" && !required?.every(isPinned) ? [wording.openRecipeCaveat] : []),
     ...(required !== undefined && mayBeSwapped(origins, required) ? [wording.openFilesCaveat] : []),
-  ].map((choice) => ({ id: "originUnconfirmed", ...choice }) as const);
+  ].map((choice) => ({ id: "originPartial", reason: "originUnconfirmed", ...choice }) as const);
   return { state: "passed", words, caveats: [...caveats, ...choices], origins: checked, disclaimer };
 }
 

@@ -15,7 +15,10 @@ import { findUnmetRule } from "./requirements.ts";
 import type { RulesWording, RuleTopic } from "./wording.ts";
 
 /** A choice of the requester's that the reader didn't require. */
-export type RuleCaveat = CaveatWords & { readonly id: "rulesUnconfirmed" | "otherEngine" | "dataAsCode" | "drawDate" };
+type RuleCaveat = CaveatWords & {
+  readonly id: "typedChoice" | "oldVersion" | "otherCode" | "drawAccount";
+  readonly reason: string;
+};
 
 /** What {@link checkRules} needs. */
 export type CheckRulesParameters = {
@@ -96,21 +99,25 @@ function* listRuleCaveats(
   if ((accepts.settings ?? accepts.args) !== undefined || draw?.state === "passed") open.delete("settings");
   if (accepts.engine !== undefined || isCurrentEngine(job.manifest.engine)) open.delete("engine");
 
-  if (open.has("engine")) yield { id: "otherEngine", ...wording.otherEngine };
+  if (open.has("engine")) yield { id: "oldVersion", reason: "otherEngine", ...wording.otherEngine };
   open.delete("engine");
 
   // Otherwise, the verdict already says that the requester chose the program and all of its inputs.
   const isProgramTrusted = job.program.kind === "ready" || accepts.program !== undefined;
   if (isProgramTrusted && open.size > 0) {
     const topics = [...open].map((topic) => describeTopic(job, topic, wording));
-    yield { id: "rulesUnconfirmed", ...wording.unconfirmed(new Intl.ListFormat(locale).format(topics)) };
+    yield {
+      id: "typedChoice",
+      reason: "rulesUnconfirmed",
+      ...wording.unconfirmed(new Intl.ListFormat(locale).format(topics)),
+    };
   }
 
   const runnable = isProgramTrusted ? listRunnableData(job) : [];
-  if (runnable.length > 0) yield { id: "dataAsCode", ...wording.dataAsCode(runnable.join(", ")) };
+  if (runnable.length > 0) yield { id: "otherCode", reason: "dataAsCode", ...wording.dataAsCode(runnable.join(", ")) };
 
   if (accepts.draw !== undefined && !isSurelyAfter(draw?.committedAt ?? 0, accepts.notBefore))
-    yield { id: "drawDate", ...wording.drawDate };
+    yield { id: "drawAccount", reason: "drawDate", ...wording.drawDate };
 }
 
 /** Only numbers are quoted, because the requester could phrase other values to look like a verdict. */

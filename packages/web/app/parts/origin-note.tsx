@@ -16,7 +16,7 @@ export default function OriginNote({
 }): ReactNode {
   const [typed, setTyped] = useState(endpoint);
   const url = typed.trim();
-  const partial = caveats.find(({ id, reason }) => id === "originPartial" && reason === undefined);
+  const partial = caveats.find(({ id }) => id === "originPartial");
   const endpointField = (
     <div className={styles.screenOnly}>
       <TextField
