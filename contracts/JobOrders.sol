@@ -180,9 +180,10 @@ contract JobOrders is IJobOrdersV2, Balances, Programs, ConsumerCalls {
     }
 
     /// @inheritdoc IJobOrders
-    function stateOf(bytes32 orderId) external view returns (OrderState memory state) {
-        state = _states[orderId];
+    function stateOf(bytes32 orderId) external view returns (OrderState memory) {
+        OrderState memory state = _states[orderId];
         if (state.status != OrderStatus.Running) state.stake = 0;
+        return state;
     }
 
     /// @inheritdoc IJobOrders

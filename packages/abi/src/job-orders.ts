@@ -1518,7 +1518,7 @@ export const jobOrdersAbi = [
           }
         ],
         "internalType": "struct OrderState",
-        "name": "state",
+        "name": "",
         "type": "tuple"
       }
     ],
