@@ -161,7 +161,7 @@ async function tryChanges(honest: Package, random: Random, changes: readonly Cha
 
     // Without the hash, only going back to a ready program's defaults may leave no caveat.
     const loose = await check(prepared, { program: program.sha256 });
-    assert.notDeepEqual(loose.facts, before.facts, what);
+    assert.notDeepEqual([loose.facts, loose.ruleFacts], [before.facts, before.ruleFacts], what);
     if (loose.verdict === "accepted" && loose.caveats.length === 0) {
       const plain = await runPackage(edit(honest, { args: [] }));
       assert.deepEqual(plain.kind === "ok" && plain.output, run.output, what);

@@ -118,6 +118,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     caveats,
     explanation,
     facts,
+    ruleFacts = [],
     title,
     steps,
     program,
@@ -144,13 +145,25 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     if (settlement === undefined) throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");
     safeWriteFile(options.badge, badge({ sentence, caveats }, settlement), SHARED);
   }
-  const found = { verdict, sentence, caveats, program, facts, title: title?.text, jobId, result, settlement, steps };
+  const found = {
+    verdict,
+    sentence,
+    caveats,
+    program,
+    facts,
+    ruleFacts,
+    title: title?.text,
+    jobId,
+    result,
+    settlement,
+    steps,
+  };
   output.result({ ...found, draw: checked.draw?.words, origins: checked.origins, blocks, file: options.out }, [
     sentence,
     ...explanation,
     "",
     ...(title === undefined ? [] : [`${title.label}: ${JSON.stringify(title.text)}`]),
-    ...facts.map(({ label, text }) => `${label}: ${text}`),
+    ...[...facts, ...ruleFacts].map(({ label, text }) => `${label}: ${text}`),
     `Job ${jobId} on chain ${certificate.chainId}`,
     ...(settlement?.providers ?? []).map(
       ({ provider, role, verdict: own, isKnown }) =>

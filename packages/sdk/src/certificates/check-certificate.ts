@@ -86,9 +86,11 @@ export type CheckedCertificate = {
   /** Text to show below the sentence: the caveats and steps without duplicates, then what no certificate proves. */
   readonly explanation: readonly string[];
   /**
-   * Program, settings, files, requester, engine and rules hash, to show. Empty unless it's accepted or unanchored.
+   * Program, settings, environment, files and requester, as lines to show. Empty unless it's accepted or unanchored.
    */
   readonly facts: readonly CertificateFact[];
+  /** Lines to show after `facts`, such as the engine, the limits and the rules hash. */
+  readonly ruleFacts?: readonly CertificateFact<string>[];
   /** The certificate's title, which proves nothing, with a label that says so. Show both, apart from the verdict. */
   readonly title?: { readonly label: string; readonly text: string } | undefined;
   readonly steps: readonly CertificateStep[];
@@ -248,7 +250,8 @@ export async function checkCertificate(
       : { verdict: "accepted", sentence: formatAcceptedSentence(settlement, { accepts, program }, caveats, wording) }),
     caveats,
     explanation: [...new Set([...caveats, ...steps].map(({ words }) => words)), disclaimer],
-    facts: [...listFacts(request, pkg, program, wording), ...rules.facts],
+    facts: listFacts(request, pkg, program, wording),
+    ruleFacts: rules.facts,
     title: describeTitle(certificate, wording),
     program,
     steps,

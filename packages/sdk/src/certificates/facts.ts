@@ -5,8 +5,8 @@ import type { IdentifiedProgram } from "./identify-program.ts";
 import type { CertificateWording } from "./wording.ts";
 
 /** One line about the job. `text` can quote the certificate, so show it as text. */
-export type CertificateFact = {
-  readonly id: keyof CertificateWording["facts"] | "engine" | "limits" | "rules";
+export type CertificateFact<Id extends string = keyof CertificateWording["facts"]> = {
+  readonly id: Id;
   readonly label: string;
   readonly text: string;
 };

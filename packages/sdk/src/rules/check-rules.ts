@@ -38,7 +38,7 @@ export type RuleFindings = {
   readonly accepts: CertificateAccepts;
   /** A sentence for each requirement that was met. */
   readonly met: readonly string[];
-  readonly facts: readonly CertificateFact[];
+  readonly facts: readonly CertificateFact<string>[];
   listCaveats(draw: VerifiedDraw | undefined): readonly RuleCaveat[];
 };
 
@@ -81,7 +81,11 @@ function findAnnouncedDraw({ program }: IdentifiedJob, chainId: number, requeste
   return source !== undefined && "name" in source.id ? { chainId, requester, name: source.id.name } : undefined;
 }
 
-function listRuleFacts(job: IdentifiedJob, hash: string | undefined, { facts }: RulesWording): CertificateFact[] {
+function listRuleFacts(
+  job: IdentifiedJob,
+  hash: string | undefined,
+  { facts }: RulesWording,
+): CertificateFact<string>[] {
   const limits = listRules(job).flatMap(({ part, topic, value }) => (topic === "limits" ? `${part}=${value}` : []));
   const texts = { engine: formatEngine(job.manifest.engine), limits: limits.join(" "), rules: hash ?? "" };
   return (["engine", "limits", "rules"] as const)

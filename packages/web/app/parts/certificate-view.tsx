@@ -231,7 +231,7 @@ function CertificateDocument({
           <Facts
             rows={[
               ...(settledAt === undefined ? [] : [["Date", <Moment key="date" at={settledAt} />] as const]),
-              ...facts.flatMap(({ id, label, text }) =>
+              ...[...facts, ...(checked.ruleFacts ?? [])].flatMap(({ id, label, text }) =>
                 id === "settings" && program?.kind === "ready"
                   ? program.args.map((arg) => toSettingRow(program.name, arg))
                   : [[label, text] as const],
