@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { drawRegistryArtifact } from "@quorate/abi/artifacts";
 import { chainOf, estimateGasLimit, formatGasMoney } from "@quorate/chain";
-import { FatalError, isQuorateError, RetryableError, shellWord } from "@quorate/core";
+import { FatalError, isLoopbackUrl, isQuorateError, RetryableError, shellWord } from "@quorate/core";
 import { DRAW_REGISTRY } from "@quorate/sdk";
 import { formatEther, isAddressEqual, size, zeroAddress } from "viem";
 import { keyFile, listKeyNames } from "../account/key-files.ts";
@@ -81,8 +81,6 @@ export async function deploy(typed: Context, named: string | undefined, options:
   if (relayPort === undefined) await tell();
   else await (await import("../commands/relay.ts")).runRelay(done, { port: relayPort }, tell);
 }
-
-const isOwnMachine = (url: string): boolean => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname);
 
 /** Refuses to overwrite another market's settings or network file. Returns an existing file's public RPC URLs. */
 function requireDestination(context: Context, deployments: Deployments, out: string): readonly string[] | undefined {
@@ -207,10 +205,10 @@ async function describeRelays(context: Context, ownPort: string | undefined): Pr
     const isServed = info?.markets.some(
       ({ chainId, market }) => chainId === network.chainId && isAddressEqual(market, network.market),
     );
-    const reach = isOwnMachine(url) ? " Only this machine can reach that URL." : "";
+    const reach = isLoopbackUrl(url) ? " Only this machine can reach that URL." : "";
     if (isServed === true) return `The relay at ${url} serves it.${reach}`;
     if (isServed === false) return `The relay at ${url} serves other markets. Its operator has to add this one.`;
-    const port = isOwnMachine(url) ? new URL(url).port : "";
+    const port = isLoopbackUrl(url) ? new URL(url).port : "";
     return `No relay answers at ${url} yet, and jobs need one.${reach} ${
       ownPort === undefined
         ? `Start it there: ${context.next(`relay start${port && ` --port ${port}`}`)}`
