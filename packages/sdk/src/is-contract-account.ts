@@ -1,4 +1,4 @@
-import type { Address, PublicClient } from "viem";
+import type { Address, Hex, PublicClient } from "viem";
 
 /** The code prefix of an EIP-7702 account, whose key can still sign. The delegate's address follows it. */
 const DELEGATION = "0xef0100";
@@ -11,5 +11,10 @@ export async function isContractAccount(
   address: Address,
 ): Promise<boolean> {
   const code = await publicClient.getCode({ address });
-  return code !== undefined && !code.toLowerCase().startsWith(DELEGATION);
+  return code !== undefined && isContractCode(code);
+}
+
+/** Whether an account's code is a contract's, and not an EIP-7702 delegation. */
+export function isContractCode(code: Hex): boolean {
+  return !code.toLowerCase().startsWith(DELEGATION);
 }

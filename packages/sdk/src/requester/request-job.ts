@@ -20,13 +20,14 @@ import type { PreparedPackage } from "./make-package.ts";
 import { type PublishVia, publishRequest, uploadPackage } from "./publish.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
+import { resolveVia } from "./resolve-via.ts";
 
 /** Parameters of {@link requestJob}. */
 export type RequestJobParameters = {
   /** From `makePackage`. */
   readonly prepared: PreparedPackage;
   readonly wishes: JobOptions;
-  /** How providers learn of it. Default: the requester's `via`, or else `relays`. */
+  /** How providers learn of it. Default: the requester's `via`, else `chain` for a smart account, else `relays`. */
   readonly via?: PublishVia;
   /** Your name for the job. It stays in the key store. */
   readonly label?: string;
@@ -135,12 +136,10 @@ export async function continueRequest(
 async function sendRequest(
   context: RequesterContext,
   record: JobRecord,
-  {
-    prepared,
-    via = context.via ?? "relays",
-  }: { readonly prepared: PreparedPackage; readonly via: PublishVia | undefined },
+  parameters: { readonly prepared: PreparedPackage; readonly via: PublishVia | undefined },
   signal: AbortSignal | undefined,
 ): Promise<RequestedJob> {
+  const { prepared, via = await resolveVia(context) } = parameters;
   const { expiry, commitWindow } = record.request;
   // Most relays already have shared files such as interpreters.
   const shared = await uploadPackage(context, prepared.sharedBlocks ?? [], signal, expiry + 2 * commitWindow);
