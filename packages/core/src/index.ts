@@ -65,3 +65,4 @@ export * from "./text-input.ts";
 export * from "./typed-data.ts";
 export * from "./typed-digest.ts";
 export * from "./waiting.ts";
+export * from "./xeddsa.ts";

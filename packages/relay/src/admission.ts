@@ -1,4 +1,4 @@
-import { type Envelope, relayError } from "@quorate/wire";
+import { CANCELLATIONS_TOPIC, type Envelope, relayError } from "@quorate/wire";
 import type { RelayLimits } from "./config.ts";
 import { findShareSlack, type Ledger, type Slack, type Unit } from "./store/quotas.ts";
 
@@ -55,7 +55,8 @@ export function isOfTopicOrSender(key: string): boolean {
 export function admit(candidate: Candidate, standing: Standing, ledger: Ledger, limits: RelayLimits): boolean {
   const { topic, kind, sender, source, trusted, bytes } = candidate;
   const pool = `${topic}/${kind}`;
-  const isRequest = kind === "request" || kind === "requirements";
+  const isCancellation = kind === "handover" && topic === CANCELLATIONS_TOPIC;
+  const isRequest = kind === "request" || kind === "requirements" || isCancellation;
   const perSender = isRequest ? limits.requestsPerSender : limits.perSenderAndTopic;
   const poolSize = isRequest ? limits.requests : kind === "offer" ? limits.offersPerTopic : limits.othersPerTopic;
   const size = { items: 1, bytes };

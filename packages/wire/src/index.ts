@@ -1,4 +1,5 @@
 export * from "./bodies.ts";
+export * from "./cancellation.ts";
 export * from "./client/client.ts";
 export * from "./client/types.ts";
 export * from "./domain/client.ts";

@@ -2,10 +2,11 @@ import { type Batch, type BlockSource, type ChainWarning, createFollower, type F
 import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
 import { deriveSalt, type Hex, Pulse, type Request, type Requirements, untilAborted } from "@quorate/core";
 import { decodeOrderLog } from "@quorate/sdk/orders";
-import { REQUESTS_TOPIC, type RelayClient } from "@quorate/wire";
+import { CANCELLATIONS_TOPIC, REQUESTS_TOPIC, type RelayClient } from "@quorate/wire";
 import type { AgentPorts } from "./agent-ports.ts";
 import { type AgentStatus, JobStats } from "./agent-status.ts";
 import { awaitsFinality, findJobsToArchive } from "./archiving.ts";
+import { authenticateCancellation } from "./cancellations.ts";
 import { type AgentEvent, decodeAgentEvent } from "./chain-reader.ts";
 import type { Effect } from "./effect.ts";
 import { createEffectRunner, type EffectRunner } from "./effect-runner.ts";
@@ -230,6 +231,7 @@ class ProviderAgent implements Agent {
       outbox.run(signal),
       // Wait for the current chain time: an offer based on a stale time would already be expired.
       caughtUp.then(() => this.#requests.run(signal)),
+      this.#watchCancellations(relays, signal),
       this.#watchRequests(relays, signal),
       ...sources.map((source) => caughtUp.then(() => this.#followFinality(source, signal))),
       this.#redeliveries.watchSettled(relays, signal),
@@ -411,6 +413,23 @@ class ProviderAgent implements Agent {
     if (reason !== undefined && this.#stallReason === undefined) logger.error("finality_stands_still", { reason });
     if (reason === undefined && this.#stallReason !== undefined) logger.info("finality_moves_again");
     this.#stallReason = reason;
+  }
+
+  async #watchCancellations(relays: RelayClient, signal: AbortSignal): Promise<void> {
+    for await (const envelope of relays.subscribe(CANCELLATIONS_TOPIC, { signal })) {
+      const cancellation = await authenticateCancellation(envelope, this.#ports.domain);
+      if (cancellation !== undefined) this.#cancel(cancellation.jobId);
+    }
+  }
+
+  #cancel(jobId: Hex): void {
+    this.#requests.cancel(jobId);
+    if (!this.#store.has(jobId) || this.#store.isCanceled(jobId)) return;
+
+    this.#store.markCanceled(jobId);
+    this.#ports.logger.info("offer_released", { jobId });
+    this.#requests.skipBackoff();
+    this.#capacityFreed.fire();
   }
 
   async #watchRequests(relays: RelayClient, signal: AbortSignal): Promise<void> {

@@ -1,6 +1,7 @@
 import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
 import { findBacklogProblem } from "./accepting.ts";
 import type { AgentPorts } from "./agent-ports.ts";
+import { releaseCanceledOffers } from "./cancellations.ts";
 import { judgeRequest, type RequestJudgement } from "./judge-request.ts";
 import { getOfferKeyPair } from "./offer-key.ts";
 import type { OrderRequests } from "./orders/order-requests.ts";
@@ -94,7 +95,7 @@ export class OfferMaker {
     const { orders } = this.#host;
     const problem = await orders?.findProblem(request, signal);
     if (problem !== undefined) return { takes: false, reasons: [problem] };
-    const state = this.#host.getState();
+    const state = releaseCanceledOffers(this.#host.getState(), this.#store.isCanceled);
     const stallReason = this.#host.getStallReason();
     if (state.horizons === undefined)
       throw new RetryableError(
@@ -130,6 +131,8 @@ export class OfferMaker {
   /** Whether the request needs no new offer right now. */
   isDone(jobId: Hex): boolean {
     if (!this.#store.has(jobId)) return false;
+    if (this.#store.isCanceled(jobId)) return true;
+
     const job = this.#host.getState().jobs.get(jobId);
     if (job === undefined) {
       const last = this.#store.getEntries(jobId).at(-1);

@@ -31,6 +31,8 @@ export type RequestQueue = {
   addAnnounced(request: Request): void;
   /** Adds the requirements document of an on-chain request. Anyone may send it, before or after the announcement. */
   addRequirements(requirements: Requirements): void;
+  /** Makes no more offers for a request, even if it only arrives later. */
+  cancel(jobId: Hex): void;
   /** Evaluates a request without making an offer. */
   wouldTake(request: Request, requirements: Requirements, signal: AbortSignal): Promise<WouldTake>;
   /** Reconsiders every temporarily rejected request at the next tick. */
@@ -53,6 +55,8 @@ const temporaryReasons: ReadonlySet<string> = new Set([
   "FINALITY_STANDS_STILL",
   "WORKERS_BUSY",
 ]);
+
+const CANCELED: Reason = { code: "JOB_CANCELED", message: "the requester canceled the request" };
 
 /** Anyone can send requests for free, so memory use must be bounded. */
 const MAX_REMEMBERED = 2000;
@@ -125,6 +129,8 @@ export function createRequestQueue(input: {
   const getOwner = (request: Request): string => (input.getConsumer?.(request) ?? request.requester).toLowerCase();
   const isNewest = (jobId: Hex, request: Request): boolean => newest.get(getOwner(request)) === jobId;
 
+  const isCanceled = (jobId: Hex): boolean => refused.get(jobId)?.includes(CANCELED) === true;
+
   const refuse = (jobId: Hex, reasons: readonly Reason[]): void => {
     if (!refused.has(jobId)) logger.info("request_refused", { jobId, reasons });
     remember(refused, jobId, reasons);
@@ -137,7 +143,7 @@ export function createRequestQueue(input: {
     signal: AbortSignal,
     rejected?: Rejected,
   ): Promise<void> => {
-    if (input.isKnown(jobId)) return;
+    if (input.isKnown(jobId) || isCanceled(jobId)) return;
     const invalid = findStaticProblem(request, requirements);
     const hopeless = invalid === undefined ? input.judgePolicy(request, requirements) : [invalid];
     if (hopeless !== undefined) return refuse(jobId, hopeless);
@@ -149,6 +155,7 @@ export function createRequestQueue(input: {
       logger.warn("request_not_judged", { jobId, error });
       judgement = { takes: false, reasons: [{ code: "FACTS_UNAVAILABLE", message: "the chain could not be read" }] };
     }
+    if (isCanceled(jobId)) return;
     if (judgement.takes) {
       refused.delete(jobId);
       if (!input.isKnown(jobId)) input.offer(jobId, request, requirements, judgement);
@@ -203,6 +210,7 @@ export function createRequestQueue(input: {
       if (requirements !== undefined) enqueue(request, requirements);
       else remember(announced, jobIdOf(request, domain), request);
     },
+    cancel: (jobId) => remember(refused, jobId, [CANCELED]),
     async wouldTake(request, requirements, signal) {
       const invalid = findStaticProblem(request, requirements);
       if (invalid !== undefined) return { takes: false, reasons: [invalid] };

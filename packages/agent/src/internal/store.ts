@@ -16,6 +16,7 @@ CREATE TABLE IF NOT EXISTS open_job (job_id TEXT PRIMARY KEY) STRICT, WITHOUT RO
 CREATE TABLE IF NOT EXISTS resting_job (job_id TEXT PRIMARY KEY, settled_at INTEGER NOT NULL) STRICT, WITHOUT ROWID;
 CREATE INDEX IF NOT EXISTS resting_by_time ON resting_job (settled_at);
 CREATE TABLE IF NOT EXISTS offer_seed (job_id TEXT PRIMARY KEY, seed BLOB NOT NULL) STRICT, WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS canceled_request (job_id TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS result (job_id TEXT PRIMARY KEY, bytes BLOB NOT NULL) STRICT, WITHOUT ROWID;`;
 
 /** The agent's tables, apart from the follower's cursor and the outbox. */
@@ -35,6 +36,9 @@ export type AgentStore = {
   listArchived(until: number): Hex[];
   isArchived(jobId: Hex): boolean;
   unarchive(jobId: Hex): void;
+  /** Notes that the requester canceled a request that got an offer. */
+  markCanceled(jobId: Hex): void;
+  isCanceled(jobId: Hex): boolean;
   /** 32 random bytes that the offer's key is derived from together with the agent's secret. */
   getSeed(jobId: Hex): Uint8Array | undefined;
   /** Stores a job's seed, unless it already has one. */
@@ -73,6 +77,8 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
   const selectKnown = db.prepare("SELECT 1 FROM journal WHERE job_id = ? LIMIT 1");
   const countEntries = db.prepare("SELECT coalesce(max(seq), 0) AS n FROM journal");
   const countOpen = db.prepare("SELECT count(*) AS n FROM open_job");
+  const insertCanceled = db.prepare("INSERT INTO canceled_request VALUES (?) ON CONFLICT DO NOTHING");
+  const selectCanceled = db.prepare("SELECT 1 FROM canceled_request WHERE job_id = ?");
   const selectSeed = db.prepare("SELECT seed FROM offer_seed WHERE job_id = ?");
   const insertSeed = db.prepare("INSERT INTO offer_seed VALUES (?, ?) ON CONFLICT DO NOTHING");
   const removeSeed = db.prepare("DELETE FROM offer_seed WHERE job_id = ?");
@@ -118,6 +124,8 @@ export function createAgentStore(db: DatabaseSync): AgentStore {
     isArchived: (jobId) => selectIsArchived.get(jobId) !== undefined,
     listArchived: (until) => selectArchived.all(until).map((row) => row.job_id as Hex),
     unarchive: (jobId) => void removeArchived.run(jobId),
+    markCanceled: (jobId) => void insertCanceled.run(jobId),
+    isCanceled: (jobId) => selectCanceled.get(jobId) !== undefined,
     getSeed: (jobId) => selectSeed.get(jobId)?.seed as Uint8Array | undefined,
     saveSeed: (jobId, seed) => void insertSeed.run(jobId, seed),
     deleteSeed(jobId) {

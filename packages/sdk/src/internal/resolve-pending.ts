@@ -89,6 +89,19 @@ export async function resolveTransaction(sender: JournaledSender<string>): Promi
   }
 }
 
+/** Whether an earlier transaction with this purpose has succeeded, or still could. It neither waits nor sends. */
+export async function mayTakeEffect<Purpose extends string>(
+  sender: JournaledSender<Purpose>,
+  goal: Purpose,
+): Promise<boolean> {
+  const { transactions, askedWalletAt } = await sender.load();
+  if (askedWalletAt !== undefined) return true;
+
+  const attempts = groupAttempts(transactions.filter(({ purpose }) => purpose === goal));
+  const outcomes = await Promise.all(attempts.map((attempt) => findOutcome(sender, attempt)));
+  return outcomes.some((outcome) => outcome === "possible" || (outcome !== "dead" && outcome.status === "success"));
+}
+
 /** Whether a request that the chain shows nothing of may be made again. */
 function isRepeatSafe({ client, nothingIsPending }: JournaledSender<string>): boolean {
   return nothingIsPending === true || client.hasExplicitNonces === true;

@@ -7,6 +7,7 @@ import type { RequesterContext } from "./context.ts";
 import { judgeReceived, type ReceivedOffer, readOffer } from "./examine-offer.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "./list-providers.ts";
 import { requireRecord } from "./recover-job.ts";
+import { assertNotCanceled } from "./update-record.ts";
 
 /** Options of {@link collectOffers}. */
 export type CollectOffersOptions = {
@@ -38,6 +39,8 @@ export async function* collectOffers(
   options: CollectOffersOptions = {},
 ): AsyncGenerator<ReceivedOffer, void, undefined> {
   const record = await requireRecord(context, jobId);
+  assertNotCanceled(record);
+
   const controller = new AbortController();
   const stop = (): void => controller.abort();
   options.signal?.addEventListener("abort", stop, { once: true });

@@ -26,6 +26,7 @@ import { readBacking, readFaults } from "./examine-offer.ts";
 import type { JobRecord, SentTransaction, StoredSelection } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
 import { sealKeyWraps } from "./seal-key-wraps.ts";
+import { assertNotCanceled, updateRecord, updateRecords } from "./update-record.ts";
 
 /** Options of {@link openSelectedJob}. */
 export type OpenSelectedJobOptions = {
@@ -72,7 +73,8 @@ export type OpenedJob = {
  * broadcast, and resumes an earlier call, so a job is paid for only once, even after a crash.
  *
  * @param selection Default: the stored panel.
- * @throws FatalError `SELECTION_INCOMPLETE`, `SELECTION_MISSING`, `OFFERS_REFUSED` (select again), `OFFER_DOUBTFUL` (a
+ * @throws FatalError `JOB_CANCELED`, `SELECTION_INCOMPLETE`, `SELECTION_MISSING`,
+ *   `OFFERS_REFUSED` (select again), `OFFER_DOUBTFUL` (a
  *   signer isn't proven, so select again without that offer), and the errors of `openJob` and `deposit`; RetryableError
  *   `TRANSACTION_UNKNOWN`, `PACKAGE_NOT_ON_RELAYS`, `FUNDS_MISSING`.
  */
@@ -129,12 +131,15 @@ export async function prepareOpening(
   selection: Selection | undefined,
   signal: AbortSignal | undefined,
 ): Promise<Payment> {
+  assertNotCanceled(before);
+
   const offers = selection?.chosen.map(({ offer }) => offer) ?? before.selection?.offers ?? [];
   await requireBacking(context, before, offers);
   const record = await storeSelection(context, before, selection);
   const panel = record.selection as StoredSelection;
   await requirePackage(context, record, signal);
   await validateOffers(context, record, panel);
+  assertNotCanceled(await requireRecord(context, record.jobId));
   signal?.throwIfAborted();
 
   const { request } = record;
@@ -176,6 +181,7 @@ async function resumeEarlierOpen(
   });
   const sent = record.transactions.findLast(({ purpose }) => purpose === "open");
   if ((await getJob(client, { jobId })).phase !== "none") return opened(sent?.hash);
+  assertNotCanceled(record);
 
   const found = await resolvePending(createSender(context, [jobId], options), "open");
   return found === undefined ? undefined : opened(found.hash);
@@ -194,7 +200,11 @@ export function createSender(
     about: { jobId },
     load: () => requireRecord(context, jobId),
     save: async (progress) => {
-      for (const each of jobIds) await context.keyStore.put(withProgress(await requireRecord(context, each), progress));
+      await updateRecords(context, jobIds, (record) => {
+        // A transaction is journaled before its broadcast, so this is the last chance to stop it.
+        assertNotCanceled(record);
+        return withProgress(record, progress);
+      });
     },
   };
 }
@@ -237,8 +247,8 @@ async function storeSelection(
     offers: chosen,
     domain: context.domain,
   });
-  const next: JobRecord = {
-    ...record,
+  return updateRecord(context, record.jobId, (current) => ({
+    ...current,
     selection: {
       spares: selection.spares,
       offers,
@@ -247,9 +257,7 @@ async function storeSelection(
         reasons,
       })),
     },
-  };
-  await context.keyStore.put(next);
-  return next;
+  }));
 }
 
 /** An offer's signer can read the package as soon as its key wrap leaves this machine, even in a simulation. */

@@ -57,6 +57,8 @@ export type JobRecord = {
   readonly createdAtBlock: number;
   /** When the package was uploaded and the request published or announced, in Unix milliseconds. */
   readonly publishedAt?: number | undefined;
+  /** When the unpaid request was canceled, in Unix milliseconds. This store then never pays for it. */
+  readonly canceledAt?: number | undefined;
   readonly selection?: StoredSelection | undefined;
   /** What an honest provider votes, according to a local run. Any other settled result is refused. */
   readonly localVote?: { readonly outcome: number; readonly resultHash: Hex } | undefined;
@@ -97,6 +99,7 @@ const recordSchema = z.strictObject({
   createdAt: count,
   createdAtBlock: count,
   publishedAt: count.optional(),
+  canceledAt: count.optional(),
   localVote: z.strictObject({ outcome: count, resultHash: hex(32) }).optional(),
   selection: z
     .strictObject({

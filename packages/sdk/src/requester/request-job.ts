@@ -21,6 +21,7 @@ import { type PublishVia, publishRequest, uploadPackage } from "./publish.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
 import { resolveVia } from "./resolve-via.ts";
+import { assertNotCanceled, updateRecord } from "./update-record.ts";
 
 /** Parameters of {@link requestJob}. */
 export type RequestJobParameters = {
@@ -118,6 +119,8 @@ export async function continueRequest(
   signal?: AbortSignal,
 ): Promise<RequestedJob> {
   const record = await requireRecord(context, jobId);
+  assertNotCanceled(record);
+
   const packageKey = hexToBytes(record.packageKey);
   // After a restart only the files are left, but encrypting them with the stored key gives the same blocks.
   const prepared = equalBytes(parameters.prepared.packageKey, packageKey)
@@ -145,8 +148,8 @@ async function sendRequest(
   const shared = await uploadPackage(context, prepared.sharedBlocks ?? [], signal, expiry + 2 * commitWindow);
   const uploaded = await uploadPackage(context, prepared.encrypted.blocks, signal);
   const published = await publishRequest(context, record, { via, ...(signal === undefined ? {} : { signal }) });
-  const next: JobRecord = { ...record, publishedAt: context.clock.now() };
-  await context.keyStore.put(next);
+  const publishedAt = context.clock.now();
+  const next = await updateRecord(context, record.jobId, (current) => ({ ...current, publishedAt }));
   const missingRelays = context.relays.urls.filter(
     (url) => ![shared.complete, uploaded.complete, published.relays].every((having) => having.includes(url)),
   );
