@@ -50,6 +50,7 @@ export * from "./provider-terms.ts";
 export * from "./quote.ts";
 export * from "./request.ts";
 export * from "./sealed-note.ts";
+export * from "./semaphore.ts";
 export * from "./settings.ts";
 export * from "./settlement.ts";
 export * from "./shared-file.ts";

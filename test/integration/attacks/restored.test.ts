@@ -7,6 +7,7 @@ import { describe, test } from "node:test";
 import { createVoteGuard, emptyState, type VoteRecord } from "@quorate/agent";
 import {
   commitmentOf,
+  createSemaphore,
   deriveSalt,
   generateEncryptionKeyPair,
   type Hex,
@@ -24,7 +25,6 @@ import { privateKeyToAccount } from "viem/accounts";
 import type { Effect } from "../../../packages/agent/src/internal/effect.ts";
 import { createPerformer } from "../../../packages/agent/src/internal/perform.ts";
 import type { PerformPorts } from "../../../packages/agent/src/internal/perform-ports.ts";
-import { createSemaphore } from "../../../packages/agent/src/internal/semaphore.ts";
 import { emptyJob } from "../../../packages/agent/src/internal/state.ts";
 import { createAgentStore } from "../../../packages/agent/src/internal/store.ts";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "../../../packages/agent/src/testing/ports.ts";

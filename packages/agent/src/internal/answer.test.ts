@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, it } from "node:test";
 import {
   contentHashOf,
+  createSemaphore,
   derivePackageKeys,
   deriveResultKey,
   encodeFailure,
@@ -32,7 +33,6 @@ import type { RunResult } from "@quorate/sandbox";
 import { buildPackage, buildPlaces, buildRequest, testDomain, until } from "@quorate/testkit";
 import { FakeRelays } from "../testing/ports.ts";
 import { type AnswerPhase, type ComputedAnswer, computeAnswer, type SandboxPort, timeoutReport } from "./answer.ts";
-import { createSemaphore } from "./semaphore.ts";
 import { createBlockCache, type SharedBlocks } from "./shared-blocks.ts";
 
 const usage = { fuel: 10, memoryBytes: 1, outputBytes: 2, elapsedMs: 3 };

@@ -1,4 +1,4 @@
-import type { Address, Clock, Logger, MarketDomain } from "@quorate/core";
+import type { Address, Clock, Logger, MarketDomain, Semaphore } from "@quorate/core";
 import type { Outbox } from "@quorate/service";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { SandboxPort, WorkersPort } from "./answer.ts";
@@ -6,7 +6,6 @@ import type { ChainReader } from "./chain-reader.ts";
 import type { JournalEntry } from "./journal-entry.ts";
 import type { Policy } from "./policy.ts";
 import type { Message } from "./reduce.ts";
-import type { Semaphore } from "./semaphore.ts";
 import type { SharedBlocks } from "./shared-blocks.ts";
 import type { AgentState } from "./state.ts";
 import type { AgentStore } from "./store.ts";

@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { BlockHeader } from "@quorate/chain";
-import { silentLogger } from "@quorate/core";
+import { createSemaphore, silentLogger } from "@quorate/core";
 import { assertCode, fakeClock, recordingLogger, testHash, until } from "@quorate/testkit";
 import { fakeSource as source } from "../testing/ports.ts";
 import { createEffectRunner, type KeyedEffect } from "./effect-runner.ts";
 import { createHorizonTracker } from "./horizons.ts";
 import { listWaitWarnings } from "./policy-waits.ts";
-import { createSemaphore } from "./semaphore.ts";
 
 const effect = (key: string): KeyedEffect => ({ key, type: "test", jobId: "0x" });
 

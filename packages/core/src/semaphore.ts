@@ -6,7 +6,7 @@ export type Semaphore = {
    * @returns An idempotent function that releases it.
    * @throws The signal's reason.
    */
-  enter(signal: AbortSignal): Promise<() => void>;
+  enter(signal?: AbortSignal): Promise<() => void>;
   /** The number of holders and waiters. */
   load(): number;
 };
@@ -28,20 +28,20 @@ export function createSemaphore(size: number): Semaphore {
   };
   return {
     async enter(signal) {
-      signal.throwIfAborted();
+      signal?.throwIfAborted();
       if (inside < size) inside += 1;
       else
         await new Promise<void>((resolve, reject) => {
           const admit = (): void => {
-            signal.removeEventListener("abort", give);
+            signal?.removeEventListener("abort", give);
             resolve();
           };
           const give = (): void => {
             waiting.splice(waiting.indexOf(admit), 1);
-            reject(signal.reason);
+            reject(signal?.reason);
           };
           waiting.push(admit);
-          signal.addEventListener("abort", give, { once: true });
+          signal?.addEventListener("abort", give, { once: true });
         });
       return leaver();
     },
