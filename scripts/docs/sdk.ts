@@ -14,7 +14,7 @@ const INDEXED = ["sdk", "receipt-check"];
 function listEntries(libraries: readonly string[]): readonly { specifier: string; file: string }[] {
   return libraries.flatMap((name) =>
     publicEntries()
-      .filter((entry) => entry.package === name && entry.subpath !== "./internal")
+      .filter((entry) => entry.package === name && !entry.subpath.startsWith("./internal"))
       .map(({ subpath, file }) => ({ specifier: posix.join("quorate", name, subpath), file })),
   );
 }

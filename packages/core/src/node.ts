@@ -7,6 +7,7 @@ export {
   writeFileAtomicSync,
 } from "./atomic-files.ts";
 export { type FileLock, lockFile, tryLock } from "./file-lock.ts";
+export { type FileSendingStore, fileSendingStore } from "./file-sending-store.ts";
 export * from "./find-files.ts";
 export * from "./jsonc.ts";
 export { explainSqliteError, lockWithSqlite } from "./sqlite-lock.ts";

@@ -1,6 +1,13 @@
 export { type FeeInput, type Fees, planFees } from "@quorate/chain";
 export { afterCommit, inTransaction, onRollback } from "@quorate/chain/sqlite";
-export { type FileLock, lineOfMember, lockFile, readWrittenJson } from "@quorate/core/node";
+export {
+  type FileLock,
+  type FileSendingStore,
+  fileSendingStore,
+  lineOfMember,
+  lockFile,
+  readWrittenJson,
+} from "@quorate/core/node";
 export { type BackupManifest, backupState, hasDatabase, restoreState } from "./database/backup.ts";
 export { checkpointWal } from "./database/checkpoint-wal.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";
@@ -51,4 +58,3 @@ export { createOutbox } from "./outbox/outbox.ts";
 export { type GasCost, type OutboxOutlook, readGasCosts, readOutbox, type WaitingCall } from "./outbox/outlook.ts";
 export { outboxSteps } from "./outbox/steps.ts";
 export type * from "./outbox/types.ts";
-export { type FileSendingStore, fileSendingStore } from "./sending/sending-store.ts";

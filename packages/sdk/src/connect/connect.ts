@@ -1,20 +1,18 @@
 import { join } from "node:path";
-import { viemBlockSource } from "@quorate/chain";
 import { FatalError, isQuorateError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
 import type { CertifyOptions } from "../certificates/certify-job.ts";
-import { getMarketDomain } from "../client.ts";
+import { openJobClient } from "../connection/job-client.ts";
+import { readHistory } from "../connection/read-history.ts";
 import { requireAccount } from "../internal/send-call.ts";
-import { createJobClient, type JobClient } from "../jobs/client.ts";
+import type { JobClient } from "../jobs/client.ts";
 import { previewIsolated, previewOwn } from "../load/preview.ts";
 import type { Network } from "../network.ts";
 import { fileQueryStore } from "../queries/file-query-store.ts";
 import type { QueryClient } from "../queries/types.ts";
 import { fileKeyStore } from "../requester/file-key-store.ts";
 import type { PackageRunner } from "../requester/preview-package.ts";
-import { readJobs } from "../requester/read-jobs.ts";
-import { buildHistory } from "../trust/history.ts";
 import { formatAmount, requireToken, type Token } from "./amounts.ts";
 import { type ConnectionContext, type ConnectOptions, createContext } from "./context.ts";
 import { createJobCalls, type JobCalls } from "./jobs.ts";
@@ -48,11 +46,11 @@ export type Connection = JobCalls & {
  */
 export async function connect(options: ConnectOptions): Promise<Connection> {
   const context = await createContext(options);
-  const client = await openJobClient(context);
+  const client = await openJobs(context);
   return {
     network: context.network,
     address: requireAccount(context.client).address,
-    directory: context.directory,
+    directory: context.folder.path,
     client,
     queries: openQueryClient(context),
     token: context.token,
@@ -62,50 +60,32 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
   };
 }
 
-async function openJobClient(context: ConnectionContext): Promise<JobClient> {
-  const { network, client, relays, trustPolicy, runStore, logger } = context;
-  const { rpc, rpcLimits: limits, fromBlock, confirmations } = network;
+async function openJobs(context: ConnectionContext): Promise<JobClient> {
+  const { connection, folder, trustPolicy, runStore } = context;
   const { key, ...encryption } = context.encryption;
-  const sources =
-    rpc.length > 0
-      ? rpc.map((url) => viemBlockSource(url, { limits }))
-      : [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])];
-  const jobs =
-    trustPolicy.accept === "history"
-      ? await readJobs({ domain: getMarketDomain(client), sources, fromBlock, logger })
-      : [];
-  return createJobClient({
-    client,
-    relays,
-    keyStore: fileKeyStore({
-      directory: join(context.directory, "jobs"),
-      ...encryption,
-      ...(key && { key: async () => key }),
-    }),
+  return openJobClient(connection, {
+    keyStore: fileKeyStore({ directory: folder.jobs, ...encryption, ...(key && { key: async () => key }) }),
     runStore,
     trustPolicy,
-    history: buildHistory(jobs, trustPolicy, requireAccount(client).address),
-    sources,
-    fromBlock,
-    confirmations,
+    history: await readHistory(connection, trustPolicy, folder.account),
     earlierSecrets: context.secrets,
     run: (pkg, { signal = new AbortController().signal } = {}) => previewOwn(pkg, signal),
     referenceRun,
-    logger,
   });
 }
 
-function openQueryClient({ client, network, directory, encryption, runStore, logger }: ConnectionContext): QueryClient {
+function openQueryClient({ client, network, folder, encryption, runStore, logger }: ConnectionContext): QueryClient {
   const locks = toSendingStore(runStore);
   return {
     client,
     network,
-    queryStore: fileQueryStore({ directory: join(directory, "queries"), ...encryption }),
+    queryStore: fileQueryStore({ directory: join(folder.path, "queries"), ...encryption }),
     // Two processes that request a quote at once would encrypt two questions to one single-use key.
     sending: (send, queryId, signal) => locks.alone(queryId, send, signal),
     logger,
   };
 }
+
 /**
  * Unlike the command line, a library doesn't download the providers' Node. The cause's message says how to install it.
  */

@@ -1,24 +1,20 @@
-import { hkdfSync } from "node:crypto";
-import { mkdir } from "node:fs/promises";
-import { join, resolve } from "node:path";
-import { isLocalChain } from "@quorate/chain";
+import { resolve } from "node:path";
 import { type Address, addressSetting, FatalError, type Logger, silentLogger, urlSetting } from "@quorate/core";
-import { createRelayClient, type RelayClient } from "@quorate/wire";
 import * as z from "zod";
-import { getMarketDomain, type MarketClient, type Paymaster } from "../client.ts";
-import { read } from "../internal/read.ts";
-import { requireAccount } from "../internal/send-call.ts";
+import type { MarketClient, Paymaster } from "../client.ts";
+import { createConnection, type MarketConnection, withSigner } from "../connection/connection.ts";
 import { fileRunStore } from "../jobs/file-run-store.ts";
 import type { RunStore } from "../jobs/run-store.ts";
 import type { Network } from "../network.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
+import { type AccountFolder, createAccountFolder, getDefaultRoot } from "./account-folders.ts";
+import { openSendingStore } from "./account-journal.ts";
 import { loadToken, type Token } from "./amounts.ts";
 import { findNetwork, getDefaultHome } from "./find-network.ts";
-import { createMarketClient, type Wallet } from "./market-client.ts";
 import { checkOptions } from "./options.ts";
-import { toSendingStore } from "./sending-store.ts";
-import { deriveStoreSecrets } from "./store-secrets.ts";
+import { deriveStoreSecrets, toStoreKey } from "./store-secrets.ts";
 import { resolveTrust, type Trust } from "./trust.ts";
+import { connectWallet, type Wallet } from "./wallet.ts";
 
 /** Options of `connect`. */
 export type ConnectOptions = {
@@ -53,12 +49,11 @@ export type ConnectionContext = {
   readonly network: Network;
   /** The job market's client. */
   readonly client: MarketClient;
-  readonly relays: RelayClient;
+  readonly connection: MarketConnection;
   /** Undefined if neither the network nor the caller names one. */
   readonly token: Token | undefined;
   readonly trustPolicy: TrustPolicy;
-  /** The folder of this market and account. */
-  readonly directory: string;
+  readonly folder: AccountFolder;
   /** How files with keys are encrypted. Empty if the wallet can't provide a key. */
   readonly encryption: { readonly passphrase?: string; readonly key?: Uint8Array };
   /** From `deriveRequesterSecrets`. Empty with a passphrase. */
@@ -88,6 +83,7 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   checkOptions("connect", schema, options);
   const { rpc, paymaster, passphrase, home = getDefaultHome(), logger = silentLogger } = options;
   const warn = options.onWarning ?? ((message: string): void => console.warn(`quorate: ${message}`));
+
   const found = findNetwork(options.network, home);
   const network = rpc === undefined ? found.network : { ...found.network, rpc: [rpc].flat() };
   if (network.relays.length === 0)
@@ -96,51 +92,38 @@ export async function createContext(options: ConnectOptions): Promise<Connection
       "The network has no relay, and jobs need one. Add its URL to the network's relays.",
     );
   const trustPolicy = resolveTrust(options.trust, found);
-  const client = { ...(await createMarketClient(network, options.wallet)), ...(paymaster && { paymaster }) };
+
+  const { publicClient, wallet } = await connectWallet(network, options.wallet);
+  const reader = createConnection(network, publicClient, logger);
   const address = options.token ?? network.token;
-  const token = address && (await loadToken(client, address, warn));
-  const directory = await makeDirectory(options.directory ?? join(found.folder ?? home, "sdk"), client, network);
-  const secrets = passphrase === undefined ? await deriveStoreSecrets(client, directory, warn) : [];
-  const key = secrets[0] && new Uint8Array(hkdfSync("sha256", secrets[0], "", "quorate/sdk/key-store/v1", 32));
+  const token = address && (await loadToken(reader.jobs, address, warn));
+
+  const stateFolder = resolve(found.folder ?? home);
+  const root = options.directory ?? getDefaultRoot(stateFolder);
+  const owner = { account: wallet.account.address, fromBlock: network.fromBlock };
+  const folder = await createAccountFolder(root, reader.jobs, owner);
+  const sending = openSendingStore(stateFolder, folder, options.directory === undefined ? undefined : folder.path);
+  const connection = withSigner(reader, { wallet, sending, paymaster });
+
+  const secrets = passphrase === undefined ? await deriveStoreSecrets(connection.jobs, folder.path, warn) : [];
+  const key = secrets[0] && toStoreKey(secrets[0]);
   if (key === undefined && passphrase === undefined)
     warn(
-      `This wallet's signatures vary or may be seen by others, so the keys in ${directory} aren't encrypted. ` +
+      `This wallet's signatures vary or may be seen by others, so the keys in ${folder.path} aren't encrypted. ` +
         "To encrypt keys, pass a passphrase and an empty directory.",
     );
-  const runStore = fileRunStore({ directory: join(directory, "runs") });
+
   return {
     network,
-    client: { ...client, sending: toSendingStore(fileRunStore({ directory: join(directory, "sending") })) },
-    relays: createRelayClient({ urls: network.relays, domain: getMarketDomain(client), logger }),
+    client: connection.jobs,
+    connection,
     token,
     trustPolicy,
-    directory,
+    folder,
     encryption: { ...(passphrase && { passphrase }), ...(key && { key }) },
     secrets,
-    runStore,
+    runStore: fileRunStore({ directory: folder.runs }),
     logger,
     warn,
   };
-}
-
-async function makeDirectory(
-  root: string,
-  client: MarketClient,
-  { chainId, market, fromBlock }: Network,
-): Promise<string> {
-  const parts = [chainId, market.toLowerCase()];
-  // A restarted local chain has the same ID and addresses, but none of the earlier jobs.
-  if (isLocalChain(chainId))
-    parts.push((await read(client.public.getBlock({ blockNumber: BigInt(fromBlock) }))).hash.slice(2, 10));
-  const directory = resolve(root, parts.join("-"), requireAccount(client).address.toLowerCase());
-  try {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
-  } catch (cause) {
-    throw new FatalError(
-      "FILE_UNUSABLE",
-      `Can't create ${directory}. Pass a directory that you can write to, and that survives a restart.`,
-      { cause },
-    );
-  }
-  return directory;
 }

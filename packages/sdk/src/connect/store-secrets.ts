@@ -1,3 +1,4 @@
+import { hkdfSync } from "node:crypto";
 import { join } from "node:path";
 import { hasPrivateSignatures, isQuorateError, markSignaturesPrivate } from "@quorate/core";
 import type { WalletClient } from "viem";
@@ -29,6 +30,11 @@ export async function deriveStoreSecrets(
     if (isQuorateError(error, "WALLET_NOT_DETERMINISTIC")) return [];
     throw error;
   }
+}
+
+/** The key that encrypts a connection's folder, from the first of its secrets. */
+export function toStoreKey(secret: Uint8Array): Uint8Array {
+  return new Uint8Array(hkdfSync("sha256", secret, "", "quorate/sdk/key-store/v1", 32));
 }
 
 async function needsSignature(directory: string): Promise<boolean> {

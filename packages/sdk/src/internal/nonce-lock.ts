@@ -172,7 +172,10 @@ async function readNonces(
 }
 
 async function readJournal({ store, account }: JournalLocation): Promise<readonly PendingTransaction[]> {
-  const text = await store.read(account);
+  return parseJournal(await store.read(account));
+}
+
+function parseJournal(text: string | undefined): readonly PendingTransaction[] {
   if (text === undefined) return [];
   try {
     return journalSchema.parse(JSON.parse(text)) as readonly PendingTransaction[];
@@ -186,8 +189,23 @@ async function writeJournal(
   { store, account }: JournalLocation,
   journal: readonly PendingTransaction[],
 ): Promise<void> {
-  const text = JSON.stringify(journal, (_, value: unknown) => (typeof value === "bigint" ? value.toString() : value));
-  await store.write(account, text);
+  await store.write(account, encodeJournal(journal));
+}
+
+function encodeJournal(journal: readonly PendingTransaction[]): string {
+  return JSON.stringify(journal, (_, value: unknown) => (typeof value === "bigint" ? value.toString() : value));
+}
+
+/** Whether a key of a sending store holds an account's pending transactions, and not another note. */
+export function isJournalKey(key: string): boolean {
+  return /^\d+(-[0-9a-f]{8})?-0x[0-9a-f]{40}$/.test(key);
+}
+
+/** Combines copies of an account's journal. For each nonce, the entry that was signed last counts. */
+export function mergeJournals(texts: readonly (string | undefined)[]): string {
+  const entries = texts.flatMap(parseJournal).sort((a, b) => a.nonce - b.nonce || a.signedAt - b.signedAt);
+  const byNonce = new Map(entries.map((entry) => [entry.nonce, entry]));
+  return encodeJournal([...byNonce.values()]);
 }
 
 /** Finds the store and key for an account's pending transactions. */

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { fileSendingStore } from "./sending-store.ts";
+import { fileSendingStore } from "../index.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-sending-"));
 after(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,5 +1,5 @@
 // Takes an account's lock and holds it until killed.
-import { fileSendingStore } from "../sending/sending-store.ts";
+import { fileSendingStore } from "@quorate/core/node";
 
 await fileSendingStore(process.argv[2] as string).alone("1-0xd", async () => {
   process.stdout.write("ready\n");

@@ -1,17 +1,8 @@
-import { chainOf, nodeTransport } from "@quorate/chain";
+import { nodeTransport } from "@quorate/chain";
 import { FatalError, hasPrivateSignatures, markSignaturesPrivate, RetryableError } from "@quorate/core";
-import {
-  type Chain,
-  createPublicClient,
-  createWalletClient,
-  custom,
-  defineChain,
-  fallback,
-  type LocalAccount,
-  type PublicClient,
-  type WalletClient,
-} from "viem";
-import type { MarketClient } from "../client.ts";
+import { createWalletClient, custom, fallback, type LocalAccount, type PublicClient, type WalletClient } from "viem";
+import type { SigningWallet } from "../client.ts";
+import { createNetworkClient } from "../connection/public-client.ts";
 import { type EthersSigner, fromEthersSigner } from "../ethers.ts";
 import { read } from "../internal/read.ts";
 import type { Network } from "../network.ts";
@@ -20,19 +11,23 @@ import type { Network } from "../network.ts";
 export type Wallet = WalletClient | LocalAccount | EthersSigner;
 
 /**
- * Creates the client of a network's job market, and checks that wallet, endpoint and market are on the same chain.
+ * Creates viem's clients for a network, and checks that wallet, endpoint and market are on the same chain.
  * Without an endpoint in the network, it reads through the wallet.
  *
  * @throws FatalError `WALLET_MISSING`, `WRONG_CHAIN`, `USAGE_NETWORK`, `CONTRACT_MISSING`; RetryableError
  *   `NODE_UNREACHABLE`
  */
-export async function createMarketClient(network: Network, given: Wallet): Promise<MarketClient> {
-  const { chainId, market, rpc, rpcLimits, agreement, maxFeeGwei } = network;
+export async function connectWallet(
+  network: Network,
+  given: Wallet,
+): Promise<{ readonly publicClient: PublicClient; readonly wallet: SigningWallet }> {
+  const { chainId, market, rpc, rpcLimits } = network;
   const { account, own } = await inspectWallet(given);
   // A local account signs for whichever chain it's told, so its client's declared chain is all there is to check.
   if (own?.chain !== undefined) requireChain("wallet", own.chain.id, chainId);
   if (own !== undefined && (own.chain === undefined || account === undefined))
     requireChain("wallet", await getChainId(own, "wallet"), chainId);
+
   const transport =
     rpc.length > 0
       ? fallback(rpc.map((url) => nodeTransport(url, { limits: rpcLimits, timeout: 15_000, retryCount: 2 })))
@@ -42,22 +37,17 @@ export async function createMarketClient(network: Network, given: Wallet): Promi
       "USAGE_NETWORK",
       'The network file lists no RPC endpoint. Pass one: connect({ rpc: "https://…" }).',
     );
-  const chain = toChain(network);
-  const publicClient = createPublicClient({ chain, transport, pollingInterval: 1_000 }) as PublicClient;
+
+  const publicClient = createNetworkClient(network, transport);
   requireChain("RPC endpoint", await getChainId(publicClient, "RPC endpoint"), chainId);
   if ((await read(publicClient.getCode({ address: market }))) === undefined)
     throw new FatalError(
       "CONTRACT_MISSING",
       `There's no market at ${market} on chain ${chainId}. Check the network file.`,
     );
-  return {
-    public: publicClient,
-    wallet: account === undefined ? (own as WalletClient) : createWalletClient({ account, chain, transport }),
-    chainId,
-    market,
-    ...(agreement !== undefined && { agreement }),
-    ...(maxFeeGwei !== undefined && { maxFeePerGas: BigInt(Math.floor(maxFeeGwei * 1e9)) }),
-  };
+
+  const wallet = account === undefined ? own : createWalletClient({ account, chain: publicClient.chain, transport });
+  return { publicClient, wallet: wallet as SigningWallet };
 }
 
 /** Finds a wallet's local account, and its own connection to a chain. It has at least one of them. */
@@ -102,14 +92,4 @@ function requireChain(what: string, found: number, required: number): void {
       `Switch it to chain ${required}.`,
     { details: { found, required } },
   );
-}
-
-function toChain({ chainId, rpc }: Network): Chain {
-  const { coin = "ETH", title = `chain ${chainId}` } = chainOf(chainId) ?? {};
-  return defineChain({
-    id: chainId,
-    name: title,
-    nativeCurrency: { name: coin, symbol: coin, decimals: 18 },
-    rpcUrls: { default: { http: rpc } },
-  });
 }

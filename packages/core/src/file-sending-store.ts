@@ -1,9 +1,9 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { sleep } from "@quorate/chain";
-import { isQuorateError } from "@quorate/core";
-import { type FileLock, lockFile } from "@quorate/core/node";
-import { replaceSecretFile } from "../keystore/files.ts";
+import { writeFileAtomic } from "./atomic-files.ts";
+import { isQuorateError } from "./errors.ts";
+import { type FileLock, lockFile } from "./file-lock.ts";
+import { pause } from "./waiting.ts";
 
 /** Delay between lock attempts. The kernel doesn't queue waiters for these locks. */
 const PAUSE_MS = 50;
@@ -36,7 +36,7 @@ export function fileSendingStore(folder: string): FileSendingStore {
           lock = lockFile(join(folder, account));
         } catch (error) {
           if (!isQuorateError(error, "ALREADY_RUNNING")) throw error;
-          await sleep(PAUSE_MS * (1 + Math.random()), signal);
+          await pause(PAUSE_MS * (1 + Math.random()), signal);
           continue;
         }
         try {
@@ -54,6 +54,6 @@ export function fileSendingStore(folder: string): FileSendingStore {
         throw error;
       }
     },
-    write: (account, text) => replaceSecretFile(fileOf(account), text),
+    write: (account, text) => writeFileAtomic(fileOf(account), text),
   };
 }

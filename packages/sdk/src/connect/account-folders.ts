@@ -1,0 +1,99 @@
+// `connect` keeps keys and runs in ROOT/CHAIN-MARKET/ACCOUNT. The command line finds those in its state folder.
+import { readdirSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { isLocalChain } from "@quorate/chain";
+import { FatalError, type MarketDomain } from "@quorate/core";
+import { type Address, getAddress, type Hex } from "viem";
+import type { MarketClient } from "../client.ts";
+import { read } from "../internal/read.ts";
+import { sealedFiles } from "../internal/sealed-files.ts";
+
+/** The folder of one market and account. */
+export type AccountFolder = MarketDomain & {
+  readonly account: Address;
+  readonly path: string;
+  /** The key store's directory. */
+  readonly jobs: string;
+  /** The run store's directory. */
+  readonly runs: string;
+};
+
+const MARKET_NAME = /^\d+-0x[0-9a-f]{40}(-[0-9a-f]{8})?$/;
+const ACCOUNT_NAME = /^0x[0-9a-f]{40}$/;
+
+/** Where a state folder keeps its account folders. */
+export function getDefaultRoot(home: string): string {
+  return join(home, "sdk");
+}
+
+/**
+ * Creates an account's folder, unless it exists.
+ *
+ * @throws FatalError `FILE_UNUSABLE`
+ */
+export async function createAccountFolder(
+  root: string,
+  client: MarketClient,
+  { account, fromBlock }: { readonly account: Address; readonly fromBlock: number },
+): Promise<AccountFolder> {
+  const parts = [client.chainId, client.market.toLowerCase()];
+  // A restarted local chain has the same ID and addresses, but none of the earlier jobs.
+  if (isLocalChain(client.chainId)) {
+    const { hash } = await read(client.public.getBlock({ blockNumber: BigInt(fromBlock) }));
+    parts.push(hash.slice(2, 10));
+  }
+
+  const folder = toFolder(root, parts.join("-"), account.toLowerCase());
+  try {
+    await mkdir(folder.path, { recursive: true, mode: 0o700 });
+  } catch (cause) {
+    throw new FatalError(
+      "FILE_UNUSABLE",
+      `Can't create ${folder.path}. Pass a directory that you can write to, and that survives a restart.`,
+      { cause },
+    );
+  }
+  return folder;
+}
+
+/** Lists the folders that `connect` made in a state folder. */
+export function listAccountFolders(home: string): readonly AccountFolder[] {
+  const root = getDefaultRoot(home);
+  return listNames(root, MARKET_NAME).flatMap((market) =>
+    listNames(join(root, market), ACCOUNT_NAME).map((account) => toFolder(root, market, account)),
+  );
+}
+
+/** What a job's file is encrypted with. */
+export async function getJobProtection(
+  folder: AccountFolder,
+  jobId: Hex,
+): Promise<"signature" | "passphrase" | "none"> {
+  const found = await sealedFiles({ directory: folder.jobs, what: "job" }).peek(jobId);
+  if (found === undefined || "text" in found) return "none";
+  return found.open.requester === undefined ? "passphrase" : "signature";
+}
+
+function toFolder(root: string, marketName: string, accountName: string): AccountFolder {
+  const [chainId, market] = marketName.split("-");
+  const path = resolve(root, marketName, accountName);
+  return {
+    chainId: Number(chainId),
+    market: getAddress(market as string),
+    account: getAddress(accountName),
+    path,
+    jobs: join(path, "jobs"),
+    runs: join(path, "runs"),
+  };
+}
+
+function listNames(directory: string, pattern: RegExp): readonly string[] {
+  try {
+    return readdirSync(directory).filter((name) => pattern.test(name));
+  } catch (error) {
+    // Another user's backend may keep its folder here.
+    if (["ENOENT", "ENOTDIR", "EACCES"].includes((error as NodeJS.ErrnoException).code ?? "")) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,82 @@
+// The one place where a network's settings become clients. `connect`, the command line and the web app build on it.
+import { type BlockSource, viemBlockSource } from "@quorate/chain";
+import { type Logger, silentLogger } from "@quorate/core";
+import { createRelayClient, type RelayClient } from "@quorate/wire";
+import type { PublicClient, WalletClient } from "viem";
+import type { MarketClient, Paymaster } from "../client.ts";
+import type { Network } from "../network.ts";
+import type { SendingStore } from "../sending-store.ts";
+
+/** The settings of a network that a connection uses. */
+export type ConnectionSettings = Omit<Network, "tokens">;
+
+/** The clients of one network. They only read, until {@link withSigner} adds a wallet. */
+export type MarketConnection = {
+  readonly network: ConnectionSettings;
+  /** The job market's client. */
+  readonly jobs: MarketClient;
+  /** The query market's client, if the network has one. */
+  readonly queries: MarketClient | undefined;
+  readonly sources: readonly BlockSource[];
+  readonly logger: Logger;
+  /** Always the same client. It's created on first use, because only jobs need a relay. */
+  getRelays(): RelayClient;
+};
+
+/** Who pays, and where their pending transactions are. */
+export type ConnectionSigner = {
+  /** Undefined while a page has no wallet. */
+  readonly wallet: WalletClient | undefined;
+  readonly sending: SendingStore;
+  readonly paymaster?: Paymaster | undefined;
+  /** See {@link MarketClient}. */
+  readonly hasExplicitNonces?: boolean | undefined;
+};
+
+/** Creates a network's clients, without a request to it. */
+export function createConnection(
+  network: ConnectionSettings,
+  publicClient: PublicClient,
+  logger: Logger = silentLogger,
+): MarketConnection {
+  const { chainId, market, queryMarket, agreement, maxFeeGwei, rpc, rpcLimits: limits } = network;
+  const jobs: MarketClient = {
+    public: publicClient,
+    chainId,
+    market,
+    ...(agreement !== undefined && { agreement }),
+    ...(maxFeeGwei !== undefined && { maxFeePerGas: BigInt(Math.floor(maxFeeGwei * 1e9)) }),
+  };
+
+  const sources =
+    rpc.length > 0
+      ? rpc.map((url) => viemBlockSource(url, { limits }))
+      : [viemBlockSource(publicClient as Parameters<typeof viemBlockSource>[0])];
+
+  let relays: RelayClient | undefined;
+  const getRelays = (): RelayClient => {
+    relays ??= connectRelays(network, logger);
+    return relays;
+  };
+
+  return { network, jobs, queries: queryMarket && { ...jobs, market: queryMarket }, sources, logger, getRelays };
+}
+
+/** The same connection with a wallet. Both markets share the account's lock and journal. */
+export function withSigner(connection: MarketConnection, signer: ConnectionSigner): MarketConnection {
+  const { wallet, sending, paymaster, hasExplicitNonces } = signer;
+  const signing = {
+    sending,
+    ...(wallet && { wallet }),
+    ...(paymaster && { paymaster }),
+    ...(hasExplicitNonces && { hasExplicitNonces }),
+  };
+
+  const { jobs, queries } = connection;
+  return { ...connection, jobs: { ...jobs, ...signing }, queries: queries && { ...queries, ...signing } };
+}
+
+/** Creates the client of a network's relays, which needs no RPC endpoint. */
+export function connectRelays({ relays, chainId, market }: ConnectionSettings, logger: Logger): RelayClient {
+  return createRelayClient({ urls: relays, domain: { chainId, market }, logger });
+}

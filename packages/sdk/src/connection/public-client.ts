@@ -1,0 +1,27 @@
+import { chainOf, isLocalChain } from "@quorate/chain";
+import { type Chain, createPublicClient, defineChain, type PublicClient, type Transport } from "viem";
+import type { Network } from "../network.ts";
+
+/** A network's chain. Wallets show its `name`. */
+type ChainSettings = Pick<Network, "chainId" | "rpc"> & { readonly name?: string };
+
+/** Describes a network's chain to viem and to wallets. */
+export function toViemChain({ chainId, rpc, name }: ChainSettings): Chain {
+  const { coin = "ETH", title = `chain ${chainId}` } = chainOf(chainId) ?? {};
+  return defineChain({
+    id: chainId,
+    name: name ?? title,
+    nativeCurrency: { name: coin, symbol: coin, decimals: 18 },
+    rpcUrls: { default: { http: rpc } },
+    testnet: isLocalChain(chainId),
+  });
+}
+
+/**
+ * Creates a network's public client.
+ *
+ * @param transport The front end's own, because a page, a terminal and a backend wait differently for a slow endpoint.
+ */
+export function createNetworkClient(network: ChainSettings, transport: Transport, pollMs = 1_000): PublicClient {
+  return createPublicClient({ chain: toViemChain(network), transport, pollingInterval: pollMs }) as PublicClient;
+}

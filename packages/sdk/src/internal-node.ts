@@ -1,0 +1,4 @@
+// Like `internal.ts`, for what needs Node's modules.
+export { type AccountFolder, getJobProtection, listAccountFolders } from "./connect/account-folders.ts";
+export { openSendingStore } from "./connect/account-journal.ts";
+export { toStoreKey } from "./connect/store-secrets.ts";
