@@ -1,20 +1,10 @@
-import { chainOf as profileOf } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
+import { createNetworkClient, toViemChain } from "@quorate/sdk/internal";
 import { endpointName } from "@quorate/service";
 import type { LocalAccount, WalletClient } from "viem";
-import { type Chain, createPublicClient, createWalletClient, defineChain, fallback, type PublicClient } from "viem";
+import { createWalletClient, fallback, type PublicClient } from "viem";
 import type { Network } from "../state/config.ts";
 import { type Caller, interactiveTransport, RpcBackoffError } from "./interactive-transport.ts";
-
-function toViemChain(network: Pick<Network, "chainId" | "rpc">): Chain {
-  const { coin = "ETH" } = profileOf(network.chainId) ?? {};
-  return defineChain({
-    id: network.chainId,
-    name: `chain ${network.chainId}`,
-    nativeCurrency: { name: coin, symbol: coin, decimals: 18 },
-    rpcUrls: { default: { http: network.rpc } },
-  });
-}
 
 /** The settings that an RPC client needs. */
 type RpcSettings = Pick<Network, "chainId" | "rpc" | "rpcLimits">;
@@ -38,11 +28,7 @@ export function createWallet(account: LocalAccount, network: RpcSettings, caller
  * @throws RetryableError `NODE_UNREACHABLE`; FatalError `CONFIG_WRONG_CHAIN`
  */
 export async function connect(network: RpcSettings, caller: Caller): Promise<PublicClient> {
-  const client = createPublicClient({
-    chain: toViemChain(network),
-    transport: createTransport(network, caller),
-    pollingInterval: 1_000,
-  }) as PublicClient;
+  const client = createNetworkClient(network, createTransport(network, caller));
   let chainId: number;
   try {
     chainId = await client.getChainId();

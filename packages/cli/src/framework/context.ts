@@ -1,7 +1,8 @@
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import { type Address, FatalError, type Hex, isQuorateError, type Logger, shellWord } from "@quorate/core";
-import type { MarketClient } from "@quorate/sdk";
-import type { FileSendingStore, KeyAccount } from "@quorate/service";
+import type { MarketClient, SendingStore } from "@quorate/sdk";
+import type { MarketConnection } from "@quorate/sdk/internal";
+import type { KeyAccount } from "@quorate/service";
 import type { LocalAccount, PublicClient } from "viem";
 import { getStorageKeyFile, readExternalAccount, requireKeyFile } from "../account/external-accounts.ts";
 import { keyFile, keyFolder, listKeyNames, newKeyFile, readKeyAddress } from "../account/key-files.ts";
@@ -13,7 +14,7 @@ import { type Config, chooseNetwork, homeFolder, type Network, readConfig } from
 import { omitUndefined } from "./omit-undefined.ts";
 
 // Imported lazily, so that commands that only read files start faster.
-const loadRpcClients = () => import("../chain/rpc-clients.ts");
+const loadConnection = () => import("../chain/connection.ts");
 const keys = () => import("../account/keystores.ts");
 
 /** Options that every command has. */
@@ -32,10 +33,13 @@ export type GlobalOptions = {
 /** Signs with a key file or an external signer, and records the account's pending transactions in the state folder. */
 export type SigningClient = MarketClient & {
   readonly account: LocalAccount;
-  readonly sending: FileSendingStore;
+  readonly sending: SendingStore;
   /** Present if the signer broadcasts transactions itself. */
   readonly sendingWallet?: SendingWallet;
 };
+
+/** A connection with one of the state folder's accounts. */
+export type SigningConnection = MarketConnection & { readonly jobs: SigningClient };
 
 /** What a command works with. Anything that is slow or prompts the user is created on first use. */
 export type Context = {
@@ -47,7 +51,11 @@ export type Context = {
   readonly signal: AbortSignal;
   readonly options: GlobalOptions;
   network(): { readonly name: string; readonly network: Network };
-  /** RPC client for the selected network, after its chain ID has been verified. */
+  /** The read-only connection to the selected network, after its chain ID has been verified. */
+  connection(): Promise<MarketConnection>;
+  /** The same connection with the named or selected account. */
+  signingConnection(name?: string): Promise<SigningConnection>;
+  /** The connection's RPC client. */
   publicClient(): Promise<PublicClient>;
   /** Read-only job market client. */
   reader(): Promise<MarketClient>;
@@ -91,8 +99,8 @@ export function createContext(
   const logger = output.json ? createLazyLogger() : createWarningLogger(output);
   const accounts = new Map<string, Promise<KeyAccount>>();
   const passphrases = new Map<string, Promise<string>>();
-  const wallets = new Map<Address, SendingWallet>();
-  let publicClient: Promise<PublicClient> | undefined;
+  const signers = new Map<string, Promise<SigningConnection>>();
+  let connection: Promise<MarketConnection> | undefined;
   const choose = (name?: string): string => chooseAccount(config, home, name ?? options.account);
 
   const context: Context = {
@@ -103,38 +111,23 @@ export function createContext(
     signal,
     options,
     network: () => draft ?? chooseNetwork(config, options.network),
-    publicClient() {
-      const { network } = context.network();
-      publicClient ??= loadRpcClients().then(({ connect }) => connect(network, context));
-      return publicClient;
+    connection() {
+      connection ??= loadConnection().then(({ openConnection }) => openConnection(context));
+      return connection;
     },
+    async signingConnection(name) {
+      // A missing network is reported before a missing key.
+      context.network();
+      const chosen = choose(name);
+      const { openSigningConnection } = await loadConnection();
+      const opened = signers.get(chosen) ?? openSigningConnection(context, chosen);
+      signers.set(chosen, opened);
+      return await opened;
+    },
+    publicClient: async () => (await context.reader()).public,
+    reader: async () => (await context.connection()).jobs,
+    signer: async (name) => (await context.signingConnection(name)).jobs,
     next: (words) => `quorate ${words}${formatGlobalOptions(options)}`,
-    async reader() {
-      const { network } = context.network();
-      const { chainId, market, agreement } = network;
-      return {
-        public: await context.publicClient(),
-        chainId,
-        market,
-        ...(agreement === undefined ? {} : { agreement }),
-      };
-    },
-    async signer(name) {
-      const { network } = context.network();
-      const account = await context.messageSigner(name);
-      const { maxFeeGwei } = network;
-      const limit = maxFeeGwei === undefined ? {} : { maxFeePerGas: BigInt(Math.floor(maxFeeGwei * 1e9)) };
-      const sending = (await keys()).fileSendingStore(join(home, "sending"));
-      const client = { ...(await context.reader()), ...limit, sending, account };
-      const external = readExternalAccount(home, choose(name));
-      if (external?.type !== "wallet")
-        return { ...client, wallet: (await loadRpcClients()).createWallet(account, network, context) };
-      const { createSendingWallet } = await import("../signer/sending-wallet.ts");
-      const sendingWallet =
-        wallets.get(account.address) ?? createSendingWallet(external, account, client.public, client.chainId, context);
-      wallets.set(account.address, sendingWallet);
-      return { ...client, wallet: sendingWallet.client, sendingWallet, hasExplicitNonces: true };
-    },
     async messageSigner(name) {
       const external = readExternalAccount(home, choose(name));
       if (external === undefined) return await context.account(name);

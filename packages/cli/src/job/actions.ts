@@ -11,13 +11,13 @@ import { diagnose, type OfferOptions, parseWait, requireTrust, requireYes } from
 import { describeSelection, showOffer } from "./progress.ts";
 import { type RepeatOptions, repeat } from "./repeat.ts";
 import { getJobToken, withResumeHint } from "./run.ts";
-import { findJobId, readSavedJob } from "./saved-jobs.ts";
+import { findJobId, hasSavedJob } from "./saved-jobs.ts";
 
 /** `job offers` */
 export async function showOffers(context: Context, job: string, options: OfferOptions): Promise<void> {
   const { output, signal } = context;
   const jobId = findJobId(context.home, job);
-  const client = await getJobClient(context, { signs: false, judges: true });
+  const client = await getJobClient(context, { signs: false, judges: true, continues: jobId });
   const token = await getJobToken(context, jobId);
   output.progress(describeOffersWait(context, parseWait(options)));
   const { received, selection } = await gatherOffers(client, jobId, {
@@ -39,7 +39,7 @@ export async function watchJob(context: Context, job: string): Promise<void> {
   const view = await watch(context, requester, jobId).catch((error: unknown) => {
     throw withResumeHint(context, error, "watch", `job watch ${jobId}`);
   });
-  const isOurs = (await readSavedJob(context.home, jobId)) !== undefined;
+  const isOurs = hasSavedJob(context.home, jobId);
   const run = await findRun(runStore, jobId);
   const lines = describeOutcome(context, view, await getJobToken(context, jobId), isOurs, run);
   context.output.result({ ...view, attempts: run?.attempts }, lines);

@@ -1,44 +1,17 @@
-import { join } from "node:path";
-import { viemBlockSource } from "@quorate/chain";
-import { type Address, FatalError, type Hex, systemClock, unixSeconds } from "@quorate/core";
-import { buildHistory, deriveRequesterSecrets, memoryKeyStore, type Requester, readJobs } from "@quorate/sdk";
-import { createJobClient, type JobClient } from "@quorate/sdk/jobs";
-import { type FileKeyStore, fileKeyStore } from "@quorate/sdk/node";
+import { type Hex, systemClock, unixSeconds } from "@quorate/core";
+import { deriveRequesterSecrets, memoryKeyStore, type PublishVia, type Requester } from "@quorate/sdk";
+import { openJobClient, readHistory } from "@quorate/sdk/internal";
+import type { JobClient } from "@quorate/sdk/jobs";
+import { fileRunStore } from "@quorate/sdk/node";
 import { readExternalAccount } from "../account/external-accounts.ts";
-import { findKey } from "../account/key-files.ts";
 import type { Context } from "../framework/context.ts";
-import { getRelayClient } from "../network/relay-client.ts";
+import { requireRelays } from "../network/relay-client.ts";
 import { preview, runOnProvidersEngine } from "../package/preview.ts";
 import { getPrivateSigner } from "../signer/private-signer.ts";
 import { getRunStore } from "../state/run-store.ts";
 import { readTrust } from "../state/trust-file.ts";
-import { readSavedJob } from "./saved-jobs.ts";
-
-/** The purpose passed to `KeyAccount.deriveSecret` for the secret that encrypts job files. */
-const JOB_FILES = "job-files";
-
-/**
- * The store for jobs' keys and progress, encrypted with a secret derived from the requester's key. {@link readSavedJob}
- * needs no passphrase.
- */
-export function jobStore(context: Pick<Context, "home" | "storageKey">): FileKeyStore {
-  return fileKeyStore({
-    directory: join(context.home, "jobs"),
-    key: async (requester) =>
-      (await context.storageKey(requireKeyName(context.home, requester))).deriveSecret(JOB_FILES),
-  });
-}
-
-/** The key file of an account that requested a job. */
-function requireKeyName(home: string, requester: Address): string {
-  const name = findKey(home, requester);
-  if (name !== undefined) return name;
-  throw new FatalError(
-    "JOB_KEY_MISSING",
-    `The job was requested by ${requester}, and only that account's key can decrypt its file. ` +
-      "This state folder doesn't have that key. Import it with quorate account import NAME, or restore a backup.",
-  );
-}
+import { jobStore, openSdkJobStore, requireKeyName } from "./job-stores.ts";
+import { findSdkFolder, hasSavedJob, readSavedJob } from "./saved-jobs.ts";
 
 /** Now that the key is unlocked, encrypts the job files that an earlier version left in plaintext. */
 async function encryptLegacyJobs(context: Context): Promise<void> {
@@ -60,6 +33,9 @@ export type ClientNeeds = {
   readonly watches?: Hex;
   /** A job whose result is wanted, and that another machine may have requested. */
   readonly opens?: Hex;
+  /** Any other existing job that the command works on. The client gets the stores that have it. */
+  readonly continues?: Hex;
+  readonly via?: PublishVia | undefined;
 };
 
 /** Deriving the keys of jobs from other machines takes two signatures, so an external signer is asked only if needed. */
@@ -67,7 +43,7 @@ async function shouldDeriveSecrets(context: Context, { signs, opens }: ClientNee
   const { home, address } = context;
   if (!signs) return false;
   if (readExternalAccount(home, requireKeyName(home, address())) === undefined) return true;
-  if (opens === undefined || (await readSavedJob(home, opens)) !== undefined) return false;
+  if (opens === undefined || hasSavedJob(home, opens)) return false;
 
   await getPrivateSigner(context, "open the job where you requested it: this folder doesn't have its keys");
   return true;
@@ -83,42 +59,45 @@ export async function getJobClient(
   context: Context,
   options: ClientNeeds = { signs: true, judges: true },
 ): Promise<JobClient> {
+  const { home } = context;
+  const { signs, judges, watches, via } = options;
   const { network } = context.network();
-  const policy = readTrust(context.home);
-  const sources = network.rpc.map((url) => viemBlockSource(url, { limits: network.rpcLimits }));
-  const client = options.signs ? await context.signer() : await context.reader();
-  const history =
-    options.judges !== true || policy.accept !== "history"
-      ? undefined
-      : buildHistory(
-          await readJobs({
-            domain: { chainId: network.chainId, market: network.market },
-            sources,
-            fromBlock: network.fromBlock,
-            logger: context.logger,
-            signal: context.signal,
-          }),
-          policy,
-          context.address(),
-        );
-  const watched = options.watches === undefined ? undefined : await readSavedJob(context.home, options.watches);
-  const keyStore = options.watches === undefined ? jobStore(context) : memoryKeyStore();
-  if (options.signs) await encryptLegacyJobs(context);
-  return createJobClient({
-    client,
-    relays: getRelayClient(context),
-    keyStore,
-    trustPolicy: policy,
-    ...(history === undefined ? {} : { history }),
-    sources,
+  const trustPolicy = readTrust(home);
+  const connection = signs ? await context.signingConnection() : await context.connection();
+  requireRelays(context);
+
+  const needsHistory = judges === true && trustPolicy.accept === "history";
+  const history = needsHistory && (await readHistory(connection, trustPolicy, context.address(), context.signal));
+  const watched = watches && (await readSavedJob(home, watches));
+
+  const stores = await openStores(context, options);
+  if (signs) await encryptLegacyJobs(context);
+  // A job that the same key requested on another machine opens here too, if its keys can be derived again.
+  const canDerive = await shouldDeriveSecrets(context, options);
+
+  return openJobClient(connection, {
+    ...stores,
+    trustPolicy,
+    ...(history && { history }),
+    ...(via && { via }),
     fromBlock: watched?.createdAtBlock ?? network.fromBlock,
-    confirmations: network.confirmations,
-    // A job that the same key requested on another machine opens here too, if its keys can be derived again.
-    ...((await shouldDeriveSecrets(context, options)) ? { earlierSecrets: await deriveRequesterSecrets(client) } : {}),
-    logger: context.logger,
-    runStore: getRunStore(context.home),
+    earlierSecrets: canDerive ? await deriveRequesterSecrets(connection.jobs) : [],
     run: (pkg, { signal = context.signal } = {}) => preview(pkg, signal),
     referenceRun: (pkg, { signal = context.signal } = {}) => runOnProvidersEngine(pkg, signal),
     sending: context.sending,
   });
+}
+
+/** A job from the SDK stays in its own stores, so that a command and a backend see each other's progress and locks. */
+async function openStores(
+  context: Context,
+  { watches, opens, continues }: ClientNeeds,
+): Promise<Pick<JobClient, "keyStore" | "runStore">> {
+  const jobId = watches ?? opens ?? continues;
+  const folder = jobId && findSdkFolder(context.home, jobId);
+  const runStore = folder === undefined ? getRunStore(context.home) : fileRunStore({ directory: folder.runs });
+
+  if (watches !== undefined) return { runStore, keyStore: memoryKeyStore() };
+  if (jobId === undefined || folder === undefined) return { runStore, keyStore: jobStore(context) };
+  return { runStore, keyStore: await openSdkJobStore(context, folder, jobId) };
 }

@@ -35,7 +35,7 @@ import {
 import { fetchData } from "./origins.ts";
 import { confirm, type OpenOptions, parseWait, requireYes } from "./panel.ts";
 import { pinProgram } from "./pin-program.ts";
-import { parseCommitWindow, parseJobOptions, type RequestOptions, readFunds } from "./request.ts";
+import { parseCommitWindow, parseJobOptions, parseVia, type RequestOptions, readFunds } from "./request.ts";
 import { saveFiles } from "./save-result.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
 import { explainFailures, planJobs, pluralize } from "./task-trial.ts";
@@ -157,6 +157,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       token,
       wanted,
       wait: options.wait,
+      via: parseVia(options),
       agree,
       forget(number) {
         const tasks = wanted.slice(number * perJob, (number + 1) * perJob);
@@ -278,6 +279,7 @@ async function runJobs(
     readonly token: Token;
     readonly wanted: readonly number[];
     readonly wait: string | undefined;
+    readonly via: ReturnType<typeof parseVia>;
     readonly agree: (proposal: BatchProposal) => Promise<boolean>;
     /** Drops the saved results of a job that no longer counts. */
     readonly forget: (number: number) => void;
@@ -292,7 +294,7 @@ async function runJobs(
   const state = { ...saved, id, isCollected: undefined };
   // `--resume` finds the run even if no key can be unlocked now.
   writeMap(folder, state);
-  const client = await getJobClient(context);
+  const client = await getJobClient(context, { signs: true, judges: true, via: run.via });
   let known = saved.jobs;
   try {
     const batch = await runBatch(

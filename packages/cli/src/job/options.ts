@@ -72,7 +72,10 @@ export function withRequestOptions(command: Command): Command {
     .option("--no-set-votes", "have each provider sign its own commitment")
     .option("--callback <address>", "contract to call when the job settles")
     .option("--callback-gas <units>", `gas for that call (default: ${JOB_DEFAULTS.callbackGas})`)
-    .option("--via <way>", "where to publish the request: relays, chain or both", "relays")
+    .option(
+      "--via <way>",
+      "where to publish the request: relays, chain or both (default: relays, or chain for a smart account)",
+    )
     .option("--label <text>", "private label for the job (default: the program's name)")
     .option("--public", "let everyone read the program, data and result");
 }

@@ -43,7 +43,7 @@ export type RequestOptions = ProgramOptions &
     readonly setVotes?: boolean;
     readonly callback?: string;
     readonly callbackGas?: string;
-    readonly via: string;
+    readonly via?: string;
     readonly label?: string;
     readonly public?: boolean;
     /** Whether to run the program locally first. Only `job run` does. */
@@ -136,8 +136,8 @@ export function getLabel(program: string, { label }: Pick<RequestOptions, "label
 }
 
 /** Where the request is published. */
-export function parseVia({ via }: RequestOptions): "relays" | "chain" | "both" {
-  if (via === "relays" || via === "chain" || via === "both") return via;
+export function parseVia({ via }: Pick<RequestOptions, "via">): "relays" | "chain" | "both" | undefined {
+  if (via === undefined || via === "relays" || via === "chain" || via === "both") return via;
   throw new FatalError("USAGE_VIA", `--via ${via} isn't valid. Use relays, chain or both.`);
 }
 

@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
 import {
+  type CheckedResult,
   type CollectResultOptions,
   collectResult,
   findRun,
@@ -35,7 +36,7 @@ import { type Draft, draftJob, getLabel, parseVia, type RequestOptions } from ".
 import { type CertifyOptions, certify, type PackageSource, showResult } from "./result.ts";
 import { forgetRun, takeRunNote } from "./run-note.ts";
 import { type OutOptions, requireDestination } from "./save-result.ts";
-import { findJobId, readSavedJob } from "./saved-jobs.ts";
+import { findJobId, findSdkFolder, readSavedJob } from "./saved-jobs.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
 import { createOptionFormatter } from "./terms.ts";
 
@@ -109,14 +110,15 @@ export async function runProgram(
 export async function resumeJob(context: Context, job: string, options: OpenOptions & OutOptions): Promise<void> {
   const jobId = findJobId(context.home, job);
   requireDestination(options);
-  await continueRun(context, await getJobClient(context), jobId, options);
+  const client = await getJobClient(context, { signs: true, judges: true, continues: jobId });
+  await continueRun(context, client, jobId, options);
 }
 
 /** `job open` */
 export async function openJob(context: Context, job: string, options: OpenOptions): Promise<void> {
   const jobId = findJobId(context.home, job);
   requireYes(context, options);
-  const client = await getJobClient(context);
+  const client = await getJobClient(context, { signs: true, judges: true, continues: jobId });
   const kept = await readSavedJob(context.home, jobId);
   if (kept?.isSent === false) requireTrust(context);
   const token = await getJobToken(context, jobId);
@@ -138,20 +140,29 @@ export async function fetchResult(
   const jobId = findJobId(context.home, job);
   const deliveryTimeoutMs = parseWait(options);
   const client = await getJobClient(context, { signs: true, opens: jobId });
-  const onResult: CollectResultOptions["onResult"] = (result) =>
+  const show = (result: CheckedResult): Promise<void> =>
     deliverResult(context, jobId, () =>
       showResult(context, { ...result, jobId }, options, fetchPackage(context, client, jobId)),
     );
-  await requireResult(context, client, jobId, "result", { deliveryTimeoutMs, onResult }).catch((error: unknown) => {
+
+  // A backend may still come back for its result, and would pay again if its run were finished.
+  const finishesRun = findSdkFolder(context.home, jobId) === undefined;
+  try {
+    const onResult = finishesRun ? show : undefined;
+    const result = await requireResult(context, client, jobId, "result", { deliveryTimeoutMs, onResult });
+    if (!finishesRun) await show(result);
+  } catch (error) {
     if (!(error instanceof OutputLost)) throw withResumeHint(context, error, "result", `job result ${jobId}`);
-  });
+  }
 }
 
 /** `job certify` */
 export async function certifyJob(context: Context, job: string, options: CertifyOptions): Promise<void> {
   const jobId = findJobId(context.home, job);
   const client = await getJobClient(context, { signs: true, opens: jobId });
-  await certify(context, client.requester, jobId, options, () => requireResult(context, client, jobId, "certify"));
+  await certify(context, client.requester, jobId, options, async () => {
+    await requireResult(context, client, jobId, "certify");
+  });
 }
 
 export function toParameters(
@@ -308,11 +319,16 @@ async function requireResult(
   jobId: Hex,
   command: "result" | "certify",
   options: CollectResultOptions = {},
-): Promise<void> {
+): Promise<CheckedResult> {
   context.output.progress("fetching the result");
   try {
     const onEvent = (event: RunEvent): void => void (event.type === "localRun" && showLocalRun(context, event.purpose));
-    await collectResult(client, jobId, { ...options, signal: context.signal, onEvent, onWait: showWaits(context) });
+    return await collectResult(client, jobId, {
+      ...options,
+      signal: context.signal,
+      onEvent,
+      onWait: showWaits(context),
+    });
   } catch (error) {
     if (!isFinalError(error)) throw error;
     forgetRun(context.home, jobId);

@@ -1,40 +1,92 @@
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { FatalError, type Hex } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError } from "@quorate/core";
+import { type AccountFolder, listAccountFolders } from "@quorate/sdk/internal/node";
 import { fileKeyStore, type JobSummary } from "@quorate/sdk/node";
 import { matchId } from "../input/ids.ts";
 
+/** A job in the state folder. It has an `sdkFolder` if it was requested through `connect`. */
+export type SavedJob = JobSummary & { readonly sdkFolder?: AccountFolder | undefined };
+
 export type SavedJobs = {
   /** Oldest first. */
-  readonly jobs: readonly JobSummary[];
+  readonly jobs: readonly SavedJob[];
+  /** Jobs that `connect` encrypted with a passphrase, which hides their summary too. */
+  readonly locked: readonly LockedJob[];
   /** Jobs whose file can't be read, with the reason. */
   readonly damaged: readonly { readonly jobId: Hex; readonly reason: string }[];
 };
 
-/** Lists a state folder's jobs. One damaged file doesn't hide the others. */
+/** `createdAt` is when its file last changed. */
+export type LockedJob = Pick<SavedJob, "jobId" | "sdkFolder" | "createdAt">;
+
+type JobFile = { readonly jobId: Hex; readonly sdkFolder: AccountFolder | undefined };
+
+/** Lists a state folder's jobs, including the SDK's. One damaged file doesn't hide the others. */
 export async function readSavedJobs(home: string): Promise<SavedJobs> {
-  const jobs: JobSummary[] = [];
+  const jobs: SavedJob[] = [];
+  const locked: LockedJob[] = [];
   const damaged: { jobId: Hex; reason: string }[] = [];
-  for (const jobId of listJobIds(home)) {
+  for (const file of listJobFiles(home)) {
     try {
-      const job = await readSavedJob(home, jobId);
+      const job = await readSummary(home, file);
       if (job !== undefined) jobs.push(job);
+      else if (file.sdkFolder !== undefined) locked.push(toLockedJob(file.jobId, file.sdkFolder));
     } catch (error) {
-      damaged.push({ jobId, reason: error instanceof Error ? error.message : String(error) });
+      damaged.push({ jobId: file.jobId, reason: error instanceof Error ? error.message : String(error) });
     }
   }
-  return { jobs: jobs.sort((a, b) => a.createdAt - b.createdAt), damaged };
+  return { jobs: jobs.sort((a, b) => a.createdAt - b.createdAt), locked, damaged };
 }
 
-/** Reads what a state folder stores about a job, without decrypting it. */
-export function readSavedJob(home: string, jobId: Hex): Promise<JobSummary | undefined> {
-  return fileKeyStore({ directory: join(home, "jobs") }).summary(jobId);
+/** Reads what a state folder stores about a job, as far as that needs no key or passphrase. */
+export function readSavedJob(home: string, jobId: Hex): Promise<SavedJob | undefined> {
+  return readSummary(home, { jobId, sdkFolder: findSdkFolder(home, jobId) });
 }
 
-function listJobIds(home: string): Hex[] {
+/** Whether a state folder has a job's keys. */
+export function hasSavedJob(home: string, jobId: Hex): boolean {
+  return hasFile(join(home, "jobs"), jobId) || findSdkFolder(home, jobId) !== undefined;
+}
+
+/** The folder where `connect` keeps a job. Undefined for the command line's own jobs. */
+export function findSdkFolder(home: string, jobId: Hex): AccountFolder | undefined {
+  if (hasFile(join(home, "jobs"), jobId)) return undefined;
+  return listAccountFolders(home).find(({ jobs }) => hasFile(jobs, jobId));
+}
+
+function toLockedJob(jobId: Hex, sdkFolder: AccountFolder): LockedJob {
+  return { jobId, sdkFolder, createdAt: statSync(join(sdkFolder.jobs, `${jobId}.json`)).mtimeMs };
+}
+
+function hasFile(directory: string, jobId: Hex): boolean {
+  return existsSync(join(directory, `${jobId.toLowerCase()}.json`));
+}
+
+async function readSummary(home: string, { jobId, sdkFolder }: JobFile): Promise<SavedJob | undefined> {
+  if (sdkFolder === undefined) return await fileKeyStore({ directory: join(home, "jobs") }).summary(jobId);
+  try {
+    const summary = await fileKeyStore({ directory: sdkFolder.jobs }).summary(jobId);
+    return summary && { ...summary, sdkFolder };
+  } catch (error) {
+    if (isQuorateError(error, "KEY_STORE_LOCKED")) return undefined;
+    throw error;
+  }
+}
+
+function listJobFiles(home: string): readonly JobFile[] {
+  const folders = new Map<Hex, AccountFolder | undefined>();
+  for (const folder of listAccountFolders(home)) {
+    for (const jobId of listJobIds(folder.jobs)) folders.set(jobId, folder);
+  }
+  for (const jobId of listJobIds(join(home, "jobs"))) folders.set(jobId, undefined);
+  return [...folders].map(([jobId, sdkFolder]) => ({ jobId, sdkFolder }));
+}
+
+function listJobIds(directory: string): Hex[] {
   let names: string[];
   try {
-    names = readdirSync(join(home, "jobs"));
+    names = readdirSync(directory);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     throw error;
@@ -80,5 +132,6 @@ export function chooseJobId(known: readonly Hex[], text: string, where: string):
  * @throws What {@link chooseJobId} throws.
  */
 export function findJobId(home: string, text: string): Hex {
-  return chooseJobId(listJobIds(home), text, "this state folder");
+  const known = listJobFiles(home).map(({ jobId }) => jobId);
+  return chooseJobId(known, text, "this state folder");
 }

@@ -3,10 +3,11 @@ import type { Address, Hex } from "@quorate/core";
 import { type GetJobReturnType, getJob, type MarketClient } from "@quorate/sdk";
 import { getJobOutcome, readJobCosts } from "@quorate/sdk/jobs";
 import type { JobSummary } from "@quorate/sdk/node";
-import { createPublicClient } from "viem";
+import { createPublicClient, isAddressEqual } from "viem";
 import { readToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { isLocal } from "../state/config.ts";
+import type { SavedJob } from "./saved-jobs.ts";
 
 const LIST_TIMEOUT_MS = 3_000;
 
@@ -22,16 +23,18 @@ type StageOnChain = {
 /**
  * Reads the stages of jobs whose opening was signed. Returns nothing without a network or a working RPC endpoint.
  *
- * @param jobs - Oldest first.
+ * @param saved - Oldest first.
  */
 export async function readStages(
   context: Context,
-  jobs: readonly JobSummary[],
+  saved: readonly SavedJob[],
 ): Promise<ReadonlyMap<Hex, StageOnChain>> {
-  const listJobIds = jobs.map(({ jobId }) => jobId);
   const stages = new Map<Hex, StageOnChain>();
   try {
     const client = createListClient(context);
+    const jobs = saved.filter((job) => !isOnOtherMarket(job, client));
+    const listJobIds = jobs.map(({ jobId }) => jobId);
+
     // Costs aren't worth a long search.
     const search = { maxRequests: 10, signal: AbortSignal.timeout(LIST_TIMEOUT_MS) };
     const [found, costs] = await Promise.all([
@@ -60,6 +63,10 @@ export async function readTokens(context: Context, jobs: readonly JobSummary[]):
     ),
   );
   return new Map(tokens.flat());
+}
+
+function isOnOtherMarket({ sdkFolder }: SavedJob, { chainId, market }: MarketClient): boolean {
+  return sdkFolder !== undefined && (sdkFolder.chainId !== chainId || !isAddressEqual(sdkFolder.market, market));
 }
 
 function createListClient(context: Context): MarketClient {

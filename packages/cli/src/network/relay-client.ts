@@ -1,5 +1,6 @@
-import { FatalError, systemClock } from "@quorate/core";
-import { createRelayClient, type RelayClient } from "@quorate/wire";
+import { FatalError } from "@quorate/core";
+import { connectRelays } from "@quorate/sdk/internal";
+import type { RelayClient } from "@quorate/wire";
 import type { Context } from "../framework/context.ts";
 
 /**
@@ -8,6 +9,16 @@ import type { Context } from "../framework/context.ts";
  * @throws FatalError `CONFIG_NO_RELAY`
  */
 export function getRelayClient(context: Pick<Context, "network" | "logger">): RelayClient {
+  requireRelays(context);
+  return connectRelays(context.network().network, context.logger);
+}
+
+/**
+ * Checks that the selected network has a relay.
+ *
+ * @throws FatalError `CONFIG_NO_RELAY`
+ */
+export function requireRelays(context: Pick<Context, "network">): void {
   const { name, network } = context.network();
   if (network.relays.length === 0) {
     throw new FatalError(
@@ -15,10 +26,4 @@ export function getRelayClient(context: Pick<Context, "network" | "logger">): Re
       `Network "${name}" has no relay. Add one: quorate network add ${name} --relay URL.`,
     );
   }
-  return createRelayClient({
-    urls: network.relays,
-    domain: { chainId: network.chainId, market: network.market },
-    clock: systemClock,
-    logger: context.logger,
-  });
 }
