@@ -3,16 +3,20 @@ import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { type ChainProfile, type KnownToken, tokensOf } from "@quorate/chain";
 import { type LimitedNode, postJson, startLimitedNode } from "@quorate/testkit";
-import { type Address, numberToHex, parseGwei } from "viem";
+import { type Address, createWalletClient, http, numberToHex, parseEther, parseGwei } from "viem";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { plans } from "../../../bench/chaos/nodes/plans.ts";
-import { type Anvil, startAnvil } from "../../integration/chain/anvil.ts";
+import { type Anvil, localChain, startAnvil } from "../../integration/chain/anvil.ts";
 import { fund, placeTokens } from "../../integration/chain/held-tokens.ts";
 
 export type Chain = {
+  readonly id: number;
   readonly anvil: Anvil;
   readonly token: KnownToken;
   /** Starts one user's endpoints, and returns their URLs. The first refuses wide log ranges with HTTP 413. */
   addEndpoints(): Promise<readonly string[]>;
+  /** Creates an account with gas, for deploying a scenario's own contracts. */
+  addAccount(): Promise<Pick<Anvil, "public" | "wallet">>;
 };
 
 /** Starts a chain on which these accounts have gas and tokens. It ends with the test. */
@@ -65,5 +69,12 @@ export async function startChain(t: TestContext, preset: ChainProfile, accounts:
   // Infura's free plan is documented as too slow for sub-second blocks.
   const vendors = ["QuickNode", "Alchemy", preset.blockMs < 1_000 ? "Alchemy" : "Infura"];
 
-  return { anvil, token, addEndpoints: () => Promise.all(vendors.map(addEndpoint)) };
+  const addAccount: Chain["addAccount"] = async () => {
+    const account = privateKeyToAccount(generatePrivateKey());
+    await anvil.test.setBalance({ address: account.address, value: parseEther("10") });
+    const chain = { ...localChain, id: preset.chainId };
+    return { public: anvil.public, wallet: createWalletClient({ account, chain, transport: http(anvil.url) }) };
+  };
+
+  return { id: preset.chainId, anvil, token, addAccount, addEndpoints: () => Promise.all(vendors.map(addEndpoint)) };
 }

@@ -1,30 +1,16 @@
 // Launches a market of three providers with the installed package, as docs/operate describes.
-import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { ChainProfile } from "@quorate/chain";
 import type { Address } from "viem";
 import { freePorts } from "../support/free-ports.ts";
-import { createUser, type Finished, type Running, type User } from "../support/user.ts";
+import { createUser, type Running } from "../support/user.ts";
 import { startBeaconRelay } from "./beacon.ts";
 import { type Chain, startChain } from "./chain.ts";
+import { createMember, type Member } from "./member.ts";
 
-/** The most that one command may take, on the slowest chain. */
-export const TIMEOUT_MS = 1_200_000;
-
-/** Someone with a state folder and a key. A command line is split at its spaces. */
-export type Member = {
-  readonly name: string;
-  readonly address: Address;
-  /** Fails unless the command succeeds. */
-  run(line: string): Promise<Finished>;
-  start(line: string): Running;
-};
-
-export type Market<Name extends string> = {
-  /** Where all commands run. */
-  readonly folder: string;
+export type Market<Name extends string = never> = {
   readonly chain: Chain;
   readonly contracts: { readonly market: Address; readonly jobOrders: Address };
   readonly providers: readonly Member[];
@@ -32,6 +18,8 @@ export type Market<Name extends string> = {
   readonly keepers: readonly Member[];
   readonly agents: readonly Running[];
   readonly requesters: Readonly<Record<Name, Member>>;
+  /** Returns the options that let a stranger, who has only endpoints, check a certificate. */
+  addStranger(): Promise<string>;
 };
 
 /** Launches a market that these requesters have joined. It ends with the test. */
@@ -79,28 +67,16 @@ export async function launchMarket<Name extends string>(
   };
   const [agents] = await Promise.all([Promise.all(providers.map(startProvider)), ...requesters.map(addRequester)]);
 
+  const contracts = JSON.parse(readFileSync(join(user.folder, "test.network.json"), "utf8"));
   return {
-    folder: user.folder,
     chain,
-    contracts: JSON.parse(readFileSync(join(user.folder, "test.network.json"), "utf8")),
+    contracts,
     providers,
     keepers,
     agents,
     requesters: Object.fromEntries(requesters.map((member) => [member.name, member])) as Record<Name, Member>,
+    addStranger: async () => `--home stranger --market ${contracts.market} ${await getRpc()}`,
   };
-}
-
-async function createMember(user: User, name: string): Promise<Member> {
-  const env = { QUORATE_HOME: join(user.folder, name), QUORATE_PASSPHRASE: "a throwaway phrase" };
-  const options = { env, timeoutMs: TIMEOUT_MS };
-  const run = async (line: string): Promise<Finished> => {
-    const finished = await user.quorate(line.split(" "), options);
-    assert.equal(finished.code, 0, `${name}: quorate ${line}\n${finished.log}`);
-    return finished;
-  };
-
-  const { address } = JSON.parse((await run("account new me --json")).stdout);
-  return { name, address, run, start: (line) => user.start(line.split(" "), options) };
 }
 
 function enableKeeper(home: string): void {

@@ -17,11 +17,15 @@ contract PausableConsumer is OrderConsumer {
         IJobOrders jobOrders_,
         address token,
         address[] memory providers,
-        uint96 maxPrice
-    ) OrderConsumer(jobOrders_, token, providers, 2, maxPrice) {}
+        uint96 maxPrice,
+        address funder
+    ) OrderConsumer(jobOrders_, token, providers, 2, maxPrice) {
+        orderFunder = funder;
+    }
 
-    function place(bytes32 programId, bytes calldata input) external {
+    function place(bytes32 programId, bytes calldata input) external returns (bytes32) {
         lastOrderId = order(programId, input);
+        return lastOrderId;
     }
 
     function setPaused(bool paused) external {

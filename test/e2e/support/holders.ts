@@ -2,7 +2,7 @@ import { testTokenAbi } from "@quorate/abi";
 import { testTokenArtifact } from "@quorate/abi/artifacts";
 import { utf8 } from "@quorate/core";
 import type { EventsRecipe, FetchedOrigin, MarketClient } from "@quorate/sdk";
-import type { Abi, Account, Address, Hex, WalletClient } from "viem";
+import type { Abi, Account, Address, Hex, TransactionReceipt, WalletClient } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 
 /** Makes an address that has nothing yet. */
@@ -13,12 +13,12 @@ export type Contract = {
   readonly address: Address;
   readonly block: number;
   /** Sends a call, and waits until it's mined. */
-  call(functionName: string, args?: readonly unknown[]): Promise<unknown>;
+  call(functionName: string, args?: readonly unknown[]): Promise<TransactionReceipt>;
 };
 
 /** Deploys a contract with a client's wallet. */
 export async function deploy(
-  client: MarketClient,
+  client: Pick<MarketClient, "public" | "wallet">,
   { abi, bytecode }: { readonly abi: Abi; readonly bytecode: Hex },
   args: readonly unknown[],
 ): Promise<Contract> {
