@@ -13,7 +13,6 @@ import * as z from "zod";
 import { requestSchema } from "./bodies.ts";
 import type { Envelope, EnvelopeDraft } from "./envelope.ts";
 import { fromBase64, toBase64 } from "./internal/base64.ts";
-import { anySignature } from "./internal/primitives.ts";
 
 /** The topic for canceled requests. They travel unencrypted as `handover` messages, which older relays accept too. */
 export const CANCELLATIONS_TOPIC: Hex = keccak256(stringToBytes("quorate/cancellations/v1"));
@@ -26,7 +25,8 @@ export type Cancellation = {
   readonly isFromRequester: boolean;
 };
 
-const contentSchema = z.strictObject({ request: requestSchema, signature: anySignature });
+const signatureSchema = z.custom<Hex>((value) => typeof value === "string" && /^0x[0-9a-f]{128}$/.test(value));
+const contentSchema = z.strictObject({ request: requestSchema, signature: signatureSchema });
 
 /**
  * Drafts the message that cancels a request. It lasts as long as the request.

@@ -1,7 +1,7 @@
 import { silentLogger, systemClock, untilAborted } from "@quorate/core";
 import type { Outbox } from "@quorate/service";
 import { testAddress, testDomain, testHash } from "@quorate/testkit";
-import type { Envelope, RelayClient, Subscription } from "@quorate/wire";
+import { type Envelope, REQUESTS_TOPIC, type RelayClient, type Subscription } from "@quorate/wire";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { type Agent, createAgent } from "../internal/agent.ts";
 import type { AgentPorts } from "../internal/agent-ports.ts";
@@ -9,12 +9,13 @@ import type { JournalEntry } from "../internal/journal-entry.ts";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "./ports.ts";
 import type { World } from "./world.ts";
 
-/** Yields whatever is pushed to the list, until aborted. */
+/** Yields whatever is pushed to the list, until aborted. A message without a topic counts as a request. */
 export function subscribeTo(signal: AbortSignal, messages: Envelope[] = []): RelayClient["subscribe"] {
-  return () => {
+  return (topic) => {
     const read = async function* () {
       while (!signal.aborted) {
-        const next = messages.shift();
+        const index = messages.findIndex((message) => (message.topic ?? REQUESTS_TOPIC) === topic);
+        const [next] = index < 0 ? [] : messages.splice(index, 1);
         if (next === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
         else yield next;
       }
