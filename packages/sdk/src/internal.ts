@@ -11,3 +11,4 @@ export { type JobSettings, openJobClient } from "./connection/job-client.ts";
 export { createNetworkClient, toViemChain } from "./connection/public-client.ts";
 export { readHistory } from "./connection/read-history.ts";
 export { isSmartAccount } from "./internal/is-smart-account.ts";
+export { keepNewestOffers } from "./requester/newest-offers.ts";

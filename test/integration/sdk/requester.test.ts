@@ -215,18 +215,17 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     await b.offer(job, {}, { fields: { price: 1n } }); // altered after signing
     await c.offer(job, {}, { sealTo: generateEncryptionKeyPair().publicKey }); // sealed to another key
     await a.offer(job, { price: PRICE + 1n });
-    await b.offer(job, { expiry: 5 });
+    await b.offer(job, { expiry: 5 }); // left out
     await c.offer(job, { provider: me() });
     await a.offer(job, { encryptionKey: `0x${"00".repeat(32)}` });
     await stranger.offer(job);
-    const received = await collect(requester, job.jobId, 8);
+    const received = await collect(requester, job.jobId, 7);
     const told = received.map((offer) => (offer.kind === "offer" ? offer.faults.join() || "good" : offer.code));
-    assert.deepEqual(told, [
+    assert.deepEqual(told.sort(), [
       "BadSignature",
       "BadSignature",
       "OFFER_NOT_READABLE",
       "PriceAboveCeiling",
-      "Expired",
       "ProviderIsRequester",
       "ZERO_SHARED_SECRET",
       "good",
@@ -238,7 +237,7 @@ describe("a requester's client on a real chain", { timeout: 240_000 }, () => {
     const selection = await requester.selectOffers(job.jobId, received);
     assert.equal(selection.complete, false);
     assert.deepEqual(selection.chosen, []);
-    assert.equal(selection.refused.length, 6);
+    assert.equal(selection.refused.length, 4, "one per provider");
     await assertCode(requester.openJob(job.jobId, selection), "SELECTION_INCOMPLETE");
     const diagnosis = await requester.diagnoseOffers(job.jobId, received);
     assert.equal(diagnosis[0]?.code, "ALL_OFFERS_REFUSED");

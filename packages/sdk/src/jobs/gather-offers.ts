@@ -2,6 +2,7 @@ import type { RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
 import type { CollectOffersOptions } from "../requester/collect-offers.ts";
 import type { ReceivedOffer } from "../requester/examine-offer.ts";
+import { keepNewestOffers } from "../requester/newest-offers.ts";
 import type { SelectOffersOptions } from "../requester/select-panel.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
@@ -89,11 +90,14 @@ export async function gatherOffers(
 
   try {
     for await (const offer of requester.collectOffers(jobId, { signal: limit, timeoutMs })) {
-      clearTimeout(timer);
+      // Anyone can send offers that get refused, so those mustn't prolong the wait.
+      const isCandidate = offer.kind === "offer" && offer.judgement.accepted;
+      if (isCandidate) clearTimeout(timer);
       received.push(offer);
       const selection = await selectPanelAvoiding(requester, jobId, received, options);
       options.onOffer?.(offer, selection);
-      // Anyone can send an offer in another's name that gets refused, so only accepted ones count as an answer.
+      if (!isCandidate && timer !== undefined) continue;
+
       const answered = getCandidates(received).filter((provider) => !hasAddress(exclude, provider));
       const isFull = selection.missing.length === 0;
       if (isFull && answered.length >= (minOffers ?? Number.POSITIVE_INFINITY)) break;
@@ -110,15 +114,37 @@ export async function gatherOffers(
     clearTimeout(timer);
   }
   signal?.throwIfAborted();
-  return { received, selection: await selectPanelAvoiding(requester, jobId, received, options) };
+
+  const newest = keepNewestOffers(received);
+  const selection = await selectPanelAvoiding(requester, jobId, received, options);
+  if (selection.complete || !received.some(isShortOfBond)) return { received: newest, selection };
+
+  // Other jobs may have ended in the meantime, and freed the money.
+  return { received: newest, selection: await selectPreferred(requester, jobId, received, options, true) };
 }
 
-/** Selects a panel like `requester.selectOffers`, with preferences. */
-export async function selectPanelAvoiding(
+function isShortOfBond(item: ReceivedOffer): boolean {
+  return (
+    item.kind === "offer" && item.faults.some((fault) => fault === "BondExceedsFree" || fault === "BondBeyondAgent")
+  );
+}
+
+/** Selects a panel like `requester.selectOffers`, with preferences and without RPC calls. */
+export function selectPanelAvoiding(
   requester: Pick<OfferSteps, "selectOffers">,
   jobId: Hex,
   received: readonly ReceivedOffer[],
-  { exclude = [], avoid = [], refused = [], preferred = [] }: PanelPreferences = {},
+  preferences: PanelPreferences = {},
+): Promise<Selection> {
+  return selectPreferred(requester, jobId, received, preferences, false);
+}
+
+async function selectPreferred(
+  requester: Pick<OfferSteps, "selectOffers">,
+  jobId: Hex,
+  received: readonly ReceivedOffer[],
+  { exclude = [], avoid = [], refused = [], preferred = [] }: PanelPreferences,
+  recheck: boolean,
 ): Promise<Selection> {
   const offers = received
     .filter((item) => item.kind === "offer")
@@ -130,10 +156,10 @@ export async function selectPanelAvoiding(
   };
 
   const reliable = offers.filter(({ offer }) => !hasAddress(refused, offer.provider));
-  const selection = await requester.selectOffers(jobId, reliable, { rank });
+  const selection = await requester.selectOffers(jobId, reliable, { rank, recheck });
   if (selection.complete || reliable.length === offers.length) return selection;
 
-  return requester.selectOffers(jobId, offers, { rank });
+  return requester.selectOffers(jobId, offers, { rank, recheck });
 }
 
 /** The providers whose offers the trust policy accepted. */

@@ -4,9 +4,12 @@ import { getBlockHead } from "../internal/head.ts";
 import { describeClockSkew } from "./clock-skew.ts";
 import { compareTerms, describeChange, type TermsAnswer, type TermsChange } from "./compare-terms.ts";
 import type { RequesterContext } from "./context.ts";
-import { judgeReceived, type ReceivedOffer, readOffer } from "./examine-offer.ts";
+import { judgeReceived, type OpenedOffer, type ReceivedOffer, readOffer } from "./examine-offer.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "./list-providers.ts";
+import { isRenewed } from "./newest-offers.ts";
+import { OfferInbox } from "./offer-inbox.ts";
 import { requireRecord } from "./recover-job.ts";
+import { estimateChainTime, getSharedHead } from "./shared-reads.ts";
 import { assertNotCanceled } from "./update-record.ts";
 
 /** Options of {@link collectOffers}. */
@@ -17,21 +20,12 @@ export type CollectOffersOptions = {
   readonly timeoutMs?: number;
 };
 
-/** The rate limit per sender. Checking an offer costs RPC calls, and providers renew offers before they expire. */
-const MAX_PER_SENDER = 4;
-const PER_SENDER_MS = 600_000;
-
-/**
- * The limit on messages per job from providers that aren't on the allow list, so that a flood can't hide those that
- * are.
- */
-const MAX_FROM_UNLISTED = 512;
-
 /**
  * Yields a job's offers as they arrive on any relay, decrypted, verified and judged. It ends when the request expires,
- * the timeout passes, or the signal aborts.
+ * the timeout passes, or the signal aborts. Expired offers, and those that their sender has already renewed, are left
+ * out. Known providers come first.
  *
- * @throws FatalError `JOB_UNKNOWN`; RetryableError `NODE_UNREACHABLE`.
+ * @throws FatalError `JOB_UNKNOWN`, `JOB_CANCELED`; RetryableError `NODE_UNREACHABLE`.
  */
 export async function* collectOffers(
   context: RequesterContext,
@@ -45,28 +39,25 @@ export async function* collectOffers(
   const stop = (): void => controller.abort();
   options.signal?.addEventListener("abort", stop, { once: true });
   if (options.signal?.aborted) stop();
-  const head = await getBlockHead(context.client);
+  const head = await getSharedHead(context);
   const leftMs = Math.max(0, (record.request.expiry - head.timestamp) * 1000);
   // setTimeout takes at most 2^31 - 1 milliseconds.
   const timer = setTimeout(stop, Math.min(leftMs, options.timeoutMs ?? Number.POSITIVE_INFINITY, 2 ** 31 - 1));
-  const perSender = new Map<string, readonly number[]>();
-  const trusted = new Set(context.policy.allow.map(({ provider }) => provider.toLowerCase()));
-  let unlistedCount = 0;
+
+  const inbox = new OfferInbox(context, jobId);
+  const valid: Omit<OpenedOffer, "kind">[] = [];
+  const isOutdated = (opened: OpenedOffer): boolean =>
+    opened.offer.expiry <= estimateChainTime(context) || isRenewed(opened, valid);
+
   try {
-    for await (const envelope of context.relays.subscribe(jobId, { signal: controller.signal })) {
-      if (envelope.kind !== "offer") continue;
-      const sender = envelope.sender.toLowerCase();
-      const recent = (perSender.get(sender) ?? []).filter((at) => performance.now() < at + PER_SENDER_MS);
-      if (recent.length >= MAX_PER_SENDER) continue;
-      perSender.set(sender, [...recent, performance.now()]);
+    for await (const envelope of inbox.read(controller.signal)) {
       const opened = await readOffer(context, record, envelope);
-      if (opened.kind === "unusable" || !trusted.has(opened.offer.provider.toLowerCase())) {
-        unlistedCount += 1;
-        if (unlistedCount === MAX_FROM_UNLISTED + 1)
-          context.logger.warn("offers.too-many", { jobId, examined: MAX_FROM_UNLISTED });
-        if (unlistedCount > MAX_FROM_UNLISTED) continue;
-      }
+      if (opened.kind === "opened" && isOutdated(opened)) continue;
+
       const received = opened.kind === "unusable" ? opened : await judgeReceived(context, record, opened);
+      inbox.record(received);
+      if (received.kind === "offer" && received.faults.length === 0) valid.push(received);
+
       context.logger.info("offers.received", {
         jobId,
         sender: envelope.sender,

@@ -1,3 +1,4 @@
+import { jobMarketAbi } from "@quorate/abi";
 import type { QuorumReadResult } from "@quorate/chain";
 import {
   type Address,
@@ -15,15 +16,16 @@ import {
 import { type Envelope, openOffer } from "@quorate/wire";
 import { checkOffers } from "../actions/check-offers.ts";
 import { getAccount } from "../actions/get-account.ts";
-import { getStanding } from "../actions/get-standing.ts";
 import type { MarketClient } from "../client.ts";
 import { quorumRead } from "../internal/quorum-read.ts";
+import { read } from "../internal/read.ts";
 import { verifySigner } from "../internal/verify-signer.ts";
 import { getProviderHistory } from "../trust/history.ts";
 import { judgeOffer, type OfferBacking, type OfferFacts, type OfferJudgement } from "../trust/judge-offer.ts";
 import { confirmHistory } from "./confirm-history.ts";
 import { explain, type RequesterContext } from "./context.ts";
 import type { JobRecord } from "./record.ts";
+import { estimateChainTime, getSharedHead, shareRead } from "./shared-reads.ts";
 
 /** The current on-chain state of an offer's provider. */
 export type ProviderFacts = {
@@ -112,20 +114,18 @@ async function judgeOpened(
   const { client, policy, history } = context;
   const { offer } = opened;
   const { request } = record;
-  const [check, account, standing, block] = await Promise.all([
-    readFaults(context, record, offer),
-    getAccount(client, { token: request.token, account: offer.provider }),
-    getStanding(client, { provider: offer.provider }),
-    client.public.getBlock(),
+  const [check, provider] = await Promise.all([
+    quorumRead(client, (reader) => checkSingleOffer(reader, request, offer)),
+    readProviderFacts(context, request.token, offer.provider),
   ]);
   const faults = check.value;
-  const facts = { free: account.free, onProbation: standing.onProbation };
+  const facts = { free: provider.free, onProbation: provider.onProbation || faults.includes("OnProbation") };
   const known: OfferFacts = {
     request,
     faults,
     onProbation: facts.onProbation,
     history: getProviderHistory(history, offer.provider),
-    now: Number(block.timestamp),
+    now: estimateChainTime(context),
   };
   const received = { ...opened, kind: "offer" as const, faults, facts };
   const judgement = judgeOffer(policy, offer, known);
@@ -137,17 +137,22 @@ async function judgeOpened(
 
 type Faults = readonly (keyof typeof OfferFault)[];
 
-/**
- * Reads why the market would reject an offer, with a quorum of RPC endpoints if there are enough.
- *
- * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
- */
-export function readFaults(
-  { client }: RequesterContext,
-  { request }: JobRecord,
-  offer: SignedOffer,
-): Promise<QuorumReadResult<Faults>> {
-  return quorumRead(client, (reader) => checkSingleOffer(reader, request, offer));
+/** Bounds how long a lagging endpoint's answer is kept on a chain without new blocks. */
+const FACTS_MAX_AGE_MS = 15_000;
+
+/** Reads a provider's state once per block, for all jobs. */
+async function readProviderFacts(context: RequesterContext, token: Address, provider: Address): Promise<ProviderFacts> {
+  const { client } = context;
+  const head = await getSharedHead(context);
+  const call = { address: client.market, abi: jobMarketAbi, functionName: "onProbation", args: [provider] } as const;
+
+  return shareRead(client, `provider ${provider} ${token} ${head.number}`, FACTS_MAX_AGE_MS, async () => {
+    const [{ free }, onProbation] = await Promise.all([
+      getAccount(client, { token, account: provider }),
+      read(client.public.readContract(call)),
+    ]);
+    return { free, onProbation };
+  });
 }
 
 /**
@@ -164,7 +169,7 @@ const signerFaults: Faults = [
 /**
  * Gathers evidence for an offer beyond a single RPC endpoint, because whoever is trusted here gets the package.
  *
- * @param check From {@link readFaults}.
+ * @param check Why the market would reject the offer, according to a quorum read.
  * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
  */
 export async function readBacking(
@@ -194,7 +199,7 @@ export async function readBacking(
  * Asks `checkOffers` about a single offer, by putting it in a place that it accepts and filling the rest with blanks,
  * whose faults are ignored.
  */
-export async function checkSingleOffer(
+async function checkSingleOffer(
   client: MarketClient,
   request: Request,
   offer: SignedOffer,

@@ -6,11 +6,9 @@ import {
   type QuorateError,
   RetryableError,
   readPackageRoot,
-  type SignedOffer,
   termsOf,
 } from "@quorate/core";
 import type { Hex } from "viem";
-import { checkOffers } from "../actions/check-offers.ts";
 import { getJob } from "../actions/get-job.ts";
 import { encodeOpenJob } from "../actions/open-job.ts";
 import { replacedInWallet } from "../internal/await-wallet.ts";
@@ -19,10 +17,9 @@ import { type Funding, type Payment, payAndSend } from "../internal/pay-and-send
 import { resolvePending } from "../internal/resolve-pending.ts";
 import { findRevertReason } from "../internal/revert-reason.ts";
 import { type JournaledSender, withProgress } from "../internal/send-journal.ts";
-import { findBackingProblem, offerFaultReason } from "../trust/judge-offer.ts";
 import type { Selection } from "../trust/select-offers.ts";
+import { checkPanel, type Panel } from "./check-panel.ts";
 import type { RequesterContext } from "./context.ts";
-import { readBacking, readFaults } from "./examine-offer.ts";
 import type { JobRecord, SentTransaction, StoredSelection } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
 import { sealKeyWraps } from "./seal-key-wraps.ts";
@@ -133,12 +130,10 @@ export async function prepareOpening(
 ): Promise<Payment> {
   assertNotCanceled(before);
 
-  const offers = selection?.chosen.map(({ offer }) => offer) ?? before.selection?.offers ?? [];
-  await requireBacking(context, before, offers);
+  await checkPanel(context, before, getPanel(before, selection));
   const record = await storeSelection(context, before, selection);
   const panel = record.selection as StoredSelection;
   await requirePackage(context, record, signal);
-  await validateOffers(context, record, panel);
   assertNotCanceled(await requireRecord(context, record.jobId));
   signal?.throwIfAborted();
 
@@ -213,17 +208,9 @@ function storedEscrow({ request, selection }: JobRecord): bigint {
   return selection === undefined ? 0n : escrowOf(termsOf(request, selection.spares, selection.offers));
 }
 
-/**
- * Stores the panel with its key wraps before anything is sent. Encryption is randomized, and a retry should send the
- * same call.
- */
-async function storeSelection(
-  context: RequesterContext,
-  record: JobRecord,
-  selection: Selection | undefined,
-): Promise<JobRecord> {
+function getPanel(record: JobRecord, selection: Selection | undefined): Panel {
   if (selection === undefined) {
-    if (record.selection !== undefined) return record;
+    if (record.selection !== undefined) return record.selection;
     throw new FatalError(
       "SELECTION_MISSING",
       `You haven't selected providers for job ${record.jobId} yet. ` +
@@ -233,6 +220,20 @@ async function storeSelection(
   if (!selection.complete) {
     throw new FatalError("SELECTION_INCOMPLETE", `The job cannot be opened yet: ${selection.missing.join("; ")}.`);
   }
+  return { spares: selection.spares, offers: selection.chosen.map(({ offer }) => offer) };
+}
+
+/**
+ * Stores the panel with its key wraps before anything is sent. Encryption is randomized, and a retry should send the
+ * same call.
+ */
+async function storeSelection(
+  context: RequesterContext,
+  record: JobRecord,
+  selection: Selection | undefined,
+): Promise<JobRecord> {
+  if (selection === undefined) return record;
+
   const stored = record.selection;
   const chosen = selection.chosen.map(({ offer }) => offer);
   const isSame =
@@ -260,34 +261,6 @@ async function storeSelection(
   }));
 }
 
-/** An offer's signer can read the package as soon as its key wrap leaves this machine, even in a simulation. */
-async function requireBacking(
-  context: RequesterContext,
-  record: JobRecord,
-  offers: readonly SignedOffer[],
-): Promise<void> {
-  const { policy } = context;
-  const judged = await Promise.all(
-    offers.map(async (offer) => ({
-      offer,
-      doubt: findBackingProblem(
-        policy,
-        offer,
-        await readBacking(context, record, offer, await readFaults(context, record, offer)),
-      ),
-    })),
-  );
-  const bad = judged.filter(({ doubt }) => doubt !== undefined);
-  if (bad.length === 0) return;
-  throw new FatalError(
-    "OFFER_DOUBTFUL",
-    `${bad.length} of ${offers.length} offers can't be relied on. ` +
-      `${bad.map(({ offer, doubt }) => `${offer.provider}: ${doubt}`).join("; ")}. ` +
-      "Nobody got the package, and you haven't paid. Select again without them.",
-    { details: { providers: bad.map(({ offer }) => offer.provider).join(",") } },
-  );
-}
-
 /** How many blocks to look up on the relays concurrently. */
 const CHECK_CONCURRENCY = 6;
 
@@ -311,27 +284,4 @@ async function requirePackage({ relays }: RequesterContext, record: JobRecord, s
       { cause, details: { cid: record.packageCid } },
     );
   }
-}
-
-async function validateOffers(
-  context: RequesterContext,
-  { request }: JobRecord,
-  { spares, offers }: StoredSelection,
-): Promise<void> {
-  const bad = await checkOffers(context.client, { request, spares, offers });
-  if (bad.length === 0) return;
-  const words = bad.map(
-    ({ place, fault }) => `${offers[place]?.provider} (place ${place}): ${offerFaultReason(fault)}`,
-  );
-  throw new FatalError(
-    "OFFERS_REFUSED",
-    `The market would refuse ${bad.length} of ${offers.length} offers now. ${words.join("; ")}. You haven't paid. ` +
-      "Select again without them.",
-    {
-      details: {
-        providers: bad.map(({ place }) => offers[place]?.provider ?? "").join(","),
-        faults: bad.map(({ fault }) => fault).join(","),
-      },
-    },
-  );
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { type Request, Role } from "@quorate/core";
 import { parseTrustPolicy, type ReceivedOffer } from "@quorate/sdk";
-import { addOffer, getOffersState } from "./offers.ts";
+import { addOffer, type GoodOffer, getOffersState } from "./offers.ts";
 
 const jobId = `0x${"0a".repeat(32)}` as const;
 const account = (digit: number) => `0x${String(digit).repeat(40)}` as const;
@@ -65,6 +65,20 @@ describe("offers", () => {
 
   it("can't be selected once they expire", () => {
     assert.equal(getState(trusting(1, 2, 3), 1_000).selection.complete, false);
+  });
+
+  it("have one row per provider: its newest, and never a forgery in its place", () => {
+    const first = offer(1, 40n) as GoodOffer;
+    const renewed: GoodOffer = { ...first, offer: { ...first.offer, price: 45n, expiry: 2_000, signature: "0xaa" } };
+    const forged: GoodOffer = { ...first, offer: { ...first.offer, expiry: 3_000 }, faults: ["BadSignature"] };
+
+    for (const policy of [trusting(1), trusting()]) {
+      const input = { jobId, request, policy, history: new Map(), received: [renewed, first, forged], now: 500 };
+      assert.deepEqual(
+        getOffersState(input).rows.map((row) => row.received.offer),
+        [renewed.offer],
+      );
+    }
   });
 
   it("are listed once, however often they arrive", () => {

@@ -10,6 +10,7 @@ import {
   type TrustedHistory,
   type TrustPolicy,
 } from "@quorate/sdk";
+import { keepNewestOffers } from "@quorate/sdk/internal";
 import type { Hex } from "viem";
 
 /** An offer that could be read. */
@@ -35,7 +36,7 @@ export type OffersState = {
   readonly rows: readonly OfferRow[];
   readonly unusable: readonly UnusableOffer[];
   readonly selection: Selection;
-  /** The received offers, judged by the current policy. */
+  /** Each provider's newest offer, judged by the current policy. */
   readonly judged: readonly ReceivedOffer[];
 };
 
@@ -56,7 +57,7 @@ export function getOffersState(input: {
 }): OffersState {
   const { jobId, request, policy, history, received, now } = input;
   const good = received.filter((item) => item.kind === "offer");
-  const judged = good.map((item): JudgedOffer & GoodOffer => ({
+  const all = good.map((item): JudgedOffer & GoodOffer => ({
     ...item,
     judgement: judgeOffer(policy, item.offer, {
       request,
@@ -67,6 +68,7 @@ export function getOffersState(input: {
       now,
     }),
   }));
+  const judged = keepNewestOffers(all);
   const selection = selectOffers({ jobId, request, policy, offers: judged });
   const rows = judged.map((item): OfferRow => {
     const place = selection.chosen.findIndex(({ offer }) => offer.signature === item.offer.signature);
