@@ -1,8 +1,8 @@
 import type { BlockHeader, BlockSource } from "@quorate/chain";
 
 /**
- * Caches a source's latest block briefly. Each job has its own follower, so a hundred jobs would otherwise send the
- * same request a hundred times.
+ * Caches a source's latest block briefly. A requester may run several followers, which would otherwise each send the
+ * same request.
  *
  * @param maxAgeMs Measured from when the block was requested.
  */

@@ -1,13 +1,4 @@
-import {
-  deriveResultKey,
-  FatalError,
-  type Opening,
-  Outcome,
-  Pulse,
-  RetryableError,
-  unixSeconds,
-  Verdict,
-} from "@quorate/core";
+import { deriveResultKey, FatalError, type Opening, Outcome, Pulse, RetryableError, unixSeconds } from "@quorate/core";
 import { type OpeningBody, signEnvelope } from "@quorate/wire";
 import { type Hex, hexToBytes } from "viem";
 import { getJob } from "../actions/get-job.ts";
@@ -17,18 +8,11 @@ import { agreedFailure } from "./agreed-failure.ts";
 import { agreedReport } from "./agreed-report.ts";
 import { describeClockSkew } from "./clock-skew.ts";
 import { explain, type RequesterContext } from "./context.ts";
-import {
-  type DeliveryProblem,
-  type Expected,
-  type JobResult,
-  recoverSenders,
-  type SettledPanel,
-  tryDeliveries,
-} from "./deliveries.ts";
+import { type DeliveryProblem, type Expected, type JobResult, recoverSenders, tryDeliveries } from "./deliveries.ts";
 import { startDeliveryTimer } from "./delivery-timer.ts";
-import { findJobLog } from "./job-logs.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
+import { readPanel } from "./settled-panel.ts";
 import type { ChainWait } from "./wait-for-finality.ts";
 
 /** Options of {@link fetchResult}. */
@@ -44,6 +28,11 @@ export type FetchResultOptions = {
 
 const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
 const POLL_MS = 1_000;
+
+/** A requester's jobs share this many polls per interval, to stay within a relay's rate limit. */
+const MAX_POLLS = 8;
+
+const waitingJobs = new WeakMap<RequesterContext, { count: number }>();
 
 /**
  * Fetches an accepted job's result. It collects deliveries from relays, decrypts each, and verifies it against the
@@ -114,7 +103,7 @@ export async function fetchResult(
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
   if (job.outcome === Outcome.Failed) throw agreedFailure(jobId, resultKey, job.resultHashPrefix);
 
-  const panel = await readPanel(context, record);
+  const panel = await readPanel(context, record, job.resultHashPrefix);
   const done = new AbortController();
   const { deadline, isOverdue } = startDeliveryTimer(context, record, {
     settledAt: panel?.settledAt,
@@ -130,6 +119,10 @@ export async function fetchResult(
   const reach = { isReached: false };
   const delivered = new Pulse();
   void listenForDeliveries(context, jobId, senders, delivered, done.signal);
+
+  const waiting = waitingJobs.get(context) ?? { count: 0 };
+  waitingJobs.set(context, waiting);
+  waiting.count += 1;
   try {
     for (;;) {
       const result = await tryDeliveries(
@@ -157,10 +150,11 @@ export async function fetchResult(
           ? undelivered(jobId, [...tried.values()], wasRedeliveryRequested)
           : relaysUnreachable(jobId);
       }
-      await delivered.wait(limit, POLL_MS);
+      await delivered.wait(limit, POLL_MS * Math.ceil(waiting.count / MAX_POLLS));
       signal?.throwIfAborted();
     }
   } finally {
+    waiting.count -= 1;
     done.abort();
   }
 }
@@ -275,26 +269,4 @@ function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: bo
       : `The deliveries of job ${jobId} could not be fetched. ${words}. Try again later, or add relays.`,
     { details: { deliveries: problems.length } },
   );
-}
-
-/** The panel shows who voted with the quorum. Without it, deliveries are tried in any order. */
-async function readPanel(
-  context: RequesterContext,
-  record: JobRecord,
-): Promise<(SettledPanel & { readonly settledAt: number }) | undefined> {
-  const { jobId, createdAtBlock } = record;
-  try {
-    const [opened, settled] = await Promise.all([
-      findJobLog(context, jobId, "JobOpened", createdAtBlock),
-      findJobLog(context, jobId, "JobSettled", createdAtBlock),
-    ]);
-    if (opened === undefined || settled === undefined) return undefined;
-    const { resultHash, results } = settled.args;
-    const providers = opened.args.places.map(({ provider }) => provider);
-    const aligned = results.map(({ verdict }) => verdict === Verdict.Aligned);
-    return { resultHash, providers, aligned, settledAt: settled.blockNumber };
-  } catch (error) {
-    context.logger.warn("result.panel-failed", { jobId, ...explain(error) });
-    return undefined;
-  }
 }

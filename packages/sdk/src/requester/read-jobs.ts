@@ -1,7 +1,7 @@
 import { type BlockSource, createFollower, memoryStore } from "@quorate/chain";
 import { type Clock, foldJobEvent, type JobFacts, type Logger, type MarketDomain } from "@quorate/core";
 import type { Hex } from "viem";
-import { getJobEvents } from "./follow-job.ts";
+import { getJobEvents } from "./job-feed.ts";
 
 /** Parameters of {@link readJobs}. */
 export type ReadJobsParameters = {

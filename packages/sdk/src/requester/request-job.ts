@@ -21,6 +21,7 @@ import { type PublishVia, publishRequest, uploadPackage } from "./publish.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
 import { resolveVia } from "./resolve-via.ts";
+import { shareRead } from "./shared-reads.ts";
 import { assertNotCanceled, updateRecord } from "./update-record.ts";
 
 /** Parameters of {@link requestJob}. */
@@ -71,7 +72,10 @@ export async function requestJob(
 ): Promise<RequestedJob> {
   const { client, clock, keyStore, domain } = context;
   const requester = (context.contract ?? requireAccount(client)).address;
-  const [head, windowLimits] = await Promise.all([getBlockHead(client), readWindowLimits(context)]);
+  const [head, windowLimits] = await Promise.all([
+    getBlockHead(client),
+    shareRead(client, "window limits", Number.POSITIVE_INFINITY, () => readWindowLimits(context)),
+  ]);
   const secret = parameters.public === true ? publicSecret : options.secret;
   const { prepared, encryption, nonce } = await resolveKeys(context, parameters, requester, secret);
   const request = buildRequest({

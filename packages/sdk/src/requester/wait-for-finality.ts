@@ -3,6 +3,7 @@ import { pause } from "@quorate/core";
 import type { Hex } from "viem";
 import { type BlockHead, getBlockHead } from "../internal/head.ts";
 import { explain, type RequesterContext } from "./context.ts";
+import { getSharedHead, shareRead } from "./shared-reads.ts";
 
 /** What a settled job's result is waiting for. */
 export type ChainWait = {
@@ -15,6 +16,9 @@ export type ChainWait = {
   /** The estimate for finality, the timeout for a delivery, or the length of the stall. */
   readonly seconds: number;
 };
+
+/** Jobs that were settled together ask for the same block. Its timestamp only times the wait. */
+const BLOCK_MAX_AGE_MS = 15_000;
 
 type Options = {
   readonly signal: AbortSignal;
@@ -36,18 +40,22 @@ export async function waitForFinality(
   const { finality, blockMs } = getChainTimeouts(client.chainId, confirmations);
   let block: BlockHead | undefined;
 
+  const getBlock = (number: number): Promise<BlockHead> =>
+    shareRead(client, `block ${number}`, BLOCK_MAX_AGE_MS, () => getBlockHead(client, number));
+
   // Without a preset, the gap to the parent block is all there is to go by.
   const guessBlockTime = async ({ number, timestamp }: BlockHead): Promise<number> => {
     if (chainOf(client.chainId) !== undefined || number === 0) return blockMs / 1_000;
-    return Math.max(1, timestamp - (await getBlockHead(client, number - 1)).timestamp);
+    return Math.max(1, timestamp - (await getBlock(number - 1)).timestamp);
   };
 
   const readRemaining = async (): Promise<{ blocks: number; seconds: number; estimate: number }> => {
-    const head = await getBlockHead(client);
-    block ??= blockNumber === undefined ? head : await getBlockHead(client, blockNumber);
+    const head = await getSharedHead({ client, pollIntervalMs });
+    block ??= blockNumber === undefined ? head : await getBlock(blockNumber);
 
-    const depth = head.number - block.number;
-    const age = head.timestamp - block.timestamp;
+    // The shared head may be older than the block.
+    const depth = Math.max(0, head.number - block.number);
+    const age = Math.max(0, head.timestamp - block.timestamp);
     const blocks = Math.max(0, finality.blocks - depth);
     const seconds = Math.max(0, finality.seconds - age);
     const secondsPerBlock = depth > 0 && age > 0 ? age / depth : await guessBlockTime(block);

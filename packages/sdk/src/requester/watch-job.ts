@@ -7,7 +7,8 @@ import { revealJob } from "../actions/reveal-job.ts";
 import { settleJob } from "../actions/settle-job.ts";
 import { markObserved } from "../internal/observed.ts";
 import { explain, type KeeperFallback, type RequesterContext } from "./context.ts";
-import { followJob, type JobUpdate } from "./follow-job.ts";
+import { followJob } from "./follow-job.ts";
+import type { JobUpdate } from "./job-feed.ts";
 import { findJobBlock } from "./job-logs.ts";
 import {
   addMessage,
@@ -19,6 +20,7 @@ import {
 import { buildJobView, isSameView, type JobView, type KeeperActionView } from "./job-view.ts";
 import { openSelectedJob } from "./open-selected-job.ts";
 import { type KeeperPlan, planKeeperAction } from "./plan-keeper-action.ts";
+import { rememberPanel } from "./settled-panel.ts";
 
 /** Options of {@link watchJob}. */
 export type WatchJobOptions = {
@@ -96,7 +98,10 @@ export async function* watchJob(
         help: keeper.done(),
         wasOpen,
       });
-      if (now.settlementIsFinal) markObserved(context, `settled ${jobId}`);
+      if (now.settlementIsFinal) {
+        markObserved(context, `settled ${jobId}`);
+        rememberPanel(context, now);
+      }
       if (last === undefined || !isSameView(last, view)) yield view;
       last = view;
       if (now.settlementIsFinal) return;
