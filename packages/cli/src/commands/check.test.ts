@@ -87,6 +87,14 @@ test("recognizes providers on the user's trust list, and then writes a green bad
   assert.match(readFileSync(badge, "utf8"), /"quorate: accepted by 3 of 3".*#1c6b3c/s);
 });
 
+test("doesn't claim that a required provider is on the trust list", async (t) => {
+  const { home, check } = await newReader(t);
+  writeTrust(home, parseTrustPolicy({ version: 1, allow: [{ provider: market.providers[0] }] }));
+  const { text } = await check(market.certificate("42\n"), "--provider", ...market.providers);
+  assert.equal(text.match(/\(on your trust list\)/g)?.length, 1);
+  assert.equal(text.match(/\(named with --provider\)/g)?.length, 2);
+});
+
 test("exits with 0 only if every requirement is met", async (t) => {
   const { check, badge } = await newReader(t);
   const certificate = market.certificate("42\n", { prepared: makePackage(ready) });

@@ -94,11 +94,12 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
           : readTextFile(file, "certificate", MAX_CERTIFICATE_BYTES),
       );
   const { market, rpc } = await resolveTrustedMarket(context, certificate, options);
+  const knownProviders = readTrust(context.home).allow.map(({ provider }) => provider);
   const findOriginRpc = getOriginRpc(context, options, certificate.chainId);
   if (options.again === true) output.progress("running the program again here");
   const checked = await checkCertificate(certificate, {
     accepts: { chainId: certificate.chainId, market, ...required },
-    knownProviders: readTrust(context.home).allow.map(({ provider }) => provider),
+    knownProviders,
     rpc: options.offline === true ? [] : rpc,
     originRpc(chainId) {
       output.progress(`fetching the data again from chain ${chainId}`);
@@ -167,7 +168,7 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     `Job ${jobId} on chain ${certificate.chainId}`,
     ...(settlement?.providers ?? []).map(
       ({ provider, role, verdict: own, isKnown }) =>
-        `  ${role.padEnd(6)}  ${provider}  ${getVerdictName(own)}${isKnown ? "  (on your trust list)" : ""}`,
+        `  ${role.padEnd(6)}  ${provider}  ${getVerdictName(own)}${isKnown ? explainTrust(provider, knownProviders) : ""}`,
     ),
     ...(options.save === undefined ? [] : [`Saved in ${options.save}: ${shownFiles.map(([name]) => name).join(", ")}`]),
     "",
@@ -176,6 +177,11 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
     "",
     `The verdict again: ${sentence}`,
   ]);
+}
+
+function explainTrust(provider: Address, trustList: readonly Address[]): string {
+  const isListed = trustList.some((listed) => listed.toLowerCase() === provider.toLowerCase());
+  return isListed ? "  (on your trust list)" : "  (named with --provider)";
 }
 
 /** Anyone can build the certificate of a public job. */
