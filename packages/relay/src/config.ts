@@ -70,7 +70,7 @@ export const defaultLimits: RelayLimits = {
   messagesPerSender: 2_000,
   bytesPerSender: 16 * 1024 ** 2,
   perSenderAndTopic: 16,
-  requestsPerSender: 64,
+  requestsPerSender: 1_000,
   messageLifetimeS: MAX_MESSAGE_LIFETIME_S,
   profiles: 10_000,
   blockBytes: 10 * 1024 ** 3,
