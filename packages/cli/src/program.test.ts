@@ -37,6 +37,7 @@ test("has these commands, and the reference lists them all", () => {
       "resume",
       "list",
       "offers",
+      "cancel",
       "open",
       "watch",
       "result",

@@ -44,6 +44,10 @@ export async function runJobInSteps(terminal: Terminal, market: Market): Promise
   assert.deepEqual(JSON.parse(await run(`quorate job result ${jobId}`)), { square: 49 });
   assert.deepEqual(JSON.parse(await run(`quorate job resume ${jobId}`)), { square: 49 });
   assert.match(await run(`quorate job settle ${jobId}`), /accepted/);
+
+  const unwanted = JSON.parse(await run("quorate job request square.js --arg side=8 --price 150 --json"));
+  assert.equal(JSON.parse(await run(`quorate job cancel ${unwanted.jobId} --json`)).providersNotified, true);
+  assert.match(await run("quorate job list"), new RegExp(`^${unwanted.jobId.slice(0, 10)} .* canceled`, "m"));
 }
 
 export async function runBatches(terminal: Terminal, market: Market): Promise<void> {

@@ -57,6 +57,11 @@ export function jobCommand(command: Command): void {
     .action(lazyAction(async () => (await steps()).showOffers));
 
   command
+    .command("cancel <job>")
+    .description("cancel an unpaid request, so that providers release their offers")
+    .action(lazyAction(async () => (await import("../job/cancel.ts")).cancel));
+
+  command
     .command("open <job>")
     .description("choose providers, pay into escrow and start the job")
     .option(...WAIT)

@@ -13,7 +13,7 @@ import { readSavedJob } from "./saved-jobs.ts";
 /**
  * Follows a job until it's settled, and reports each change.
  *
- * @throws FatalError `JOB_NOT_OPEN`, `JOB_UNKNOWN`; RetryableError `JOB_UNSEEN`
+ * @throws FatalError `JOB_NOT_OPEN`, `JOB_CANCELED`, `JOB_UNKNOWN`; RetryableError `JOB_UNSEEN`
  */
 export async function watch(context: Context, requester: Requester, jobId: Hex): Promise<JobView> {
   const { signal } = context;
@@ -43,6 +43,9 @@ async function requireOpen(context: Context, jobId: Hex): Promise<void> {
     if (look > 1) await sleep(getPollIntervalMs({ blockMs }), context.signal);
   }
   if (job === undefined) throw unknownJob(jobId);
+  if (job.canceledAt !== undefined)
+    throw new FatalError("JOB_CANCELED", `Job ${jobId} was canceled, and you haven't paid for it. Request a new job.`);
+
   const next = context.next(`job open ${jobId.slice(0, 10)}`);
   throw new FatalError(
     "JOB_NOT_OPEN",

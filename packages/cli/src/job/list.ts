@@ -46,7 +46,7 @@ export async function listJobs(context: Context): Promise<void> {
   );
   const replaced = new Set(runs.flatMap((run) => run.replaced ?? []));
 
-  const sent = kept.filter(({ isSent }) => isSent);
+  const sent = kept.filter(({ isSent, canceledAt }) => isSent && canceledAt === undefined);
   // The chain client is only loaded if there is a paid job.
   const chain = sent.length === 0 ? undefined : await import("./stages.ts");
   const unknown = sent.filter(({ jobId }) => attempts.get(jobId)?.end === undefined);
@@ -77,8 +77,9 @@ export async function listJobs(context: Context): Promise<void> {
   );
 }
 
-function getSavedStage({ isSent, publishedAt }: Partial<SavedJob>): string {
+function getSavedStage({ isSent, publishedAt, canceledAt }: Partial<SavedJob>): string {
   if (isSent === undefined) return "encrypted";
+  if (canceledAt !== undefined) return "canceled";
   if (isSent) return "opened";
   return publishedAt === undefined ? "drafted" : "requested";
 }

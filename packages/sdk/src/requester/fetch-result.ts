@@ -13,6 +13,7 @@ import { startDeliveryTimer } from "./delivery-timer.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
 import { readPanel } from "./settled-panel.ts";
+import { assertNotCanceled } from "./update-record.ts";
 import type { ChainWait } from "./wait-for-finality.ts";
 
 /** Options of {@link fetchResult}. */
@@ -57,6 +58,7 @@ export async function fetchResult(
     ({ value }) => value.phase !== "none" && value.phase !== "open",
     { pauseMs: context.pollIntervalMs, signal },
   );
+  if (job.phase === "none") assertNotCanceled(record);
   if (job.phase === "none" || job.phase === "open") {
     throw new RetryableError(
       "JOB_NOT_SETTLED",

@@ -32,6 +32,8 @@ export type JobSummary = {
   readonly createdAtBlock: number;
   /** In Unix milliseconds. */
   readonly publishedAt?: number | undefined;
+  /** In Unix milliseconds. */
+  readonly canceledAt?: number | undefined;
   /** Whether a transaction was sent for it. */
   readonly isSent: boolean;
   /** The last moment that the job could be opened, in Unix seconds. */
@@ -65,6 +67,7 @@ const openSchema = z.object({
   createdAt: z.int(),
   createdAtBlock: z.int(),
   publishedAt: z.int().optional(),
+  canceledAt: z.int().optional(),
   isSent: z.boolean(),
   expiry: z.int(),
 });
@@ -150,6 +153,7 @@ function toSummary({
   createdAt,
   createdAtBlock,
   publishedAt,
+  canceledAt,
   transactions,
 }: JobRecord): JobSummary {
   return {
@@ -160,6 +164,7 @@ function toSummary({
     createdAt,
     createdAtBlock,
     ...(publishedAt === undefined ? {} : { publishedAt }),
+    ...(canceledAt === undefined ? {} : { canceledAt }),
     isSent: transactions.length > 0,
     expiry: request.expiry,
   };
