@@ -1,5 +1,6 @@
 import type { MarketClient, Requester, TrustPolicy } from "@quorate/sdk";
-import { createJobClient, type JobClient } from "@quorate/sdk/jobs";
+import { openJobClient } from "@quorate/sdk/internal";
+import type { JobClient } from "@quorate/sdk/jobs";
 import { useMemo } from "react";
 import { jobStore, runStore } from "../data/stores.ts";
 import { open } from "../workers/open.ts";
@@ -33,35 +34,28 @@ export function useJobClient({
   trustPolicy,
   isHelping,
 }: RequesterChoice = {}): JobClient {
-  const { jobs, relays, sources, network, account } = useSession();
+  const { connection, account } = useSession();
   const trust = useTrust();
   const { history } = trust;
   const policy = trustPolicy ?? trust.policy;
   const secrets = useSecrets();
-  const client = purse ?? jobs;
   // Another wallet would open a prompt out of the blue.
   const selfHelp = (isHelping ?? (purse !== undefined || account?.isBurner === true)) ? "late" : "off";
-  const via = purse === undefined && account?.isContract === true ? "chain" : "relays";
   const isRandom = hasRandomKeys || account?.signsPrivately !== true;
   return useMemo(() => {
     const [secret] = isRandom ? [] : (secrets ?? []);
-    return createJobClient({
-      client,
-      relays,
-      sources,
+    const paying = purse === undefined ? connection : { ...connection, jobs: purse };
+    return openJobClient(paying, {
       keyStore: jobStore,
       runStore,
       run: runInWorker,
       trustPolicy: policy,
       history,
-      fromBlock: network.fromBlock,
-      confirmations: network.confirmations,
       selfHelp,
-      via,
       makePackage: pack,
       openResult: open,
       earlierSecrets: secrets ?? [],
       ...(secret === undefined ? {} : { secret }),
     });
-  }, [client, selfHelp, via, relays, sources, policy, history, network, secrets, isRandom]);
+  }, [connection, purse, selfHelp, policy, history, secrets, isRandom]);
 }

@@ -7,18 +7,18 @@ import {
 } from "@quorate/chain";
 import { markSignaturesPrivate } from "@quorate/core";
 import { getWalletCapabilities, isContractAccount, type MarketClient } from "@quorate/sdk";
-import { createRelayClient, type RelayClient } from "@quorate/wire";
+import {
+  createConnection,
+  createNetworkClient,
+  isSmartAccount,
+  type MarketConnection,
+  toViemChain,
+  withSigner,
+} from "@quorate/sdk/internal";
+import type { RelayClient } from "@quorate/wire";
 import { useQuery } from "@tanstack/react-query";
 import { createContext, type ReactNode, use, useEffect, useMemo } from "react";
-import {
-  type Address,
-  type Chain,
-  createPublicClient,
-  defineChain,
-  fallback,
-  type PublicClient,
-  type Transport,
-} from "viem";
+import { type Address, fallback, type PublicClient, type Transport } from "viem";
 import {
   type Config,
   type Connector,
@@ -60,6 +60,7 @@ export type Session = {
   readonly network: NetworkConfig;
   readonly networkKey: string;
   readonly isLocal: boolean;
+  readonly connection: MarketConnection;
   readonly publicClient: PublicClient;
   /** The job market; with a wallet while an account is connected and on this network. */
   readonly jobs: MarketClient;
@@ -97,14 +98,14 @@ function NetworkSession({
   readonly children: ReactNode;
 }): ReactNode {
   const network = networks.selected;
-  const chain = useMemo(() => chainOf(network), [network]);
+  const reader = useMemo(() => connectNetwork(network), [network]);
   const { createConnectors } = networks;
-  const config = useMemo(() => buildConfig(network, chain, createConnectors), [network, chain, createConnectors]);
-  const hub = useMemo(() => getHubOptions(network), [network]);
+  const config = useMemo(() => buildConfig(network, createConnectors), [network, createConnectors]);
+  const hub = useMemo(() => getHubOptions(network, reader.sources), [network, reader]);
   return (
     <WagmiProvider config={config}>
       <MarketProvider options={hub}>
-        <Connected networks={networks} chain={chain}>
+        <Connected networks={networks} reader={reader}>
           {children}
         </Connected>
       </MarketProvider>
@@ -114,17 +115,15 @@ function NetworkSession({
 
 function Connected({
   networks,
-  chain,
+  reader,
   children,
 }: {
   readonly networks: Networks;
-  readonly chain: Chain;
+  readonly reader: MarketConnection;
   readonly children: ReactNode;
 }): ReactNode {
   const network = networks.selected;
-  const publicClient = useMemo(() => buildPublicClient(network, chain), [network, chain]);
-  const relays = useMemo(() => buildRelayClient(network), [network]);
-  const sources = useMemo(() => buildSources(network), [network]);
+  const publicClient = reader.jobs.public;
   const connection = useConnection();
   const address = connection.status === "connected" ? connection.address : undefined;
   const isOnWrongNetwork = address !== undefined && connection.chainId !== network.chainId;
@@ -149,22 +148,14 @@ function Connected({
   const { data: capabilities } = useQuery({
     queryKey: ["capabilities", networkKey(network), address, connector?.id],
     queryFn: async () => {
-      const { chainId, market } = network;
-      const found = await getWalletCapabilities({
-        public: publicClient,
-        chainId,
-        market,
-        wallet: walletClient as never,
-      });
-      // A smart account has no code until its first transaction. A key that can do both has delegation code.
-      const isUndeployed =
-        found.isAtomic && found.takesPaymaster && !(await publicClient.getCode({ address: address as Address }));
-      return { ...found, isUndeployed };
+      const client = { ...reader.jobs, wallet: walletClient as never };
+      const found = await getWalletCapabilities(client);
+      return { ...found, isSmart: await isSmartAccount(client, found) };
     },
     enabled: canSign && walletClient !== undefined,
   });
-  const { isAtomic = false, takesPaymaster = false, isUndeployed = false } = capabilities ?? {};
-  const isContract = isUndeployed || code.data;
+  const { isAtomic = false, takesPaymaster = false, isSmart = false } = capabilities ?? {};
+  const isContract = isSmart || code.data;
   // A contract's owners collect their signatures at a service, however they're connected.
   const signsPrivately = isContract === undefined ? undefined : !isContract && isInBrowser;
   const wallet = useMemo(
@@ -177,27 +168,23 @@ function Connected({
   }, [canSign, address, refetch]);
   const burner = isBurner(connector);
   const session = useMemo((): Session => {
-    const signing =
-      address === undefined || isOnWrongNetwork || wallet === undefined ? {} : { wallet: wallet as never };
-    const { chainId, agreement, paymaster } = network;
-    const common = {
-      public: publicClient,
-      chainId,
+    const signer = {
+      wallet: canSign ? (wallet as never) : undefined,
       sending: sendingStore,
-      ...(agreement === undefined ? {} : { agreement }),
-      ...(paymaster === undefined ? {} : { paymaster }),
-      ...signing,
+      paymaster: network.paymaster,
     };
+    const signing = withSigner(reader, signer);
     return {
       networks,
       network,
       networkKey: networkKey(network),
       isLocal: isLocalChain(network.chainId),
       publicClient,
-      jobs: { ...common, market: network.market },
-      questions: network.queryMarket === undefined ? undefined : { ...common, market: network.queryMarket },
-      relays,
-      sources,
+      connection: signing,
+      jobs: signing.jobs,
+      questions: signing.queries,
+      relays: signing.getRelays(),
+      sources: signing.sources,
       account:
         address === undefined
           ? undefined
@@ -216,8 +203,8 @@ function Connected({
     networks,
     network,
     publicClient,
-    relays,
-    sources,
+    reader,
+    canSign,
     address,
     wallet,
     walletName,
@@ -246,17 +233,6 @@ async function getWalletName(connector: Connector): Promise<string> {
   return String(session?.peer.metadata.name || connector.name).slice(0, 40);
 }
 
-function chainOf(network: NetworkConfig): Chain {
-  const { coin = "ETH" } = profileOf(network.chainId) ?? {};
-  return defineChain({
-    id: network.chainId,
-    name: network.name,
-    nativeCurrency: { name: coin, symbol: coin, decimals: 18 },
-    rpcUrls: { default: { http: network.rpc } },
-    testnet: isLocalChain(network.chainId),
-  });
-}
-
 const pollMsOfNetwork = ({ chainId }: NetworkConfig): number => {
   const profile = profileOf(chainId);
   return profile === undefined ? 1_000 : getPollIntervalMs(profile);
@@ -270,7 +246,8 @@ function buildTransport(network: NetworkConfig): Transport {
   return nodes.length === 1 && only !== undefined ? only : fallback(nodes);
 }
 
-function buildConfig(network: NetworkConfig, chain: Chain, createConnectors: CreateConnectors): Config {
+function buildConfig(network: NetworkConfig, createConnectors: CreateConnectors): Config {
+  const chain = toViemChain(network);
   return createConfig({
     chains: [chain],
     // wagmi adds the wallets that announce themselves (EIP-6963).
@@ -284,23 +261,11 @@ function buildConfig(network: NetworkConfig, chain: Chain, createConnectors: Cre
   }) as unknown as Config;
 }
 
-function buildPublicClient(network: NetworkConfig, chain: Chain): PublicClient {
-  return createPublicClient({
-    chain,
-    transport: buildTransport(network),
-    pollingInterval: pollMsOfNetwork(network),
-  }) as PublicClient;
+function connectNetwork(network: NetworkConfig): MarketConnection {
+  return createConnection(network, createNetworkClient(network, buildTransport(network), pollMsOfNetwork(network)));
 }
 
-function buildRelayClient({ relays, chainId, market }: NetworkConfig): RelayClient {
-  return createRelayClient({ urls: relays, domain: { chainId, market } });
-}
-
-function buildSources({ rpc, rpcLimits: limits }: NetworkConfig): readonly BlockSource[] {
-  return rpc.map((url) => viemBlockSource(url, { limits }));
-}
-
-function getHubOptions(network: NetworkConfig): HubOptions {
+function getHubOptions(network: NetworkConfig, sources: readonly BlockSource[]): HubOptions {
   const { chainId, market, queryMarket, fromBlock, confirmations, firstVisitBlocks, index } = network;
   return {
     key: networkKey(network),
@@ -310,7 +275,7 @@ function getHubOptions(network: NetworkConfig): HubOptions {
     fromBlock,
     confirmations,
     firstVisitBlocks,
-    sources: buildSources(network),
+    sources,
     ...(index === undefined ? {} : { index: viemBlockSource(index, { verifyHeaders: "off" }) }),
   };
 }

@@ -35,7 +35,6 @@ export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
         maxTotal,
         localRun: live.getResult(parts) ?? tried === "ran",
         label,
-        via: account?.isContract ? "chain" : "relays",
         // Each press is a new run. Nothing is paid before the form is gone, so an interrupted one costs nothing.
         id: crypto.randomUUID(),
       });
