@@ -40,6 +40,15 @@ async function launchJournaled<Purpose extends string>(
   call: EncodedCall,
   options: Pick<SendOptions, "lock" | "spends"> = {},
 ): Promise<LaunchedCall> {
+  return await withJournal(sender, purpose, (hooks) => launchCall(sender.client, call, { ...options, ...hooks }));
+}
+
+/** Runs an action with the options that journal what it sends. */
+export async function withJournal<Purpose extends string, Result>(
+  sender: JournaledSender<Purpose>,
+  purpose: Purpose,
+  action: (hooks: SendOptions) => Promise<Result>,
+): Promise<Result> {
   const { client, clock } = sender;
   const account = requireAccount(client);
   let walletHash: Hex | undefined;
@@ -48,7 +57,7 @@ async function launchJournaled<Purpose extends string>(
     const { transactions } = await sender.load();
     await sender.save({ transactions, askedWalletAt: clock.now() });
   };
-  const launchBatch = async (): Promise<LaunchedCall | undefined> => {
+  const launchBatch = async (call: EncodedCall): Promise<LaunchedCall | undefined> => {
     // From here on the batch's journal decides, also after an abort.
     isBatched = true;
     const result = await sendBatchJournaled(sender, purpose, [call]);
@@ -61,9 +70,8 @@ async function launchJournaled<Purpose extends string>(
   const unanswered = client.hasExplicitNonces === true ? (await sender.load()).askedWalletAt : undefined;
   if (account.type !== "local") await markAsked();
   try {
-    return await launchCall(client, call, {
+    return await action({
       ...getWriteOptions(sender),
-      ...options,
       launchBatch,
       onSigned: (signed) => appendTransaction(sender, { purpose, ...signed, sentAt: clock.now() }),
       onSent: async (hash) => {
@@ -208,7 +216,7 @@ export async function getApprovalCalls(
  * Sends calls as one batch with one prompt, and journals the batch ID first. Undefined if the wallet turns out not to
  * support it.
  */
-async function sendBatchJournaled<Purpose extends string>(
+export async function sendBatchJournaled<Purpose extends string>(
   sender: JournaledSender<Purpose>,
   purpose: Purpose,
   calls: readonly EncodedCall[],

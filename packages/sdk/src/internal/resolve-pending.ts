@@ -28,13 +28,13 @@ const RECEIPT_LAG_MS = 600_000;
 /**
  * Waits for earlier transactions that may still be mined.
  *
- * @param goal The purpose of the transaction that completes the operation.
+ * @param goal The purpose of the transaction that completes the operation. Without one, it waits for all.
  * @returns That transaction, if it was mined. Undefined if nothing is pending, so that a new attempt is safe.
  * @throws RetryableError `TRANSACTION_UNKNOWN` if no receipt arrives, or a wallet never reported whether it sent.
  */
 export async function resolvePending<Purpose extends string>(
   sender: JournaledSender<Purpose>,
-  goal: Purpose,
+  goal: Purpose | undefined,
 ): Promise<SentTransaction<Purpose> | undefined> {
   const { client, logger, about } = sender;
   const { transactions, askedWalletAt, askedBatch } = await sender.load();

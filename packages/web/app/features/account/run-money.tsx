@@ -38,7 +38,7 @@ export function RunMoney({
     const purse = getPurseClient(jobs, key);
     const { maxFeePerGas } = await jobs.public.estimateFeesPerGas();
     const address = purse.wallet?.account?.address ?? account.address;
-    await fundAccount(jobs, { account: address, token, amount: 0n, gas: GAS * maxFeePerGas });
+    await fundAccount(jobs, { account: address, token, amount: 0n, gas: GAS * maxFeePerGas, nothingIsPending: true });
     await emptyAccount(purse, { token, to: account.address });
     await look();
   };

@@ -122,6 +122,8 @@ async function fill(run: TaskRun, purse: MarketClient, { wallet, signal }: RunPo
     token,
     amount: funds.wallet >= maxTotal ? maxTotal : maxCost,
     gas: GAS_PER_JOB * maxFeePerGas * BigInt(jobs),
+    // The wallet asks before it pays again, and a surplus comes back when the batch ends.
+    nothingIsPending: true,
     signal,
   });
 }
