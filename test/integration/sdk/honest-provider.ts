@@ -76,14 +76,32 @@ export async function serveConcurrently(
 ): Promise<void> {
   const sending = new Mutex();
   const jobs: Promise<unknown>[] = [];
+  const take = async (request: Request | undefined): Promise<void> => {
+    if (request === undefined) return;
+    const opened = await offerFor(chain, providers, request, signal);
+    if (opened) await sending.run(() => compute(chain, relays, providers, request, opened, misbehave));
+  };
+
+  let announced = 0;
   for await (const envelope of relays.subscribe(REQUESTS_TOPIC, { signal })) {
-    if (envelope.kind !== "request") continue;
-    const { request } = envelope.body;
-    const work = (opened?: Opened) =>
-      opened && sending.run(() => compute(chain, relays, providers, request, opened, misbehave));
-    jobs.push(offerFor(chain, providers, request, signal).then(work));
+    if (envelope.kind === "request") jobs.push(take(envelope.body.request));
+    // Relays get the requirements just before a request is announced on chain.
+    if (envelope.kind === "requirements") jobs.push(waitForAnnouncement(chain, announced++, signal).then(take));
   }
   await Promise.all(jobs);
+}
+
+/** Waits for the market's announcement with this index; undefined if the signal comes first. */
+async function waitForAnnouncement(chain: Chain, index: number, signal: AbortSignal): Promise<Request | undefined> {
+  const event = getAbiItem({ abi: jobMarketAbi, name: "JobAnnounced" });
+  const { request } = await until(
+    async () => {
+      const logs = await chain.public.getLogs({ address: chain.domain.market, event, fromBlock: 0n, strict: true });
+      return logs.length > index || signal.aborted ? { request: logs[index]?.args.request } : undefined;
+    },
+    { timeoutMs: 60_000, everyMs: 100, what: "the request to be announced" },
+  );
+  return request;
 }
 
 async function serve(

@@ -4,11 +4,11 @@ import { type Account, type Address, type Chain, type Hex, isAddressEqual, kecca
 import type { CallOrCreation, EncodedCall, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { toContractError } from "../errors.ts";
-import { isContractAccount } from "../is-contract-account.ts";
 import { awaitMined } from "./await-mined.ts";
 import { awaitReceipt, awaitWallet, type NonceOptions } from "./await-wallet.ts";
 import { broadcast } from "./broadcast.ts";
 import { limitFees, type PlannedFees } from "./fee-limit.ts";
+import { isSmartAccount } from "./is-smart-account.ts";
 import { type NonceLock, type PendingTransaction, type Spending, withNonceLock } from "./nonce-lock.ts";
 import { read } from "./read.ts";
 import { awaitBatch, batchFailed, newBatchId, sendBatch } from "./send-batch.ts";
@@ -134,8 +134,8 @@ export async function launchCall(
 async function prefersBatch(client: MarketClient, { to }: CallOrCreation, from: Address): Promise<boolean> {
   // A deployment and a note are read from their own transaction.
   if (to === undefined || to === NOTE_ADDRESS || isAddressEqual(to, from)) return false;
-  const { isAtomic, takesPaymaster } = await getWalletCapabilities(client);
-  return takesPaymaster || (isAtomic && (await read(isContractAccount(client.public, from))));
+  const capabilities = await getWalletCapabilities(client);
+  return capabilities.takesPaymaster || (capabilities.isAtomic && (await isSmartAccount(client, capabilities)));
 }
 
 async function launchAsBatch(

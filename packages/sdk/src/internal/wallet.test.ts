@@ -11,6 +11,8 @@ import { NOTE_ADDRESS, sendCall } from "./send-call.ts";
 import type { SendProgress } from "./send-journal.ts";
 import { getWalletCapabilities } from "./wallet-capabilities.ts";
 
+/** The code of a key that can send atomic batches (EIP-7702). */
+const DELEGATION = `0xef0100${"11".repeat(20)}`;
 const [account, market] = [testAddress(1), testAddress(0x3a)];
 const hash = testHash(5);
 const receipt = { transactionHash: hash, blockNumber: "0x10", gasUsed: "0x1", status: "0x1", logs: [] };
@@ -31,7 +33,7 @@ function connect(handlers: Handlers, { isContract = false } = {}): MarketClient 
   };
   const transport = serve({
     eth_call: () => "0x",
-    eth_getCode: (address) => (address === market || isContract ? "0x60" : "0x"),
+    eth_getCode: (address) => (address === market || isContract ? "0x60" : DELEGATION),
     eth_blockNumber: () => "0x10",
     eth_getTransactionCount: () => "0x0",
     eth_getTransactionByHash: () => null,
