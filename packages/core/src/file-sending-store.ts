@@ -54,6 +54,9 @@ export function fileSendingStore(folder: string): FileSendingStore {
         throw error;
       }
     },
-    write: (account, text) => writeFileAtomic(fileOf(account), text),
+    async write(account, text) {
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      await writeFileAtomic(fileOf(account), text);
+    },
   };
 }
