@@ -1,15 +1,16 @@
 import type { MarketDomain } from "@quorate/core";
-import type { Account, Address, PublicClient, WalletClient } from "viem";
+import type { Account, Address, WalletClient } from "viem";
 import type { SendingStore } from "./sending-store.ts";
+import type { AnyPublicClient, AnyWalletClient } from "./viem-clients.ts";
 
 /** A connection to one market: a public client for reads and, for writes, a wallet client with an account. */
 export type MarketClient = {
   /** Used to read, simulate and broadcast. */
-  readonly public: PublicClient;
+  readonly public: AnyPublicClient;
   /**
    * A local account signs in this process. Any other account, such as a browser wallet's, signs through its transport.
    */
-  readonly wallet?: WalletClient;
+  readonly wallet?: AnyWalletClient;
   /** The market's chain. Nothing is signed for any other. */
   readonly chainId: number;
   /** Address of the `JobMarket` contract. */

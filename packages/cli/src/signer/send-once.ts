@@ -3,7 +3,7 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { type Address, FatalError, type Hex, pause, RetryableError } from "@quorate/core";
 import { findMinedByNonce, toContractError } from "@quorate/sdk";
-import { isAddressEqual, TransactionNotFoundError, toFunctionSelector } from "viem";
+import { isAddressEqual, type Transaction, TransactionNotFoundError, toFunctionSelector } from "viem";
 import * as z from "zod";
 import type { Context, SigningClient } from "../framework/context.ts";
 import { isSameCall, type RequestJournal, type SendingWallet, type WalletRequest } from "./sending-wallet.ts";
@@ -86,7 +86,7 @@ async function findOutcome(
   const { public: node } = client;
   const { address } = client.account;
   const nonce = requests[0]?.nonce as number;
-  const getTransaction = (hash: Hex) =>
+  const getTransaction = (hash: Hex): Promise<Transaction | undefined> =>
     node.getTransaction({ hash }).catch((error: unknown) => {
       if (!(error instanceof TransactionNotFoundError)) throw error;
     });

@@ -16,6 +16,7 @@ import type { CheckedOrigin, OriginFindings } from "../origins/check-origins.ts"
 import type { OriginRecipe } from "../origins/recipe.ts";
 import { hasOrigins, needsTokenHistory } from "../origins/variables.ts";
 import type { PackageRunner } from "../requester/preview-package.ts";
+import type { AnyPublicClient } from "../viem-clients.ts";
 import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, validateOptions } from "./accepts.ts";
 import { type CertificateCaveat, formatAcceptedSentence, listCaveats } from "./caveats.ts";
 import { type Certificate, type CertificateShows, parseCertificate } from "./certificate.ts";
@@ -39,7 +40,7 @@ export type CheckCertificateOptions = {
    */
   readonly rpc?: readonly string[] | undefined;
   /** Use instead of `rpc` to read the chain. */
-  readonly client?: PublicClient | undefined;
+  readonly client?: AnyPublicClient | undefined;
   /**
    * More endpoints for fetching the data again, asked before `rpc` or `client`: archive endpoints, or those of another
    * chain. A function returns the ones for a chain ID.

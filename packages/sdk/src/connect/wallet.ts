@@ -6,9 +6,10 @@ import { createNetworkClient } from "../connection/public-client.ts";
 import { type EthersSigner, fromEthersSigner } from "../ethers.ts";
 import { read } from "../internal/read.ts";
 import type { Network } from "../network.ts";
+import type { AnyWalletClient } from "../viem-clients.ts";
 
 /** A viem wallet client with an account, a viem account, or an ethers v6 signer. */
-export type Wallet = WalletClient | LocalAccount | EthersSigner;
+export type Wallet = AnyWalletClient | LocalAccount | EthersSigner;
 
 /**
  * Creates viem's clients for a network, and checks that wallet, endpoint and market are on the same chain.

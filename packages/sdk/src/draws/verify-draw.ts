@@ -1,7 +1,8 @@
 import { isQuorateError, untilAborted } from "@quorate/core";
 import { type Program, parseSeedSource, readDrawSource, settingsOf } from "@quorate/programs";
-import type { Address, PublicClient } from "viem";
+import type { Address } from "viem";
 import { type CertificateWording, certificateWording } from "../certificates/wording.ts";
+import type { AnyPublicClient } from "../viem-clients.ts";
 import { isSurelyAfter, parseNotBefore } from "./not-before.ts";
 
 /** Parameters of {@link verifyDraw}. */
@@ -17,7 +18,7 @@ export type VerifyDrawParameters = {
   /** Chain of the market that the reader trusts. One registry serves all markets of a chain. */
   readonly chainId: number;
   /** Reads that chain. Without it, only what needs no chain is checked. */
-  readonly client?: PublicClient | undefined;
+  readonly client?: AnyPublicClient | undefined;
   /** When you saw the draw announced, in ISO 8601 or Unix seconds. Without it, a named draw has a caveat. */
   readonly notBefore?: string | number | undefined;
   /** A translation for typed and verified seeds. Other findings stay in English. */

@@ -1,6 +1,6 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { pause, RetryableError } from "@quorate/core";
-import type { Address, Hex, TransactionReceipt } from "viem";
+import type { Address, Hex, Transaction, TransactionReceipt } from "viem";
 import type { CallOrCreation, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { findReceipt } from "./find-receipt.ts";
@@ -64,7 +64,8 @@ async function watch(
   for (let used = 0; ; ) {
     try {
       if (nonce === undefined) {
-        ({ nonce } = await client.public.getTransaction({ hash }));
+        const sent: Transaction = await client.public.getTransaction({ hash });
+        nonce = sent.nonce;
         await onNonce?.(nonce);
       }
       const isUsed = (await client.public.getTransactionCount({ address: from, blockTag: "latest" })) > nonce;

@@ -1,5 +1,12 @@
 import { type Fees, planFees } from "@quorate/chain";
-import { type Hex, keccak256, type LocalAccount, parseTransaction, type TransactionSerializableEIP1559 } from "viem";
+import {
+  type Hex,
+  keccak256,
+  type LocalAccount,
+  parseTransaction,
+  type Transaction,
+  type TransactionSerializableEIP1559,
+} from "viem";
 import type { WriteOptions } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { broadcast } from "./broadcast.ts";
@@ -76,7 +83,7 @@ async function getReplacementFees(
  * @throws `WALLET_REFUSED`, `WRONG_CHAIN`, `TRANSACTION_REJECTED`; `TRANSACTION_UNKNOWN` if the wallet didn't respond.
  */
 export async function bumpFeeInWallet(client: MarketClient, hash: Hex): Promise<Hex | undefined> {
-  const before = await client.public.getTransaction({ hash }).catch(() => undefined);
+  const before: Transaction | undefined = await client.public.getTransaction({ hash }).catch(() => undefined);
   if (before === undefined || before.blockHash !== null || client.wallet?.account === undefined) return undefined;
   const { to, input: data, value, nonce, gas } = before;
   const fees = await getReplacementFees(client, before, 2n ** 128n);

@@ -13,6 +13,7 @@ import {
   parseAbi,
   recoverAddress,
   serializeTransaction,
+  type Transaction,
   toEventSelector,
 } from "viem";
 import { getAccount } from "../actions/get-account.ts";
@@ -205,7 +206,7 @@ async function readSignedAuthorizations(
   hash: Hex,
   provider: Address,
 ): Promise<readonly AuthorizeCall[]> {
-  const { to, input, r, s, v, yParity, ...rest } = await client.public.getTransaction({ hash });
+  const { to, input, r, s, v, yParity, ...rest }: Transaction = await client.public.getTransaction({ hash });
   if (to === null || !isAddressEqual(to, client.market)) return [];
   const unsigned = serializeTransaction({ ...rest, to, data: input, chainId: client.chainId } as never);
   // In legacy transactions v is 27 or 28, or 35 and up with a chain ID. Odd values mean parity 0.

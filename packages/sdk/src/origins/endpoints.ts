@@ -1,13 +1,14 @@
 import { errorText, type KnownLogRange, logRangeOf, nodeTransport, parseRpcLimitError } from "@quorate/chain";
-import { type Hex, numberToHex, type PublicClient, type Transport } from "viem";
+import { type Hex, numberToHex, type Transport } from "viem";
 import * as z from "zod";
+import type { AnyPublicClient } from "../viem-clients.ts";
 
 /** Your own RPC endpoints. Those of other chains are skipped, so one list can serve several origins. */
 export type OriginEndpoints = {
   /** URLs in order of preference, or a function that returns those of a chain. */
   readonly rpc?: readonly string[] | ((chainId: number) => readonly string[]) | undefined;
   /** Asked after `rpc`. Each endpoint of a `fallback` transport is asked on its own. */
-  readonly client?: PublicClient | undefined;
+  readonly client?: AnyPublicClient | undefined;
   readonly signal?: AbortSignal | undefined;
 };
 
