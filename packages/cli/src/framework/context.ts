@@ -1,17 +1,19 @@
 import { basename } from "node:path";
 import { type Address, FatalError, type Hex, isQuorateError, type Logger, shellWord } from "@quorate/core";
-import type { MarketClient, SendingStore } from "@quorate/sdk";
+import type { MarketClient } from "@quorate/sdk";
 import type { MarketConnection } from "@quorate/sdk/internal";
 import type { KeyAccount } from "@quorate/service";
 import type { LocalAccount, PublicClient } from "viem";
 import { getStorageKeyFile, readExternalAccount, requireKeyFile } from "../account/external-accounts.ts";
 import { keyFile, keyFolder, listKeyNames, newKeyFile, readKeyAddress } from "../account/key-files.ts";
 import { type PassphraseSources, readLegacyPassphrase, readPassphrase } from "../account/passphrase.ts";
+import type { SigningClient, SigningConnection } from "../chain/connection.ts";
 import type { Output } from "../output/output.ts";
 import { createLazyLogger, createWarningLogger } from "../output/warning-logger.ts";
-import type { SendingWallet } from "../signer/sending-wallet.ts";
 import { type Config, chooseNetwork, homeFolder, type Network, readConfig } from "../state/config.ts";
 import { omitUndefined } from "./omit-undefined.ts";
+
+export type { SigningClient };
 
 // Imported lazily, so that commands that only read files start faster.
 const loadConnection = () => import("../chain/connection.ts");
@@ -29,17 +31,6 @@ export type GlobalOptions = {
   /** Only commands that a Safe can run have it. */
   readonly safeFile?: string;
 };
-
-/** Signs with a key file or an external signer, and records the account's pending transactions in the state folder. */
-export type SigningClient = MarketClient & {
-  readonly account: LocalAccount;
-  readonly sending: SendingStore;
-  /** Present if the signer broadcasts transactions itself. */
-  readonly sendingWallet?: SendingWallet;
-};
-
-/** A connection with one of the state folder's accounts. */
-export type SigningConnection = MarketConnection & { readonly jobs: SigningClient };
 
 /** What a command works with. Anything that is slow or prompts the user is created on first use. */
 export type Context = {
