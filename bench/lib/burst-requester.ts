@@ -19,7 +19,6 @@ export type BurstOutput = {
   readonly done: readonly Hex[];
   /** The first job that each call opened. */
   readonly opened: readonly Hex[];
-  readonly peakMb: number;
 };
 
 const TIMEOUT_MS = 30 * 60_000;
@@ -50,5 +49,4 @@ await Promise.all(
   Array.from({ length: jobs }, (_, index) => run(index).catch((error) => console.error(`call ${index}: ${error}`))),
 );
 
-const peakMb = Math.round(process.resourceUsage().maxRSS / 1_024);
-console.log(JSON.stringify({ done, opened: [...opened.values()], peakMb } satisfies BurstOutput));
+console.log(JSON.stringify({ done, opened: [...opened.values()] } satisfies BurstOutput));

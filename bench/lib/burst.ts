@@ -1,11 +1,13 @@
 // Many simultaneous `runJob` calls from one wallet, against the local market's agents.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { setTimeout } from "node:timers/promises";
+import { promisify } from "node:util";
 import { jobMarketAbi, testTokenAbi } from "@quorate/abi";
 import { type Hex, numberToHex, parseEther, toFunctionSelector } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
@@ -21,10 +23,12 @@ export type BurstFigures = {
   /** Jobs on chain beyond one per call. Every provider is honest, so a second panel counts too. */
   readonly paidTwice: number;
   readonly rpcCallsPerJob: number;
-  /** The requester's peak resident memory, with its threads. */
+  /** The requester's peak resident memory, with the processes of its local runs. It's sampled. */
   readonly peakMb: number;
   readonly callsByMethod: Readonly<Record<string, number>>;
 };
+
+const SAMPLE_MS = 250;
 
 type RpcCall = { readonly method: string; readonly params?: readonly unknown[] };
 
@@ -71,14 +75,33 @@ export function measureBurst(jobs: number, blockTimeMs: number): Promise<BurstFi
   });
 }
 
-async function runRequester(input: BurstInput): Promise<BurstOutput> {
+async function runRequester(input: BurstInput): Promise<BurstOutput & { readonly peakMb: number }> {
   const program = join(import.meta.dirname, "burst-requester.ts");
   const child = spawn(process.execPath, [program], { stdio: ["pipe", "pipe", "inherit"] });
   child.stdin.end(JSON.stringify(input));
 
-  const [output, [code]] = await Promise.all([text(child.stdout), once(child, "close")]);
-  assert.equal(code, 0, "the requester failed");
-  return JSON.parse(output) as BurstOutput;
+  const output = text(child.stdout);
+  let peakKb = 0;
+  while (child.exitCode === null && child.signalCode === null) {
+    peakKb = Math.max(peakKb, await readResidentKb(child.pid));
+    await setTimeout(SAMPLE_MS);
+  }
+
+  assert.equal(child.exitCode, 0, "the requester failed");
+  return { ...(JSON.parse(await output) as BurstOutput), peakMb: Math.round(peakKb / 1_024) };
+}
+
+/** Includes descendants. The kernel's own peak leaves them out, and starts at the parent's. */
+async function readResidentKb(root: number | undefined): Promise<number> {
+  const { stdout } = await promisify(execFile)("ps", ["-A", "-o", "pid=,ppid=,rss="]);
+  const rows = stdout
+    .trim()
+    .split("\n")
+    .map((line) => line.trim().split(/\s+/).map(Number));
+
+  const family = new Set([root]);
+  for (const member of family) for (const [pid, parent] of rows) if (parent === member) family.add(pid);
+  return rows.reduce((sum, [pid, , rss = 0]) => (family.has(pid) ? sum + rss : sum), 0);
 }
 
 /** Forwards JSON-RPC to the chain, and counts every call, also within a batch. */
