@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { jobMarketAbi } from "@quorate/abi";
 import { type Address, type Hex, type Package, type TaskResult, utf8 } from "@quorate/core";
+import { runPackage } from "@quorate/sandbox";
 import { getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
 import {
   type BatchEvent,
@@ -9,11 +10,14 @@ import {
   type BatchOutput,
   type BatchParameters,
   type BatchProposal,
+  cancelJob,
   createJobClient,
   getMaxJobCost,
   getMaxRunCost,
   memoryRunStore,
+  type RunEvent,
   runBatch,
+  runJob,
 } from "@quorate/sdk/jobs";
 import { memoryRelays } from "../../../packages/sdk/src/testing/memory-relays.ts";
 import { type Chain, PRICE, smallPackage, startChain, wishes } from "./fixture.ts";
@@ -134,7 +138,7 @@ describe("runBatch", { timeout: 600_000 }, () => {
       // Each new kind of state kills the process twice: once before it's written, once after.
       const put = async (key: string, value: string): Promise<void> => {
         kill.signal.throwIfAborted();
-        const state = value.replace(/0x[0-9a-f]+/gi, "");
+        const state = value.replace(/,"replaced":\[.*?\]|0x[0-9a-f]+|\d{13}/gi, "");
         const moment = [`before ${state}`, `after ${state}`].find((each) => !seen.has(each));
         if (!moment?.startsWith("before")) await client.runStore.put(key, value);
         if (moment !== undefined && seen.add(moment)) kill.abort(new Error("killed"));
@@ -257,5 +261,72 @@ describe("runBatch", { timeout: 600_000 }, () => {
     );
     assert.deepEqual([readWords(batch), batch.jobs[0], batch.jobs[1]], [["a", "b", "c"], jobs[0], jobs[1]]);
     assert.deepEqual([await countOpened(), batch.lost, batch.maxTotal], [3, 7n, 7n + 3n * getMaxJobCost(options)]);
+  });
+});
+
+describe("simultaneous runJob calls", { timeout: 600_000 }, () => {
+  const print = (number: number) => ({ package: smallPackage(`print(${number})`).package, options: wishes(chain) });
+
+  it("wait their turn for local runs and requests, and share transactions", async (t) => {
+    const { client: plain, countOpened } = await setUp(t, 3, []);
+    const [local, unpaid] = [
+      { now: 0, peak: 0 },
+      { now: 0, peak: 0 },
+    ];
+    const count = (gauge: typeof local, change: number): void => {
+      gauge.now += change;
+      gauge.peak = Math.max(gauge.peak, gauge.now);
+    };
+    const run = (pkg: Package) => {
+      count(local, 1);
+      return runPackage(pkg).finally(() => count(local, -1));
+    };
+    const client = createJobClient({ ...plain, run });
+
+    const transactions = new Set<unknown>();
+    const isFull = Promise.withResolvers<boolean>();
+    const onEvent = (event: RunEvent): void => {
+      if (event.type === "requested") count(unpaid, 1);
+      if (event.type === "opened") count(unpaid, -1);
+      if (event.type === "opened") transactions.add(event.opened.hash);
+      if (unpaid.now === 8) isFull.resolve(true);
+    };
+
+    const numbers = Array.from({ length: 10 }, (_, number) => number);
+    const options = { onEvent, confirm: () => isFull.promise };
+    const outputs = await Promise.all(numbers.map((number) => runJob(client, print(number), options)));
+    assert.deepEqual(
+      outputs.map(({ text }) => Number(text)),
+      numbers,
+    );
+    assert.deepEqual([await countOpened(), unpaid.peak], [10, 8]);
+    assert.ok(local.peak <= 4 && transactions.size < 10);
+  });
+
+  it("share a run if they have the same id", async (t) => {
+    const { client, countOpened } = await setUp(t, 3, []);
+    const outputs = await Promise.all([1, 2, 3].map(() => runJob(client, { ...print(7), id: "invoice" })));
+    assert.deepEqual([outputs.map(({ text }) => text).join(""), await countOpened()], ["7\n7\n7\n", 1]);
+  });
+
+  it("pay once each after a crash that left their shared transaction in one record", async (t) => {
+    const { client, countOpened } = await setUp(t, 3, []);
+    const jobs = [1, 2].map((number) => ({ ...print(number), localRun: false }));
+    const crash = new AbortController();
+    let journaled = 0;
+    const put: typeof client.keyStore.put = async (record) => {
+      journaled += record.transactions.length;
+      if (journaled > 1) crash.abort();
+      crash.signal.throwIfAborted();
+      await client.keyStore.put(record);
+    };
+    const dying = createJobClient({ ...client, keyStore: { ...client.keyStore, put } });
+    await Promise.all(jobs.map((job) => assert.rejects(runJob(dying, job, { signal: crash.signal }))));
+
+    const unaware = (await client.keyStore.list()).find(({ transactions }) => transactions.length === 0);
+    await assert.rejects(cancelJob(client, unaware?.jobId ?? "0x"), { code: "JOB_PAYMENT_PENDING" });
+    const outputs = await Promise.all(jobs.map((job) => runJob(client, job)));
+    assert.deepEqual([outputs.map(({ text }) => text).join(""), await countOpened()], ["1\n2\n", 2]);
+    assert.equal((await client.keyStore.list()).length, 2);
   });
 });

@@ -5,6 +5,7 @@ import { utf8 } from "@quorate/core";
 import { runPackage } from "@quorate/sandbox";
 import { checkCertificate, getFunds, memoryKeyStore, parseTrustPolicy } from "@quorate/sdk";
 import {
+  cancelJob,
   createJobClient,
   findRun,
   getMaxJobCost,
@@ -307,6 +308,46 @@ describe("runJob", () => {
       code: "RUN_ID_REUSED",
     });
     assert.equal((await getPanels()).length, 3);
+  });
+
+  it("pays nothing for an empty result, unless the local run is off", async (t) => {
+    const { client, parameters, getSpent } = await setUp(t, ["", "", ""]);
+    const silent = { ...parameters, package: smallPackage("console.log(42)").package };
+    await assert.rejects(runJob(client, silent), { code: "RESULT_EMPTY", message: /localRun: false/ });
+    assert.equal(await getSpent(), 0n);
+    assert.equal((await runJob(client, { ...silent, localRun: false })).text, "");
+  });
+
+  it("never pays the same panel twice when the only newcomer stays silent", async (t) => {
+    const behaviors: Behavior[] = ["a", "b", "c", RIGHT];
+    const { client, parameters, getPanels } = await setUp(t, behaviors);
+    const tight = { ...parameters, localRun: false, maxTotal: getMaxJobCost(parameters.options) + PRICE / 10n };
+    const onEvent = ({ type }: RunEvent) => {
+      if (type === "settled") behaviors[3] = "offline";
+    };
+    await assert.rejects(runJob(client, tight, { onEvent }), { code: "TOO_FEW_OFFERS", message: /only the first/ });
+    assert.equal((await getPanels()).length, 1);
+  });
+
+  it("keeps a second panel turned off, although that call was interrupted too", async (t) => {
+    const { client, parameters, getPanels } = await setUp(t, ["a", "b", RIGHT, RIGHT, RIGHT]);
+    await assert.rejects(runJob(client, parameters, abortAt("opened")));
+    await assert.rejects(runJob(client, { ...parameters, secondPanel: false }, abortAt("resumed")));
+    const [record] = await client.requester.listJobs();
+    await assert.rejects(resumeRun(client, record?.jobId ?? "0x"), { code: "JOB_INCONCLUSIVE" });
+    assert.equal((await getPanels()).length, 1);
+  });
+
+  it("ends a call that waits for offers when its request is canceled, and never pays for that request", async (t) => {
+    const { client, parameters, getSpent } = await setUp(t, [RIGHT, RIGHT, "offline"]);
+    const requested = Promise.withResolvers<`0x${string}`>();
+    const onEvent = (event: RunEvent) => void (event.type === "offer" && requested.resolve(event.jobId));
+    const ended = assert.rejects(runJob(client, parameters, { onEvent }), { code: "JOB_CANCELED" });
+
+    const { jobId } = await cancelJob(client, await requested.promise);
+    await ended;
+    await assert.rejects(resumeRun(client, jobId), { code: "JOB_CANCELED" });
+    assert.equal(await getSpent(), 0n);
   });
 
   it("finishes a job that was requested without a run, and opens no second panel for it", async (t) => {

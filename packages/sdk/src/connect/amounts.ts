@@ -1,5 +1,5 @@
 import { isLocalChain, tokensOf } from "@quorate/chain";
-import { FatalError, isQuorateError } from "@quorate/core";
+import { FatalError } from "@quorate/core";
 import { type Address, formatUnits, isAddressEqual, parseUnits } from "viem";
 import { getToken } from "../actions/get-token.ts";
 import type { MarketClient } from "../client.ts";
@@ -68,13 +68,4 @@ export function toBaseUnits(amount: unknown, name: string, { symbol, decimals }:
 /** Formats base units for display, such as `12.5 USDC`. */
 export function formatAmount(amount: bigint, { symbol, decimals }: Token): string {
   return `${formatUnits(amount, decimals)} ${symbol}`;
-}
-
-/** Rewrites the base units in the message of an error about funds or a budget. Its `details` keep them. */
-export function withFormattedAmounts(error: unknown, format: (amount: bigint) => string): unknown {
-  if (isQuorateError(error) && error.details?.needed !== undefined) {
-    const amounts = /(?<=can cost |can need |you have |total of |budget has )(\d+)(?: base units|(?=[,.]? ))/g;
-    error.message = error.message.replace(amounts, (_, amount: string) => format(BigInt(amount)));
-  }
-  return error;
 }

@@ -1,7 +1,7 @@
 import { FatalError, type Package, readProgramResult, type TaskResult } from "@quorate/core";
 import type { BatchOutput } from "../jobs/batch/types.ts";
 import type { JobClient } from "../jobs/client.ts";
-import { requireSuccess, runLocally } from "../jobs/local-run.ts";
+import { EMPTY_RESULT, requireSuccess, runLocally } from "../jobs/local-run.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
 import { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "../tasks/trial.ts";
 
@@ -40,11 +40,16 @@ export async function previewTasks(
   const result = await runLocally(client, buildTrialPackage(work, sample), signal);
   requireSuccess(result);
   if (result.kind !== "ok") throw previewFailed(result.kind === "report" ? result.detail : "");
-  const failures = readTrialResults(result, numbers).flatMap(({ number, result: task, said }) =>
+
+  const tried = readTrialResults(result, numbers);
+  const failures = tried.flatMap(({ number, result: task, said }) =>
     task.kind === "failed" ? `tasks[${number}] fails on this machine: ${findErrorLine(said) || task.cause}` : [],
   );
   if (failures.length === numbers.length) throw previewFailed(failures.join("\n"));
   for (const failure of failures) warn(failure);
+  // Other tasks may well have output, as in a search.
+  if (tried.every(({ result: task }) => task.kind !== "ok" || task.output.length === 0)) warn(EMPTY_RESULT);
+
   return fitTasks(work, { tried: numbers.length, usage: result.usage }).perJob;
 }
 

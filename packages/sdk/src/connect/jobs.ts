@@ -1,11 +1,12 @@
 import { isLocalChain } from "@quorate/chain";
-import { FatalError, type Package, programHashOf } from "@quorate/core";
+import { FatalError, type Hex, type Package, programHashOf } from "@quorate/core";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { drawSeed } from "../draws/draw-seed.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { requireDistinctFiles } from "../jobs/batch/files.ts";
 import { runBatch } from "../jobs/batch/run-batch.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
+import { cancelJob } from "../jobs/cancel-job.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { estimateJob, type JobEstimate } from "../jobs/estimate.ts";
 import { requireSuccess, runLocally } from "../jobs/local-run.ts";
@@ -20,7 +21,8 @@ import type { LoadedProgram } from "../load/types.ts";
 import { findGarbledTexts, findUnsetValues } from "../load/warnings.ts";
 import { fetchOriginsForRun } from "../origins/fetch-for-run.ts";
 import { requireOriginBlocks } from "../origins/recipe.ts";
-import { type Amount, formatAmount, requireToken, toBaseUnits, withFormattedAmounts } from "./amounts.ts";
+import type { CanceledRequest } from "../requester/cancel-request.ts";
+import { type Amount, formatAmount, requireToken, toBaseUnits } from "./amounts.ts";
 import { type BatchResult, decodeResults, previewTasks } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
 import type { BatchRequest, EstimateRequest, JobRequest, SeriesRequest, WithWarnings } from "./job-request.ts";
@@ -62,6 +64,12 @@ export type JobCalls = {
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`; what `runSeries` throws.
    */
   runSeries(request: SeriesRequest, options: SeriesOptions): Promise<SeriesOutput>;
+  /**
+   * Cancels an unpaid request, so that providers release their offers.
+   *
+   * @throws What `cancelJob` throws.
+   */
+  cancelJob(jobId: Hex, options?: Pick<RunOptions, "signal">): Promise<CanceledRequest>;
 };
 
 /** Binds the job workflows to a connection. */
@@ -69,9 +77,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
   const diagnose = { format: (amount: bigint): string => formatAmount(amount, requireToken(context.token)) };
   // With every seat filled, a spare that nobody offers at this price isn't worth minutes of waiting.
   const defaults = { diagnose, waitForSpares: false };
-  const rethrow = (error: unknown): never => {
-    throw withFormattedAmounts(error, diagnose.format);
-  };
+
   return {
     async estimateJob(request, options) {
       checkOptions("estimateJob", jobSchema, request);
@@ -89,7 +95,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       const { pkg, warnings, snapshot } = await load(context, client, request, { signal: options.signal });
       const seeded = await withSeed(context, client, pkg, request, options);
       const running = runJob(client, { ...parameters, package: seeded, snapshot }, { ...defaults, ...options });
-      return { ...(await running.catch(rethrow)), warnings };
+      return { ...(await running), warnings };
     },
     async runBatch(request, options = {}) {
       checkOptions("runBatch", batchSchema, request);
@@ -110,8 +116,9 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
           ? undefined
           : await previewTasks(client, { ...pkg, tasks }, { warn, signal: options.signal });
       const parameters = { ...request, ...terms, package: pkg, tasks, perJob: request.perJob ?? fitting };
-      return { ...decodeResults(await runBatch(client, parameters, options).catch(rethrow)), warnings };
+      return { ...decodeResults(await runBatch(client, parameters, { diagnose, ...options })), warnings };
     },
+    cancelJob: (jobId, options) => cancelJob(client, jobId, options),
     async runSeries(request, options) {
       checkOptions("runSeries", seriesSchema, request);
       checkOptions("runSeries", seriesOptionsSchema, options);
@@ -124,7 +131,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
         const { manifest, files } = (await load(context, client, job, { rehearse: false, signal: options.signal })).pkg;
         return { ...job, ...terms, package: { manifest, files } };
       };
-      return runSeries(client, { ...request, budget, getJob }, { ...defaults, ...options }).catch(rethrow);
+      return runSeries(client, { ...request, budget, getJob }, { ...defaults, ...options });
     },
   };
 }

@@ -127,6 +127,7 @@ const OPTIONS_SHAPE = {
   confirm: callback,
   offersTimeoutMs: count,
   deliveryTimeoutMs: count,
+  diagnose: z.looseObject({}).optional(),
 };
 
 /** Validates `BatchOptions`. */
@@ -145,7 +146,6 @@ const RUN_OPTIONS_SHAPE = {
   waitForSpares: flag,
   verify: flag,
   minOffers: count,
-  diagnose: z.looseObject({}).optional(),
 };
 
 /** Validates `SeriesOptions`. */

@@ -1,9 +1,12 @@
 import { isQuorateError, systemClock } from "@quorate/core";
 import type { Hex } from "viem";
 import type { JobClient } from "./client.ts";
+import { tryClaim } from "./engine/claim.ts";
+import { getRepairReason } from "./engine/plan.ts";
+import { saveState } from "./engine/saved-state.ts";
+import { getCurrent } from "./engine/state.ts";
 import { type CheckedResult, type GetJobResultOptions, getJobResult, waitForSettlement } from "./get-job-result.ts";
-import { findRun, loadRun, saveRun } from "./run-record.ts";
-import { needsSecondPanel } from "./second-panel.ts";
+import { findRun } from "./run-record.ts";
 import type { RunAttempt } from "./types.ts";
 import { verifyJob } from "./verify-job.ts";
 
@@ -44,20 +47,20 @@ async function saveEnd(
 ): Promise<RunAttempt["end"]> {
   const { runStore, clock = systemClock } = client;
   const found = await findRun(runStore, jobId);
-  const unlock = found !== undefined && found.finishedAt === undefined ? await runStore.lock(found.key) : undefined;
-  if (found === undefined || unlock === undefined) return undefined;
+  const claimed = found && found.finishedAt === undefined ? await tryClaim(client, found.key) : undefined;
   try {
-    const run = (await loadRun(runStore, found.key)) ?? found;
-    const last = run.attempts.at(-1);
-    if (last?.jobId !== jobId.toLowerCase()) return undefined;
-    const end =
-      last.end ?? (await verifyJob(client, await waitForSettlement(client, jobId, { signal }), { signal, onEvent }));
-    const mayRepair = run.secondPanel && run.attempts.length === 1 && needsSecondPanel(end.outcome);
-    const isFinished = end.outcome === "result" ? isHandedOver : !mayRepair;
-    const attempts = run.attempts.with(-1, { ...last, end });
-    await saveRun(runStore, { ...run, attempts, ...(isFinished ? { finishedAt: clock.now() } : {}) });
-    return end;
+    const state = claimed?.saved;
+    const attempt = state && getCurrent(state, 0);
+    if (state === undefined || attempt?.jobId !== jobId.toLowerCase()) return undefined;
+
+    attempt.end ??= await verifyJob(client, await waitForSettlement(client, jobId, { signal }), { signal, onEvent });
+    const mayRepair = getRepairReason(state, attempt, []) !== undefined;
+    const isFinished = attempt.end.outcome === "result" ? isHandedOver : !mayRepair;
+    if (isFinished) state.finishedAt = clock.now();
+
+    await saveState(runStore, state);
+    return attempt.end;
   } finally {
-    await unlock();
+    await claimed?.unlock();
   }
 }

@@ -6,8 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { Worker } from "node:worker_threads";
+import { loadState } from "./engine/saved-state.ts";
 import { fileRunStore } from "./file-run-store.ts";
-import { listRuns, loadRun } from "./run-record.ts";
+import { listRuns } from "./run-record.ts";
 
 async function createStore(t: TestContext) {
   const directory = await mkdtemp(join(tmpdir(), "quorate-runs-"));
@@ -79,6 +80,6 @@ test("takes over the lock of a killed process, even if a running one has its pro
 test("refuses to continue a damaged run, which doesn't hide the others", async (t) => {
   const { store } = await createStore(t);
   await store.put("job-a", '{"version":2}');
-  await assert.rejects(loadRun(store, "job-a"), { code: "RUN_DAMAGED" });
+  await assert.rejects(loadState(store, "job-a"), { code: "RUN_DAMAGED" });
   assert.deepEqual(await listRuns(store), []);
 });

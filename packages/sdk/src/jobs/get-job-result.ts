@@ -7,7 +7,8 @@ import { explain } from "../requester/context.ts";
 import type { JobResult } from "../requester/deliveries.ts";
 import type { JobView } from "../requester/job-view.ts";
 import type { JobRecord } from "../requester/record.ts";
-import type { JobClient } from "./client.ts";
+import { requireRecord } from "../requester/recover-job.ts";
+import { getRuntime, type JobClient } from "./client.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
 import { type LocalState, verifyJob } from "./verify-job.ts";
 
@@ -40,7 +41,7 @@ export async function getJobResult(
   const { requester } = client;
   const { signal, onEvent, onWait, deliveryTimeoutMs: timeoutMs, local = {}, redelivery = true } = options;
   const call = signal ? { signal } : {};
-  const { record } = await requester.resume(jobId, call);
+  const record = await requireRecord(getRuntime(client).context, jobId);
   const verified = record.localVote !== undefined;
   try {
     const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery, onWait });

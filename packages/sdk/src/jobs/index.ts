@@ -1,14 +1,15 @@
 export * from "../origins/fetch-for-run.ts";
+export type { CanceledRequest } from "../requester/cancel-request.ts";
 export { runBatch } from "./batch/run-batch.ts";
-export { DEFAULT_SAMPLE_RATE } from "./batch/sample.ts";
 export type * from "./batch/types.ts";
 export * from "./browser-run-store.ts";
 export * from "./budget.ts";
-export * from "./client.ts";
+export { cancelJob } from "./cancel-job.ts";
+export { createJobClient, type JobClient, type JobClientOptions } from "./client.ts";
 export * from "./collect-result.ts";
 export * from "./endings.ts";
+export { DEFAULT_SAMPLE_RATE } from "./engine/sample.ts";
 export * from "./estimate.ts";
-export { isUnpaid } from "./finish-run.ts";
 export {
   type GatheredOffers,
   type GatherOffersOptions,
@@ -24,7 +25,7 @@ export * from "./package-script.ts";
 export * from "./periods.ts";
 export * from "./prices.ts";
 export * from "./read-job-costs.ts";
-export { resumeRun, runJob, startRun } from "./run-job.ts";
+export { isUnpaid, resumeRun, runJob, startRun } from "./run-job.ts";
 export { findRun, getRunCost, listRuns, parseRun, RUN_PREFIX } from "./run-record.ts";
 export * from "./run-series.ts";
 export { checkRunKey, memoryRunStore, type RunStore, type Unlock } from "./run-store.ts";

@@ -1,4 +1,5 @@
 import {
+  createSemaphore,
   deriveResultKey,
   encodeFailure,
   FailureCause,
@@ -7,17 +8,51 @@ import {
   type Package,
   readSharedFile,
   resultHashOf,
+  type Semaphore,
 } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
 import { describeFailure } from "../internal/describe-failure.ts";
 import { previewPackage } from "../requester/preview-package.ts";
 import type { JobRecord } from "../requester/record.ts";
-import type { JobClient } from "./client.ts";
+import { updateRecord } from "../requester/update-record.ts";
+import { getRuntime, type JobClient } from "./client.ts";
 
-/** Runs a package on this machine. */
-export function runLocally(client: Pick<JobClient, "run">, pkg: Package, signal?: AbortSignal): Promise<RunResult> {
-  return previewPackage(pkg, { ...(signal && { signal }), ...(client.run && { run: client.run }) });
+/** Half of the cores, so that no run hits a time limit that it would meet alone. Node 20 doesn't say, and gets one. */
+const MAX_LOCAL_RUNS = Math.min(4, Math.ceil((globalThis.navigator?.hardwareConcurrency ?? 1) / 2));
+
+const queues = new WeakMap<object, Semaphore>();
+
+/** Runs a package on this machine, once it's its turn among those of the same runner. */
+export async function runLocally(
+  client: Pick<JobClient, "run">,
+  pkg: Package,
+  signal?: AbortSignal,
+): Promise<RunResult> {
+  const { run } = client;
+  const queue = queues.get(run ?? previewPackage) ?? createSemaphore(MAX_LOCAL_RUNS);
+  queues.set(run ?? previewPackage, queue);
+
+  const leave = await queue.enter(signal);
+  return previewPackage(pkg, { ...(signal && { signal }), ...(run && { run }) }).finally(leave);
+}
+
+/** Why a result can be empty. */
+export const EMPTY_RESULT =
+  "The program's result is empty. console.log and standard error don't count. Use print(), standard output or a file.";
+
+/**
+ * Refuses a program that gives nothing to pay for.
+ *
+ * @param override How the caller skips the local run.
+ * @throws FatalError `RESULT_EMPTY`
+ */
+export function requireOutput(result: RunResult, override = "pass localRun: false"): void {
+  if (result.kind !== "ok" || result.output.length > 0) return;
+  throw new FatalError(
+    "RESULT_EMPTY",
+    `${EMPTY_RESULT} Nothing was requested or paid. To pay for it anyway, ${override}.`,
+  );
 }
 
 /**
@@ -43,20 +78,14 @@ export function requireSuccess(result: RunResult): void {
 /**
  * Saves the vote that an honest provider would cast, given a local run. A report is inconclusive, so it isn't saved.
  */
-export async function saveLocalVote(
-  { keyStore }: Pick<JobClient, "keyStore">,
-  record: JobRecord,
-  result: RunResult,
-): Promise<JobRecord> {
+export async function saveLocalVote(client: JobClient, record: JobRecord, result: RunResult): Promise<JobRecord> {
   if (result.kind === "report") return record;
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), record.jobId);
   const localVote =
     result.kind === "ok"
       ? { outcome: Outcome.Ok, resultHash: resultHashOf(resultKey, result.output) }
       : { outcome: Outcome.Failed, resultHash: resultHashOf(resultKey, encodeFailure(result)) };
-  const next = { ...((await keyStore.get(record.jobId)) ?? record), localVote };
-  await keyStore.put(next);
-  return next;
+  return updateRecord(getRuntime(client).context, record.jobId, (current) => ({ ...current, localVote }));
 }
 
 /**

@@ -1,22 +1,30 @@
-import { encodePackage, FatalError, type Package, RetryableError, systemClock, utf8 } from "@quorate/core";
-import { bytesToHex, type Hex, sha256 } from "viem";
+import { isQuorateError, readProgramResult } from "@quorate/core";
+import type { Hex } from "viem";
 import { encodeFiles } from "../internal/encode-files.ts";
-import { requireAccount } from "../internal/send-call.ts";
-import { completeJobOptions, getMaxEscrow } from "../requester/build-request.ts";
-import { makePackage, type PreparedPackage } from "../requester/make-package.ts";
+import { requireRecord } from "../requester/recover-job.ts";
+import { resolveVia } from "../requester/resolve-via.ts";
+import { readPaymentStatus } from "../requester/unpaid.ts";
 import { getMaxJobCost } from "./budget.ts";
-import type { JobClient } from "./client.ts";
-import { finishRun, isUnpaid, publishJob, requireFunds } from "./finish-run.ts";
-import { requireSuccess, runLocally } from "./local-run.ts";
-import type { JobOptions } from "./options.ts";
-import { type ResolvedRunTerms, resolveRunTerms } from "./prices.ts";
-import { findRun, loadRun, RUN_PREFIX, replaceAttempts } from "./run-record.ts";
-import type { Unlock } from "./run-store.ts";
-import type { Run, RunOptions, RunOutput, RunParameters } from "./types.ts";
+import { getRuntime, type JobClient } from "./client.ts";
+import { budgetTooLow, requireFunds } from "./engine/checks.ts";
+import { claimById, claimUnfinished, requireLock } from "./engine/claim.ts";
+import { drive } from "./engine/drive.ts";
+import { identifyJob } from "./engine/identity.ts";
+import { dropRequest, publishPart, readPartStatus } from "./engine/request.ts";
+import { loadState, saveState, toRun } from "./engine/saved-state.ts";
+import type { Session } from "./engine/session.ts";
+import { type Attempt, getCurrent, getDishonest, getSpent, lowerLimits, type RunState } from "./engine/state.ts";
+import type { CheckedResult } from "./get-job-result.ts";
+import { adoptJob, createJobSession, hasLocalResult } from "./job-session.ts";
+import { requireOutput, requireSuccess, runLocally } from "./local-run.ts";
+import { resolveRunTerms } from "./prices.ts";
+import { findRun } from "./run-record.ts";
+import { getRequestOptions } from "./second-panel.ts";
+import { requireTakers } from "./takers.ts";
+import type { Run, RunAttempt, RunOptions, RunOutput, RunParameters } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
 
-/** After this long, the same call means a new job: a daily script mustn't get yesterday's. */
-const RESUME_WITHIN_MS = 12 * 3_600_000;
+type JobSession = Session<CheckedResult>;
 
 /**
  * Runs a program with several providers, and returns its checked result. It runs the program here, requests offers,
@@ -24,24 +32,32 @@ const RESUME_WITHIN_MS = 12 * 3_600_000;
  * panel runs it, within the total that `confirm` was shown. After a crash or an abort, the same call continues, and
  * pays for no job twice.
  *
- * @throws Before any payment: `PREVIEW_FAILED`, `BUDGET_TOO_LOW`, `FUNDS_MISSING`, `TOO_FEW_OFFERS`, `RUN_DECLINED`.
- *   Without a result: `JOB_FAILED`, `JOB_INCONCLUSIVE`, `JOB_REPORTED`, `RESULT_WRONG`. After any RetryableError, call
- *   again.
+ * @throws Before any payment: `PREVIEW_FAILED`, `RESULT_EMPTY`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `FUNDS_MISSING`,
+ *   `TOO_FEW_OFFERS`, `RUN_DECLINED`. Without a result: `JOB_FAILED`, `JOB_INCONCLUSIVE`, `JOB_REPORTED`,
+ *   `RESULT_WRONG`. After any RetryableError, call again.
  */
-export async function runJob(
-  client: JobClient,
-  parameters: RunParameters,
-  options: RunOptions = {},
-): Promise<RunOutput> {
-  return withRun(client, parameters, options, async (run, local, isNew) => {
-    if (isNew) await requireFunds(client, run.attempts[0]?.jobId as Hex);
-    return finishRun(client, run, local, options);
+export function runJob(client: JobClient, parameters: RunParameters, options: RunOptions = {}): Promise<RunOutput> {
+  return withJob(client, parameters, options, async (session) => {
+    if (isNew(session)) await requireTakers(client, parameters.package, session.options, options);
+    return finishJob(session, options);
   });
 }
 
 /** The first half of {@link runJob}: it publishes the request, and pays nothing. {@link resumeRun} does the rest. */
 export function startRun(client: JobClient, parameters: RunParameters, options: RunOptions = {}): Promise<Run> {
-  return withRun(client, parameters, options, async (run) => run);
+  return withJob(client, parameters, options, async (session) => {
+    if (isNew(session)) await publishPart(session, 0, session.options, "first");
+    return toRun(session.state);
+  });
+}
+
+/** Like {@link startRun} for a new run that is resumed at once, and so has to pass the checks of {@link runJob}. */
+export function startCheckedRun(client: JobClient, parameters: RunParameters, options: RunOptions): Promise<Hex> {
+  return withJob(client, parameters, options, async (session) => {
+    await requireTakers(client, parameters.package, session.options, options);
+    await requireFunds(session, session.options, undefined);
+    return publishPart(session, 0, session.options, "first");
+  });
 }
 
 /**
@@ -51,170 +67,174 @@ export function startRun(client: JobClient, parameters: RunParameters, options: 
  * @throws RetryableError `RUN_LOCKED` while another call has the run; what {@link runJob} throws.
  */
 export async function resumeRun(client: JobClient, jobId: Hex, options: RunOptions = {}): Promise<RunOutput> {
-  const { runStore, requester } = client;
-  const { record } = await requester.resume(jobId, options.signal && { signal: options.signal });
-  const found = (await findRun(runStore, jobId)) ?? {
-    version: 1,
-    key: `${RUN_PREFIX}${record.jobId.slice(2)}`,
-    fingerprint: "",
-    createdAt: record.createdAt,
-    secondPanel: false,
-    maxTotal: getMaxEscrow(record.request),
-    via: "relays",
-    public: false,
-    preferred: [],
-    candidates: [],
-    attempts: [{ jobId: record.jobId }],
-  };
-  const unlock = await requireLock(client, found.key);
+  options.signal?.throwIfAborted();
+  const adopted = adoptJob(await requireRecord(getRuntime(client).context, jobId));
+  const { key } = (await findRun(client.runStore, jobId)) ?? adopted;
+
+  const unlock = await requireLock(client, key);
   try {
-    return await finishRun(client, (await loadRun(runStore, found.key)) ?? found, {}, options);
+    const state = (await loadState(client.runStore, key)) ?? adopted;
+    return await finishJob(await resumeSession(client, state, {}, options), options);
   } finally {
     await unlock();
   }
 }
 
+/** Whether nothing was paid for a job, and nothing that was sent can still pay for it. */
+export async function isUnpaid(
+  client: JobClient,
+  { jobId, end }: RunAttempt,
+  signal: AbortSignal | undefined,
+  marginS = 0,
+): Promise<boolean> {
+  if (end !== undefined) return false;
+  return (await readPaymentStatus(getRuntime(client).context, jobId, { signal, marginS })).isUnpaid;
+}
+
 /** Finds or starts the run of some parameters, and holds its lock while `use` runs. */
-async function withRun<T>(
+async function withJob<T>(
   client: JobClient,
   parameters: RunParameters,
-  options: RunOptions,
-  use: (run: Run, local: LocalState, isNew: boolean) => Promise<T>,
+  call: RunOptions,
+  use: (session: JobSession) => Promise<T>,
 ): Promise<T> {
-  const { clock = systemClock } = client;
-  const { signal, onEvent } = options;
+  const runtime = getRuntime(client);
+  const { id, label, localRun = true } = parameters;
+  const { signal, onEvent } = call;
   signal?.throwIfAborted();
-  const { options: terms, secondPanel, maxTotal } = resolveRun(parameters);
-  const source = { ...parameters.package, files: encodeFiles(parameters.package.files) };
-  const prepared: PreparedPackage = await (client.makePackage ?? makePackage)(source);
-  const fingerprint = getFingerprint(client, prepared.package, terms, parameters);
-  const { key, earlier, unlock } = await claimRun(client, fingerprint, parameters.id);
+
+  const { options, secondPanel, maxTotal } = resolveRunTerms(parameters);
+  const needed = getMaxJobCost(options);
+  if (maxTotal < needed) throw budgetTooLow({ needed, maxTotal, jobs: 1 }, call);
+
+  const files = encodeFiles(parameters.package.files);
+  const prepared = await runtime.context.makePackage({ ...parameters.package, files });
+  const local: LocalState = { package: prepared.package, result: typeof localRun === "object" ? localRun : undefined };
+
+  const identity = identifyJob(client, prepared.package, options, parameters);
+  const { key, saved, unlock } = await (id === undefined
+    ? claimUnfinished(client, identity)
+    : claimById(client, identity, id, signal));
   try {
-    const { localRun = true } = parameters;
-    const local: LocalState = {
-      package: prepared.package,
-      result: typeof localRun === "object" ? localRun : undefined,
-    };
-    const first = earlier?.attempts[0];
-    if (earlier !== undefined && first !== undefined && !(await isUnpaid(client, first, signal))) {
-      onEvent?.({ type: "resumed", jobId: (earlier.attempts.at(-1) ?? first).jobId, run: earlier });
-      // This call may lower what was agreed, but never raise it.
-      const lowered = maxTotal < earlier.maxTotal ? { maxTotal } : {};
-      return await use({ ...earlier, ...lowered, secondPanel: secondPanel && earlier.secondPanel }, local, false);
+    const status = saved?.parts[0]?.length === 1 ? await readPartStatus(runtime, saved, 0, signal) : undefined;
+    if (saved !== undefined && !status?.isUnpaid) {
+      lowerLimits(saved, { secondPanel, maxTotal });
+      await saveState(client.runStore, saved);
+      onEvent?.({ type: "resumed", jobId: (getCurrent(saved, 0) as Attempt).jobId, run: toRun(saved) });
+      return await use(await resumeSession(client, saved, local, call));
     }
+
     if (localRun === true) {
       onEvent?.({ type: "localRun", purpose: "preview" });
       local.result = await runLocally(client, prepared.package, signal);
       signal?.throwIfAborted();
     }
-    if (local.result !== undefined) requireSuccess(local.result);
-    const run: Run = {
-      version: 1,
+    if (local.result !== undefined) {
+      requireSuccess(local.result);
+      requireOutput(local.result);
+    }
+
+    if (saved !== undefined && status !== undefined) await dropRequest(runtime, saved, 0, status, signal);
+    const state: RunState = {
+      version: 2,
       key,
-      fingerprint,
-      createdAt: clock.now(),
+      fingerprint: identity.fingerprints[0],
+      createdAt: runtime.context.clock.now(),
       secondPanel,
       maxTotal,
-      via: parameters.via ?? "relays",
+      via: parameters.via ?? (await resolveVia(runtime.context)),
       public: parameters.public === true,
       preferred: parameters.preferred ?? [],
-      ...(parameters.excluded && { excluded: parameters.excluded }),
-      ...(parameters.snapshot && { snapshot: parameters.snapshot }),
+      excluded: parameters.excluded,
+      snapshot: parameters.snapshot,
       candidates: [],
-      attempts: [],
-      ...(earlier && { replaced: replaceAttempts(earlier, 0).replaced }),
+      parts: [[]],
+      replaced: saved?.replaced,
     };
-    const job = { prepared, wishes: terms, label: parameters.label };
-    return await use(await publishJob(client, run, job, local, options), local, true);
+    return await use(createJobSession(client, { state, options, label, local, prepared }, call));
   } finally {
     await unlock();
   }
 }
 
-/** The first job's terms and the run's budget, which has to cover that job. */
-function resolveRun(parameters: RunParameters): ResolvedRunTerms {
-  const resolved = resolveRunTerms(parameters);
-  const { maxTotal } = resolved;
-  const needed = getMaxJobCost(resolved.options);
-  if (maxTotal >= needed) return resolved;
-  throw new FatalError(
-    "BUDGET_TOO_LOW",
-    `The job alone can cost ${needed} base units, which is more than the maximum total of ${maxTotal}. ` +
-      "You haven't paid. Raise the total, or lower the price or the number of providers.",
-    { details: { needed: String(needed), maxTotal: String(maxTotal) } },
-  );
+function isNew({ state }: JobSession): boolean {
+  return getCurrent(state, 0) === undefined;
 }
 
-/**
- * Leaves out the budget and the way of voting: a call that differs only in those must not pay for the same job again.
- */
-function getFingerprint(client: JobClient, pkg: Package, terms: JobOptions, parameters: RunParameters): string {
-  const request = Object.values(completeJobOptions({ ...terms, setVotes: false })).map((value) =>
-    String(value).toLowerCase(),
-  );
-  return hashForAccount(client, [request, parameters.label, parameters.public === true, sha256(encodePackage(pkg))]);
-}
-
-/** A short hash of a value, for this account on this market. */
-export function hashForAccount({ client, contract }: JobClient, value: unknown): string {
-  const { address } = contract ?? requireAccount(client);
-  const scope = [client.chainId, client.market.toLowerCase(), address.toLowerCase()];
-  return sha256(utf8(JSON.stringify([scope, value]))).slice(2, 34);
-}
-
-/** Where the run with an idempotency key is stored. */
-export function getRunKey(client: JobClient, id: string): string {
-  return `${RUN_PREFIX}id-${hashForAccount(client, id)}`;
-}
-
-/** Whether the same call without an idempotency key would continue a run at this time, in Unix milliseconds. */
-export function isResumable({ finishedAt, createdAt }: Run, now: number): boolean {
-  return finishedAt === undefined && now - createdAt < RESUME_WITHIN_MS;
-}
-
-/** Locks the run with this idempotency key, or an unfinished one that nobody is working on, or else a new one. */
-async function claimRun(
+/** Sets up the engine for a saved run, on the terms and the engine version that it began with. */
+async function resumeSession(
   client: JobClient,
-  fingerprint: string,
-  id: string | undefined,
-): Promise<{ readonly key: string; readonly earlier?: Run | undefined; readonly unlock: Unlock }> {
-  const { runStore, clock = systemClock } = client;
-  const load = (key: string, unlock: Unlock): Promise<Run | undefined> =>
-    loadRun(runStore, key).catch(async (error: unknown) => {
-      await unlock();
-      throw error;
-    });
-  if (id !== undefined) {
-    const key = getRunKey(client, id);
-    const unlock = await requireLock(client, key);
-    const earlier = await load(key, unlock);
-    if (earlier === undefined || earlier.fingerprint === fingerprint) return { key, earlier, unlock };
-    await unlock();
-    throw new FatalError(
-      "RUN_ID_REUSED",
-      "This id belongs to a run of another program, other data or other terms. Nothing more was paid. Use a new id.",
-    );
-  }
-  const prefix = `${RUN_PREFIX}${fingerprint}-`;
-  const isOpen = (run: Run | undefined): boolean => run !== undefined && isResumable(run, clock.now());
-  for (const key of await runStore.keys(prefix)) {
-    const unlock = isOpen(await loadRun(runStore, key)) ? await runStore.lock(key) : undefined;
-    if (unlock === undefined) continue;
-    // Its holder may have finished it just now.
-    const earlier = await load(key, unlock);
-    if (isOpen(earlier)) return { key, earlier, unlock };
-    await unlock();
-  }
-  const key = prefix + bytesToHex(crypto.getRandomValues(new Uint8Array(8))).slice(2);
-  return { key, unlock: await requireLock(client, key) };
+  state: RunState,
+  given: LocalState,
+  call: RunOptions,
+): Promise<JobSession> {
+  const first = state.parts[0]?.[0] as Attempt;
+  const { request, requirements, label, localVote } = await requireRecord(getRuntime(client).context, first.jobId);
+  const job = { state, options: getRequestOptions(request), label };
+
+  const { engine } = requirements;
+  if (given.package === undefined || given.package.manifest.engine.version === engine.version)
+    return createJobSession(client, { ...job, local: given }, call);
+
+  // A result from another version proves nothing about this job.
+  const verify = call.verify ?? (hasLocalResult(given) && localVote === undefined);
+  return createJobSession(client, { ...job, local: {} }, { ...call, verify });
 }
 
-/** Locks a key of the run store, or throws `RUN_LOCKED`. */
-export async function requireLock({ runStore }: JobClient, key: string): Promise<Unlock> {
-  const unlock = await runStore.lock(key);
-  if (unlock !== undefined) return unlock;
-  throw new RetryableError(
-    "RUN_LOCKED",
-    "Another process or tab is working on this run. Let it finish, or stop it and try again.",
-  );
+/** Takes a job's run to its end. */
+async function finishJob(session: JobSession, { onResult }: RunOptions): Promise<RunOutput> {
+  const { state, context } = session;
+  const finish = (): Promise<void> => {
+    state.finishedAt ??= context.clock.now();
+    return session.save();
+  };
+
+  if (!isNew(session)) await rewind(session);
+  await drive(session);
+
+  const problem = session.problems.get(0);
+  if (problem?.isFinal || isQuorateError(problem?.error, "JOB_CANCELED")) await finish();
+  if (problem !== undefined) throw problem.error;
+
+  const output = toOutput(state, session.collected.get(0)?.result as CheckedResult);
+  await onResult?.(output);
+  await finish();
+  return { ...output, run: toRun(state) };
+}
+
+/** Goes back to the last step of a saved run that still holds. */
+async function rewind(session: JobSession): Promise<void> {
+  const { state, context, work, call } = session;
+
+  // Offers for a second panel that was never paid for may have lapsed, so it's planned again.
+  if (getCurrent(state, 0)?.panel === "second") {
+    const status = await readPartStatus(session, state, 0, call.signal);
+    if (status?.isUnpaid) await dropRequest(session, state, 0, status, call.signal);
+  }
+
+  // A reorg may have undone the payment of a job that hasn't ended.
+  const attempt = getCurrent(state, 0) as Attempt;
+  attempt.isOpened = attempt.end !== undefined;
+
+  // An earlier call may have saved how the job ended without comparing it with anything.
+  const record = await requireRecord(context, attempt.jobId);
+  const canCompare = call.verify === true || hasLocalResult(await work.getLocal(0, record));
+  if (canCompare && record.localVote === undefined) attempt.end = undefined;
+}
+
+function toOutput(state: RunState, result: CheckedResult): RunOutput {
+  const { bytes, resultHash, from, confirmed = true, verified, recomputed } = result;
+  return {
+    jobId: (getCurrent(state, 0) as Attempt).jobId,
+    bytes,
+    text: new TextDecoder().decode(readProgramResult(bytes).output),
+    resultHash,
+    from,
+    confirmed,
+    verified,
+    recomputed,
+    cost: getSpent(state),
+    dishonest: getDishonest(state),
+    run: toRun(state),
+  };
 }

@@ -3,14 +3,17 @@ import type { Address, Hex } from "viem";
 import type { Certificate, CertificateShows } from "../certificates/certificate.ts";
 import { type CheckedCertificate, checkCertificate } from "../certificates/check-certificate.ts";
 import { getMarketDomain } from "../client.ts";
+import { readPaymentStatus } from "../requester/unpaid.ts";
 import { getMaxJobCost } from "./budget.ts";
-import type { JobClient } from "./client.ts";
-import { isUnpaid, requireFunds } from "./finish-run.ts";
+import { getRuntime, type JobClient } from "./client.ts";
+import { formatAmount } from "./engine/checks.ts";
+import { requireLock } from "./engine/claim.ts";
+import { hashForAccount } from "./engine/identity.ts";
 import { uniqueAddresses } from "./gather-offers.ts";
 import { getJobResult } from "./get-job-result.ts";
 import { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
 import { resolveRunTerms } from "./prices.ts";
-import { hashForAccount, requireLock, resumeRun, startRun } from "./run-job.ts";
+import { resumeRun, startCheckedRun } from "./run-job.ts";
 import { runPeriod } from "./run-period.ts";
 import { findRun, getRunCost, listRuns } from "./run-record.ts";
 import { createSeriesStore, type SeriesState, type SeriesStore } from "./series-store.ts";
@@ -98,7 +101,7 @@ export async function runSeries(
             const excluded = uniqueAddresses([...(job.excluded ?? []), ...(await findDishonest(client, state))]);
             return requestWithin(client, { ...job, excluded }, budget - spent, call);
           },
-          isUnpaid: (jobId) => isUnpaid(client, { jobId }, signal, MAX_LAG_S),
+          isUnpaid: (jobId) => cancelIfUnpaid(client, jobId, signal),
           finish: async (jobId) => (await resumeRun(client, jobId, call)).jobId,
           getCost: async (jobId) => getRunCost((await findRun(runStore, jobId)) ?? { attempts: [] }),
           async certify(jobId) {
@@ -153,6 +156,14 @@ async function findDishonest({ runStore }: JobClient, { periods }: SeriesState):
     ]);
 }
 
+/** Whether a period's request is unpaid. It's then canceled, because a new one takes its place. */
+async function cancelIfUnpaid(client: JobClient, jobId: Hex, signal: AbortSignal | undefined): Promise<boolean> {
+  const { context, opener } = getRuntime(client);
+  const { isUnpaid, isLive } = await readPaymentStatus(context, jobId, { signal, marginS: MAX_LAG_S });
+  if (isUnpaid && isLive) await opener.cancel(jobId, signal);
+  return isUnpaid;
+}
+
 function createSeries({ every, from }: SeriesParameters, now: number): SeriesState {
   const time = from === undefined ? now : Date.parse(from);
   const isDay = from === undefined || (!Number.isNaN(time) && getPeriod("day", time) === from);
@@ -174,18 +185,12 @@ async function requestWithin(
   if (needed > budget) {
     throw new FatalError(
       "BUDGET_EXCEEDED",
-      `A job can cost ${needed} base units, and the period's budget has ${budget} left. Nothing was requested.`,
+      `A job can cost ${formatAmount(needed, options)}, ` +
+        `and the period's budget has ${formatAmount(budget, options)} left. Nothing was requested.`,
       { details: { needed: String(needed), available: String(budget) } },
     );
   }
   // Two periods with the same data must not share a run, so each has an id of its own.
   const id = crypto.randomUUID();
-  const { attempts } = await startRun(
-    client,
-    { ...job, id, maxTotal: maxTotal > budget ? budget : job.maxTotal },
-    options,
-  );
-  const jobId = attempts[0]?.jobId as Hex;
-  await requireFunds(client, jobId);
-  return jobId;
+  return startCheckedRun(client, { ...job, id, maxTotal: maxTotal > budget ? budget : job.maxTotal }, options);
 }

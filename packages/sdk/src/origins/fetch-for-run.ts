@@ -1,7 +1,8 @@
 import { systemClock } from "@quorate/core";
 import type { JobClient } from "../jobs/client.ts";
-import { isUnpaid } from "../jobs/finish-run.ts";
-import { getRunKey, hashForAccount, isResumable } from "../jobs/run-job.ts";
+import { isResumable } from "../jobs/engine/claim.ts";
+import { getRunKey, hashForAccount } from "../jobs/engine/identity.ts";
+import { isUnpaid } from "../jobs/run-job.ts";
 import { listRuns, RUN_PREFIX } from "../jobs/run-record.ts";
 import type { RunSnapshot } from "../jobs/types.ts";
 import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./fetch-origins.ts";

@@ -9,6 +9,7 @@ import { deriveJobKeys, publicSecret } from "./derive-job-keys.ts";
 import { createSender } from "./open-selected-job.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
+import { mayShareTransaction, readPaymentStatus } from "./unpaid.ts";
 import { updateRecord } from "./update-record.ts";
 
 /** A request that won't be paid for. */
@@ -32,7 +33,7 @@ export async function cancelRequest(
   { signal }: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<CanceledRequest> {
   const record = await requireRecord(context, jobId);
-  await assertUnpaid(context, jobId);
+  await assertUnpaid(context, record);
   signal?.throwIfAborted();
 
   const { canceledAt = context.clock.now() } = record;
@@ -45,9 +46,11 @@ export async function cancelRequest(
   return { jobId, canceledAt, providersNotified: await notifyProviders(context, record, signal) };
 }
 
-async function assertUnpaid(context: RequesterContext, jobId: Hex): Promise<void> {
+async function assertUnpaid(context: RequesterContext, record: JobRecord): Promise<void> {
+  const { jobId } = record;
   // In this order, a payment that is mined between the two reads shows in at least one.
-  const isPending = await mayTakeEffect(createSender(context, [jobId], {}), "open");
+  const isPending =
+    (await mayTakeEffect(createSender(context, [jobId], {}), "open")) || (await isPendingElsewhere(context, record));
   const { phase } = await getJob(context.client, { jobId });
 
   if (phase !== "none") {
@@ -58,6 +61,12 @@ async function assertUnpaid(context: RequesterContext, jobId: Hex): Promise<void
     );
   }
   if (isPending) throw paymentPending(jobId);
+}
+
+/** Whether only another job's record has the transaction that opens this one too. */
+async function isPendingElsewhere(context: RequesterContext, record: JobRecord): Promise<boolean> {
+  const hasOwnCopy = record.transactions.some(({ purpose }) => purpose === "open");
+  return mayShareTransaction(record) && !hasOwnCopy && !(await readPaymentStatus(context, record.jobId)).isUnpaid;
 }
 
 function paymentPending(jobId: Hex): RetryableError {

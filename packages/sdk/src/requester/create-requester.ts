@@ -187,8 +187,12 @@ export function createContext(options: RequesterOptions): RequesterContext {
 
 /** Creates a requester. It's stateless: everything is either in the key store or on chain. */
 export function createRequester(options: RequesterOptions): Requester {
-  const { client } = options;
-  const context = createContext(options);
+  return bindRequester(createContext(options), options);
+}
+
+/** Binds the steps to a context. */
+export function bindRequester(context: RequesterContext, options: Pick<RequesterOptions, "secret">): Requester {
+  const { client } = context;
   return {
     requestJob: (parameters, call = {}) => requestJob(context, parameters, { ...call, secret: options.secret }),
     continueRequest: (jobId, parameters, call = {}) => continueRequest(context, jobId, parameters, call.signal),

@@ -1,13 +1,15 @@
 import type { Hex, TaskResult } from "@quorate/core";
-import { BatchOpener } from "../jobs/batch/opener.ts";
 import type { JobOptions } from "../jobs/options.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../tasks/job-tasks.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
 import { DEFAULT_TASKS_PER_JOB, endedWithoutResult } from "../tasks/trial.ts";
+import { toBatchError } from "./choose-panel.ts";
 import type { RequesterContext } from "./context.ts";
 import { fetchResult } from "./fetch-result.ts";
+import { JobOpener, type JobToOpen } from "./job-opener.ts";
 import type { MakePackageParameters } from "./make-package.ts";
 import { requestJob } from "./request-job.ts";
+import { readPaymentStatus } from "./unpaid.ts";
 import { watchJob } from "./watch-job.ts";
 
 /** Parameters of `Requester.map`. */
@@ -80,11 +82,29 @@ export async function* mapTasks(
   const { signal, atOnce = 8 } = options;
   const call = signal && { signal };
   const count = Math.ceil(tasks.length / perJob);
-  const opener = new BatchOpener(context, { ...options, offersTimeoutMs: options.offersMs });
+  const opener = new JobOpener(context, options.sending);
+
+  // Only a timeout that the caller chose is used up for a spare.
+  const getRules: JobToOpen["getRules"] = ({ request }) =>
+    options.offersMs === undefined ? { minSeats: request.seats } : { timeoutMs: options.offersMs };
+
+  const open = async (number: number, request: () => Promise<Hex>): Promise<Hex> => {
+    const earlier = jobs?.get(number);
+    const status = earlier && (await readPaymentStatus(context, earlier, { signal, isInBatch: true }));
+    if (status?.stage === "open" || status?.stage === "settled") return status.record.jobId;
+
+    const isKept = status !== undefined && (status.isUsable || !status.isUnpaid);
+    const job = isKept ? status.record.jobId : request;
+    const { jobId, escrow } = await opener.open({ job, getRules, isInBatch: true, signal });
+    options.onOpened?.(number, escrow);
+    return jobId;
+  };
+
   const run = async (number: number): Promise<MappedJob> => {
     const job = { number, first: number * perJob };
     const own = getJobTasks(parameters, number);
     if (own.every((task) => task === undefined)) return { ...job, cost: 0n, results: readJobResults(undefined, own) };
+
     const request = async (): Promise<Hex> => {
       const prepared = await context.makePackage(getJobPackage(parameters, own));
       const label = getJobLabel(parameters.label, number, count);
@@ -96,6 +116,7 @@ export async function* mapTasks(
       await options.onJob?.(number, jobId);
       return jobId;
     };
+
     const follow = async (jobId: Hex): Promise<MappedJob> => {
       let cost = 0n;
       try {
@@ -106,12 +127,16 @@ export async function* mapTasks(
       } catch (error) {
         if (endedWithoutResult(error) || cost > 0n) return { ...job, jobId, cost, error };
         throw error;
+      } finally {
+        opener.release(jobId);
       }
     };
-    return opener
-      .run({ jobId: jobs?.get(number), request, onOpened: ({ escrow }) => options.onOpened?.(number, escrow) }, follow)
-      .catch((error: unknown) => ({ ...job, error }));
+
+    return open(number, request)
+      .then(follow)
+      .catch((error: unknown) => ({ ...job, error: toBatchError(error) }));
   };
+
   const waiting = Array.from({ length: count }, (_, number) => number).filter((number) => !done?.has(number));
   const running = new Map<number, Promise<MappedJob>>();
   while (waiting.length > 0 || running.size > 0) {

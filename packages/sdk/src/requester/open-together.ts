@@ -7,6 +7,7 @@ import type { Selection } from "../trust/select-offers.ts";
 import type { RequesterContext } from "./context.ts";
 import { createSender, prepareOpening } from "./open-selected-job.ts";
 import { requireRecord } from "./recover-job.ts";
+import { updateRecords } from "./update-record.ts";
 
 /** A job and its panel. */
 export type SelectedJob = { readonly jobId: Hex; readonly selection: Selection };
@@ -17,40 +18,56 @@ export type SelectedJob = { readonly jobId: Hex; readonly selection: Selection }
  * alone, or says why it can't.
  *
  * @param jobs Those with an earlier transaction are skipped.
+ * @returns The jobs that it opened.
  * @throws RetryableError `TRANSACTION_UNKNOWN`; the signal's reason.
  */
 export async function openTogether(
   context: RequesterContext,
   jobs: readonly SelectedJob[],
   signal?: AbortSignal,
-): Promise<void> {
+): Promise<readonly Hex[]> {
   // A user who declines this prompt would otherwise be asked again for every job.
-  if (jobs.length < 2 || requireAccount(context.client).type !== "local") return;
-  const options = signal === undefined ? {} : { signal };
-  const prepared = await Promise.allSettled(
-    jobs.map(async ({ jobId, selection }): Promise<(Payment & { readonly jobId: Hex })[]> => {
-      const record = await requireRecord(context, jobId);
-      if (record.transactions.length > 0 || record.askedWalletAt !== undefined) return [];
-      return [{ jobId, ...(await prepareOpening(context, record, selection, signal)) }];
-    }),
-  );
-  const [first, ...rest] = prepared.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
+  if (jobs.length < 2 || context.contract !== undefined || requireAccount(context.client).type !== "local") return [];
+
+  const prepared = await Promise.allSettled(jobs.map((job) => prepareIfUnsent(context, job, signal)));
+  const [first, ...rest] = prepared.flatMap((each) => (each.status === "fulfilled" ? (each.value ?? []) : []));
   const others = rest.filter(({ token }) => first !== undefined && isAddressEqual(token, first.token));
-  if (first === undefined || others.length === 0) return;
-  const all = [first, ...others];
+  if (first === undefined || others.length === 0) return [];
+
+  const jobIds = [first.jobId, ...others.map(({ jobId }) => jobId)] as const;
+  const needed = others.reduce((sum, payment) => sum + payment.needed, first.needed);
+  const call = encodeMulticall(context.client.market, [first.call, ...others.map((payment) => payment.call)]);
+  const markGrouped = (isGrouped: boolean): Promise<unknown> =>
+    updateRecords(context, jobIds, (record) => ({ ...record, isGrouped }));
+
+  await markGrouped(true);
   try {
-    await payAndSend(createSender(context, [first.jobId, ...others.map(({ jobId }) => jobId)], options), "open", {
+    await payAndSend(createSender(context, jobIds, signal ? { signal } : {}), "open", {
       token: first.token,
-      needed: all.reduce((sum, { needed }) => sum + needed, 0n),
-      call: encodeMulticall(
-        context.client.market,
-        all.map(({ call }) => call),
-      ),
+      needed,
+      call,
     });
+    return jobIds;
   } catch (error) {
+    // The first record gets every transaction first.
+    const { transactions } = await requireRecord(context, first.jobId);
+    if (!transactions.some(({ purpose }) => purpose === "open")) await markGrouped(false);
+
     signal?.throwIfAborted();
     if (isQuorateError(error, "TRANSACTION_UNKNOWN")) throw error;
+
     // The funds may cover only some of the jobs, or a provider's balance only some of its bonds.
-    context.logger.info("open.not-together", { jobs: all.length, error });
+    context.logger.info("open.not-together", { jobs: jobIds.length, error });
+    return [];
   }
+}
+
+async function prepareIfUnsent(
+  context: RequesterContext,
+  { jobId, selection }: SelectedJob,
+  signal: AbortSignal | undefined,
+): Promise<(Payment & { readonly jobId: Hex }) | undefined> {
+  const record = await requireRecord(context, jobId);
+  if (record.transactions.length > 0 || record.askedWalletAt !== undefined || record.isGrouped) return undefined;
+  return { jobId, ...(await prepareOpening(context, record, selection, signal)) };
 }

@@ -1,148 +1,211 @@
 import { FatalError } from "@quorate/core";
 import { isAddressEqual } from "viem";
-import { getBlockHead } from "../../internal/head.ts";
 import { getMaxEscrow } from "../../requester/build-request.ts";
+import { resolveVia } from "../../requester/resolve-via.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import { getMaxJobCost } from "../budget.ts";
-import type { JobClient } from "../client.ts";
-import type { JobOptions } from "../options.ts";
-import { estimateCost, resolveRunTerms } from "../prices.ts";
-import { getRequestOptions } from "../second-panel.ts";
+import { getRuntime, type JobClient } from "../client.ts";
+import { budgetTooLow } from "../engine/checks.ts";
+import { findUnmetTerm } from "../engine/identity.ts";
+import { dropRequest, readPartStatus } from "../engine/request.ts";
 import {
   type Attempt,
-  type Batch,
   getCommitted,
   getCurrent,
   getDishonest,
-  getOutcome,
   getSpent,
-  isEmptyJob,
-  loadBatch,
-} from "./state.ts";
-import type { BatchOptions, BatchParameters } from "./types.ts";
+  hasFailed,
+  isEmptyPart,
+  lowerLimits,
+  type RunState,
+} from "../engine/state.ts";
+import type { JobOptions, ResolvedJobOptions } from "../options.ts";
+import { estimateCost, resolveRunTerms } from "../prices.ts";
+import { getRequestOptions } from "../second-panel.ts";
+import { requireTakers } from "../takers.ts";
+import type { BatchOptions, BatchParameters, BatchProposal } from "./types.ts";
 
-/**
- * Loads, takes over or starts a batch. This is the only place where its total is set, and it rises only with `confirm`.
- */
+type Identity = Pick<RunState, "key" | "fingerprint">;
+
+/** Continues, takes over or starts a batch. This is the only place where its total is set. */
 export async function agreeOnBatch(
   client: JobClient,
-  identity: Pick<Batch, "key" | "fingerprint">,
+  { saved, ...identity }: Identity & { readonly saved: RunState | undefined },
   parameters: BatchParameters,
-  { confirm, signal }: BatchOptions,
-): Promise<Batch> {
+  call: BatchOptions,
+): Promise<RunState> {
   const { options, secondPanel } = resolveRunTerms(parameters);
-  const saved = await loadBatch(client.runStore, identity.key);
-  if (saved && (saved.fingerprint !== identity.fingerprint || !isAddressEqual(saved.token, options.token))) {
-    throw new FatalError(
-      "BATCH_CHANGED",
-      "This batch began with another program, other data or tasks, or another token. Nothing more was paid. " +
-        "Put them back as they were, or start a new batch with another id.",
-    );
-  }
-  const batch = saved ?? (await createBatch(client, identity, parameters, options));
-  await dropUnusedRequests(client, batch, options, signal);
+  if (saved !== undefined) requireSameWork(saved, identity, options);
 
-  const isNew = saved === undefined && parameters.earlier === undefined;
-  const unrequested = [...batch.parts.keys()].filter(
-    (number) => !getCurrent(batch, number) && !isEmptyJob(batch, number),
-  );
-  const getMaxCost = (jobs: number): bigint => getCommitted(batch) + getMaxJobCost(options) * BigInt(jobs);
-  if (saved === undefined && !isNew) batch.maxTotal = getMaxCost(unrequested.length);
-  const failed = batch.isFinished ? findFailed(batch) : [];
-  const jobs = unrequested.length + failed.length;
-  const committed = getCommitted(batch);
-  // The price may have been raised since. A batch that was killed after a payment first has to end within its total,
-  // though.
-  const isShort = (batch.isFinished || committed === 0n) && jobs > 0 && getMaxCost(jobs) > batch.maxTotal;
-  if (!isNew && !(parameters.retry === true && (failed.length > 0 || isShort))) return batch;
+  const state = saved ?? (await createBatch(client, identity, parameters, options));
+  await dropUnusedRequests(client, state, parameters, call.signal);
+  await requireTermsMet(client, state, options);
+  state.via = await resolveVia(getRuntime(client).context);
+  state.public = parameters.public === true;
 
-  const limit = parameters.maxTotal;
-  const needed = getMaxCost(jobs);
-  if (limit !== undefined && limit < needed) {
-    if (!isNew) return batch;
-    throw new FatalError(
-      "BUDGET_TOO_LOW",
-      `The jobs of this batch can cost ${needed} base units, which is more than the maximum total of ${limit}. ` +
-        "You haven't paid. Raise the total, or lower the price or the number of providers.",
-      { details: { needed: String(needed), maxTotal: String(limit) } },
-    );
+  if (saved === undefined && parameters.earlier === undefined) {
+    await requireTakers(client, parameters.package, options, call);
+    await raiseTotal(state, "start", parameters, call);
+    return state;
   }
-  const left = limit === undefined ? undefined : limit - committed;
-  const maxTotal = committed + estimateCost([], { options, secondPanel, jobs, maxTotal: left }).maxTotal;
-  if (
-    (await confirm?.({ reason: isNew ? "start" : "retry", jobs, secondPanel, spent: getSpent(batch), maxTotal })) ===
-    false
-  )
-    throw new FatalError("RUN_DECLINED", "No job was requested, and nothing more was paid.");
-  for (const attempt of failed) attempt.isReplaced = true;
-  return Object.assign(batch, { secondPanel, maxTotal });
+
+  if (saved === undefined) state.maxTotal = getNeeded(state, options, countUnrequested(state));
+  if (parameters.retry === true && canRetry(state, options)) await raiseTotal(state, "retry", parameters, call);
+  lowerLimits(state, { secondPanel, maxTotal: parameters.maxTotal });
+  return state;
 }
 
-/** Attempts that ended without results, unless this machine has seen the program itself fail. */
-function findFailed(batch: Batch): Attempt[] {
-  const dishonest = getDishonest(batch);
-  return [...batch.parts.keys()]
-    .flatMap((number) => getCurrent(batch, number) ?? [])
-    .filter((attempt) => (getOutcome(attempt, dishonest) ?? "result") !== "result" && !attempt.failsLocally);
+function requireSameWork({ fingerprint, split }: RunState, identity: Identity, { token }: JobOptions): void {
+  if (fingerprint === identity.fingerprint && split !== undefined && isAddressEqual(split.token, token)) return;
+  throw new FatalError(
+    "BATCH_CHANGED",
+    "This batch began with another program, other data or tasks, or another token. Nothing more was paid. " +
+      "Put them back as they were, or start a new batch with another id.",
+  );
+}
+
+/** No result may come from a job on weaker terms than this call asks for. */
+async function requireTermsMet({ keyStore }: JobClient, state: RunState, options: ResolvedJobOptions): Promise<void> {
+  const dishonest = getDishonest(state);
+  for (const attempt of listCurrent(state).filter((each) => !hasFailed(each, dishonest))) {
+    const record = await keyStore.get(attempt.jobId);
+    const unmet = record && findUnmetTerm(record.request, options);
+    if (unmet === undefined) continue;
+
+    throw new FatalError(
+      "BATCH_CHANGED",
+      `This batch has jobs that were paid for with ${unmet}. Nothing more was paid. ` +
+        "Use the terms that it began with, or start a new batch with another id or output folder.",
+      { details: { jobId: attempt.jobId } },
+    );
+  }
+}
+
+/** Whether some jobs have failed, or no longer fit within the total because the price was raised. */
+function canRetry(state: RunState, options: JobOptions): boolean {
+  if (findFailed(state).length > 0) return true;
+
+  // A batch that was killed after a payment first has to end within its total.
+  const isAtRest = state.finishedAt !== undefined || getCommitted(state) === 0n;
+  const jobs = countUnrequested(state);
+  return isAtRest && jobs > 0 && getNeeded(state, options, jobs) > state.maxTotal;
+}
+
+/** Asks `confirm` about a total that covers every job that is still to be requested. */
+async function raiseTotal(
+  state: RunState,
+  reason: BatchProposal["reason"],
+  parameters: BatchParameters,
+  call: BatchOptions,
+): Promise<void> {
+  const { options, secondPanel } = resolveRunTerms(parameters);
+  const failed = findFailed(state);
+  const jobs = countUnrequested(state) + failed.length;
+
+  const limit = parameters.maxTotal;
+  const needed = getNeeded(state, options, jobs);
+  if (limit !== undefined && limit < needed) {
+    if (reason === "retry") return;
+    throw budgetTooLow({ needed, maxTotal: limit, jobs }, call);
+  }
+
+  const committed = getCommitted(state);
+  const left = limit === undefined ? undefined : limit - committed;
+  const maxTotal = committed + estimateCost([], { options, secondPanel, jobs, maxTotal: left }).maxTotal;
+  const isAgreed = await call.confirm?.({ reason, jobs, secondPanel, spent: getSpent(state), maxTotal });
+  if (isAgreed === false) throw new FatalError("RUN_DECLINED", "No job was requested, and nothing more was paid.");
+
+  for (const attempt of failed) attempt.isReplaced = true;
+  state.secondPanel = secondPanel;
+  state.maxTotal = maxTotal;
+}
+
+/** The total that leaves room for so many more first panels. */
+function getNeeded(state: RunState, options: JobOptions, jobs: number): bigint {
+  return getCommitted(state) + getMaxJobCost(options) * BigInt(jobs);
+}
+
+function countUnrequested(state: RunState): number {
+  return [...state.parts.keys()].filter((part) => !getCurrent(state, part) && !isEmptyPart(state, part)).length;
+}
+
+/** A finished batch's attempts without results, unless this machine has seen the program itself fail. */
+function findFailed(state: RunState): Attempt[] {
+  if (state.finishedAt === undefined) return [];
+  const dishonest = getDishonest(state);
+  return listCurrent(state).filter((attempt) => hasFailed(attempt, dishonest) && !attempt.failsLocally);
+}
+
+function listCurrent(state: RunState): Attempt[] {
+  return [...state.parts.keys()].flatMap((part) => getCurrent(state, part) ?? []);
 }
 
 async function createBatch(
-  { keyStore }: JobClient,
-  identity: Pick<Batch, "key" | "fingerprint">,
-  { tasks, perJob = DEFAULT_TASKS_PER_JOB, earlier }: BatchParameters,
+  client: JobClient,
+  identity: Identity,
+  parameters: BatchParameters,
   options: JobOptions,
-): Promise<Batch> {
+): Promise<RunState> {
+  const { tasks, perJob = DEFAULT_TASKS_PER_JOB, earlier } = parameters;
+  const { keyStore, clock } = getRuntime(client).context;
+
   const parts: Attempt[][] = [];
-  for (let number = 0; number * perJob < tasks.length; number++) {
-    const jobId = earlier?.jobs[number];
-    const cost = earlier?.costs?.[number];
-    if (jobId === undefined) parts.push([]);
-    else if (cost !== undefined)
+  for (let part = 0; part * perJob < tasks.length; part++) {
+    const jobId = earlier?.jobs[part];
+    const cost = earlier?.costs?.[part];
+    if (jobId === undefined) {
+      parts.push([]);
+    } else if (cost !== undefined) {
       parts.push([{ jobId, panel: "first", maxCost: cost, isOpened: true, isCollected: true }]);
-    else {
+    } else {
       const record = await keyStore.get(jobId);
       parts.push([{ jobId, panel: "first", maxCost: record ? getMaxEscrow(record.request) : getMaxJobCost(options) }]);
     }
   }
+
+  const leftOut = { ...earlier?.leftOut };
   return {
-    version: 1,
+    version: 2,
     ...identity,
-    token: options.token,
-    taskCount: tasks.length,
-    perJob,
+    createdAt: clock.now(),
     secondPanel: false,
     maxTotal: 0n,
-    lostEarlier: earlier?.lost ?? 0n,
+    via: "relays",
+    public: parameters.public === true,
+    preferred: [],
     candidates: [],
-    leftOut: { ...earlier?.leftOut },
     parts,
-    isFinished: false,
+    split: { token: options.token, taskCount: tasks.length, perJob, leftOut, lostEarlier: earlier?.lost ?? 0n },
   };
 }
 
-/** Forgets requests that nothing can pay for any more, or that nothing was sent for and whose terms are out of date. */
+/** Gives up unpaid requests that are about to expire, or that this call's terms and limits don't cover. */
 async function dropUnusedRequests(
   client: JobClient,
-  batch: Batch,
-  options: JobOptions,
+  state: RunState,
+  parameters: BatchParameters,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  for (const attempts of batch.parts) {
-    const attempt = attempts.at(-1);
+  const runtime = getRuntime(client);
+  const { options } = resolveRunTerms(parameters);
+
+  for (const part of state.parts.keys()) {
+    const attempt = getCurrent(state, part);
     // Without its record, a job stays as it is: it may have been paid for from another key store.
     if (!attempt || attempt.isOpened || !(await client.keyStore.get(attempt.jobId))) continue;
-    // Read first: a job that's still absent after a block past its request's expiry can never be opened.
-    const { timestamp } = await getBlockHead(client.client);
-    const { stage, record } = await client.requester.resume(attempt.jobId, signal && { signal });
-    if (stage === "open" || stage === "settled") {
-      attempt.isOpened = true;
-      continue;
-    }
-    const terms = Object.entries(getRequestOptions(record.request));
-    const isOutdated = terms.some(
-      ([name, value]) => `${value}`.toLowerCase() !== `${options[name as keyof JobOptions]}`.toLowerCase(),
-    );
-    // With a selection, another job's record may hold a transaction that opens both.
-    if (record.selection === undefined ? isOutdated : timestamp > record.request.expiry) attempts.pop();
+
+    const status = await readPartStatus(runtime, state, part, signal);
+    attempt.isOpened = status?.stage === "open" || status?.stage === "settled";
+    if (!status?.isUnpaid) continue;
+
+    const isOverTotal = parameters.maxTotal !== undefined && getCommitted(state) > parameters.maxTotal;
+    const isAsAsked = attempt.panel === "first" && isSameTerms(getRequestOptions(status.record.request), options);
+    if (!status.isUsable || !isAsAsked || isOverTotal) await dropRequest(runtime, state, part, status, signal);
   }
+}
+
+function isSameTerms(requested: JobOptions, options: JobOptions): boolean {
+  return Object.entries(requested).every(
+    ([name, value]) => `${value}`.toLowerCase() === `${options[name as keyof JobOptions]}`.toLowerCase(),
+  );
 }

@@ -1,13 +1,22 @@
-import { FatalError, MAX_TASKS, RetryableError, utf8 } from "@quorate/core";
-import { sha256 } from "viem";
-import { encodeFiles } from "../../internal/encode-files.ts";
+import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
+import { claim } from "../engine/claim.ts";
+import { drive } from "../engine/drive.ts";
+import { identifyBatch } from "../engine/identity.ts";
+import { hasResult } from "../engine/plan.ts";
+import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
+import { createSession, type Session } from "../engine/session.ts";
+import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
+import { resolveRunTerms } from "../prices.ts";
 import { agreeOnBatch } from "./agree.ts";
+import { createBatchEmitter, toBatchProblem } from "./events.ts";
 import { requireDistinctFiles } from "./files.ts";
-import { BatchRunner } from "./runner.ts";
-import { DEFAULT_SAMPLE_RATE } from "./sample.ts";
+import { getBatchProgress } from "./progress.ts";
 import type { BatchOptions, BatchOutput, BatchParameters } from "./types.ts";
+import { createBatchWork } from "./work.ts";
+
+const DEFAULT_CONCURRENCY = 8;
 
 /**
  * Runs a program once for each of many tasks. It splits them into jobs, checks a random sample on this machine, and
@@ -15,68 +24,88 @@ import type { BatchOptions, BatchOutput, BatchParameters } from "./types.ts";
  * fails leaves the others alone, and is listed in `problems`. After a crash or an abort, the same call continues, and
  * pays for no job twice.
  *
- * @throws FatalError `BATCH_INVALID`, `BATCH_CHANGED`, `BUDGET_TOO_LOW`, `RUN_DECLINED`, `RUN_DAMAGED`; RetryableError
- *   `RUN_LOCKED`.
+ * @throws FatalError `BATCH_INVALID`, `BATCH_CHANGED`, `BUDGET_TOO_LOW`, `TERMS_NOT_TAKEN`, `RUN_DECLINED`,
+ *   `RUN_DAMAGED`.
  */
 export async function runBatch(
   client: JobClient,
   parameters: BatchParameters,
   options: BatchOptions = {},
 ): Promise<BatchOutput> {
-  const { perJob = DEFAULT_TASKS_PER_JOB, sampleRate = DEFAULT_SAMPLE_RATE } = parameters;
-  const { concurrency = 1 } = options;
-  if (
-    !(
-      Number.isInteger(perJob) &&
-      perJob >= 1 &&
-      perJob <= MAX_TASKS &&
-      sampleRate >= 0 &&
-      sampleRate <= 1 &&
-      concurrency >= 1
-    )
-  ) {
-    throw new FatalError(
-      "BATCH_INVALID",
-      `A batch needs a whole \`perJob\` from 1 to ${MAX_TASKS}, a \`sampleRate\` from 0 to 1, ` +
-        "and a `concurrency` of at least 1. You haven't paid.",
-    );
-  }
+  requireValidSizes(parameters, options);
   requireDistinctFiles(parameters.package, parameters.tasks);
-  const fingerprint = parameters.fingerprint ?? hashWork(parameters);
-  const { chainId, market } = client.client;
-  const name = parameters.id === undefined ? { fingerprint } : { id: parameters.id };
-  const key = `batch-${hashJson([chainId, market.toLowerCase(), name]).slice(0, 32)}`;
-  const unlock = await client.runStore.lock(key);
-  if (unlock === undefined)
-    throw new RetryableError(
-      "RUN_LOCKED",
-      "Another process or tab is working on this batch. Let it finish, or stop it and try again.",
-    );
+
+  const identity = identifyBatch(client, parameters);
+  const { saved, unlock } = await claim(client, identity.key, options.signal);
   try {
-    const batch = await agreeOnBatch(client, { key, fingerprint }, parameters, options);
-    return await new BatchRunner(client, batch, { ...parameters, sampleRate }, options).run();
+    const state = await agreeOnBatch(client, { ...identity, saved }, parameters, options);
+    return await finishBatch(client, state, parameters, options);
   } finally {
     await unlock();
   }
 }
 
-/** The engine's version is left out, so that an update doesn't pay for an interrupted batch again. */
-function hashWork({ package: { manifest, files }, tasks }: BatchParameters): string {
-  const hashFiles = (own: typeof files): unknown =>
-    Object.fromEntries([...encodeFiles(own)].map(([name, bytes]) => [name, sha256(bytes)]));
-  return hashJson([
-    { ...manifest, engine: manifest.engine.name },
-    hashFiles(files),
-    tasks.map((task) => ({ ...task, files: hashFiles(task.files ?? {}) })),
-  ]);
+async function finishBatch(
+  client: JobClient,
+  state: RunState,
+  parameters: BatchParameters,
+  options: BatchOptions,
+): Promise<BatchOutput> {
+  const { signal, onWait, diagnose, offersTimeoutMs, deliveryTimeoutMs, onProgress } = options;
+  // Only a timeout that the caller chose is used up for a spare.
+  const waitForSpares = offersTimeoutMs === undefined ? false : undefined;
+
+  const { emit, stop } = createBatchEmitter(client, state, options);
+  const session = createSession(client, {
+    state,
+    work: createBatchWork(client, state.split as TaskSplit, parameters, options),
+    options: resolveRunTerms(parameters).options,
+    sampleRate: parameters.sampleRate ?? DEFAULT_SAMPLE_RATE,
+    concurrency: options.concurrency ?? DEFAULT_CONCURRENCY,
+    call: { signal, onWait, diagnose, offersTimeoutMs, deliveryTimeoutMs, waitForSpares },
+    emit,
+    onSave: (saved) => onProgress?.(getBatchProgress(saved)),
+  });
+
+  try {
+    state.finishedAt = undefined;
+    await session.save();
+    await drive(session);
+  } finally {
+    stop();
+  }
+
+  state.finishedAt = session.context.clock.now();
+  await session.save();
+  return toOutput(session);
 }
 
-/** The order of an object's members doesn't count. */
-function hashJson(value: unknown): string {
-  const json = JSON.stringify(value, (_, item: unknown) =>
-    typeof item === "object" && item !== null && !Array.isArray(item)
-      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : item,
+function toOutput(session: Session<readonly TaskResult[]>): BatchOutput {
+  const { state, collected } = session;
+  const dishonest = getDishonest(state);
+  const isDone = (part: number): boolean => hasResult(state, session, part, dishonest);
+
+  const results = state.parts.flatMap<TaskResult | undefined>((_, part) =>
+    isDone(part) ? collected.get(part)?.result : getTaskNumbers(state.split as TaskSplit, part).map(() => undefined),
   );
-  return sha256(utf8(json)).slice(2);
+  const problems = [...session.problems]
+    .filter(([part]) => !isDone(part))
+    .map(([part, { error }]) => toBatchProblem(state, part, error))
+    .sort((a, b) => a.number - b.number);
+
+  return { ...getBatchProgress(state), results, problems };
+}
+
+function requireValidSizes(
+  { perJob = DEFAULT_TASKS_PER_JOB, sampleRate = DEFAULT_SAMPLE_RATE }: BatchParameters,
+  { concurrency = DEFAULT_CONCURRENCY }: BatchOptions,
+): void {
+  const isSplitValid = Number.isInteger(perJob) && perJob >= 1 && perJob <= MAX_TASKS;
+  if (isSplitValid && sampleRate >= 0 && sampleRate <= 1 && concurrency >= 1) return;
+
+  throw new FatalError(
+    "BATCH_INVALID",
+    `A batch needs a whole \`perJob\` from 1 to ${MAX_TASKS}, a \`sampleRate\` from 0 to 1, ` +
+      "and a `concurrency` of at least 1. You haven't paid.",
+  );
 }

@@ -87,7 +87,10 @@ export type BatchEvent =
   | (BatchProblem & { readonly type: "problem" });
 
 /** Callbacks and timeouts of a batch. */
-export type BatchOptions = Pick<RunOptions, "signal" | "onWait" | "offersTimeoutMs" | "deliveryTimeoutMs"> & {
+export type BatchOptions = Pick<
+  RunOptions,
+  "signal" | "onWait" | "diagnose" | "offersTimeoutMs" | "deliveryTimeoutMs"
+> & {
   readonly onEvent?: ((event: BatchEvent) => void) | undefined;
   /** False ends the call with `RUN_DECLINED`. Default: agree. */
   readonly confirm?: ((proposal: BatchProposal) => boolean | Promise<boolean>) | undefined;

@@ -1,0 +1,40 @@
+import type { Hex } from "viem";
+import { getCurrent, getDishonest, getSpent, hasFailed, isEmptyPart, type RunState } from "../engine/state.ts";
+import type { BatchProgress } from "./types.ts";
+
+/** The public form of a batch's run. */
+export function getBatchProgress(state: RunState): BatchProgress {
+  const dishonest = getDishonest(state);
+  const cost = getSpent(state);
+
+  const jobs: Record<number, Hex> = {};
+  const costs: Record<number, bigint> = {};
+  const opened: number[] = [];
+  let lost = cost;
+  let checked = 0;
+  for (const part of state.parts.keys()) {
+    if (isEmptyPart(state, part)) costs[part] = 0n;
+    const attempt = getCurrent(state, part);
+    if (attempt === undefined || hasFailed(attempt, dishonest)) continue;
+
+    jobs[part] = attempt.jobId;
+    lost -= attempt.end?.cost ?? 0n;
+    if (attempt.isOpened) opened.push(part);
+    if (attempt.isCollected) costs[part] = attempt.end?.cost ?? attempt.maxCost;
+    if (attempt.check === "done") checked += 1;
+  }
+
+  return {
+    jobCount: state.parts.length,
+    jobs,
+    opened,
+    costs,
+    leftOut: { ...state.split?.leftOut },
+    cost,
+    lost,
+    maxTotal: state.maxTotal,
+    checked,
+    dishonest,
+    isFinished: state.finishedAt !== undefined,
+  };
+}

@@ -1,0 +1,36 @@
+import type { Hex } from "viem";
+import type { CanceledRequest } from "../requester/cancel-request.ts";
+import { getRuntime, type JobClient } from "./client.ts";
+import { tryClaim } from "./engine/claim.ts";
+import { saveState } from "./engine/saved-state.ts";
+import { getCurrent } from "./engine/state.ts";
+import { findRun } from "./run-record.ts";
+import type { RunOptions } from "./types.ts";
+
+/**
+ * Cancels an unpaid request, and tells providers to release their offers. It costs nothing and is safe to repeat. A
+ * call that is waiting for the job's offers ends with `JOB_CANCELED`.
+ *
+ * @throws FatalError `JOB_UNKNOWN`, `JOB_ALREADY_PAID`; RetryableError `JOB_PAYMENT_PENDING`.
+ */
+export async function cancelJob(
+  client: JobClient,
+  jobId: Hex,
+  { signal }: Pick<RunOptions, "signal"> = {},
+): Promise<CanceledRequest> {
+  const { context, opener } = getRuntime(client);
+  const canceled = await opener.cancel(jobId, signal);
+
+  // A call that has the run's lock ends it.
+  const run = await findRun(client.runStore, jobId);
+  const claimed = run && (await tryClaim(client, run.key));
+  try {
+    const state = claimed?.saved;
+    if (state !== undefined && getCurrent(state, 0)?.jobId === jobId.toLowerCase())
+      await saveState(client.runStore, { ...state, finishedAt: state.finishedAt ?? context.clock.now() });
+  } finally {
+    await claimed?.unlock();
+  }
+
+  return canceled;
+}

@@ -1,0 +1,63 @@
+// What is checked before a payment.
+import { FatalError, RetryableError } from "@quorate/core";
+import type { Hex } from "viem";
+import { getFunds } from "../../actions/get-funds.ts";
+import { requireAccount } from "../../internal/send-call.ts";
+import { getMaxJobCost } from "../budget.ts";
+import type { JobOptions } from "../options.ts";
+import type { RunOptions } from "../types.ts";
+import type { Session } from "./session.ts";
+
+/** Writes an amount for a message. */
+export function formatAmount(amount: bigint, { diagnose }: Pick<RunOptions, "diagnose">): string {
+  return diagnose?.format?.(amount) ?? `${amount} base units`;
+}
+
+/** The error for a total that doesn't cover the first panels. */
+export function budgetTooLow(
+  { needed, maxTotal, jobs }: { readonly needed: bigint; readonly maxTotal: bigint; readonly jobs: number },
+  call: Pick<RunOptions, "diagnose">,
+): FatalError {
+  return new FatalError(
+    "BUDGET_TOO_LOW",
+    `${jobs === 1 ? "The job alone" : "The jobs of this batch"} can cost ${formatAmount(needed, call)}, ` +
+      `which is more than the maximum total of ${formatAmount(maxTotal, call)}. ` +
+      "You haven't paid. Raise the total, or lower the price or the number of providers.",
+    { details: { needed: String(needed), maxTotal: String(maxTotal) } },
+  );
+}
+
+/** What the requester has in the market and in the wallet. */
+export async function getAvailableFunds({ context, state, options }: Session): Promise<bigint> {
+  // A run can be followed without a wallet.
+  const [attempt] = state.parts.flat();
+  const record = attempt && (await context.keyStore.get(attempt.jobId));
+  const account =
+    context.client.wallet?.account?.address ?? record?.request.requester ?? requireAccount(context.client).address;
+
+  const { free, wallet } = await getFunds(context.client, {
+    token: options.token,
+    account: context.contract?.address ?? account,
+  });
+  return free + wallet;
+}
+
+/**
+ * Providers don't answer a requester who can't pay, so there's no point in waiting for offers.
+ *
+ * @param jobId The job that the run can be resumed by.
+ * @throws RetryableError `FUNDS_MISSING`
+ */
+export async function requireFunds(session: Session, options: JobOptions, jobId: Hex | undefined): Promise<void> {
+  const { call } = session;
+  const needed = getMaxJobCost(options);
+  const available = await getAvailableFunds(session);
+  if (available >= needed) return;
+
+  throw new RetryableError(
+    "FUNDS_MISSING",
+    `The job can need ${formatAmount(needed, call)}, and you have ${formatAmount(available, call)}, ` +
+      "so no provider will answer. You haven't paid for it. Add funds and try again, or ask for less.",
+    { details: { ...(jobId && { jobId }), needed: String(needed), available: String(available) } },
+  );
+}

@@ -1,0 +1,94 @@
+import { FatalError, pause, RetryableError, systemClock } from "@quorate/core";
+import { bytesToHex } from "viem";
+import type { JobClient } from "../client.ts";
+import type { Unlock } from "../run-store.ts";
+import { getRunKey, type JobIdentity } from "./identity.ts";
+import { loadState } from "./saved-state.ts";
+import type { RunState } from "./state.ts";
+
+/** After this long, the same call means a new job: a daily script mustn't get yesterday's. */
+const RESUME_WITHIN_MS = 12 * 3_600_000;
+
+const LOCK_POLL_MS = 500;
+
+/** A locked key, and the run that's saved under it. */
+export type Claim = { readonly key: string; readonly saved: RunState | undefined; readonly unlock: Unlock };
+
+/** Whether the same call without an idempotency key would continue a run at this time, in Unix milliseconds. */
+export function isResumable(
+  { finishedAt, createdAt }: Pick<RunState, "finishedAt" | "createdAt">,
+  now: number,
+): boolean {
+  return finishedAt === undefined && now - createdAt < RESUME_WITHIN_MS;
+}
+
+/** Locks a key of the run store, or throws `RUN_LOCKED`. */
+export async function requireLock({ runStore }: JobClient, key: string): Promise<Unlock> {
+  const unlock = await runStore.lock(key);
+  if (unlock !== undefined) return unlock;
+  throw new RetryableError(
+    "RUN_LOCKED",
+    "Another call, process or tab is working on this run. Let it finish, or stop it and try again.",
+  );
+}
+
+/** Locks and loads a run. Undefined if another call has it. */
+export async function tryClaim({ runStore }: JobClient, key: string): Promise<Claim | undefined> {
+  const unlock = await runStore.lock(key);
+  if (unlock === undefined) return undefined;
+  try {
+    return { key, saved: await loadState(runStore, key), unlock };
+  } catch (error) {
+    await unlock();
+    throw error;
+  }
+}
+
+/** Waits until no other call has a run. That's how calls share one: each continues from where the last one stopped. */
+export async function claim(client: JobClient, key: string, signal: AbortSignal | undefined): Promise<Claim> {
+  for (;;) {
+    const claimed = await tryClaim(client, key);
+    if (claimed !== undefined) return claimed;
+    await pause(LOCK_POLL_MS, signal);
+  }
+}
+
+/**
+ * Claims the run with an idempotency key.
+ *
+ * @throws FatalError `RUN_ID_REUSED`
+ */
+export async function claimById(
+  client: JobClient,
+  { fingerprints }: JobIdentity,
+  id: string,
+  signal: AbortSignal | undefined,
+): Promise<Claim> {
+  const claimed = await claim(client, getRunKey(client, id), signal);
+  if (claimed.saved === undefined || fingerprints.includes(claimed.saved.fingerprint)) return claimed;
+
+  await claimed.unlock();
+  throw new FatalError(
+    "RUN_ID_REUSED",
+    "This id belongs to a run of another program, other data or other terms. Nothing more was paid. Use a new id.",
+  );
+}
+
+/** Claims an unfinished run of a job that nobody is working on, or else a new key. */
+export async function claimUnfinished(client: JobClient, { keyPrefixes }: JobIdentity): Promise<Claim> {
+  const { runStore, clock = systemClock } = client;
+  const isOpen = (state: RunState | undefined): boolean => state !== undefined && isResumable(state, clock.now());
+
+  const keys = await Promise.all(keyPrefixes.map((prefix) => runStore.keys(prefix)));
+  for (const key of keys.flat()) {
+    if (!isOpen(await loadState(runStore, key))) continue;
+
+    // Its holder may have finished it just now.
+    const claimed = await tryClaim(client, key);
+    if (claimed !== undefined && isOpen(claimed.saved)) return claimed;
+    await claimed?.unlock();
+  }
+
+  const key = keyPrefixes[0] + bytesToHex(crypto.getRandomValues(new Uint8Array(8))).slice(2);
+  return { key, saved: undefined, unlock: await requireLock(client, key) };
+}

@@ -1,0 +1,115 @@
+// How a later call recognizes a run. An engine's version never counts, so that an update doesn't pay for a run again.
+import { defaultCarrierFee, type Engine, encodePackage, type Package, type Request, utf8 } from "@quorate/core";
+import { isAddressEqual, sha256 } from "viem";
+import { encodeFiles } from "../../internal/encode-files.ts";
+import { requireAccount } from "../../internal/send-call.ts";
+import { completeJobOptions } from "../../requester/build-request.ts";
+import type { BatchParameters } from "../batch/types.ts";
+import type { JobClient } from "../client.ts";
+import type { JobOptions, ResolvedJobOptions } from "../options.ts";
+import { RUN_PREFIX } from "../run-record.ts";
+import { getRequestOptions } from "../second-panel.ts";
+import type { RunParameters } from "../types.ts";
+
+/** These stand for every version, because saved fingerprints include them. Never change them. */
+const HASHED_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
+
+/** What identifies the run of a job. */
+export type JobIdentity = {
+  /** The hash of the package and all terms, followed by what a release saved in its place. An `id` has to match one. */
+  readonly fingerprints: readonly [string, ...string[]];
+  /** Without an `id`, the run's key starts with one of these. New runs use the first. */
+  readonly keyPrefixes: readonly [string, ...string[]];
+};
+
+/** Leaves out the budget and the way of voting: a call that differs only in those must not pay again. */
+export function identifyJob(
+  client: JobClient,
+  pkg: Package,
+  terms: ResolvedJobOptions,
+  { label, public: isPublic }: Pick<RunParameters, "label" | "public">,
+): JobIdentity {
+  const hash = (options: JobOptions, packageHash: string): string => {
+    const values = Object.values(completeJobOptions({ ...options, setVotes: false }));
+    const request = values.map((value) => String(value).toLowerCase());
+    return hashForAccount(client, [request, label, isPublic === true, packageHash]);
+  };
+  const toPrefix = (fingerprint: string): string => `${RUN_PREFIX}${fingerprint}-`;
+
+  const { name, version } = pkg.manifest.engine;
+  const packageHash = sha256(encodePackage(withEngine(pkg, { name, version: HASHED_VERSIONS[name] })));
+  const fingerprints: [string, ...string[]] = [hash(terms, packageHash)];
+  if (version !== HASHED_VERSIONS[name]) fingerprints.push(hash(terms, sha256(encodePackage(pkg))));
+
+  return {
+    fingerprints,
+    keyPrefixes: [toPrefix(hash(withoutPrice(terms), packageHash)), ...fingerprints.map(toPrefix)],
+  };
+}
+
+/** A batch's terms aren't part of its identity, because its remaining jobs may need a higher price. */
+export function identifyBatch(
+  { client }: JobClient,
+  parameters: BatchParameters,
+): { readonly key: string; readonly fingerprint: string } {
+  const fingerprint = parameters.fingerprint ?? hashTasks(parameters);
+  const name = parameters.id === undefined ? { fingerprint } : { id: parameters.id };
+  const hash = hashJson([client.chainId, client.market.toLowerCase(), name]);
+  return { key: `batch-${hash.slice(0, 32)}`, fingerprint };
+}
+
+/** Says in what way a paid job gives less than these terms ask for, if it does. */
+export function findUnmetTerm(paid: Request, asked: ResolvedJobOptions): string | undefined {
+  if (paid.quorum < asked.quorum) return `a quorum of ${paid.quorum}, not ${asked.quorum}`;
+  if (getRequestOptions(paid).acceptProbation && !asked.acceptProbation) return "providers on probation allowed";
+  if (paid.bond < withoutPrice(asked).bond) return "a lower bond";
+  if (asked.callback !== undefined && !isAddressEqual(paid.callback, asked.callback)) return "another callback";
+  return undefined;
+}
+
+/** Where the run with an idempotency key is stored. */
+export function getRunKey(client: JobClient, id: string): string {
+  return `${RUN_PREFIX}id-${hashForAccount(client, id)}`;
+}
+
+/** A short hash of a value, for this account on this market. */
+export function hashForAccount({ client, contract }: JobClient, value: unknown): string {
+  const { address } = contract ?? requireAccount(client);
+  const scope = [client.chainId, client.market.toLowerCase(), address.toLowerCase()];
+  return sha256(utf8(JSON.stringify([scope, value]))).slice(2, 34);
+}
+
+function withEngine(pkg: Package, engine: Engine): Package {
+  return { ...pkg, manifest: { ...pkg.manifest, engine } };
+}
+
+/** A price that follows the providers' can change between two calls, and with it the amounts that default to it. */
+function withoutPrice(terms: ResolvedJobOptions): ResolvedJobOptions {
+  const { priceCeiling, bond, carrierFee } = terms;
+  return {
+    ...terms,
+    priceCeiling: 0n,
+    bond: bond === priceCeiling ? 0n : bond,
+    carrierFee: carrierFee === defaultCarrierFee(priceCeiling) ? 0n : carrierFee,
+  };
+}
+
+function hashTasks({ package: { manifest, files }, tasks }: BatchParameters): string {
+  const hashFiles = (own: typeof files): unknown =>
+    Object.fromEntries([...encodeFiles(own)].map(([name, bytes]) => [name, sha256(bytes)]));
+  return hashJson([
+    { ...manifest, engine: manifest.engine.name },
+    hashFiles(files),
+    tasks.map((task) => ({ ...task, files: hashFiles(task.files ?? {}) })),
+  ]);
+}
+
+/** The order of an object's members doesn't count. */
+function hashJson(value: unknown): string {
+  const json = JSON.stringify(value, (_, item: unknown) =>
+    typeof item === "object" && item !== null && !Array.isArray(item)
+      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : item,
+  );
+  return sha256(utf8(json)).slice(2);
+}

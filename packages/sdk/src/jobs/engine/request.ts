@@ -1,0 +1,69 @@
+import type { Hex } from "viem";
+import type { RequestedJob } from "../../requester/request-job.ts";
+import { type PaymentStatus, readPaymentStatus } from "../../requester/unpaid.ts";
+import { getMaxJobCost } from "../budget.ts";
+import type { ClientRuntime } from "../client.ts";
+import { saveLocalVote } from "../local-run.ts";
+import type { JobOptions } from "../options.ts";
+import type { Session } from "./session.ts";
+import { type Attempt, getCurrent, type RunState } from "./state.ts";
+
+/** Requests a job under a fresh key, and saves it as a part's next attempt. */
+export async function publishPart(
+  session: Session,
+  part: number,
+  options: JobOptions,
+  panel: Attempt["panel"],
+): Promise<Hex> {
+  const { client, state, opener } = session;
+  const { signal } = session.call;
+
+  const { prepared, label, local } = await session.work.prepare(part);
+  const job = {
+    prepared,
+    wishes: options,
+    via: state.via,
+    public: state.public,
+    ...(label !== undefined && { label }),
+  };
+  const publish = (): Promise<RequestedJob> => client.requester.requestJob(job, signal && { signal });
+  const requested = await (state.via === "relays" ? publish() : opener.payments.runExclusive(publish, signal));
+  const { jobId, request, record, missingRelays = [] } = requested;
+
+  if (local?.result !== undefined) await saveLocalVote(client, record, local.result);
+  state.parts[part]?.push({ jobId, panel, maxCost: getMaxJobCost(options) });
+  await session.save();
+
+  session.emit(part, { type: "requested", jobId, request, missingRelays });
+  return jobId;
+}
+
+/** Reads the payment status of a part's current attempt. Undefined if there is none, or it has ended. */
+export async function readPartStatus(
+  { context }: ClientRuntime,
+  state: RunState,
+  part: number,
+  signal: AbortSignal | undefined,
+): Promise<PaymentStatus | undefined> {
+  const attempt = getCurrent(state, part);
+  if (attempt === undefined || attempt.end !== undefined) return undefined;
+  return readPaymentStatus(context, attempt.jobId, { signal, isInBatch: state.parts.length > 1 });
+}
+
+/**
+ * Gives up a part's unpaid request, so that another can take its place. It's canceled first: then no other process pays
+ * for it, and providers release their offers.
+ */
+export async function dropRequest(
+  { opener }: ClientRuntime,
+  state: RunState,
+  part: number,
+  { record, isLive }: PaymentStatus,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { jobId } = record;
+  if (isLive) await opener.cancel(jobId, signal);
+
+  state.parts[part]?.pop();
+  state.replaced = [...(state.replaced ?? []), jobId];
+}

@@ -1,0 +1,120 @@
+import { FatalError } from "@quorate/core";
+import * as z from "zod";
+import { addressSchema, hexSchema } from "../../queries/schemas.ts";
+import type { RunStore } from "../run-store.ts";
+import type { Run } from "../types.ts";
+import type { RunState } from "./state.ts";
+
+export const amount: z.ZodType<bigint, string> = z.codec(z.string().regex(/^[0-9]{1,40}$/), z.bigint(), {
+  decode: BigInt,
+  encode: String,
+});
+const addresses = z.array(addressSchema);
+const flag = z.boolean().optional();
+
+const attemptSchema = z.strictObject({
+  jobId: hexSchema(32),
+  panel: z.enum(["first", "second"]),
+  maxCost: amount,
+  isOpened: flag,
+  end: z
+    .strictObject({
+      outcome: z.enum(["result", "failed", "reported", "inconclusive", "wrong"]),
+      cost: amount,
+      panel: addresses,
+      dishonest: addresses,
+      unable: addresses,
+      unconfirmed: z.literal(true).optional(),
+    })
+    .optional(),
+  agreed: addresses.optional(),
+  isCollected: flag,
+  resultsHash: hexSchema(32).optional(),
+  check: z.enum(["due", "skipped", "done", "undecided"]).optional(),
+  failsLocally: flag,
+  isDiagnosed: flag,
+  isReplaced: flag,
+});
+
+const stateSchema = z.strictObject({
+  version: z.literal(2),
+  key: z.string(),
+  fingerprint: z.string(),
+  createdAt: z.int(),
+  secondPanel: z.boolean(),
+  maxTotal: amount,
+  via: z.enum(["relays", "chain", "both"]),
+  public: z.boolean(),
+  preferred: addresses,
+  excluded: addresses.optional(),
+  snapshot: z.strictObject({ key: z.string(), blocks: z.record(z.string(), z.int()) }).optional(),
+  candidates: addresses,
+  parts: z.array(z.array(attemptSchema)),
+  split: z
+    .strictObject({
+      token: addressSchema,
+      taskCount: z.int().min(0),
+      perJob: z.int().min(1),
+      leftOut: z.record(z.string().regex(/^\d+$/), z.string()),
+      lostEarlier: amount,
+    })
+    .optional(),
+  replaced: z.array(hexSchema(32)).optional(),
+  finishedAt: z.int().optional(),
+}) as z.ZodType<RunState, unknown>;
+
+export async function saveState(store: RunStore, state: RunState): Promise<void> {
+  await store.put(state.key, JSON.stringify(z.encode(stateSchema, state)));
+}
+
+/** @throws FatalError `RUN_DAMAGED` */
+export async function loadState(store: RunStore, key: string): Promise<RunState | undefined> {
+  const text = await store.get(key);
+  if (text === undefined) return undefined;
+
+  const state = parseState(text, key);
+  if (state !== undefined) return state;
+
+  throw new FatalError(
+    "RUN_DAMAGED",
+    `The saved run ${key} is damaged or from a newer version, so it's unknown what it has paid. ` +
+      "Nothing more was paid. Update, or restore it from a backup. " +
+      "To start over, look at your jobs first, then delete it from the run store.",
+    { details: { key } },
+  );
+}
+
+/** Reads any version of a saved run. Undefined if it isn't a run with that key. */
+export function parseState(text: string, key: string): RunState | undefined {
+  try {
+    const state = stateSchema.parse(migrate(JSON.parse(text)));
+    const isWhole = state.split !== undefined || state.parts[0]?.[0] !== undefined;
+    return state.key === key && isWhole ? state : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Version 1 had one format for jobs and another for batches. The result is validated afterward. */
+function migrate(saved: Record<string, unknown>): unknown {
+  if (saved.version !== 1) return saved;
+  const { attempts, token, taskCount, perJob, leftOut, lostEarlier, isFinished, ...common } = saved;
+
+  if (Array.isArray(attempts)) {
+    const part = attempts.map((attempt, index) => ({
+      ...attempt,
+      panel: index === 0 ? "first" : "second",
+      maxCost: saved.maxTotal,
+    }));
+    return { ...common, version: 2, parts: [part] };
+  }
+
+  const split = { token, taskCount, perJob, leftOut, lostEarlier };
+  const finishedAt = isFinished === true ? 0 : undefined;
+  return { ...common, version: 2, createdAt: 0, via: "relays", public: false, preferred: [], split, finishedAt };
+}
+
+/** The public form of a job's run. */
+export function toRun({ parts: [attempts = []], split: _, ...common }: RunState): Run {
+  return { ...common, version: 1, attempts: attempts.map(({ jobId, end }) => (end ? { jobId, end } : { jobId })) };
+}

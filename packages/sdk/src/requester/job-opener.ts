@@ -1,0 +1,211 @@
+import { getChainTimeouts } from "@quorate/chain";
+import { type Address, createSemaphore, FatalError, type Hex, isQuorateError, Mutex } from "@quorate/core";
+import { type GatheredOffers, gatherOffers } from "../jobs/gather-offers.ts";
+import type { Selection } from "../trust/select-offers.ts";
+import { type CanceledRequest, cancelRequest } from "./cancel-request.ts";
+import { getOfferSteps, type PanelRules, requirePanel, selectLeastBusy } from "./choose-panel.ts";
+import type { RequesterContext } from "./context.ts";
+import { type OpenedJob, type OpenSelectedJobOptions, openSelectedJob } from "./open-selected-job.ts";
+import { PaymentQueue, type ReadyJob, type SendingLock } from "./payment-queue.ts";
+import type { JobRecord } from "./record.ts";
+import { requireRecord } from "./recover-job.ts";
+import { findRefusedProviders, isRefusal } from "./refusals.ts";
+import { resumeJob } from "./resume-job.ts";
+import { mayShareTransaction, readPaymentStatus } from "./unpaid.ts";
+import { assertNotCanceled } from "./update-record.ts";
+
+/** By default, a provider holds this many offers for one requester. More unpaid requests would only time out. */
+const MAX_UNPAID_REQUESTS = 8;
+
+/** Panels that are tried for one job. An offer can lapse, or its provider run out of bond money, before payment. */
+const MAX_PANELS = 3;
+
+const CANCEL_POLL_MS = 2_000;
+
+/** A job for {@link JobOpener.open}. */
+export type JobToOpen = {
+  /** A requested job, or a function that publishes and saves a new request once it's its turn. */
+  readonly job: Hex | (() => Promise<Hex>);
+  readonly getRules: (record: JobRecord) => PanelRules;
+  /** A batch's jobs are spread over the providers. By price alone, they would all wait for the same ones. */
+  readonly isInBatch?: boolean | undefined;
+  /** Sees the offers before anything is paid, even if they're too few. */
+  readonly onOffers?: ((offers: GatheredOffers) => Promise<void>) | undefined;
+  /** The last step before payment. It may throw. */
+  readonly approve?: ((record: JobRecord, selection: Selection) => Promise<void>) | undefined;
+  readonly pendingPayment?: OpenSelectedJobOptions | undefined;
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** Takes an account's jobs from any stage to being open. Requests wait their turn, and each job is paid for once. */
+export class JobOpener {
+  readonly payments: PaymentQueue;
+  readonly #context: RequesterContext;
+  readonly #requestSlots = createSemaphore(MAX_UNPAID_REQUESTS);
+  readonly #selecting = new Mutex();
+  /** The panel of each job that is being paid for or followed. */
+  readonly #running = new Map<Hex, readonly Address[]>();
+  #lastTicket = 0;
+  #lastServedTicket = 0;
+  #releasedCount = 0;
+
+  constructor(context: RequesterContext, sending?: SendingLock) {
+    this.#context = context;
+    this.payments = new PaymentQueue(context, sending);
+  }
+
+  /** Whether jobs of this account are tying up providers and funds. */
+  get isBusy(): boolean {
+    return this.#running.size > 0;
+  }
+
+  /**
+   * Opens a job. Its providers count as busy until {@link release}.
+   *
+   * @throws RetryableError `TOO_FEW_OFFERS`; FatalError `JOB_NOT_PUBLISHED`, `JOB_CANCELED`; the errors of
+   *   `openSelectedJob`.
+   */
+  async open(task: JobToOpen): Promise<OpenedJob> {
+    const resumed = typeof task.job === "string" ? await this.#resumePayment(task.job, task) : undefined;
+    if (resumed !== undefined) return resumed;
+
+    const leave = await this.#requestSlots.enter(task.signal);
+    return this.#selectAndPay(task).finally(leave);
+  }
+
+  /** Cancels an unpaid request, between two payments. */
+  cancel(jobId: Hex, signal: AbortSignal | undefined): Promise<CanceledRequest> {
+    return this.payments.runExclusive(() => cancelRequest(this.#context, jobId, { signal }), signal);
+  }
+
+  /** Call this once a job has settled, or is no longer followed. */
+  release(jobId: Hex): void {
+    if (this.#running.delete(jobId)) this.#releasedCount += 1;
+  }
+
+  /** Finishes a payment that an earlier call began. Undefined if the job needs a panel. */
+  async #resumePayment(jobId: Hex, { isInBatch, pendingPayment, signal }: JobToOpen): Promise<OpenedJob | undefined> {
+    const { stage, record } = await resumeJob(this.#context, jobId, signal);
+    if (stage === "drafted") {
+      throw new FatalError(
+        "JOB_NOT_PUBLISHED",
+        "The request was stopped before it was published. You haven't paid. Request the job again.",
+      );
+    }
+    if (stage === "published" && !mayShareTransaction(record, isInBatch)) return undefined;
+
+    try {
+      return await this.#openStored(jobId, signal, stage === "published" ? undefined : pendingPayment);
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      return undefined;
+    }
+  }
+
+  #openStored(jobId: Hex, signal: AbortSignal | undefined, options?: OpenSelectedJobOptions): Promise<OpenedJob> {
+    const call = { ...options, ...(signal && { signal }) };
+    return this.payments.runExclusive(() => openSelectedJob(this.#context, jobId, undefined, call), signal);
+  }
+
+  async #selectAndPay(task: JobToOpen): Promise<OpenedJob> {
+    const refused: Address[] = [];
+    let { job } = task;
+    let ready: ReadyJob | undefined;
+    const prepare = async (): Promise<ReadyJob> => {
+      if (typeof job === "function") job = await job();
+      ready = await this.#select(job, task, refused);
+      return ready;
+    };
+
+    for (let panels = 1; ; panels++) {
+      try {
+        return await this.payments.pay(prepare, task.signal);
+      } catch (error) {
+        if (typeof job === "function") throw error;
+        this.#running.delete(job);
+
+        // Another process was faster, so the market judges no more offers for this job.
+        if (isQuorateError(error, "JOB_ALREADY_OPENED")) return this.#openStored(job, task.signal);
+        if (panels === MAX_PANELS || !isRefusal(error)) throw error;
+        refused.push(...findRefusedProviders(error, ready?.selection));
+      }
+    }
+  }
+
+  async #select(jobId: Hex, task: JobToOpen, refused: readonly Address[]): Promise<ReadyJob> {
+    const record = await this.#readRecord(jobId);
+    const given = task.getRules(record);
+    const exclude = [...(given.exclude ?? []), ...(given.excludesRefused ? refused : [])];
+    const rules = { ...given, exclude, refused, signal: task.signal };
+
+    const offers = await this.#untilCanceled(jobId, task.signal, (signal) => this.#gather(jobId, { ...rules, signal }));
+    await this.#readRecord(jobId);
+    await task.onOffers?.(offers);
+    await requirePanel(this.#context, record, offers, rules);
+
+    const selection = await this.#selecting.run(async () => {
+      const chosen = task.isInBatch
+        ? await selectLeastBusy(this.#context, jobId, offers, rules, [...this.#running.values()].flat())
+        : offers.selection;
+      this.#running.set(
+        jobId,
+        chosen.chosen.map(({ offer }) => offer.provider),
+      );
+      return chosen;
+    });
+
+    await task.approve?.(record, selection);
+    return { jobId, selection, transactionCount: record.transactions.length };
+  }
+
+  /** Stops a wait once the request is canceled. Another process can do that too, so the key store is polled. */
+  async #untilCanceled<T>(
+    jobId: Hex,
+    signal: AbortSignal | undefined,
+    wait: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const canceled = new AbortController();
+    const poll = (): void => void this.#readRecord(jobId).catch((error: unknown) => canceled.abort(error));
+    const timer = setInterval(poll, CANCEL_POLL_MS);
+    try {
+      return await wait(signal ? AbortSignal.any([signal, canceled.signal]) : canceled.signal);
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  async #readRecord(jobId: Hex): Promise<JobRecord> {
+    const record = await requireRecord(this.#context, jobId);
+    assertNotCanceled(record);
+    return record;
+  }
+
+  /**
+   * Providers that are full with this account's other jobs offer later, in the order of the requests. So the default
+   * timeout starts over while those run, unless a later request has been served.
+   */
+  async #gather(jobId: Hex, rules: PanelRules): Promise<GatheredOffers> {
+    const { client, confirmations, policy: trustPolicy } = this.#context;
+    const ticket = ++this.#lastTicket;
+    const timeoutMs = rules.timeoutMs ?? getChainTimeouts(client.chainId, confirmations).offersMs;
+    // The relays' list of providers would end the wait that the caller asked for.
+    const relays = rules.waitForSpares === true ? undefined : this.#context.relays;
+    const steps = { requester: getOfferSteps(this.#context), trustPolicy, relays };
+
+    for (;;) {
+      const releasedBefore = this.#releasedCount;
+      const startedAt = performance.now();
+      const offers = await gatherOffers(steps, jobId, { ...rules, timeoutMs });
+      if (offers.selection.complete) {
+        this.#lastServedTicket = Math.max(this.#lastServedTicket, ticket);
+        return offers;
+      }
+
+      const wasBusy = this.isBusy || this.#releasedCount > releasedBefore;
+      // Gathering ends early if everyone has answered.
+      const hasWaited = performance.now() - startedAt > timeoutMs / 2;
+      const isQueued = hasWaited && rules.timeoutMs === undefined && wasBusy && this.#lastServedTicket < ticket;
+      if (!isQueued || !(await readPaymentStatus(this.#context, jobId)).isUsable) return offers;
+    }
+  }
+}
