@@ -20,6 +20,9 @@ export type ChainWait = {
 /** Jobs that were settled together ask for the same block. Its timestamp only times the wait. */
 const BLOCK_MAX_AGE_MS = 15_000;
 
+/** How often the latest block is read while finality is still far off. */
+const RELAXED_POLL_S = 4;
+
 type Options = {
   readonly signal: AbortSignal;
   readonly stallMs: number;
@@ -39,6 +42,7 @@ export async function waitForFinality(
 ): Promise<"already final" | "final" | "stalled"> {
   const { finality, blockMs } = getChainTimeouts(client.chainId, confirmations);
   let block: BlockHead | undefined;
+  let headIntervalMs = pollIntervalMs;
 
   const getBlock = (number: number): Promise<BlockHead> =>
     shareRead(client, `block ${number}`, BLOCK_MAX_AGE_MS, () => getBlockHead(client, number));
@@ -50,7 +54,7 @@ export async function waitForFinality(
   };
 
   const readRemaining = async (): Promise<{ blocks: number; seconds: number; estimate: number }> => {
-    const head = await getSharedHead({ client, pollIntervalMs });
+    const head = await getSharedHead({ client, pollIntervalMs: headIntervalMs });
     block ??= blockNumber === undefined ? head : await getBlock(blockNumber);
 
     // The shared head may be older than the block.
@@ -59,7 +63,11 @@ export async function waitForFinality(
     const blocks = Math.max(0, finality.blocks - depth);
     const seconds = Math.max(0, finality.seconds - age);
     const secondsPerBlock = depth > 0 && age > 0 ? age / depth : await guessBlockTime(block);
-    return { blocks, seconds, estimate: Math.ceil(Math.max(seconds, blocks * secondsPerBlock)) };
+    const estimate = Math.ceil(Math.max(seconds, blocks * secondsPerBlock));
+
+    const isFarOff = estimate > Math.max(secondsPerBlock, 2 * RELAXED_POLL_S);
+    headIntervalMs = Math.max(pollIntervalMs, isFarOff ? RELAXED_POLL_S * 1_000 : 0);
+    return { blocks, seconds, estimate };
   };
 
   let least = Number.POSITIVE_INFINITY;
