@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Certificate, certificateLinkPart, checkCertificate, encodeCertificate } from "@quorate/sdk";
-import type { Browser } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { generatePrivateKey } from "viem/accounts";
 import { openResultPage } from "../../packages/sdk/src/testing/result-page.ts";
 import { quorate } from "../../test/e2e/cli/quorate.ts";
@@ -55,15 +55,17 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
 
   async function askApp(certificate: Certificate, again: boolean): Promise<Said> {
     await using page = await context.newPage();
+    const problems: string[] = [];
+    page.on("pageerror", ({ message }) => problems.push(message));
+    page.on("requestfailed", (request) => problems.push(`${request.url()}: ${request.failure()?.errorText}`));
+
     await page.goto(new URL(`#/certificate/${certificateLinkPart(certificate)}`, local.url).href);
-    if (again) {
-      await page.getByRole("button", { name: "Run it again here" }).click();
-      await page.getByText("Same result here.").waitFor();
+    try {
+      return await readApp(page, again);
+    } catch (cause) {
+      const shown = await page.locator("body").textContent();
+      throw new Error(["The web app shows:", shown, ...problems].join("\n"), { cause });
     }
-    const verdict = page.getByRole("region", { name: "Verdict" });
-    const sentence = `${await verdict.locator("strong").textContent()}`;
-    const program = await page.locator("dt:text-is('Program') + dd").allTextContents();
-    return { sentence, text: `${await verdict.textContent()} ${program}` };
   }
 
   async function askElement(text: string): Promise<Said> {
@@ -87,4 +89,19 @@ export async function startReader(local: WebMarket, browser: Browser): Promise<R
       return { sdk, command, app, element };
     },
   };
+}
+
+async function readApp(page: Page, again: boolean): Promise<Said> {
+  const verdict = page.getByRole("region", { name: "Verdict" });
+  const readSentence = async (): Promise<string> => `${await verdict.locator("strong").textContent()}`;
+
+  // Only an accepted certificate has the button.
+  if (again && (await readSentence()).startsWith("Accepted")) {
+    await page.getByRole("button", { name: "Run it again here" }).click();
+    await page.getByText("Same result here.").waitFor();
+  }
+
+  const sentence = await readSentence();
+  const program = await page.locator("dt:text-is('Program') + dd").allTextContents();
+  return { sentence, text: `${await verdict.textContent()} ${program}` };
 }
