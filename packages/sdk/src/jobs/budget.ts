@@ -1,6 +1,6 @@
 import { getMinQuorum } from "@quorate/core";
 import { completeJobOptions, getMaxEscrow } from "../requester/build-request.ts";
-import type { JobOptions } from "./options.ts";
+import type { JobOptions } from "../requester/job-options.ts";
 
 /** Seats, spares and shadows that the contract takes for one job. */
 const MAX_PANEL = 16;

@@ -8,7 +8,7 @@ import {
   ZERO_ADDRESS,
 } from "@quorate/core";
 import { completeJobOptions } from "../requester/build-request.ts";
-import type { JobOptions } from "./options.ts";
+import type { JobOptions } from "../requester/job-options.ts";
 
 /** One way for a job to end, with every provider at the maximum price. Amounts are in base units. */
 export type JobEnding = {

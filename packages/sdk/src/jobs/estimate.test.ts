@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { RetryableError } from "@quorate/core";
 import { buildManifest, testAddress } from "@quorate/testkit";
 import type { RelayClient } from "@quorate/wire";
+import { resolveJobOptions } from "../requester/job-options.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";
 import { type EstimateParameters, estimateJob } from "./estimate.ts";
-import { resolveJobOptions } from "./options.ts";
 import { estimateCost, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
 
 const token = testAddress(0x70ce);

@@ -2,10 +2,10 @@ import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf
 import { type Address, isAddressEqual } from "viem";
 import { encodeFiles } from "../internal/encode-files.ts";
 import { compareTerms, type PlannedJob, type TermsComparison } from "../requester/compare-terms.ts";
+import { getDefaultWindows } from "../requester/job-options.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../requester/list-providers.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { JobClient } from "./client.ts";
-import { getDefaultWindows } from "./options.ts";
 import { type CostEstimate, estimateCost, type RunTerms, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
 import type { RunParameters } from "./types.ts";
 

@@ -1,5 +1,14 @@
 export * from "../origins/fetch-for-run.ts";
 export type { CanceledRequest } from "../requester/cancel-request.ts";
+export {
+  type GatheredOffers,
+  type GatherOffersOptions,
+  gatherOffers,
+  type PanelPreferences,
+  selectPanelAvoiding,
+} from "../requester/gather-offers.ts";
+export * from "../requester/job-options.ts";
+export * from "../requester/job-status.ts";
 export { runBatch } from "./batch/run-batch.ts";
 export type * from "./batch/types.ts";
 export * from "./browser-run-store.ts";
@@ -10,17 +19,9 @@ export * from "./collect-result.ts";
 export * from "./endings.ts";
 export { DEFAULT_SAMPLE_RATE } from "./engine/sample.ts";
 export * from "./estimate.ts";
-export {
-  type GatheredOffers,
-  type GatherOffersOptions,
-  gatherOffers,
-  type PanelPreferences,
-  selectPanelAvoiding,
-} from "./gather-offers.ts";
 export * from "./get-job-result.ts";
 export * from "./limits.ts";
 export { openRequestedJob } from "./open-requested-job.ts";
-export * from "./options.ts";
 export * from "./package-script.ts";
 export * from "./periods.ts";
 export * from "./prices.ts";
@@ -31,6 +32,5 @@ export * from "./run-series.ts";
 export { checkRunKey, memoryRunStore, type RunStore, type Unlock } from "./run-store.ts";
 export { needsSecondPanel, planSecondPanel, type SecondPanelParameters } from "./second-panel.ts";
 export type { PeriodState, SeriesState, SeriesStore } from "./series-store.ts";
-export * from "./status.ts";
 export type * from "./types.ts";
 export { judgeJob, type LocalState, type VerifyJobOptions, verifyJob } from "./verify-job.ts";

@@ -1,6 +1,7 @@
 import { RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import { getMaxEscrow } from "../requester/build-request.ts";
+import type { JobOptions } from "../requester/job-options.ts";
 import type { PreparedPackage } from "../requester/make-package.ts";
 import type { JobRecord } from "../requester/record.ts";
 import { requireRecord } from "../requester/recover-job.ts";
@@ -10,7 +11,6 @@ import { createSession, type Session, type Work } from "./engine/session.ts";
 import { type Attempt, getCurrent, type RunState } from "./engine/state.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { fetchWholePackage, runLocally } from "./local-run.ts";
-import type { JobOptions } from "./options.ts";
 import { RUN_PREFIX } from "./run-record.ts";
 import type { RunOptions } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";

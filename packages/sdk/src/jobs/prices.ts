@@ -1,12 +1,12 @@
 import { escrowOf, FatalError, shareOf, type Terms, ZERO_ADDRESS } from "@quorate/core";
-import { getMaxJobCost, getMaxRunCost } from "./budget.ts";
 import {
   getDefaultWindows,
   JOB_DEFAULTS,
   type JobOptions,
   type ResolvedJobOptions,
   resolveJobOptions,
-} from "./options.ts";
+} from "../requester/job-options.ts";
+import { getMaxJobCost, getMaxRunCost } from "./budget.ts";
 import type { RunParameters } from "./types.ts";
 
 /** The parameters of a run that decide what it can cost. */

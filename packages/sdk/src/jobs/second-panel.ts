@@ -2,11 +2,11 @@ import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core";
 import type { Address } from "viem";
 import { getStanding } from "../actions/get-standing.ts";
 import { completeJobOptions } from "../requester/build-request.ts";
+import { findBidders } from "../requester/find-bidders.ts";
+import { hasAddress, type PanelPreferences, uniqueAddresses } from "../requester/gather-offers.ts";
+import type { JobOptions } from "../requester/job-options.ts";
 import { getMaxJobCost, getSecondPanelOptions } from "./budget.ts";
 import type { JobClient } from "./client.ts";
-import { findBidders } from "./find-bidders.ts";
-import { hasAddress, type PanelPreferences, uniqueAddresses } from "./gather-offers.ts";
-import type { JobOptions } from "./options.ts";
 import type { AttemptOutcome, RunAttempt, SecondPanelPlan } from "./types.ts";
 
 type End = NonNullable<RunAttempt["end"]>;

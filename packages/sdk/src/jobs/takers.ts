@@ -1,11 +1,11 @@
 import { encryptedBytes, FatalError, requirementsOf } from "@quorate/core";
 import { encodeFiles } from "../internal/encode-files.ts";
 import { compareTerms, describeChange, type TermsChange, type TermsComparison } from "../requester/compare-terms.ts";
+import type { JobOptions } from "../requester/job-options.ts";
 import { filterTrusted, listProviders } from "../requester/list-providers.ts";
 import { shareRead } from "../requester/shared-reads.ts";
 import type { JobClient } from "./client.ts";
 import { formatAmount } from "./engine/checks.ts";
-import type { JobOptions } from "./options.ts";
 import type { RunOptions, RunParameters } from "./types.ts";
 
 /** How long to wait for providers' terms, and how long calls share them. A job can be requested without them. */

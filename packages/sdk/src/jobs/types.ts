@@ -3,13 +3,13 @@ import type { RunResult } from "@quorate/sandbox";
 import type { Address, Hex } from "viem";
 import type { DiagnoseOffersOptions } from "../requester/collect-offers.ts";
 import type { ReceivedOffer } from "../requester/examine-offer.ts";
+import type { JobOptions } from "../requester/job-options.ts";
 import type { JobView } from "../requester/job-view.ts";
 import type { MakePackageParameters } from "../requester/make-package.ts";
 import type { OpenedJob, OpenSelectedJobOptions } from "../requester/open-selected-job.ts";
 import type { PublishVia } from "../requester/publish.ts";
 import type { ChainWait } from "../requester/wait-for-finality.ts";
 import type { Selection } from "../trust/select-offers.ts";
-import type { JobOptions } from "./options.ts";
 
 /** What to run, and on which terms. */
 export type RunParameters = {

@@ -6,7 +6,7 @@ import { encodeSettleJob } from "../actions/settle-job.ts";
 import { ContractRefused } from "../errors.ts";
 import { type BlockHead, getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
-import { hasAddress } from "../jobs/gather-offers.ts";
+import { hasAddress } from "../requester/gather-offers.ts";
 import { isVersion1 } from "./contract-version.ts";
 import { deliverOrder } from "./deliver-order.ts";
 import {

@@ -9,7 +9,7 @@ import {
   ZERO_ADDRESS,
 } from "@quorate/core";
 import { bytesToBigInt, type Hex } from "viem";
-import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "../jobs/options.ts";
+import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "./job-options.ts";
 import type { PreparedPackage } from "./make-package.ts";
 
 /**

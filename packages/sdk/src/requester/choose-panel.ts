@@ -1,17 +1,17 @@
 import { type Address, type Hex, isQuorateError, RetryableError } from "@quorate/core";
 import { getFunds } from "../actions/get-funds.ts";
+import type { Selection } from "../trust/select-offers.ts";
+import { getMaxEscrow } from "./build-request.ts";
+import { collectOffers, type DiagnoseOffersOptions, diagnoseOffers } from "./collect-offers.ts";
+import type { RequesterContext } from "./context.ts";
+import type { ReceivedOffer } from "./examine-offer.ts";
 import {
   type GatheredOffers,
   type GatherOffersOptions,
   hasAddress,
   type OfferSteps,
   selectPanelAvoiding,
-} from "../jobs/gather-offers.ts";
-import type { Selection } from "../trust/select-offers.ts";
-import { getMaxEscrow } from "./build-request.ts";
-import { collectOffers, type DiagnoseOffersOptions, diagnoseOffers } from "./collect-offers.ts";
-import type { RequesterContext } from "./context.ts";
-import type { ReceivedOffer } from "./examine-offer.ts";
+} from "./gather-offers.ts";
 import type { JobRecord } from "./record.ts";
 import { selectPanel } from "./select-panel.ts";
 

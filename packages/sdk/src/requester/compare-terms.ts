@@ -6,7 +6,7 @@ import {
   type TermsFigure,
   type TermsObjection,
 } from "@quorate/core";
-import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "../jobs/options.ts";
+import { JOB_DEFAULTS, type JobOptions, resolveJobOptions } from "./job-options.ts";
 import type { KnownProvider } from "./list-providers.ts";
 
 /** A job as providers would see it. */

@@ -1,10 +1,10 @@
 import { getChainTimeouts } from "@quorate/chain";
 import { type Address, createSemaphore, FatalError, type Hex, isQuorateError, Mutex } from "@quorate/core";
-import { type GatheredOffers, gatherOffers } from "../jobs/gather-offers.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import { type CanceledRequest, cancelRequest } from "./cancel-request.ts";
 import { getOfferSteps, type PanelRules, requirePanel, selectLeastBusy } from "./choose-panel.ts";
 import type { RequesterContext } from "./context.ts";
+import { type GatheredOffers, gatherOffers } from "./gather-offers.ts";
 import { type OpenedJob, type OpenSelectedJobOptions, openSelectedJob } from "./open-selected-job.ts";
 import { PaymentQueue, type ReadyJob, type SendingLock } from "./payment-queue.ts";
 import type { JobRecord } from "./record.ts";

@@ -1,5 +1,4 @@
 import type { Hex, TaskResult } from "@quorate/core";
-import type { JobOptions } from "../jobs/options.ts";
 import { getJobLabel, getJobPackage, getJobTasks, readJobResults } from "../tasks/job-tasks.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
 import { DEFAULT_TASKS_PER_JOB, endedWithoutResult } from "../tasks/trial.ts";
@@ -7,6 +6,7 @@ import { toBatchError } from "./choose-panel.ts";
 import type { RequesterContext } from "./context.ts";
 import { fetchResult } from "./fetch-result.ts";
 import { JobOpener, type JobToOpen } from "./job-opener.ts";
+import type { JobOptions } from "./job-options.ts";
 import type { MakePackageParameters } from "./make-package.ts";
 import { requestJob } from "./request-job.ts";
 import { readPaymentStatus } from "./unpaid.ts";

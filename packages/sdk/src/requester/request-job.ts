@@ -12,10 +12,10 @@ import { type Address, bytesToBigInt, bytesToHex, type Hex, hexToBytes, isAddres
 import { getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
 import { requireAccount } from "../internal/send-call.ts";
-import type { JobOptions } from "../jobs/options.ts";
 import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import type { RequesterContext } from "./context.ts";
 import { deriveJobKeys, publicSecret } from "./derive-job-keys.ts";
+import type { JobOptions } from "./job-options.ts";
 import type { PreparedPackage } from "./make-package.ts";
 import { type PublishVia, publishRequest, uploadPackage } from "./publish.ts";
 import type { JobRecord } from "./record.ts";

@@ -15,9 +15,9 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import type { MarketClient } from "../client.ts";
-import type { JobOptions } from "../jobs/options.ts";
 import { buildRequest, getMaxEscrow } from "./build-request.ts";
 import { deriveJobKeys, deriveRequesterSecret, deriveRequesterSecrets } from "./derive-job-keys.ts";
+import type { JobOptions } from "./job-options.ts";
 import { makePackage } from "./make-package.ts";
 import { previewPackage } from "./preview-package.ts";
 

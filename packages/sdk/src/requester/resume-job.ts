@@ -1,7 +1,7 @@
 import type { Hex } from "viem";
 import { type GetJobReturnType, getJob } from "../actions/get-job.ts";
-import { getJobStage, type JobStage } from "../jobs/status.ts";
 import type { RequesterContext } from "./context.ts";
+import { getJobStage, type JobStage } from "./job-status.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
 

@@ -1,6 +1,7 @@
 import { FatalError } from "@quorate/core";
 import { isAddressEqual } from "viem";
 import { getMaxEscrow } from "../../requester/build-request.ts";
+import type { JobOptions, ResolvedJobOptions } from "../../requester/job-options.ts";
 import { resolveVia } from "../../requester/resolve-via.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import { getMaxJobCost } from "../budget.ts";
@@ -19,7 +20,6 @@ import {
   lowerLimits,
   type RunState,
 } from "../engine/state.ts";
-import type { JobOptions, ResolvedJobOptions } from "../options.ts";
 import { estimateCost, resolveRunTerms } from "../prices.ts";
 import { getRequestOptions } from "../second-panel.ts";
 import { requireTakers } from "../takers.ts";

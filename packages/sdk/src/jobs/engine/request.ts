@@ -1,10 +1,10 @@
 import type { Hex } from "viem";
+import type { JobOptions } from "../../requester/job-options.ts";
 import type { RequestedJob } from "../../requester/request-job.ts";
 import { type PaymentStatus, readPaymentStatus } from "../../requester/unpaid.ts";
 import { getMaxJobCost } from "../budget.ts";
 import type { ClientRuntime } from "../client.ts";
 import { saveLocalVote } from "../local-run.ts";
-import type { JobOptions } from "../options.ts";
 import type { Session } from "./session.ts";
 import { type Attempt, getCurrent, type RunState } from "./state.ts";
 

@@ -1,10 +1,10 @@
 import { Mutex, type Request } from "@quorate/core";
 import type { Address, Hex } from "viem";
+import type { JobOptions } from "../../requester/job-options.ts";
 import type { PreparedPackage } from "../../requester/make-package.ts";
 import type { JobRecord } from "../../requester/record.ts";
 import { type ClientRuntime, getRuntime, type JobClient } from "../client.ts";
 import type { CheckedResult } from "../get-job-result.ts";
-import type { JobOptions } from "../options.ts";
 import type { RunEvent, RunOptions } from "../types.ts";
 import type { LocalState } from "../verify-job.ts";
 import type { Step, Survey } from "./plan.ts";

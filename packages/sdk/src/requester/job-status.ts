@@ -1,7 +1,7 @@
 import { escrowOf, type JobFacts, nameOf, Outcome, Verdict } from "@quorate/core";
 import type { GetJobReturnType } from "../actions/get-job.ts";
-import type { JobView, SeatView } from "../requester/job-view.ts";
-import type { JobRecord } from "../requester/record.ts";
+import type { JobView, SeatView } from "./job-view.ts";
+import type { JobRecord } from "./record.ts";
 
 /** A job's stage, as its requester sees it. `opening` means that a payment may be pending, but isn't mined yet. */
 export type JobStage = "drafted" | "published" | "opening" | "open" | "settled";

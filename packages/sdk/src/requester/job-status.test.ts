@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Outcome, Verdict } from "@quorate/core";
-import { getBondFates, getJobCost, getJobOutcome, getJobStage, getVerdictName } from "./status.ts";
+import { getBondFates, getJobCost, getJobOutcome, getJobStage, getVerdictName } from "./job-status.ts";
 
 test("the key store gives a job's stage until the chain has it", () => {
   const drafted = { transactions: [] };

@@ -3,10 +3,10 @@ import { type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core";
 import { buildRequest, buildSignedOffer, testAddress, testHash } from "@quorate/testkit";
 import type { RelayClient } from "@quorate/wire";
-import type { Requester } from "../requester/create-requester.ts";
-import type { ReceivedOffer } from "../requester/examine-offer.ts";
 import { parseTrustPolicy, type TrustPolicy } from "../trust/policy.ts";
 import { selectOffers } from "../trust/select-offers.ts";
+import type { Requester } from "./create-requester.ts";
+import type { ReceivedOffer } from "./examine-offer.ts";
 import { type GatherOffersOptions, gatherOffers } from "./gather-offers.ts";
 
 const jobId = testHash(1);

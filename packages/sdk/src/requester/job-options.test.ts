@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Flag } from "@quorate/core";
 import { testAddress } from "@quorate/testkit";
-import { completeJobOptions } from "../requester/build-request.ts";
-import { type JobOptions, resolveJobOptions } from "./options.ts";
+import { completeJobOptions } from "./build-request.ts";
+import { type JobOptions, resolveJobOptions } from "./job-options.ts";
 
 const options = { token: testAddress(0x70ce), priceCeiling: 200n };
 

@@ -1,12 +1,12 @@
 import type { RelayClient } from "@quorate/wire";
 import type { Address, Hex } from "viem";
-import type { CollectOffersOptions } from "../requester/collect-offers.ts";
-import type { ReceivedOffer } from "../requester/examine-offer.ts";
-import { keepNewestOffers } from "../requester/newest-offers.ts";
-import type { SelectOffersOptions } from "../requester/select-panel.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
+import type { CollectOffersOptions } from "./collect-offers.ts";
+import type { ReceivedOffer } from "./examine-offer.ts";
 import { findBidders } from "./find-bidders.ts";
+import { keepNewestOffers } from "./newest-offers.ts";
+import type { SelectOffersOptions } from "./select-panel.ts";
 
 /** The part of a `Requester` that handles offers. */
 export type OfferSteps = {

@@ -1,7 +1,7 @@
 import type { RelayClient } from "@quorate/wire";
 import type { Address } from "viem";
-import { filterTrusted, listProviders } from "../requester/list-providers.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
+import { filterTrusted, listProviders } from "./list-providers.ts";
 
 const TIMEOUT_MS = 5_000;
 
