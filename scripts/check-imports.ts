@@ -73,6 +73,11 @@ const forbidden: IForbiddenRuleType[] = [
     { path: "^packages/", pathNot: TESTS },
     { path: "^(scripts|bench|test)/" },
   ),
+  rule(
+    "single steps know nothing of workflows",
+    { path: "^packages/sdk/src/requester/" },
+    { path: "^packages/sdk/src/jobs/" },
+  ),
   rule("tests are for tests only", { path: "^packages/", pathNot: TESTS }, { path: TESTS }),
   rule("there is no such file or export", {}, { couldNotResolve: true, pathNot: String.raw`\?url$` }),
   rule("imports go in a circle", {}, { circular: true }),

@@ -1,10 +1,8 @@
 import { isQuorateError } from "@quorate/core";
-import type { Requester } from "@quorate/sdk";
 import type { BatchEvent, BatchOutput, BatchProblem } from "@quorate/sdk/jobs";
 import { formatBalanceError, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { withErrorCode } from "../framework/exit-codes.ts";
-import { diagnose } from "./panel.ts";
 import { pluralize } from "./task-trial.ts";
 
 const LOCAL_RUNS = {
@@ -62,15 +60,7 @@ export function describeChecks(
 }
 
 /** Why a job gave no results, and what to do. */
-export async function explainProblem(
-  context: Context,
-  requester: Requester,
-  { error, jobId }: BatchProblem,
-  token: Token,
-): Promise<string> {
+export async function explainProblem(context: Context, { error }: BatchProblem, token: Token): Promise<string> {
   const known = isQuorateError(error) ? await formatBalanceError(context, error, token.address) : withErrorCode(error);
-  const { message } = known as Error;
-  if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
-  const reasons = await diagnose(context, requester, jobId, [], token);
-  return ["Too few providers offered.", ...reasons.map((reason) => reason.message)].join(" ");
+  return (known as Error).message;
 }

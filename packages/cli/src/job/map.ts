@@ -40,7 +40,7 @@ import { saveFiles } from "./save-result.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
 import { explainFailures, planJobs, pluralize } from "./task-trial.ts";
 import { findFiles, readTasks, type TaskOptions } from "./tasks.ts";
-import { checkTerms } from "./terms.ts";
+import { checkTerms, createOptionFormatter } from "./terms.ts";
 
 export type MapOptions = RequestOptions &
   OpenOptions &
@@ -177,7 +177,10 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       if (!isPending) saveTaskResult(folder, work, number, result);
     }
     const isCollected = batch.problems.every(
-      ({ number, error }) => !(number in batch.jobs) || isQuorateError(error, "SELECTION_INCOMPLETE"),
+      ({ number, error }) =>
+        !(number in batch.jobs) ||
+        isQuorateError(error, "SELECTION_INCOMPLETE") ||
+        isQuorateError(error, "FUNDS_MISSING"),
     );
     writeMap(folder, { ...(readMap(folder, own, isRetry) as MapState), isCollected });
     const checks = describeChecks(context, batch);
@@ -304,6 +307,7 @@ async function runJobs(
         signal,
         offersTimeoutMs,
         confirm: run.agree,
+        diagnose: { format: token.format, describe: createOptionFormatter(token) },
         onWait: showWaits(context),
         onEvent: (event) => showBatchEvent(context, token, wanted, event),
         onProgress: ({ jobs, jobCount, costs, leftOut, lost }) => {
@@ -315,7 +319,7 @@ async function runJobs(
         },
       },
     );
-    const problems = batch.problems.map((problem) => explainProblem(context, client.requester, problem, token));
+    const problems = batch.problems.map((problem) => explainProblem(context, problem, token));
     return { batch, problems: await Promise.all(problems) };
   } catch (error) {
     if (isQuorateError(error, "BUDGET_TOO_LOW")) throw budgetTooLow(BigInt(error.details?.needed ?? 0), token);

@@ -20,13 +20,14 @@ import {
   parseCertificateTitle,
   type Requester,
 } from "@quorate/sdk";
+import { EMPTY_RESULT } from "@quorate/sdk/internal";
 import type { RunOutput } from "@quorate/sdk/jobs";
 import type { Context } from "../framework/context.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { formatTable, oneLine } from "../output/output.ts";
 import { loadPackage, type ProgramOptions } from "../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
-import { EMPTY_RESULT, tryProgram } from "../package/preview.ts";
+import { tryProgram } from "../package/preview.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { isLocal, type Network } from "../state/config.ts";
 import { proposeShows } from "./certificate-prompt.ts";

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Package, utf8 } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
+import { EMPTY_RESULT } from "@quorate/sdk/internal";
 import type { Tasks } from "@quorate/sdk/tasks";
 import type { Context } from "../framework/context.ts";
-import { EMPTY_RESULT } from "../package/preview.ts";
 import { planJobs } from "./task-trial.ts";
 
 async function getWarnings(source: string): Promise<string[]> {

@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { FatalError, MAX_TASKS, type Package, readProgramResult, type TaskResult } from "@quorate/core";
 import type { Usage } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
+import { EMPTY_RESULT } from "@quorate/sdk/internal";
 import {
   buildTrialPackage,
   DEFAULT_TASKS_PER_JOB,
@@ -14,7 +15,7 @@ import {
 } from "@quorate/sdk/tasks";
 import type { Context } from "../framework/context.ts";
 import { parseInteger } from "../input/units.ts";
-import { EMPTY_RESULT, findNeededLimits, preview, tryProgram, withAdvice } from "../package/preview.ts";
+import { findNeededLimits, preview, tryProgram, withAdvice } from "../package/preview.ts";
 
 /** A process's startup time before its first task. */
 const START_MS = 1_000;

@@ -1,4 +1,4 @@
-import { encryptedBytes, FatalError, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core";
+import { encryptedBytes, type Package, RetryableError, requirementsOf, writeNumber } from "@quorate/core";
 import {
   compareTerms,
   filterTrusted,
@@ -9,6 +9,7 @@ import {
   type TermsChange,
   type TermsComparison,
 } from "@quorate/sdk";
+import { findTermsProblem, termsNotTaken } from "@quorate/sdk/internal";
 import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
 import { formatUnits } from "viem";
 import { readToken, type Token } from "../chain/token.ts";
@@ -51,26 +52,9 @@ export function createOptionFormatter(token: Pick<Token, "decimals">): (change: 
   };
 }
 
-/**
- * Explains why too few online, trusted providers would take a job.
- *
- * @returns Text to follow "Too few providers would take this job", or undefined if enough would or their terms are
- *   unknown.
- */
-export function findTermsProblem(
-  { takers, others, needed, changes, reasons }: TermsComparison,
-  token: Pick<Token, "decimals">,
-): string | undefined {
-  if (takers.length >= needed) return undefined;
-  const todo =
-    changes.length > 0
-      ? `They take it with ${changes.map(createOptionFormatter(token)).join(" ")}`
-      : `They say: ${reasons.join("; ")}`;
-  const isLower = changes.some(({ figure }) => ["wallTimeMs", "fuel", "memoryBytes", "outputBytes"].includes(figure));
-  return (
-    `${takers.length} of the ${takers.length + others.length} that are online and that you could choose, and it ` +
-    `needs ${needed}. ${todo}${isLower ? ", which leaves the program less than you asked for" : ""}`
-  );
+/** Why too few providers would take a job, with the flags to change. */
+function explainTerms(comparison: TermsComparison, token: Pick<Token, "decimals">): string | undefined {
+  return findTermsProblem(comparison, (changes) => changes.map(createOptionFormatter(token)).join(" "));
 }
 
 /** What providers' terms are compared with. */
@@ -106,14 +90,10 @@ export async function checkTerms(
   const comparison =
     online &&
     compareTerms(filterTrusted(online, readTrust(context.home)), { wishes: jobOptions, ...describeWork(pkg) });
-  const problem = comparison && findTermsProblem(comparison, token);
+  const problem = comparison && explainTerms(comparison, token);
   const takers = comparison?.takers ?? [];
   if (problem === undefined) return takers;
-  if (opensNow)
-    throw new FatalError(
-      "TERMS_NOT_TAKEN",
-      `Too few providers would take this job: ${problem}. Nothing was uploaded or paid.`,
-    );
+  if (opensNow) throw termsNotTaken(problem);
   context.output.warn(`Too few providers would take this job: ${problem}. The request is published anyway.`);
   return takers;
 }
@@ -164,7 +144,7 @@ export async function describeCost(context: Context, pkg: Package): Promise<stri
     if (comparison.needed < JOB_DEFAULTS.seats) return undefined;
     const token = await readToken(context, address);
     if (estimate?.likelyCost === undefined) {
-      const problem = findTermsProblem(comparison, token);
+      const problem = explainTerms(comparison, token);
       return problem && `too few providers would take it as a job: ${problem}`;
     }
     const { seats, priceCeiling } = estimate.options;

@@ -15,6 +15,7 @@ import { isFolder, toPackageName } from "@quorate/core/node";
 import type { RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { hitLimit, measureLimits } from "@quorate/sdk";
+import { requireOutput } from "@quorate/sdk/internal";
 import { nameInPackage, previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
 import type { Output } from "../output/output.ts";
 import { providePinnedNode } from "../parts.ts";
@@ -61,10 +62,6 @@ export async function runOnProvidersEngine(
     );
   }
 }
-
-/** Advice for a program with no output. */
-export const EMPTY_RESULT =
-  "The program's result is empty. console.log and standard error don't count. Use print(), standard output or a file.";
 
 /** Failure reasons, worded so that the user can fix them. */
 const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits) => string>> = {
@@ -185,11 +182,8 @@ export async function requireResult(pkg: Package, context: PreviewContext, seen?
   const result = seen ?? (await preview(pkg, context.signal));
   requireProgram(pkg, result);
   const good = await requireGood(pkg, result, context);
-  if (good.output.length > 0) return good;
-  throw new FatalError(
-    "RESULT_EMPTY",
-    `${EMPTY_RESULT} Nothing was requested or paid. To pay for it anyway, add --no-preview.`,
-  );
+  requireOutput(good, "add --no-preview");
+  return good;
 }
 
 /**

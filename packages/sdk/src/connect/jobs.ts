@@ -198,7 +198,7 @@ async function load(
 
 /** Replaces a placeholder seed with a real one. Other packages are returned unchanged. */
 async function withSeed(
-  { network }: ConnectionContext,
+  { network, client: market }: ConnectionContext,
   client: JobClient,
   pkg: LoadedProgram,
   { program, draw, label }: JobRequest,
@@ -221,7 +221,7 @@ async function withSeed(
   const isLocal = isLocalChain(network.chainId);
   const { agreement = isLocal ? 1 : 2, beaconRelays = isLocal ? network.relays : undefined, confirmations } = network;
   const { seed, source } = await drawSeed(
-    { ...client.client, agreement },
+    { ...market, agreement },
     { ...draw, draw: toFixedDraw(pkg, getSeedSettings(pkg)), label, beaconRelays, confirmations, signal },
   );
   return withDrawnSeed(pkg, { number: seed, source });

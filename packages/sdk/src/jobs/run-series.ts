@@ -75,7 +75,7 @@ export async function runSeries(
   parameters: SeriesParameters,
   options: SeriesOptions,
 ): Promise<SeriesOutput> {
-  const { runStore, requester, clock = systemClock } = client;
+  const { client: market, runStore, requester, clock = systemClock } = client;
   const { every, budget, shows = "result" } = parameters;
   const key = `series-${hashForAccount(client, parameters.id)}`;
   const { store = createSeriesStore(runStore, key), onCertificate, signal } = options;
@@ -108,8 +108,8 @@ export async function runSeries(
             await getJobResult(client, jobId, call);
             const certificate = await requester.certify(jobId, { shows, ...(signal && { signal }) });
             const check = {
-              accepts: getMarketDomain(client.client),
-              client: client.client.public,
+              accepts: getMarketDomain(market),
+              client: market.public,
               ...(signal && { signal }),
             };
             const checked = await checkCertificate(certificate, check);

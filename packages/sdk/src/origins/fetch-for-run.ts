@@ -30,7 +30,7 @@ export async function fetchOriginsForRun(
     ...options
   }: Pick<FetchOriginsOptions, "rpc" | "signal" | "onWarning"> & { readonly id?: string | undefined } = {},
 ): Promise<RunOrigins> {
-  const { runStore, requester, clock = systemClock } = client;
+  const { client: market, runStore, requester, clock = systemClock } = client;
   const { signal } = options;
   const parsed = parseJobRecipes(recipes);
   const key = hashForAccount(client, parsed);
@@ -48,7 +48,7 @@ export async function fetchOriginsForRun(
       blocks ??= snapshot?.blocks;
   }
   const certify: FetchOriginsOptions["certify"] = (jobId) => requester.certify(jobId, signal && { signal });
-  const origins = await fetchOrigins(parsed, { ...options, client: client.client.public, certify, blocks });
+  const origins = await fetchOrigins(parsed, { ...options, client: market.public, certify, blocks });
   const chosen = origins.flatMap(({ origin }, index) =>
     origin.kind === "job" || Reflect.get(parsed[index] ?? {}, "block") !== undefined
       ? []

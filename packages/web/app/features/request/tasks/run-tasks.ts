@@ -1,6 +1,5 @@
-import { isQuorateError } from "@quorate/core";
 import { emptyAccount, fundAccount, getFunds, type MarketClient } from "@quorate/sdk";
-import { type BatchProblem, estimateCost, type JobClient } from "@quorate/sdk/jobs";
+import { estimateCost, type JobClient } from "@quorate/sdk/jobs";
 import {
   changeRun,
   countJobs,
@@ -79,13 +78,14 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
       },
       {
         signal,
+        diagnose: { format: ports.formatAmount },
         cache: getResultCache(id),
         onProgress: (now) => saveProgress(network, id, now),
         onWait: ({ reason }) => onStep(reason === "finality" ? "finality" : "working"),
         onEvent: ({ type }) => onStep(type === "localRun" ? "checking" : "working"),
       },
     );
-    for (const problem of problems) ports.onProblem(await explainProblem(problem, ports));
+    for (const { error } of problems) ports.onProblem(explain(error).message);
   }
   const ended = await readRun(network, id);
   if (purse === undefined || ended === undefined || !isComplete(ended)) return;
@@ -126,14 +126,4 @@ async function fill(run: TaskRun, purse: MarketClient, { wallet, signal }: RunPo
     nothingIsPending: true,
     signal,
   });
-}
-
-async function explainProblem(
-  { error, jobId }: BatchProblem,
-  { client: { requester }, signal, formatAmount }: RunPorts,
-): Promise<string> {
-  const { message } = explain(error);
-  if (jobId === undefined || !isQuorateError(error, "SELECTION_INCOMPLETE")) return message;
-  const reasons = await requester.diagnoseOffers(jobId, [], { signal, format: formatAmount });
-  return ["Too few providers made an offer.", ...reasons.map((reason) => reason.message)].join(" ");
 }
