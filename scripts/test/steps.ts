@@ -55,6 +55,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration agent": {},
   "integration chain": { isolation: "process" },
   "integration sdk": {},
+  "integration workflows": {},
   // The money rules: confirmation, budgets, paying once, and wrong quorums.
   "integration sdk/run-job": { tier: "quick" },
   "integration sdk/run-batch": { tier: "quick" },

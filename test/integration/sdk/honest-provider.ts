@@ -99,7 +99,8 @@ async function waitForAnnouncement(chain: Chain, index: number, signal: AbortSig
       const logs = await chain.public.getLogs({ address: chain.domain.market, event, fromBlock: 0n, strict: true });
       return logs.length > index || signal.aborted ? { request: logs[index]?.args.request } : undefined;
     },
-    { timeoutMs: 60_000, everyMs: 100, what: "the request to be announced" },
+    // A request that was replaced is never opened.
+    { timeoutMs: signal === undefined ? 60_000 : 3_600_000, everyMs: 100, what: "the request to be announced" },
   );
   return request;
 }

@@ -32,8 +32,14 @@ export async function startRelayMarket({
   const chain = await startChain();
   const dataDir = await mkdtemp(join(tmpdir(), "quorate-relay-"));
   const relay = await startRelay({ host: "127.0.0.1", port: 0, dataDir, markets: [chain.domain] });
-  const stop = new AbortController();
-  const relays = createRelayClient({ urls: [relay.url], domain: chain.domain, waitMs: 1_000, signal: stop.signal });
+  // Providers finish the job in hand before they lose the relay.
+  const [stop, disconnect] = [new AbortController(), new AbortController()];
+  const relays = createRelayClient({
+    urls: [relay.url],
+    domain: chain.domain,
+    waitMs: 1_000,
+    signal: disconnect.signal,
+  });
   const providers: ScriptedProvider[] = [];
   for (const index of accounts)
     providers.push(
@@ -61,6 +67,7 @@ export async function startRelayMarket({
       try {
         await serving;
       } finally {
+        disconnect.abort();
         await relay.close();
         await chain.stop();
         await rm(dataDir, { recursive: true, force: true });

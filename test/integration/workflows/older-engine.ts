@@ -1,0 +1,15 @@
+// Preloaded into a process, this makes it a build that lacks the newest version of the JavaScript engine.
+import assert from "node:assert/strict";
+import { registerHooks } from "node:module";
+
+const NEWEST = /^.*name: "quickjs".*$/m;
+
+registerHooks({
+  load(url, context, nextLoad) {
+    const loaded = nextLoad(url, context);
+    if (!url.endsWith("/sandbox/src/internal/engines.ts")) return loaded;
+
+    assert.match(String(loaded.source), NEWEST);
+    return { ...loaded, source: String(loaded.source).replace(NEWEST, "") };
+  },
+});
