@@ -14,6 +14,9 @@ import { findRevertReason } from "./revert-reason.ts";
 /** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
 const MAX_POLLS = 5;
 
+/** A replacement is rare, so an unused nonce is only read on every so many polls. */
+const POLLS_PER_NONCE_READ = 4;
+
 /** Options of {@link awaitMined}. */
 export type AwaitMinedOptions = WriteOptions & {
   /** Used to find the revert reason. */
@@ -59,9 +62,10 @@ export async function awaitMined(
     }
   };
   try {
-    for (;;) {
+    for (let polls = 1; ; polls++) {
       signal?.throwIfAborted();
-      const found = await poll(client, address, nonce, hashes);
+      const readsNonce = used > 0 || polls % POLLS_PER_NONCE_READ === 0;
+      const found = await poll(client, address, nonce, hashes, readsNonce);
       if (found?.receipt !== undefined && (await isConfirmed(client, found.receipt, confirmations))) {
         const { receipt } = found;
         // A full disk doesn't undo a mined transaction, and the chain will report it again next time.
@@ -107,6 +111,7 @@ async function poll(
   address: Address,
   nonce: number,
   hashes: Set<Hex>,
+  readsNonce: boolean,
 ): Promise<{ readonly receipt?: TransactionReceipt; readonly isUsed: boolean } | undefined> {
   try {
     // A caller that waited for a later transaction of the account may have bumped this one's fee.
@@ -115,6 +120,7 @@ async function poll(
       const receipt = await findReceipt(client, hash);
       if (receipt !== undefined) return { receipt, isUsed: true };
     }
+    if (!readsNonce) return { isUsed: false };
     return { isUsed: (await client.public.getTransactionCount({ address, blockTag: "latest" })) > nonce };
   } catch {
     return undefined;

@@ -3,6 +3,7 @@ import type { QuorumReadResult } from "@quorate/chain";
 import {
   type Address,
   checkEncryptionKey,
+  Flag,
   isQuorateError,
   type OfferFault,
   offerDigest,
@@ -114,12 +115,9 @@ async function judgeOpened(
   const { client, policy, history } = context;
   const { offer } = opened;
   const { request } = record;
-  const [check, provider] = await Promise.all([
-    quorumRead(client, (reader) => checkSingleOffer(reader, request, offer)),
-    readProviderFacts(context, request.token, offer.provider),
-  ]);
+  const check = await quorumRead(client, (reader) => checkSingleOffer(reader, request, offer));
   const faults = check.value;
-  const facts = { free: provider.free, onProbation: provider.onProbation || faults.includes("OnProbation") };
+  const facts = await readProviderFacts(context, request, offer, faults);
   const known: OfferFacts = {
     request,
     faults,
@@ -141,18 +139,26 @@ type Faults = readonly (keyof typeof OfferFault)[];
 const FACTS_MAX_AGE_MS = 15_000;
 
 /** Reads a provider's state once per block, for all jobs. */
-async function readProviderFacts(context: RequesterContext, token: Address, provider: Address): Promise<ProviderFacts> {
+async function readProviderFacts(
+  context: RequesterContext,
+  { token, flags }: Request,
+  { provider, roles }: SignedOffer,
+  faults: Faults,
+): Promise<ProviderFacts> {
   const { client } = context;
   const head = await getSharedHead(context);
-  const call = { address: client.market, abi: jobMarketAbi, functionName: "onProbation", args: [provider] } as const;
+  const readOnce = <T>(name: string, reading: () => Promise<T>): Promise<T> =>
+    shareRead(client, `${name} ${provider} ${head.number}`, FACTS_MAX_AGE_MS, reading);
 
-  return shareRead(client, `provider ${provider} ${token} ${head.number}`, FACTS_MAX_AGE_MS, async () => {
-    const [{ free }, onProbation] = await Promise.all([
-      getAccount(client, { token, account: provider }),
-      read(client.public.readContract(call)),
-    ]);
-    return { free, onProbation };
-  });
+  const { free } = await readOnce(`account ${token}`, () => getAccount(client, { token, account: provider }));
+
+  // The market's verdict on a seat usually tells whether its provider is on probation.
+  const wouldBeFault = (roles & Role.Seat) !== 0 && (flags & Flag.AcceptProbation) === 0;
+  if (faults.includes("OnProbation")) return { free, onProbation: true };
+  if (wouldBeFault && faults.length === 0) return { free, onProbation: false };
+
+  const call = { address: client.market, abi: jobMarketAbi, functionName: "onProbation", args: [provider] } as const;
+  return { free, onProbation: await readOnce("probation", () => read(client.public.readContract(call))) };
 }
 
 /**

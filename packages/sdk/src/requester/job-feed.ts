@@ -1,7 +1,8 @@
 import { type Batch, createFollower, type FollowedBlock, jobEventOf, marketEvents, memoryStore } from "@quorate/chain";
-import { foldJobEvent, type JobEvent, type JobFacts, Pulse } from "@quorate/core";
+import { foldJobEvent, type JobEvent, type JobFacts, Pulse, pause } from "@quorate/core";
 import type { Hex } from "viem";
 import type { BlockHead } from "../internal/head.ts";
+import { BlockPace } from "./block-pace.ts";
 import type { RequesterContext } from "./context.ts";
 
 /** A job's state at one block of the canonical chain. */
@@ -22,6 +23,7 @@ export class JobFeed {
   readonly fromBlock: number;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
+  readonly #pace = new BlockPace();
   readonly #watchers = new Set<Pulse>();
   readonly #events = new Map<string, readonly PlacedEvent[]>();
   /** Undefined while the follower catches up, when its state would be mistaken for the current one. */
@@ -42,6 +44,7 @@ export class JobFeed {
       confirmations: Math.max(0, context.confirmations - 1),
       sparse: true,
       pollIntervalMs: context.pollIntervalMs,
+      sleep: (ms, signal) => pause(Math.max(ms, this.#pace.getMinIntervalMs()), signal).catch(() => {}),
       clock: context.clock,
       logger: context.logger,
       onBatch: (batch) => this.#apply(batch),
@@ -101,6 +104,7 @@ export class JobFeed {
       this.#events.set(jobId, [...(this.#events.get(jobId) ?? []), placed]);
     }
 
+    this.#pace.observe(head, performance.now());
     this.#finalTo = finalTo;
     this.#head = caughtUp ? { number: head.number, timestamp: head.timestamp } : undefined;
     if (caughtUp) this.#notify();

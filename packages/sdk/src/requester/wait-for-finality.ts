@@ -21,7 +21,7 @@ export type ChainWait = {
 const BLOCK_MAX_AGE_MS = 15_000;
 
 /** How often the latest block is read while finality is still far off. */
-const RELAXED_POLL_S = 4;
+const RELAXED_POLL_MS = 4_000;
 
 type Options = {
   readonly signal: AbortSignal;
@@ -63,11 +63,7 @@ export async function waitForFinality(
     const blocks = Math.max(0, finality.blocks - depth);
     const seconds = Math.max(0, finality.seconds - age);
     const secondsPerBlock = depth > 0 && age > 0 ? age / depth : await guessBlockTime(block);
-    const estimate = Math.ceil(Math.max(seconds, blocks * secondsPerBlock));
-
-    const isFarOff = estimate > Math.max(secondsPerBlock, 2 * RELAXED_POLL_S);
-    headIntervalMs = Math.max(pollIntervalMs, isFarOff ? RELAXED_POLL_S * 1_000 : 0);
-    return { blocks, seconds, estimate };
+    return { blocks, seconds, estimate: Math.ceil(Math.max(seconds, blocks * secondsPerBlock)) };
   };
 
   let least = Number.POSITIVE_INFINITY;
@@ -82,6 +78,9 @@ export async function waitForFinality(
       advancedAt = performance.now();
       onEstimate(left.estimate);
     }
+
+    const dueInMs = advancedAt + (left?.estimate ?? 0) * 1_000 - performance.now();
+    headIntervalMs = Math.max(pollIntervalMs, dueInMs > RELAXED_POLL_MS ? RELAXED_POLL_MS : 0);
     await pause(pollIntervalMs, signal);
   }
   return "stalled";
