@@ -89,6 +89,15 @@ test("commands list, watch and read a backend's job, and leave its run to the ba
   assert.ok(jobId.startsWith(id));
 });
 
+test("job cancel withdraws a backend's unpaid request", async (t) => {
+  const { open, quorate } = await createHome(t);
+  await assert.rejects((await open()).runJob(job, { confirm: () => assert.fail("it crashes") }), /it crashes/);
+  const id = (await quorate("job", "list")).slice(0, 10);
+
+  await quorate("job", "cancel", id);
+  assert.match(await quorate("job", "list"), /canceled/);
+});
+
 for (const passphrase of [undefined, PASSPHRASE]) {
   test(`job resume finishes a backend's run that is under a ${passphrase ? "passphrase" : "signature"}`, async (t) => {
     const { open, quorate } = await createHome(t);
