@@ -1,4 +1,3 @@
-import { emptyAccount, fundAccount } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
 import type { Address } from "viem";
 import {
@@ -38,6 +37,7 @@ export function RunMoney({
     const purse = getPurseClient(jobs, key);
     const { maxFeePerGas } = await jobs.public.estimateFeesPerGas();
     const address = purse.wallet?.account?.address ?? account.address;
+    const { emptyAccount, fundAccount } = await import("../../connection/funding.ts");
     await fundAccount(jobs, { account: address, token, amount: 0n, gas: GAS * maxFeePerGas, nothingIsPending: true });
     await emptyAccount(purse, { token, to: account.address });
     await look();

@@ -1,4 +1,4 @@
-import { emptyAccount, fundAccount, getFunds, type MarketClient } from "@quorate/sdk";
+import { getFunds, type MarketClient } from "@quorate/sdk";
 import { estimateCost, type JobClient } from "@quorate/sdk/jobs";
 import {
   changeRun,
@@ -99,6 +99,7 @@ export async function emptyPurse(
   purse: MarketClient,
   { network, signal }: Pick<RunPorts, "network" | "signal">,
 ): Promise<void> {
+  const { emptyAccount } = await import("../../../connection/funding.ts");
   await emptyAccount(purse, { token: run.wishes.token, to: run.owner, signal });
   // What is open may still return something.
   const isEmpty = Object.keys(run.costs).length === countJobs(run).paid;
@@ -117,6 +118,7 @@ async function fill(run: TaskRun, purse: MarketClient, { wallet, signal }: RunPo
   const { jobs, maxCost, maxTotal } = estimateRest(run);
   const { maxFeePerGas } = await wallet.public.estimateFeesPerGas();
   const funds = await getFunds(wallet, { token, account: run.owner });
+  const { fundAccount } = await import("../../../connection/funding.ts");
   await fundAccount(wallet, {
     account: purse.wallet?.account?.address ?? run.owner,
     token,
