@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, type TestContext, test } from "node:test";
+import { after, before, describe, type TestContext, test } from "node:test";
 import type { Hex } from "@quorate/core";
 import { approveToken } from "@quorate/sdk";
 import type { RunEvent } from "@quorate/sdk/jobs";
@@ -18,10 +18,6 @@ const job = { program: "main.js", files: { "main.js": "print(6 * 7)" }, maxPrice
 const silent = { write: () => true };
 
 let market: RelayMarket;
-before(async () => {
-  market = await startRelayMarket();
-});
-after(() => market.stop());
 
 async function createHome(t: TestContext) {
   const home = await temporaryFolder(t);
@@ -65,50 +61,57 @@ async function interrupt(backend: Connection, id?: string): Promise<string> {
 
 const withoutPaying = { confirm: () => assert.fail("it asks to pay again") };
 
-test("the command line and connections that send at once never take the same nonce", async (t) => {
-  const { context, open } = await createHome(t);
-  const connections = [await open(), await open({ directory: await temporaryFolder(t) })];
-  const clients = [await context.signer(), ...connections.map(({ client }) => client.client)];
-  const countSent = () => market.chain.public.getTransactionCount(market.chain.account(1));
-  const earlier = await countSent();
-
-  for (let round = 0; round < 5; round++)
-    await Promise.all(clients.map((client) => approveToken(client, { token: market.chain.token, amount: 1n })));
-  assert.equal((await countSent()) - earlier, 15);
-});
-
-test("commands list, watch and read a backend's job, and leave its run to the backend", async (t) => {
-  const { open, quorate } = await createHome(t);
-  const id = await interrupt(await open());
-
-  assert.match(await quorate("job", "watch", id), /job result/);
-  assert.match(await quorate("job", "list"), new RegExp(`^${id} .* settled .* invoice \\(SDK\\)`));
-  assert.equal(await quorate("job", "result", id), "42\n");
-
-  const { jobId } = await (await open()).runJob(job, withoutPaying);
-  assert.ok(jobId.startsWith(id));
-});
-
-test("job cancel withdraws a backend's unpaid request", async (t) => {
-  const { open, quorate } = await createHome(t);
-  await assert.rejects((await open()).runJob(job, { confirm: () => assert.fail("it crashes") }), /it crashes/);
-  const id = (await quorate("job", "list")).slice(0, 10);
-
-  await quorate("job", "cancel", id);
-  assert.match(await quorate("job", "list"), /canceled/);
-});
-
-for (const passphrase of [undefined, PASSPHRASE]) {
-  test(`job resume finishes a backend's run that is under a ${passphrase ? "passphrase" : "signature"}`, async (t) => {
-    const { open, quorate } = await createHome(t);
-    const id = await interrupt(await open({ passphrase }), "invoice-7");
-
-    assert.equal(await quorate("job", "resume", id), "42\n");
-    assert.partialDeepStrictEqual(JSON.parse(await quorate("--json", "job", "list")), {
-      jobs: [{ source: "sdk", stage: "settled", cost: "2750000" }],
-    });
-
-    const { text } = await (await open({ passphrase })).runJob({ ...job, id: "invoice-7" }, withoutPaying);
-    assert.equal(text, "42\n");
+describe("one account in one state folder", () => {
+  before(async () => {
+    market = await startRelayMarket();
   });
-}
+  after(() => market.stop());
+
+  test("the command line and connections that send at once never take the same nonce", async (t) => {
+    const { context, open } = await createHome(t);
+    const connections = [await open(), await open({ directory: await temporaryFolder(t) })];
+    const clients = [await context.signer(), ...connections.map(({ client }) => client.client)];
+    const countSent = () => market.chain.public.getTransactionCount(market.chain.account(1));
+    const earlier = await countSent();
+
+    for (let round = 0; round < 5; round++)
+      await Promise.all(clients.map((client) => approveToken(client, { token: market.chain.token, amount: 1n })));
+    assert.equal((await countSent()) - earlier, 15);
+  });
+
+  test("commands list, watch and read a backend's job, and leave its run to the backend", async (t) => {
+    const { open, quorate } = await createHome(t);
+    const id = await interrupt(await open());
+
+    assert.match(await quorate("job", "watch", id), /job result/);
+    assert.match(await quorate("job", "list"), new RegExp(`^${id} .* settled .* invoice \\(SDK\\)`));
+    assert.equal(await quorate("job", "result", id), "42\n");
+
+    const { jobId } = await (await open()).runJob(job, withoutPaying);
+    assert.ok(jobId.startsWith(id));
+  });
+
+  test("job cancel withdraws a backend's unpaid request", async (t) => {
+    const { open, quorate } = await createHome(t);
+    await assert.rejects((await open()).runJob(job, { confirm: () => assert.fail("it crashes") }), /it crashes/);
+    const id = (await quorate("job", "list")).slice(0, 10);
+
+    await quorate("job", "cancel", id);
+    assert.match(await quorate("job", "list"), /canceled/);
+  });
+
+  for (const passphrase of [undefined, PASSPHRASE]) {
+    test(`job resume finishes a backend's run that is under a ${passphrase ? "passphrase" : "signature"}`, async (t) => {
+      const { open, quorate } = await createHome(t);
+      const id = await interrupt(await open({ passphrase }), "invoice-7");
+
+      assert.equal(await quorate("job", "resume", id), "42\n");
+      assert.partialDeepStrictEqual(JSON.parse(await quorate("--json", "job", "list")), {
+        jobs: [{ source: "sdk", stage: "settled", cost: "2750000" }],
+      });
+
+      const { text } = await (await open({ passphrase })).runJob({ ...job, id: "invoice-7" }, withoutPaying);
+      assert.equal(text, "42\n");
+    });
+  }
+});

@@ -12,15 +12,16 @@ import { createSafe, createSimpleAccount } from "./smart-wallets.ts";
 const job = { program: "main.js", files: { "main.js": "print(6 * 7)" }, maxPrice: "1" };
 
 let market: RelayMarket;
-before(async () => {
-  market = await startRelayMarket();
-});
-after(() => market.stop());
 
 const open = (wallet: ConnectOptions["wallet"], home: string) =>
   connect({ network: market.network, wallet, home, onWarning: () => {} });
 
 describe("a smart account", { timeout: 180_000 }, () => {
+  before(async () => {
+    market = await startRelayMarket();
+  });
+  after(() => market.stop());
+
   it("runs a job with no special option, if it's a Safe", async (t) => {
     const { wallet } = await createSafe(market.chain);
     const quorate = await open(wallet, await temporaryFolder(t));
@@ -38,6 +39,11 @@ describe("a smart account", { timeout: 180_000 }, () => {
 });
 
 describe("a repeated fundAccount", { timeout: 180_000 }, () => {
+  before(async () => {
+    market = await startRelayMarket();
+  });
+  after(() => market.stop());
+
   /** Each top-up uses a new connection, as after a restart. */
   async function prepare(t: TestContext, wallet: ConnectOptions["wallet"]) {
     const home = await temporaryFolder(t);
