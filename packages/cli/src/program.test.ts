@@ -85,7 +85,7 @@ test("has these commands, and the reference lists them all", () => {
     ...["new", "import", "connect", "trust-signer", "list", "use", "show", "deposit", "withdraw", "claim"].map(
       (name) => `account ${name}`,
     ),
-    ...["show", "accept", "allow", "deny", "forget"].map((name) => `trust ${name}`),
+    ...["show", "accept", "founders", "allow", "deny", "forget"].map((name) => `trust ${name}`),
     ...["add", "use", "list", "deploy", "deploy-draws", "deploy-orders", "export", "verify-bytecode"].map(
       (name) => `network ${name}`,
     ),

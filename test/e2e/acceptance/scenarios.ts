@@ -30,7 +30,7 @@ async function joinMarket({ run }: Terminal, market: Market): Promise<Address> {
 export async function runJobInSteps(terminal: Terminal, market: Market): Promise<void> {
   const { run, write } = terminal;
   await joinMarket(terminal, market);
-  await run("quorate trust accept anyone");
+  await run("quorate trust founders");
   write("square.js", SQUARE);
 
   const { rules } = JSON.parse(await run("quorate job rules square.js --arg side=7 --json"));

@@ -22,7 +22,8 @@ export function jobCommand(command: Command): void {
     .action(lazyAction(async () => (await import("../job/rules.ts")).showRules));
   for (const option of rules.options) if (option.name().startsWith("origin")) option.hideHelp();
 
-  withDrawOptions(withRequestOptions(withPackageOptions(command.command("request <program>"))))
+  // A later `job open --yes` pays up to this price, so somebody has to have chosen it.
+  withDrawOptions(withRequestOptions(withPackageOptions(command.command("request <program>")), { needsPrice: true }))
     .description("encrypt the program and data, and ask providers for offers")
     .option(...VERBOSE)
     .action(lazyAction(async () => (await runs()).requestJob));
@@ -131,9 +132,9 @@ export function jobCommand(command: Command): void {
         "In --arg, {column} is a cell and {file} a file name. The tasks of one job share its limits.",
     )
     .action(lazyAction(async () => (await steps()).mapJobs));
-  // With --resume, the required options come from the saved run.
+  // With --resume, the folder comes from the saved run.
   map.on("option:resume", () => {
-    for (const name of ["price", "out"]) map.setOptionValue(name, map.getOptionValue(name) ?? "0");
+    map.setOptionValue("out", map.getOptionValue("out") ?? "0");
   });
 
   command

@@ -2,6 +2,7 @@ import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action } from "../framework/action.ts";
 import { parseAddress } from "../input/units.ts";
+import { trustFounders } from "../network/trust-founders.ts";
 import { readTrust, trustFile, withoutProvider, writeTrust } from "../state/trust-file.ts";
 
 /** `quorate trust`: which providers may see packages and vote on results. */
@@ -42,6 +43,11 @@ export function trustCommand(command: Command): void {
         output.result({ accept: whom }, [`Accepts ${whom}.`]);
       }),
     );
+
+  command
+    .command("founders")
+    .description("trust the network's founding providers with your data")
+    .action(action(trustFounders));
 
   command
     .command("allow <provider>")

@@ -57,7 +57,7 @@ export async function mapJobs(
   program: string | undefined,
   options: MapOptions & { readonly resume?: boolean },
 ): Promise<void> {
-  requireTrust(context);
+  await requireTrust(context, options);
   if (options.resume === true) await resumeMap(context, options);
   else if (program !== undefined) await mapProgram(context, program, options);
   else throw new FatalError("USAGE_TASKS", "Name the program to run, or continue the last run with --resume.");

@@ -19,6 +19,7 @@ import { findProject } from "../package/project.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { lockFolder } from "../state/locks.ts";
 import { getJobClient } from "./client.ts";
+import { getDefaultCap, requireWithinCap } from "./default-price.ts";
 import { forecast } from "./forecast.ts";
 import { readLatest, saveLatest } from "./latest-map.ts";
 import { describeChecks, explainProblem, showBatchEvent } from "./map-events.ts";
@@ -35,7 +36,7 @@ import {
 import { fetchData } from "./origins.ts";
 import { confirm, type OpenOptions, parseWait, requireYes } from "./panel.ts";
 import { pinProgram } from "./pin-program.ts";
-import { parseCommitWindow, parseJobOptions, parseVia, type RequestOptions, readFunds } from "./request.ts";
+import { getJobOptions, parseCommitWindow, parseVia, type RequestOptions, readFunds } from "./request.ts";
 import { saveFiles } from "./save-result.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
 import { explainFailures, planJobs, pluralize } from "./task-trial.ts";
@@ -87,11 +88,13 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   reportTables(output, pkg.tables);
   for (const text of getPackageWarnings(pkg)) output.warn(text);
   const token = await chooseToken(context, options.token);
-  const { setVotes: _unset, ...common } = parseJobOptions(options, token, pkg.manifest.limits.wallTimeMs);
+  const { setVotes: _unset, ...common } = await getJobOptions(context, pkg, options, token);
   const jobOptions = { ...common, ...omitUndefined({ setVotes: options.setVotes }) };
   // Without a terminal, a confirmed batch resumes without a prompt, as if with --yes.
   const isAsked = options.yes !== true && process.stdin.isTTY && !output.json;
-  const terms = { options: jobOptions, ...parseSecondPanel({ ...options, yes: !isAsked }, token) };
+  const flags = { ...options, yes: !isAsked };
+  const { maxTotal = getDefaultCap(flags, token), ...repair } = parseSecondPanel(flags, token);
+  const terms = { options: jobOptions, ...repair, maxTotal };
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
   const folder = resolve(options.out);
   requireFolder(folder);
@@ -124,6 +127,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       const funds = await readFunds(context, token);
       const estimate = estimateCost([], { ...terms, jobs });
       const { maxCost } = estimateCost([], { ...terms, jobs, maxTotal: undefined });
+      requireWithinCap(maxCost, flags, token);
       if (estimate.maxTotal < maxCost) throw budgetTooLow(maxCost, token);
       output.step(
         `${pluralize(wanted.length, "task")} in ${pluralize(jobs, "job")}. ` +
@@ -136,7 +140,9 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
     } else if (state.jobs.size > 0)
       output.step(`continuing with ${pluralize(state.jobs.size, "job")} of an earlier run`);
-    saveLatest(home, program, typed);
+    // A price that somebody confirmed holds for `--resume`, even if nobody is asked then.
+    const confirmed = isAsked && { price: typed.price ?? token.format(jobOptions.priceCeiling) };
+    saveLatest(home, program, { ...typed, ...confirmed });
     const parameters: BatchParameters = {
       ...terms,
       package: pkg,

@@ -30,9 +30,11 @@ export function withPackageOptions(command: Command): Command {
 }
 
 /** Adds the options for a job's panel, price and deadlines. */
-export function withRequestOptions(command: Command): Command {
+export function withRequestOptions(command: Command, { needsPrice = false } = {}): Command {
+  if (needsPrice) command.requiredOption("--price <amount>", "maximum price per provider");
+  else command.option("--price <amount>", "maximum price per provider (default: from the providers' published prices)");
+
   command
-    .requiredOption("--price <amount>", "maximum price per provider")
     .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
     .option("--bond <amount>", "bond that each provider puts at stake (default: the price)")
     .option("--seats <n>", "number of providers that run the job and vote on its result", String(JOB_DEFAULTS.seats))

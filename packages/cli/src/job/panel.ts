@@ -4,6 +4,7 @@ import { askTerminal } from "../account/passphrase.ts";
 import type { Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { parseDuration } from "../input/units.ts";
+import { listUndecidedFounders, offerFounders } from "../network/trust-founders.ts";
 import { readTrust } from "../state/trust-file.ts";
 import { createOptionFormatter } from "./terms.ts";
 
@@ -41,15 +42,18 @@ export function diagnose(
  *
  * @throws FatalError `TRUST_NOBODY`
  */
-export function requireTrust(context: Context): void {
+export async function requireTrust(context: Context, { yes }: Pick<OpenOptions, "yes">): Promise<void> {
+  if (yes !== true) await offerFounders(context);
+
   const { accept, allow } = readTrust(context.home);
   if (accept !== "allow-list" || allow.length > 0) return;
-  // A state folder without a network is probably the wrong folder.
-  context.network();
+
+  const commands = [context.next("trust allow ADDRESS")];
+  if (listUndecidedFounders(context).length > 0) commands.unshift(context.next("trust founders"));
   throw new FatalError(
     "TRUST_NOBODY",
     "You don't trust any provider yet. You haven't paid. Choose the ones that may read your program and data: " +
-      `${context.next("trust allow ADDRESS")}`,
+      commands.join(", or "),
   );
 }
 

@@ -145,9 +145,11 @@ async function draftPeriod(
       ...(options.announce === undefined ? {} : { announce: `${options.announce} ${period}` }),
       preview: true,
     };
+    // The default price is that of the trusted providers.
+    if (options.price === undefined) await requireTrust(context, options);
     // The SDK checks the budget too, but only after a draw would have been committed.
     const draft = await draftJob(context, program, all, (needed) => {
-      if (needed <= budgetLeft) return requireTrust(context);
+      if (needed <= budgetLeft) return requireTrust(context, options);
       throw new FatalError(
         "BUDGET_EXCEEDED",
         `A job can cost ${token.format(needed)}, and the budget for ${period} has ${token.format(budgetLeft)} ` +

@@ -12,6 +12,7 @@ import { oneLine } from "../output/output.ts";
 import { loadPackage, type ProgramOptions, withDrawnSeed } from "../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
 import { checkStartup, requireResult } from "../package/preview.ts";
+import { suggestPrice } from "./default-price.ts";
 import {
   checkDrawOptions,
   commitAndAwaitSeed,
@@ -26,7 +27,7 @@ import { checkTerms } from "./terms.ts";
 export type RequestOptions = ProgramOptions &
   OutOptions &
   DrawOptions & {
-    readonly price: string;
+    readonly price?: string;
     readonly token?: string;
     readonly bond?: string;
     readonly carrierFee?: string;
@@ -72,7 +73,7 @@ export async function draftJob(
   context: Context,
   program: string,
   options: RequestOptions,
-  check: (bound: bigint) => void = () => {},
+  check: (bound: bigint, token: Token) => void | Promise<void> = () => {},
   confirmLock: () => Promise<void> = async () => {},
 ): Promise<Draft> {
   const { output } = context;
@@ -100,8 +101,8 @@ export async function draftJob(
   const seen = await checkStartup(pkg, context.signal);
   const token = await chooseToken(context, options.token);
   const { wallTimeMs } = pkg.manifest.limits;
-  const jobOptions = parseJobOptions(options, token, wallTimeMs);
-  check(getMaxJobCost(jobOptions));
+  const jobOptions = await getJobOptions(context, pkg, options, token);
+  await check(getMaxJobCost(jobOptions), token);
   const { commitWindow = 0 } = jobOptions;
   if (wallTimeMs > commitWindow * 500)
     output.warn(
@@ -141,17 +142,32 @@ export function parseVia({ via }: Pick<RequestOptions, "via">): "relays" | "chai
   throw new FatalError("USAGE_VIA", `--via ${via} isn't valid. Use relays, chain or both.`);
 }
 
+/** A job's options, at `--price` or else at what the providers ask. */
+export async function getJobOptions(
+  context: Context,
+  pkg: Package,
+  options: RequestOptions,
+  token: Token,
+): Promise<JobOptions> {
+  const given = options.price === undefined ? undefined : token.parse(options.price, "--price");
+  const unpriced = parseJobOptions(options, token, pkg.manifest.limits.wallTimeMs);
+  return { ...unpriced, priceCeiling: given ?? (await suggestPrice(context, pkg, unpriced, token)) };
+}
+
 /**
- * Parses the flags into the SDK's job options.
+ * Parses the flags other than `--price` into the SDK's job options.
  *
  * @param wallTimeMs - The program's time limit, which determines the default commit window.
  */
-export function parseJobOptions(options: RequestOptions, token: Token, wallTimeMs = 0): JobOptions {
+export function parseJobOptions(
+  options: RequestOptions,
+  token: Token,
+  wallTimeMs = 0,
+): Omit<JobOptions, "priceCeiling"> {
   const count = (name: "seats" | "quorum" | "spares" | "shadows", text: string): number =>
     parseInteger(text, `--${name}`, JOB_LIMITS[name].min, JOB_LIMITS[name].max);
   return {
     token: token.address,
-    priceCeiling: token.parse(options.price, "--price"),
     ...(options.bond === undefined ? {} : { bond: token.parse(options.bond, "--bond") }),
     ...(options.carrierFee === undefined ? {} : { carrierFee: token.parse(options.carrierFee, "--settlement-fee") }),
     seats: count("seats", options.seats),

@@ -53,7 +53,8 @@ function stopped(t: TestContext, [name, program, typed] = RELEASED[0] as (typeof
       ...changes,
     };
     const pkg = await loadPackage(program in FILES ? join(home, program) : program, options, home);
-    const jobOptions = parseJobOptions(options, { address: testAddress(3), parse: BigInt } as unknown as Token);
+    const token = { address: testAddress(3), parse: BigInt } as unknown as Token;
+    const jobOptions = { ...parseJobOptions(options, token), priceCeiling: BigInt(options.price ?? 0) };
     const scope = { chainId: 31337, market: testAddress(1), requester: testAddress(2) };
     const taken = await takeRunNote(
       home,

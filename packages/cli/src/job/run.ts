@@ -28,6 +28,7 @@ import type { Context } from "../framework/context.ts";
 import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../framework/exit-codes.ts";
 import { parseInteger } from "../input/units.ts";
 import { getJobClient } from "./client.ts";
+import { getDefaultCap, requireWithinCap } from "./default-price.ts";
 import { offerToDeny } from "./deny.ts";
 import { findContinuation } from "./follow.ts";
 import { confirm, type OpenOptions, parseWait, requireTrust, requireYes } from "./panel.ts";
@@ -69,12 +70,14 @@ export async function runProgram(
   options: RequestOptions & OpenOptions & SecondPanelOptions,
 ): Promise<void> {
   requireYes(context, options);
-  requireTrust(context);
+  await requireTrust(context, options);
   // Report mistakes before a draw is committed or a request is published.
   requireDestination(options);
   parseWaits(options);
   parseSecondPanel(options, { parse: () => 0n });
-  const draft = await draftJob(context, program, options, undefined, () =>
+
+  const checkCap = (needed: bigint, token: Token): void => requireWithinCap(needed, options, token);
+  const draft = await draftJob(context, program, options, checkCap, () =>
     confirm(
       context,
       "Lock this list and its settings on chain? A locked draw can't be changed, even if you don't open the job.",
@@ -83,7 +86,9 @@ export async function runProgram(
     ),
   );
   const { pkg, token, jobOptions } = draft;
-  const parameters = { ...toParameters(draft, options), ...parseSecondPanel(options, token) };
+  const { maxTotal = getDefaultCap(options, token), ...repair } = parseSecondPanel(options, token);
+  const parameters = { ...toParameters(draft, options), ...repair, maxTotal };
+
   const client = await getJobClient(context);
   const { chainId, market } = context.network().network;
   const command = { chainId, market, requester: context.address(), pkg, options: jobOptions, public: options.public };
@@ -120,7 +125,7 @@ export async function openJob(context: Context, job: string, options: OpenOption
   requireYes(context, options);
   const client = await getJobClient(context, { signs: true, judges: true, continues: jobId });
   const kept = await readSavedJob(context.home, jobId);
-  if (kept?.isSent === false) requireTrust(context);
+  if (kept?.isSent === false) await requireTrust(context, options);
   const token = await getJobToken(context, jobId);
   const isPublic = (await findRun(client.runStore, jobId))?.public === true;
   const call = getRunOptions(context, token, { ...options, public: isPublic }, "open");

@@ -25,7 +25,10 @@ export function withSecondPanelOptions(command: Command): Command {
         "quorum",
       ]),
     )
-    .option("--max-total <amount>", "maximum total cost, including a second panel");
+    .option(
+      "--max-total <amount>",
+      "maximum total cost, including a second panel (default with --yes and no --price: about $10)",
+    );
 }
 
 /**

@@ -10,7 +10,7 @@ import {
   type TermsComparison,
 } from "@quorate/sdk";
 import { findTermsProblem, termsNotTaken } from "@quorate/sdk/internal";
-import { estimateWithProviders, JOB_DEFAULTS, type JobOptions } from "@quorate/sdk/jobs";
+import { estimateWithProviders, JOB_DEFAULTS } from "@quorate/sdk/jobs";
 import { formatUnits } from "viem";
 import { readToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
@@ -82,7 +82,7 @@ async function onlineProviders(context: Context): Promise<readonly KnownProvider
 export async function checkTerms(
   context: Context,
   pkg: Package,
-  jobOptions: JobOptions,
+  jobOptions: PlannedJob["wishes"],
   token: Token,
   opensNow: boolean,
 ): Promise<readonly TermsAnswer[]> {

@@ -1,0 +1,63 @@
+import { FatalError } from "@quorate/core";
+import type { FoundingProvider } from "@quorate/sdk";
+import { isAddressEqual } from "viem";
+import { askTerminal } from "../account/passphrase.ts";
+import type { Context } from "../framework/context.ts";
+import { readTrust, writeTrust } from "../state/trust-file.ts";
+
+/** The network's founding providers that are on neither list. An earlier decision about one always stands. */
+export function listUndecidedFounders(context: Pick<Context, "home" | "network">): readonly FoundingProvider[] {
+  const { allow, deny } = readTrust(context.home);
+  const { foundingProviders = [] } = context.network().network;
+  return foundingProviders.filter(
+    ({ provider }) => ![...allow, ...deny].some((entry) => isAddressEqual(entry.provider, provider)),
+  );
+}
+
+/**
+ * `trust founders`
+ *
+ * @throws FatalError `USAGE_TRUST` if the network names none.
+ */
+export async function trustFounders(context: Context): Promise<void> {
+  const { name, network } = context.network();
+  if (!network.foundingProviders?.length) {
+    throw new FatalError(
+      "USAGE_TRUST",
+      `Network "${name}" names no founding providers. Choose each one yourself: ${context.next("trust allow ADDRESS")}`,
+    );
+  }
+
+  const added = listUndecidedFounders(context);
+  allowFounders(context.home, added);
+
+  const lines = added.map(({ provider, name }) => `Allowed ${provider} (${name}).`);
+  context.output.result(
+    { added },
+    added.length > 0 ? lines : ["You've already allowed or denied every founding provider."],
+  );
+}
+
+/** Asks a newcomer at a terminal whether to trust the founding providers. `--yes` never answers this. */
+export async function offerFounders(context: Context): Promise<void> {
+  const { home, output, signal } = context;
+  const { accept, allow } = readTrust(home);
+  const isNewcomer = accept === "allow-list" && allow.length === 0;
+  if (!isNewcomer || !process.stdin.isTTY || output.json) return;
+
+  const founders = listUndecidedFounders(context);
+  if (founders.length === 0) return;
+
+  output.step("You don't trust any provider yet. These founded the network:");
+  for (const { provider, name } of founders) output.step(`  ${provider}  ${name}`);
+
+  const question = "Trust them to read the programs and data of your jobs? [y/N] ";
+  const answer = await askTerminal({ input: process.stdin, output: process.stderr }, question, signal);
+  if (/^y(es)?$/i.test(answer.trim())) allowFounders(home, founders);
+}
+
+function allowFounders(home: string, founders: readonly FoundingProvider[]): void {
+  const policy = readTrust(home);
+  const entries = founders.map(({ provider, name }) => ({ provider, organization: name }));
+  writeTrust(home, { ...policy, allow: [...policy.allow, ...entries] });
+}
