@@ -14,7 +14,7 @@ export async function runAnnouncedJob(market: Market<"job">): Promise<void> {
   const other = await runJson(requester, "job rules rates.js --data rates.csv --arg other");
 
   requester.write("rates.csv", PRINTED);
-  const { stdout, stderr } = await runCleanly(requester, "job run rates.js --data rates.csv --price 1 --yes --json");
+  const { stdout, stderr } = await runCleanly(requester, "job run rates.js --data rates.csv --yes --json");
   const { jobId, bytes, from, recomputed, verified } = JSON.parse(stdout);
   assert.deepEqual([hexToString(bytes).trim(), recomputed, verified], [PRINTED, false, true]);
   assert.ok(market.providers.some(({ address }) => address.toLowerCase() === from.toLowerCase()));
@@ -42,7 +42,7 @@ export async function runBatch({ requesters: { batch: requester } }: Market<"bat
   requester.write("pick.js", 'print(["3.1", "3.10", "-5%", "16"][process.argv.at(-1)]);');
   requester.write("numbers.csv", "n\n0\n1\n2\n3\n");
 
-  await runCleanly(requester, "job map pick.js --each numbers.csv --arg {n} --per-job 2 --price 1 --out picks --yes");
+  await runCleanly(requester, "job map pick.js --each numbers.csv --arg {n} --per-job 2 --out picks --yes");
 
   const rows = requester.read("picks/results.csv").trim().split("\r\n");
   assert.deepEqual(rows, ["n,result", "0,3.1", "1,3.10", "2,-5%", "3,16"]);

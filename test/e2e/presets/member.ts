@@ -8,6 +8,8 @@ import type { Finished, Running, User } from "../support/user.ts";
 /** The most that one command may take, on the slowest chain. */
 export const TIMEOUT_MS = 1_200_000;
 
+export const PASSPHRASE = "a throwaway phrase";
+
 /** Has a state folder and a key. All members share one working directory. A command line is split at its spaces. */
 export type Member = {
   readonly name: string;
@@ -17,13 +19,15 @@ export type Member = {
   run(line: string, stdin?: string): Promise<Finished>;
   /** Fails unless the command fails for this reason. */
   fail(line: string, reason: RegExp, stdin?: string): Promise<void>;
+  /** Runs a shell script that has to succeed, and returns its output. */
+  shell(script: string): Promise<string>;
   start(line: string): Running;
   read(file: string): string;
   write(file: string, text: string): void;
 };
 
 export async function createMember(user: User, name: string): Promise<Member> {
-  const env = { QUORATE_HOME: join(user.folder, name), QUORATE_PASSPHRASE: "a throwaway phrase" };
+  const env = { QUORATE_HOME: join(user.folder, name), QUORATE_PASSPHRASE: PASSPHRASE };
   const options = { env, timeoutMs: TIMEOUT_MS };
 
   function execute(line: string, stdin: string | undefined): Promise<Finished> {
@@ -47,6 +51,11 @@ export async function createMember(user: User, name: string): Promise<Member> {
       const { code, stderr, log } = await execute(line, stdin);
       assert.notEqual(code, 0, `${name}: quorate ${line}\n${log}`);
       assert.match(stderr, reason);
+    },
+    async shell(script) {
+      const { code, stdout, log } = await user.shell(script, options);
+      assert.equal(code, 0, log);
+      return stdout;
     },
     start: (line) => user.start(line.split(" "), options),
     read: (file) => readFileSync(resolve(user.folder, file), "utf8"),

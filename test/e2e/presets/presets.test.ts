@@ -1,7 +1,9 @@
 // The installed package with a public chain's defaults, in real time. QUORATE_TEST_PRESET names another chain.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chainOf } from "@quorate/chain";
+import { runAsNewcomer, runBackend } from "./defaults.ts";
 import { runDraw } from "./draw.ts";
 import { runAnnouncedJob, runBatch } from "./jobs.ts";
 import { launchMarket } from "./market.ts";
@@ -13,7 +15,18 @@ const name = process.env.QUORATE_TEST_PRESET ?? "optimism-sepolia";
 const preset = chainOf(name) ?? assert.fail(`There's no preset "${name}".`);
 
 test(`a market of three providers on ${preset.title}`, { concurrency: true }, async (t) => {
-  const names = ["job", "batch", "draw", "order", "sponsor", "employer", "laptop", "desktop"] as const;
+  const names = [
+    "job",
+    "batch",
+    "draw",
+    "order",
+    "sponsor",
+    "employer",
+    "laptop",
+    "desktop",
+    "newcomer",
+    "backend",
+  ] as const;
   const market = await launchMarket(t, preset, names);
 
   // Scenarios mostly wait for blocks, so they run side by side.
@@ -21,6 +34,8 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
   await Promise.all([
     job,
     t.test("a batch of two jobs gives every task's result as printed", () => runBatch(market)),
+    t.test("a newcomer runs a script with no option, and --yes has a cap", () => runAsNewcomer(market)),
+    t.test("a backend cancels requests, and its simultaneous calls pay once each", () => runBackend(market)),
     t.test("drand decides a draw, no spare is awaited, and only its announcement matches", () => runDraw(market)),
     t.test("orders survive an absent provider, keepers are repaid, and a funder withdraws", () =>
       deliverOrders(market),

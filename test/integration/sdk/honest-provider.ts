@@ -99,8 +99,7 @@ async function waitForAnnouncement(chain: Chain, index: number, signal: AbortSig
       const logs = await chain.public.getLogs({ address: chain.domain.market, event, fromBlock: 0n, strict: true });
       return logs.length > index || signal.aborted ? { request: logs[index]?.args.request } : undefined;
     },
-    // A request that was replaced is never opened.
-    { timeoutMs: signal === undefined ? 60_000 : 3_600_000, everyMs: 100, what: "the request to be announced" },
+    { timeoutMs: 60_000, everyMs: 100, what: "the request to be announced" },
   );
   return request;
 }
@@ -131,7 +130,8 @@ async function offerFor(chain: Chain, providers: readonly ScriptedProvider[], re
       });
       return log === undefined && signal?.aborted !== true ? undefined : { opened: log?.args };
     },
-    { timeoutMs: 60_000, everyMs: 100, what: "the job to be opened" },
+    // A request that was replaced is never opened.
+    { timeoutMs: signal === undefined ? 60_000 : 3_600_000, everyMs: 100, what: "the job to be opened" },
   );
   return opened;
 }
