@@ -79,7 +79,7 @@ export async function startAuction(market: LocalMarket, signal: AbortSignal): Pr
 
   const endsAt = Number((await client.getBlock()).timestamp) + BIDDING_S;
   const sale = { currency: token, programId: program.id, supply: SUPPLY, reservePrice: dollars(1), endsAt };
-  const args = [sale, jobOrders, market.providers.map(({ provider }) => provider), 2, dollars(150)] as const;
+  const args = [sale, jobOrders, market.providers.map(({ provider }) => provider), 2, dollars(0.15)] as const;
   const { bytecode } = batchAuctionArtifact;
   const deploying = { abi: batchAuctionAbi, bytecode: bytecode as Hex, args, account: seller, chain: null };
   const address = (await mined(wallet.deployContract(deploying))).contractAddress as Address;

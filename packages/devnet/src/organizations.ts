@@ -1,4 +1,6 @@
-/** A provider on the local market. Amounts are in whole test dollars. */
+import { parseUnits } from "viem";
+
+/** A provider on the local market. Amounts are in test dollars. */
 export type Organization = {
   readonly name: string;
   /** Folder and process name. */
@@ -11,11 +13,11 @@ export type Organization = {
 
 /** The five providers, cheapest first. The corrupt one differs from the others only by a wrapper around its sandbox. */
 export const organizations: readonly Organization[] = [
-  { name: "Dune Data", slug: "dune", price: 80, corruptRuns: 1 },
-  { name: "Ember Grid", slug: "ember", price: 90, corruptRuns: 0 },
-  { name: "Aurora Compute", slug: "aurora", price: 100, corruptRuns: 0 },
-  { name: "Borealis Labs", slug: "borealis", price: 110, corruptRuns: 0 },
-  { name: "Cirrus Cloud", slug: "cirrus", price: 120, corruptRuns: 0 },
+  { name: "Dune Data", slug: "dune", price: 0.08, corruptRuns: 1 },
+  { name: "Ember Grid", slug: "ember", price: 0.09, corruptRuns: 0 },
+  { name: "Aurora Compute", slug: "aurora", price: 0.1, corruptRuns: 0 },
+  { name: "Borealis Labs", slug: "borealis", price: 0.11, corruptRuns: 0 },
+  { name: "Cirrus Cloud", slug: "cirrus", price: 0.12, corruptRuns: 0 },
 ];
 
 /** Test dollars that each provider deposits for bonds. */
@@ -33,7 +35,7 @@ export const DECIMALS = 6;
 /** Tokens that anyone can mint and every provider accepts. The scenarios pay in the first. */
 export const TEST_TOKENS = [{ name: "Quorate Test Dollar", symbol: "tUSD" }] as const;
 
-/** Converts whole test dollars to base units. */
+/** Converts test dollars to base units. */
 export function dollars(amount: number): bigint {
-  return BigInt(amount) * 10n ** BigInt(DECIMALS);
+  return parseUnits(amount.toFixed(DECIMALS), DECIMALS);
 }

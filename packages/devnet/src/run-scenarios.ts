@@ -6,7 +6,6 @@ import { listenToRequester, type RequesterEventQueue } from "./event-queue.ts";
 import type { LocalMarket, Provider } from "./market.ts";
 import type { Narrator } from "./narrator.ts";
 import { getMoneyFlow, type JobSummary, type ObservedJob, observeJobs, summarizeJob } from "./observer.ts";
-import { dollars } from "./organizations.ts";
 import type { RequesterEvent } from "./requester-events.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
 
@@ -156,7 +155,7 @@ async function expectReinstated(market: LocalMarket, narrator: Narrator, signal:
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
   narrator.say("");
-  narrator.step(`${provider.name} is off probation and has its bond of $${dollars(200) / dollars(1)} back`);
+  narrator.step(`${provider.name} is off probation and has its bond back`);
 }
 
 function getProvider(market: LocalMarket, slug: string): Provider {

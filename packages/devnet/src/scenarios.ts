@@ -33,9 +33,9 @@ export type Scenario = {
 };
 
 const common = {
-  priceCeiling: dollars(150),
-  bond: dollars(200),
-  carrierFee: dollars(5),
+  priceCeiling: dollars(0.15),
+  bond: dollars(2),
+  carrierFee: dollars(0.01),
   calloutBps: 1_000,
   standbyBps: 500,
   commitWindow: 60,

@@ -28,6 +28,8 @@ export async function runBackend({ requesters: { backend } }: Market<"backend">)
   const { privateKey } = await Wallet.fromEncryptedJson(keystore, PASSPHRASE);
 
   backend.write("backend.mjs", readFileSync(join(import.meta.dirname, "backend.mjs"), "utf8"));
+  // The package is installed globally, where a program's imports aren't looked for.
+  await backend.shell('mkdir -p node_modules; ln -s "$(npm root --global)"/quorate{,/node_modules/viem} node_modules');
   await backend.shell(`PRIVATE_KEY=${privateKey} node backend.mjs`);
 
   const { jobs } = await runJson(backend, "job list");

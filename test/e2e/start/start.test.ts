@@ -106,8 +106,8 @@ test("the corrupt provider is caught, unpaid, while the two that agree are paid 
     job.seats.map(({ role, status, paid }) => [role, status, paid]),
     [
       ["seat", "Fault", "0"],
-      ["seat", "Aligned", "90000000"],
-      ["seat", "Aligned", "100000000"],
+      ["seat", "Aligned", "90000"],
+      ["seat", "Aligned", "100000"],
     ],
   );
 });
@@ -119,9 +119,9 @@ test("a spare replaces the silent provider and is paid like a seat", () => {
     job.seats.map(({ role, status, paid }) => [role, status, paid]),
     [
       ["seat", "Late", "0"],
-      ["seat", "Aligned", "100000000"],
-      ["seat", "Aligned", "110000000"],
-      ["spare", "Aligned", "120000000"],
+      ["seat", "Aligned", "100000"],
+      ["seat", "Aligned", "110000"],
+      ["spare", "Aligned", "120000"],
     ],
   );
   const [caught] = summary.jobs;
@@ -143,7 +143,7 @@ test("three shadow jobs reinstate the convicted provider, which claims its bond"
     const shadow = jobNamed(name).seats.find(({ role }) => role === "shadow");
     assert.equal(shadow?.provider, convicted);
     assert.equal(shadow?.status, "Aligned");
-    assert.equal(shadow?.paid, "80000000");
+    assert.equal(shadow?.paid, "80000");
   }
   assert.match(narrative, /off probation and has its bond of .* back/);
 });

@@ -48,7 +48,7 @@ test("the first screen shows jobs and questions, each with its price and an exam
   const jobs = page.getByRole("region", { name: "Run any program with several providers" });
   const questions = page.getByRole("region", { name: "Ask a private yes/no question" });
   await expect(jobs.getByText(/^About [\d.]+\stUSD a job$/)).toBeInViewport();
-  await expect(questions.getByText(/^25\.00\stUSD a question$/)).toBeInViewport();
+  await expect(questions.getByText(/^0\.25\stUSD a question$/)).toBeInViewport();
   await expect(page.getByRole("figure", { name: "How it works" })).toBeInViewport({ ratio: 1 });
 
   await questions.getByRole("button", { name: "At least 100,000?" }).click();

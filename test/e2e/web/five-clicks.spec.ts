@@ -31,19 +31,19 @@ for (const size of ["desktop", "phone"] as const) {
     };
     await open("#/");
     await page.getByRole("button", { name: "Draw the winners" }).click();
-    await expect(page.getByRole("main")).toContainText(/282\.50\stUSD/);
+    await expect(page.getByRole("main")).toContainText(/0\.2825\stUSD/);
     await page.getByRole("link", { name: "Let three providers check it" }).click();
 
-    // 80 + 90 + 100, 5% of 110 for the spare, and 5% of the price limit of 140 for settling: the home page's figure.
+    // 8 + 9 + 10 cents, 5% of 11 for the spare, and 5% of the price limit of 14 for settling: the home page's figure.
     const checkout = getCheckout(page);
-    const likely = parseUnits("282.5", DECIMALS);
-    await expect(checkout.getByText(/^Likely price/)).toContainText("282.50");
+    const likely = parseUnits("0.2825", DECIMALS);
+    await expect(checkout.getByText(/^Likely price/)).toContainText("0.2825");
     await pressInView(checkout.getByRole("button", { name: "Trust the founding providers" }));
     await pressInView(checkout.getByRole("button", { name: "Use a test wallet" }));
     await expect(getPayButton(page)).toBeEnabled();
 
     const selected = checkout.getByRole("list", { name: "Selected providers" });
-    await expect(selected).toContainText(/Spare: 110\.00\stUSD if it steps in/);
+    await expect(selected).toContainText(/Spare: 0\.11\stUSD if it steps in/);
     const providers = await readAmounts(selected.locator("li > .numeric"));
     const fee = await readAmounts(checkout.getByRole("region", { name: "Likely price" }).getByRole("definition"));
     expect(sum([...providers, ...fee]), "the lines above the likely price").toBe(likely);
@@ -76,7 +76,7 @@ for (const size of ["desktop", "phone"] as const) {
 
     await expect(page.getByText("Ada, Fola and Chloe win.")).toBeInViewport();
     await expect(page.getByRole("button", { name: "Share" })).toBeInViewport();
-    await expect(page.getByRole("banner")).toContainText("4,717.50");
+    await expect(page.getByRole("banner")).toContainText("4,999.7175");
     const path = process.env.QUORATE_README_PICTURE;
     if (path && size === "desktop")
       await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1212 } });
@@ -100,11 +100,11 @@ test("the checkout card is accessible, and can't be paid with too few providers"
   await selectProviders(page, ["Ember Grid", "Cirrus Cloud"]);
   await expect(page.getByRole("button", { name: "Choose 1 more provider" })).toBeDisabled();
   await selectProviders(page, ["Ember Grid", "Borealis Labs", "Cirrus Cloud"]);
-  // 90 + 110 + 120 without a spare, and 5% of the price limit of 150.
-  await expect(getCheckout(page).getByText(/^Likely price/)).toContainText("327.50");
+  // 9 + 11 + 12 cents without a spare, and 5% of the price limit of 15.
+  await expect(getCheckout(page).getByText(/^Likely price/)).toContainText("0.3275");
   await page.getByRole("button", { name: "Advanced" }).click();
   await page.getByText("No second round").click();
-  await expect(getPayButton(page)).toContainText("465.00");
+  await expect(getPayButton(page)).toContainText("0.465");
   await assertFits(page, "the options");
   await assertAccessible(page, "the options");
   await savePicture(page, "checkout-options");

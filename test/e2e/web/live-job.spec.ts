@@ -41,7 +41,7 @@ test("a running job shows each provider's steps, a spare that steps in, and a li
   const wishes = { token: market.token, priceCeiling: dollars(150), bond: dollars(BOND), seats: 5, spares: 1 };
   const job = await sdk.requestJob({ prepared: realDraw(), wishes, label: "Spring raffle" });
   const { jobId, request } = job;
-  await Promise.all([liar.offer(job), quitter.offer(job)]);
+  await Promise.all([liar, quitter].map((provider) => provider.offer(job, { price: dollars(0.01) })));
   const offers = [];
   for await (const offer of sdk.collectOffers(jobId, { timeoutMs: 120_000 })) {
     offers.push(offer);
@@ -78,9 +78,9 @@ test("a running job shows each provider's steps, a spare that steps in, and a li
 
   const agreement = page.getByRole("region", { name: "Agreement" });
   await expect(agreement).toContainText(/^4 of 5 providers agreed.*Borealis Labs.*Gave a different answer/);
-  // 80 + 90 + 100 + 110, and the settlement fee.
+  // 8 + 9 + 10 + 11 cents, and the settlement fee.
   await expect(page.getByText(/^You paid/)).toHaveText(
-    `You paid ${(380 + Number(request.carrierFee) / 1e6).toFixed(2)} tUSD`,
+    `You paid ${(0.38 + Number(request.carrierFee) / 1e6).toFixed(2)} tUSD`,
   );
   await savePicture(page, "job-with-liar");
 });

@@ -35,7 +35,7 @@ test("a question is in German from the form to the checked receipt", async ({ vi
   await expect(main.getByText("Dieser Eintrag kann höchstens 60.000 Fragen beantworten")).toBeVisible();
   await expect(main.getByText("Dieser Eintrag ist neu für Sie.")).toBeVisible();
   await press("I agree");
-  await main.getByRole("button", { name: /25,00\stUSD/ }).click();
+  await main.getByRole("button", { name: /0,25\stUSD/ }).click();
 
   const receipt = main.getByRole("link", { name: translate("Link to the receipt") });
   await expect(receipt).toBeVisible();

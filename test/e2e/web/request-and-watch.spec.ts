@@ -67,7 +67,7 @@ test("a job is tried in the browser, paid for with two prompts and watched until
   await page.waitForFunction(() => document.title === "✓ Done: Risk and return of five stocks");
   await page.getByRole("button", { name: "Details" }).click();
   const payments = page.getByRole("region", { name: "Payments to providers" }).getByRole("row");
-  await expect(payments.filter({ hasText: "Dune Data" }).getByRole("cell").last()).toHaveText("80.00 tUSD");
+  await expect(payments.filter({ hasText: "Dune Data" }).getByRole("cell").last()).toHaveText("0.08 tUSD");
   await expect(payments.filter({ hasText: "Returned" })).toHaveCount(3);
   // Somebody without keys sees the same job, and cannot open the result.
   const stranger = await visit();

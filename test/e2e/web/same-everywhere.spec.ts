@@ -58,10 +58,10 @@ test("the SDK, the command line and the web app give one request the same estima
   const requirements = new Set<string>();
   for (const [name, run] of Object.entries(frontEnds)) {
     const { account, ...told } = await test.step(name, run);
-    // Seats at 90, 100 and 110, 5% of 120 for the spare, and 5% of the maximum price for settling.
-    const cost = parseAmount("313.5");
-    // A quarter above 120. The total covers 3 seats and then 5 at that price, each time with a spare and the fee.
-    const estimate = { suggestedMaxPrice: dollars(150), likelyCost: cost, maxTotal: dollars(1_230) };
+    // Seats at 9, 10 and 11 cents, 5% of 12 for the spare, and 5% of the maximum price for settling.
+    const cost = parseAmount("0.3135");
+    // A quarter above 12. The total covers 3 seats and then 5 at that price, each time with a spare and the fee.
+    const estimate = { suggestedMaxPrice: dollars(0.15), likelyCost: cost, maxTotal: dollars(1.23) };
     expect.soft(told, `what the ${name} said`).toStrictEqual({ ...estimate, cost });
     expect.soft(await getSpent(market, account), `what the chain took through the ${name}`).toBe(cost);
 
@@ -70,9 +70,9 @@ test("the SDK, the command line and the web app give one request the same estima
     );
     expect.soft(requests, `what the ${name} signed`).toMatchObject([
       {
-        priceCeiling: dollars(150),
-        bond: dollars(150),
-        carrierFee: parseAmount("7.5"),
+        priceCeiling: dollars(0.15),
+        bond: dollars(0.15),
+        carrierFee: parseAmount("0.0075"),
         seats: 3,
         quorum: 2,
         spares: 1,

@@ -27,14 +27,14 @@ test("a colluding majority is caught, and a second panel gives the right result"
   const { page } = visitor;
   await visitor.open("#/request");
   await visitor.connect();
-  await fillInRequest(page, "150");
+  await fillInRequest(page, "0.15");
   await selectProviders(page);
   await expect(page.getByRole("region", { name: "Maximum" })).toContainText(
-    /Larger second round, only if needed757\.50/,
+    /Larger second round, only if needed0\.7575/,
   );
   await page.getByRole("button", { name: "Advanced" }).click();
   await savePicture(page, "second-round-price");
-  await page.getByRole("button", { name: /^Pay up to 1,215\.00\stUSD and start$/ }).click();
+  await page.getByRole("button", { name: /^Pay up to 1\.215\stUSD and start$/ }).click();
 
   // The wrong result is neither shown nor certified, and the wallet stays quiet until a press.
   const result = page.getByRole("region", { name: "Result: stocks" });
@@ -89,8 +89,8 @@ test("a colluding majority is caught, and a second panel gives the right result"
     firstRound,
   );
   await expect(page.getByRole("region", { name: "Agreement" })).toContainText("Borealis Labs");
-  // 80 + 90 for the colluders, 110 + 120 for the second panel, and two settlement fees.
-  await expect(page.getByText("You paid 415.00 tUSD")).toBeVisible();
+  // 8 + 9 cents for the colluders, 11 + 12 for the second panel, and two settlement fees.
+  await expect(page.getByText("You paid 0.415 tUSD")).toBeVisible();
   await savePicture(page, "second-round-result");
   await page.getByRole("button", { name: "Share" }).click();
   await expect(page.getByRole("button", { name: "Download the file" })).toBeVisible();
@@ -100,7 +100,7 @@ test("a colluding majority is caught, and a second panel gives the right result"
   const rows = page.getByRole("region", { name: "Your jobs" }).last().getByRole("row");
   await expect(rows).toHaveText([
     /Job/,
-    /Second round. Both cost 415\.00\stUSD/,
+    /Second round. Both cost 0\.415\stUSD/,
     /First of two rounds.*Differs from your run/,
   ]);
   await savePicture(page, "second-round-jobs");

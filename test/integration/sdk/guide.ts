@@ -9,11 +9,11 @@ import { startRelayMarket } from "./relay-market.ts";
 
 const guides = ["sdk.md", "sdk-steps.md"].map((name) => new URL(`../../../docs/integrate/${name}`, import.meta.url));
 
-/** What each example of the guide prints. Three providers ask 0.9 each, and the settlement fee is 5% of 150. */
+/** What each example of the guide prints. Three providers ask 0.9 each, and the settlement fee is 5% of 1. */
 export const EXAMPLES = {
-  "first-job.mjs": /^42, for 10\.2 \w+$/m,
+  "first-job.mjs": /^42, for 2\.75 \w+$/m,
   "ethers.mjs": /Ada[\s\S]*13\.75/,
-  "confirm.mjs": /^at most [\d.]+ \w+, or 1000 \w+ with a second panel$[\s\S]*^opened$[\s\S]*^42, verified: true$/m,
+  "confirm.mjs": /^at most [\d.]+ \w+, or 6 \w+ with a second panel$[\s\S]*^opened$[\s\S]*^42, verified: true$/m,
   "batch.mjs": /^\[ '4', '9', '16' \] \[\]$/m,
   "series.mjs": /^\[ '2026-01' \]$/m,
   "steps.mjs": /^accepted\n42$/m,

@@ -4,7 +4,7 @@ import { expect, type Page } from "@playwright/test";
 import type { IdentityDocument } from "@quorate/proofs";
 
 /** The button that pays for a question on the local market. */
-export const PAY: RegExp = /^Pay 25\.00\stUSD for the answer$/;
+export const PAY: RegExp = /^Pay 0\.25\stUSD for the answer$/;
 
 /** Fills in papers where the page asks for them. */
 export async function fillPapers(page: Page, papers: IdentityDocument): Promise<void> {
