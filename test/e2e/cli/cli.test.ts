@@ -296,12 +296,12 @@ test("lists online providers with their limits and prices", async () => {
   const own = providers.find(({ provider }) => provider === market.providers[0]?.provider);
   assert.equal(own?.from, String(parseUnits(String(market.providers[0]?.price), 6)));
   const shown = (await quorate(["provider", "list"], user)).stdout.toString();
-  assert.match(shown, new RegExp(`${own?.provider}  10 min, 2G, from \\d+ tUSD  ${market.providers[0]?.name}\n`));
+  assert.match(shown, new RegExp(`${own?.provider}  10 min, 2G, from [\\d.]+ tUSD  ${market.providers[0]?.name}\n`));
 });
 
 test("doesn't upload a job that providers would reject, and names the options to change", async () => {
   const { user } = await newUser();
-  const tooMuch = ["--wall-time", "20m", "--price", "1", "--bond", "1"];
+  const tooMuch = ["--wall-time", "20m", "--price", "0.01", "--bond", "1"];
   const refused = await fails(
     ["job", "run", ...work(), ...tooMuch, "--yes"],
     { code: "TERMS_NOT_TAKEN", exit: 4 },
@@ -309,7 +309,7 @@ test("doesn't upload a job that providers would reject, and names the options to
   );
   assert.match(
     refused.message,
-    /: 0 of the 4 that are online .* it needs 3\. They take it with --wall-time 10m --price \d+, which leaves the program less than you asked for\. Nothing was uploaded/,
+    /: 0 of the 4 that are online .* it needs 3\. They take it with --wall-time 10m --price [\d.]+, which leaves the program less than you asked for\. Nothing was uploaded/,
   );
   assert.deepEqual((await ok(["job", "list"], user)).jobs, []);
   const slow = join(files, "slow");
@@ -323,7 +323,7 @@ test("doesn't upload a job that providers would reject, and names the options to
 test("previews a program locally before paying", async () => {
   const { user } = await newUser();
   const told = await quorate(["job", "preview", ...work()], user);
-  assert.match(told.stderr, /a job with 3 providers would cost about [\d.]+ tUSD\. Ask for it with --price \d+\n$/);
+  assert.match(told.stderr, /a job with 3 providers would cost about [\d.]+ tUSD\. Ask for it with --price [\d.]+\n$/);
   const tried = await ok(["job", "preview", ...work()], user);
   assert.equal(tried.kind, "ok");
   assert.deepEqual(JSON.parse(tried.outputText as string), RESULT);
@@ -665,7 +665,7 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
     "one command makes a provider: network, keys, policy, bonds, limits and gas of its agent; again, it pays nothing",
     async () => {
       await fails(["provider", "status"], { code: "CONFIG_NO_PROVIDER", exit: 2 }, provider);
-      const setup = ["provider", "setup", "--name", "Fennel Farm", "--price", "50"];
+      const setup = ["provider", "setup", "--name", "Fennel Farm", "--price", "0.05", "--max-bond", "200"];
       const { market: jobs, token } = market.deployment;
       const place = [
         "--rpc",
@@ -756,24 +756,24 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
         panel: { provider: string; role: string; price: string; paid: string }[];
       };
       const own = view.panel.find(({ provider }) => provider === status.provider);
-      assert.deepEqual([own?.role, own?.price, own?.paid], ["seat", "50000000", "50000000"]);
+      assert.deepEqual([own?.role, own?.price, own?.paid], ["seat", "50000", "50000"]);
       const later = await ok(["provider", "status"], provider);
-      assert.equal((later.account as { free: string }).free, "1050000000");
+      assert.equal((later.account as { free: string }).free, "1000050000");
       assert.match(await assertMonitored(up.healthUrl, "agent"), /^quorate_agent_seats_total\{decision="taken"\} 1$/m);
       return { agent, paidJob };
     },
   );
 
   await step(t, "a provider asks what its policy says of a request, and what became of a job", async () => {
-    const { jobId } = (await ok(["job", "request", ...work(), "--price", "60", "--commit-window", "10m"], user)) as {
+    const { jobId } = (await ok(["job", "request", ...work(), "--price", "0.06", "--commit-window", "10m"], user)) as {
       jobId: string;
     };
     const taken = await ok(["provider", "would-take", jobId.slice(0, 12)], provider);
     assert.equal(taken.takes, true, JSON.stringify(taken));
-    assert.equal(taken.price, "50000000");
+    assert.equal(taken.price, "50000");
     const offered = await until(async () => (await ok(["provider", "would-take", jobId], provider)).offer);
-    assert.equal((offered as { price: string }).price, "50000000");
-    const { jobId: cheap } = (await ok(["job", "request", ...work(), "--price", "40"], user)) as { jobId: string };
+    assert.equal((offered as { price: string }).price, "50000");
+    const { jobId: cheap } = (await ok(["job", "request", ...work(), "--price", "0.04"], user)) as { jobId: string };
     const refused = await ok(["provider", "would-take", cheap], provider);
     assert.equal(refused.takes, false);
     assert.ok((refused.reasons as { code: string }[]).length > 0);
@@ -787,8 +787,8 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
     const { weeks } = (await ok(["provider", "earnings", "--csv", csv], provider)) as {
       weeks: { tokens: { jobs: number; paid: string }[]; gas: string }[];
     };
-    assert.deepEqual([weeks.length, weeks[0]?.tokens[0]?.jobs, weeks[0]?.tokens[0]?.paid], [1, 1, "50000000"]);
-    assert.match(readFileSync(csv, "utf8"), /^\ufeffweek,token,jobs,paid,.*\r\n\d{4}-\d\d-\d\d,tUSD,1,50,/);
+    assert.deepEqual([weeks.length, weeks[0]?.tokens[0]?.jobs, weeks[0]?.tokens[0]?.paid], [1, 1, "50000"]);
+    assert.match(readFileSync(csv, "utf8"), /^\ufeffweek,token,jobs,paid,.*\r\n\d{4}-\d\d-\d\d,tUSD,1,0\.05,/);
     assert.equal(await countJobs(user), 3);
   });
 
