@@ -1,5 +1,5 @@
+import { pauseUnlessAborted } from "@quorate/core";
 import { type ChainProfile, chainOf, getTiming, isLocalChain, withBlockTime } from "./chains.ts";
-import { sleep } from "./sleep.ts";
 import type { BlockSource, ChainWarning } from "./types.ts";
 
 type Sample = { readonly number: number; readonly timestamp: number };
@@ -39,8 +39,8 @@ async function measureAtAll(
   const stop = new AbortController();
   const inner = AbortSignal.any([signal, stop.signal]);
   const asked = sources.map(async (source) => found.push(await measureAt(chainId, source, inner)));
-  await Promise.race([Promise.any(asked).catch(() => {}), sleep(MEASURE_TIMEOUT_MS, inner)]);
-  if (found.length > 0) await Promise.race([Promise.allSettled(asked), sleep(GRACE_MS, inner)]);
+  await Promise.race([Promise.any(asked).catch(() => {}), pauseUnlessAborted(MEASURE_TIMEOUT_MS, inner)]);
+  if (found.length > 0) await Promise.race([Promise.allSettled(asked), pauseUnlessAborted(GRACE_MS, inner)]);
   stop.abort();
   const sorted = found.filter((blockMs) => blockMs !== undefined).sort((a, b) => a - b);
   // Of two answers, the faster one is safe: it means more blocks to wait for and to read.

@@ -1,12 +1,10 @@
-import { pause } from "@quorate/core";
+import { pauseUnlessAborted } from "@quorate/core";
 
 /** A timer that resolves early, without an error, when the signal aborts. */
 export type Sleep = (ms: number, signal: AbortSignal) => Promise<void>;
 
-/** Waits for `ms` milliseconds or until the signal aborts, whichever comes first. */
-export function sleep(ms: number, signal: AbortSignal): Promise<void> {
-  return pause(ms, signal).catch(() => {});
-}
+/** @deprecated Use `pauseUnlessAborted` of `@quorate/core`. */
+export const sleep: Sleep = pauseUnlessAborted;
 
 /**
  * Runs `work` with a timeout, even if it ignores its signal.

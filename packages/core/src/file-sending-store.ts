@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { writeFileAtomic } from "./atomic-files.ts";
 import { isQuorateError } from "./errors.ts";
 import { type FileLock, lockFile } from "./file-lock.ts";
-import { pause } from "./waiting.ts";
+import { waitForLock } from "./waiting.ts";
 
 /** Delay between lock attempts. The kernel doesn't queue waiters for these locks. */
 const PAUSE_MS = 50;
@@ -29,21 +29,11 @@ export function fileSendingStore(folder: string): FileSendingStore {
   return {
     async alone(account, task, signal = new AbortController().signal) {
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      for (;;) {
-        signal.throwIfAborted();
-        let lock: FileLock;
-        try {
-          lock = lockFile(join(folder, account));
-        } catch (error) {
-          if (!isQuorateError(error, "ALREADY_RUNNING")) throw error;
-          await pause(PAUSE_MS * (1 + Math.random()), signal);
-          continue;
-        }
-        try {
-          return await task();
-        } finally {
-          lock.close();
-        }
+      const lock = await waitForLock(() => tryLock(join(folder, account)), PAUSE_MS, signal);
+      try {
+        return await task();
+      } finally {
+        lock.close();
       }
     },
     async read(account) {
@@ -59,4 +49,13 @@ export function fileSendingStore(folder: string): FileSendingStore {
       await writeFileAtomic(fileOf(account), text);
     },
   };
+}
+
+function tryLock(path: string): FileLock | undefined {
+  try {
+    return lockFile(path);
+  } catch (error) {
+    if (isQuorateError(error, "ALREADY_RUNNING")) return undefined;
+    throw error;
+  }
 }

@@ -21,6 +21,40 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
+/** Like {@link pause}, but an abort only ends the wait early. For loops that check their signal themselves. */
+export function pauseUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {
+  return pause(ms, signal).catch(() => {});
+}
+
+/**
+ * Exponential backoff: `firstMs` after the first failure in a row, then twice as long each time, up to `maxMs`.
+ * Callers add their own jitter.
+ */
+export function getBackoffMs(failures: number, firstMs: number, maxMs: number): number {
+  // The exponent is limited because 0 times Infinity is NaN.
+  return Math.min(maxMs, firstMs * 2 ** Math.min(failures - 1, 64));
+}
+
+/**
+ * Waits for a lock that doesn't queue its waiters. They try every one to two `intervalMs`, so that none is always last.
+ *
+ * @param tryLock Returns undefined while somebody else has the lock.
+ * @throws The signal's reason if it aborts first.
+ */
+export async function waitForLock<Lock>(
+  tryLock: () => Lock | undefined | Promise<Lock | undefined>,
+  intervalMs: number,
+  signal?: AbortSignal,
+): Promise<Lock> {
+  for (;;) {
+    signal?.throwIfAborted();
+    const lock = await tryLock();
+    if (lock !== undefined) return lock;
+
+    await pause(intervalMs * (1 + Math.random()), signal);
+  }
+}
+
 /** Resolves when a signal aborts, or immediately if it already has. */
 export function untilAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

@@ -1,4 +1,4 @@
-import { isQuorateError, type Logger, pause } from "@quorate/core";
+import { getBackoffMs, isQuorateError, type Logger, pause } from "@quorate/core";
 
 /** An effect as the runner sees it. */
 export type KeyedEffect = { readonly key: string; readonly type: string; readonly jobId: string };
@@ -55,7 +55,7 @@ export function createEffectRunner<E extends KeyedEffect>(input: {
             code,
             error,
           });
-          await pause(Math.min(MIN_BACKOFF_MS * 2 ** (entry.failures - 1), MAX_BACKOFF_MS), stop.signal);
+          await pause(getBackoffMs(entry.failures, MIN_BACKOFF_MS, MAX_BACKOFF_MS), stop.signal);
         }
       }
     } catch (error) {

@@ -1,5 +1,5 @@
 import type { ChainProfile, createFollower, Follower } from "@quorate/chain";
-import { type Address, JobStatus, pause, statusAt } from "@quorate/core";
+import { type Address, JobStatus, pause, pauseUnlessAborted, statusAt } from "@quorate/core";
 import type { AgentPorts } from "./agent-ports.ts";
 import { REDELIVERY_PAUSE_SECONDS } from "./delivering.ts";
 import { OfferWatch } from "./offer-watch.ts";
@@ -84,7 +84,7 @@ export class PollingPolicy {
         const savesCalls = range() < COSTLY_LOG_RANGE && !this.hasWork();
         return savesCalls ? IDLE_POLL_MS.costly : IDLE_POLL_MS.usual;
       },
-      sleep: (ms, signal) => pause(Math.max(ms, this.getMinPollMs()), signal).catch(() => {}),
+      sleep: (ms, signal) => pauseUnlessAborted(Math.max(ms, this.getMinPollMs()), signal),
       readFrom: (head, logRange, { blockMs = chain.blockMs }) => {
         if (!this.hasWork() && !this.#hasBondsLocked)
           return head - Math.min(Math.ceil(lookbackMs / blockMs), MAX_IDLE_LOG_QUERIES * logRange);

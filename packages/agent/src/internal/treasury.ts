@@ -1,5 +1,5 @@
 import type { ChainProfile } from "@quorate/chain";
-import { type Address, type Logger, type MarketDomain, pause } from "@quorate/core";
+import { type Address, getBackoffMs, type Logger, type MarketDomain, pause } from "@quorate/core";
 import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk";
 import type { Outbox } from "@quorate/service";
 import type { ChainReader } from "./chain-reader.ts";
@@ -52,7 +52,10 @@ export function createTreasury(input: {
       const item = outbox.status(key);
       if (item === undefined) {
         const left = pauses.get(first) ?? 0;
-        pauses.set(first, left === 0 ? Math.min(2 ** attempt, Math.floor(MAX_BACKOFF_MS / lookMs)) : left - 1);
+        pauses.set(
+          first,
+          left === 0 ? Math.floor(getBackoffMs(attempt + 1, lookMs, MAX_BACKOFF_MS) / lookMs) : left - 1,
+        );
         if (left > 0) return undefined;
         if (attempt > 1) logger.error("quarantine_claim_failed", { key: first, attempt: attempt - 1, reason });
         return key;

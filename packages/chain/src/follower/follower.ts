@@ -1,4 +1,4 @@
-import { isQuorateError, QuorateError } from "@quorate/core";
+import { getBackoffMs, isQuorateError, QuorateError } from "@quorate/core";
 import type { Hex } from "viem";
 import { MAX_CONCURRENT_REQUESTS } from "../sources/limits.ts";
 import type { BlockHeader, ChainWarning } from "../types.ts";
@@ -222,7 +222,7 @@ class ChainFollower<T> implements Follower {
         ? isCalm
           ? calmPollIntervalMs()
           : pollIntervalMs
-        : Math.min(maxPollIntervalMs, pollIntervalMs * 2 ** Math.min(failures - 1, 16));
+        : getBackoffMs(failures, pollIntervalMs, maxPollIntervalMs);
     const jittered = base * (0.8 + random() * 0.4);
     if (alignPolls && failures === 0 && !isCalm) return this.#cadence.getDelayMs(clock.now(), pollIntervalMs, jittered);
     // No source is available until the first cooldown ends.

@@ -1,6 +1,6 @@
-import { type Clock, FatalError, type Logger, silentLogger, systemClock } from "@quorate/core";
+import { type Clock, FatalError, type Logger, pauseUnlessAborted, silentLogger, systemClock } from "@quorate/core";
 import { chainOf } from "../chains.ts";
-import { type Sleep, sleep } from "../sleep.ts";
+import type { Sleep } from "../sleep.ts";
 import type { BatchHandler, BlockSource, FollowerStore, LogFilter } from "../types.ts";
 import { getWait } from "../waits.ts";
 
@@ -122,7 +122,7 @@ export function resolveOptions<T>(options: FollowerOptions<T>): ResolvedFollower
     patience: 5,
     clock: systemClock,
     logger: silentLogger,
-    sleep,
+    sleep: pauseUnlessAborted,
     random: Math.random,
     ...options,
   };

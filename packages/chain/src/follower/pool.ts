@@ -1,4 +1,4 @@
-import { type Clock, FatalError, isQuorateError, type Logger } from "@quorate/core";
+import { type Clock, FatalError, getBackoffMs, isQuorateError, type Logger } from "@quorate/core";
 import type { Hex } from "viem";
 import {
   ChainMismatchError,
@@ -163,7 +163,7 @@ export class SourcePool {
 
   #startCooldown(entry: PoolEntry, baseMs: number): void {
     const { clock, maxCooldownMs, random } = this.#options;
-    const ms = Math.min(maxCooldownMs, baseMs * 2 ** Math.min(entry.streak, 16)) * (0.5 + random() / 2);
+    const ms = getBackoffMs(entry.streak + 1, baseMs, maxCooldownMs) * (0.5 + random() / 2);
     entry.streak += 1;
     entry.cooldown = { since: clock.now(), ms };
   }

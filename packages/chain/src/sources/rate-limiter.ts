@@ -1,5 +1,5 @@
-import type { NodeLimits } from "@quorate/core";
-import { type Sleep, sleep } from "../sleep.ts";
+import { type NodeLimits, pauseUnlessAborted } from "@quorate/core";
+import type { Sleep } from "../sleep.ts";
 import { parseRpcLimitError } from "./limit-errors.ts";
 import { getPresetLimits } from "./limits.ts";
 
@@ -84,7 +84,7 @@ function getWindowRate(history: readonly Slot[], searchCost: number, now: number
 export function createRateLimiter(
   limits: Pick<NodeLimits, "batch" | "perSecond"> = {},
   first: Pick<NodeLimits, "batch" | "perSecond"> = {},
-  wait: Sleep = sleep,
+  wait: Sleep = pauseUnlessAborted,
   now: () => number = () => performance.now(),
 ): RateLimiter {
   const most = limits.batch === undefined || limits.batch <= 1 ? DEFAULT_CONCURRENCY : limits.batch;

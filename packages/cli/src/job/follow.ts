@@ -1,5 +1,5 @@
-import { getChainTimeouts, getPollIntervalMs, sleep } from "@quorate/chain";
-import { FatalError, type Hex, RetryableError } from "@quorate/core";
+import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
+import { FatalError, type Hex, pauseUnlessAborted, RetryableError } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
 import { getVerdictName, judgeJob, needsSecondPanel, type Run } from "@quorate/sdk/jobs";
 import type { Token } from "../chain/token.ts";
@@ -40,7 +40,7 @@ async function requireOpen(context: Context, jobId: Hex): Promise<void> {
   const { blockMs } = getChainTimeouts(context.network().network.chainId);
   for (let look = job?.isSent === true ? MAX_POLLS : 1; look > 0; look--) {
     if ((await getJob(await context.reader(), { jobId })).phase !== "none") return;
-    if (look > 1) await sleep(getPollIntervalMs({ blockMs }), context.signal);
+    if (look > 1) await pauseUnlessAborted(getPollIntervalMs({ blockMs }), context.signal);
   }
   if (job === undefined) throw unknownJob(jobId);
   if (job.canceledAt !== undefined)

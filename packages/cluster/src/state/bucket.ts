@@ -1,5 +1,5 @@
 // Blobs in an S3-compatible bucket.
-import { FatalError, isQuorateError, pause, RetryableError } from "@quorate/core";
+import { FatalError, getBackoffMs, isQuorateError, pause, RetryableError } from "@quorate/core";
 import { AwsV4Signer } from "aws4fetch";
 import { docsPath as guide } from "../url.ts";
 import type { Blobs } from "./blob-store.ts";
@@ -90,7 +90,7 @@ export function createBucketBlobs(bucket: BucketOptions, folder: string, signal?
       const isBusy = why === "SlowDown" || status === 429;
       if (!isBusy && status !== 0 && status < 500 && why !== "RequestTimeout")
         throw explainRefusal(bucket, method, why);
-      const ceilingMs = Math.min(BACKOFF.firstMs * 2 ** (attempt - 1), BACKOFF.longestMs);
+      const ceilingMs = getBackoffMs(attempt, BACKOFF.firstMs, BACKOFF.longestMs);
       const delayMs = Math.max(retryAfterMs, (ceilingMs * (1 + Math.random())) / 2);
       if (performance.now() + delayMs > deadline || (!isBusy && attempt >= MAX_ATTEMPTS))
         throw unreachable(bucket, why, isBusy ? "It gets too many requests. Try again later." : undefined);

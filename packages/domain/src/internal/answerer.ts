@@ -1,5 +1,5 @@
 import { inTransaction } from "@quorate/chain/sqlite";
-import { type Address, isQuorateError, type Logger } from "@quorate/core";
+import { type Address, getBackoffMs, isQuorateError, type Logger } from "@quorate/core";
 import { type BuiltInputs, buildInputs, type CircuitInputs, type ProofWords, topicOf } from "@quorate/proofs";
 import { encodeAnswer, encodeAnswerBatch, encodeExpire } from "@quorate/sdk";
 import type { Outbox, OutboxItem } from "@quorate/service";
@@ -72,7 +72,7 @@ export function createAnswerer(ports: AnswererPorts): Answerer {
   const { chainId, market, provider } = identity;
 
   const pauseOf = ({ failures }: StoredQuestion): number =>
-    ports.nowMs() + Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(failures, 10));
+    ports.nowMs() + getBackoffMs(failures + 1, MIN_BACKOFF_MS, MAX_BACKOFF_MS);
 
   /** A retry time beyond the maximum backoff means that the clock was set back. */
   const isRetryDue = ({ retryAt }: StoredQuestion): boolean => {

@@ -7,10 +7,9 @@ import {
   type Follower,
   type FollowerOptions,
   getWait,
-  sleep,
 } from "@quorate/chain";
 import { afterCommit, sqliteStore } from "@quorate/chain/sqlite";
-import { type Clock, type Hex, type Logger, Pulse, unixSeconds, untilAborted } from "@quorate/core";
+import { type Clock, type Hex, type Logger, Pulse, pauseUnlessAborted, unixSeconds, untilAborted } from "@quorate/core";
 import { isNonMalleable } from "@quorate/proofs";
 import { encodePublishRoot } from "@quorate/sdk";
 import { checkpointWal, type Outbox, throttleInfoLogs } from "@quorate/service";
@@ -556,7 +555,7 @@ class DomainAgent implements Domain {
         failed = true;
         if (!signal.aborted) this.#ports.logger.warn("task_failed", { error });
       }
-      await sleep(failed ? Math.min(pauseMs, 2_000) : pauseMs, signal);
+      await pauseUnlessAborted(failed ? Math.min(pauseMs, 2_000) : pauseMs, signal);
     }
   }
 }

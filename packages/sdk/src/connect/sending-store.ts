@@ -1,4 +1,4 @@
-import { pause } from "@quorate/core";
+import { waitForLock } from "@quorate/core";
 import { sha256, stringToBytes } from "viem";
 import type { RunStore } from "../jobs/run-store.ts";
 import { memorySendingStore, type SendingStore } from "../sending-store.ts";
@@ -14,12 +14,8 @@ export function toSendingStore(store: RunStore): SendingStore {
       queue.alone(
         account,
         async () => {
-          for (;;) {
-            const unlock = await store.lock(toKey(account));
-            if (unlock !== undefined) return await task().finally(unlock);
-            await pause(RETRY_MS);
-            signal?.throwIfAborted();
-          }
+          const unlock = await waitForLock(() => store.lock(toKey(account)), RETRY_MS, signal);
+          return await task().finally(unlock);
         },
         signal,
       ),

@@ -1,5 +1,5 @@
 import { jobMarketAbi, jobOrdersAbi } from "@quorate/abi";
-import { isQuorateError, pause, type Request, RetryableError, termsOf } from "@quorate/core";
+import { getBackoffMs, isQuorateError, pause, type Request, RetryableError, termsOf } from "@quorate/core";
 import { encodeFunctionData, type Hex, isAddressEqual } from "viem";
 import { getJob } from "../actions/get-job.ts";
 import { encodeSettleJob } from "../actions/settle-job.ts";
@@ -107,7 +107,7 @@ class OrderKeeper {
         readFailures = 0;
       } catch (error) {
         this.#report(error, "prepare");
-        await pause(Math.min(1_000 * 2 ** readFailures++, 60_000), signal);
+        await pause(getBackoffMs(++readFailures, 1_000, 60_000), signal);
         continue;
       }
       const { step, at: until, perform } = task;
@@ -266,7 +266,8 @@ class OrderKeeper {
     const { turn } = this.#context.order.terms;
     const count = (this.#attempts.get(step)?.count ?? 0) + 1;
     const wasWasted = hasFailed && this.#costs > costs;
-    const delay = wasWasted ? turn * 2 ** Math.max(0, this.#costs - 2) : Math.min(RETRY_S * 2 ** (count - 1), turn);
+    const backoff = getBackoffMs(count, RETRY_S * 1_000, turn * 1_000) / 1_000;
+    const delay = wasWasted ? turn * 2 ** Math.max(0, this.#costs - 2) : backoff;
     const { timestamp } = await getBlockHead(this.#context.client).catch(() => head);
     this.#attempts.set(step, { count, notBefore: timestamp + delay });
   }

@@ -1,5 +1,5 @@
 import { type Batch, createFollower, type FollowedBlock, jobEventOf, marketEvents, memoryStore } from "@quorate/chain";
-import { foldJobEvent, type JobEvent, type JobFacts, Pulse, pause } from "@quorate/core";
+import { foldJobEvent, type JobEvent, type JobFacts, Pulse, pauseUnlessAborted } from "@quorate/core";
 import type { Hex } from "viem";
 import type { BlockHead } from "../internal/head.ts";
 import { BlockPace } from "./block-pace.ts";
@@ -44,7 +44,7 @@ export class JobFeed {
       confirmations: Math.max(0, context.confirmations - 1),
       sparse: true,
       pollIntervalMs: context.pollIntervalMs,
-      sleep: (ms, signal) => pause(Math.max(ms, this.#pace.getMinIntervalMs()), signal).catch(() => {}),
+      sleep: (ms, signal) => pauseUnlessAborted(Math.max(ms, this.#pace.getMinIntervalMs()), signal),
       clock: context.clock,
       logger: context.logger,
       onBatch: (batch) => this.#apply(batch),

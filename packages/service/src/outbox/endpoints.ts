@@ -1,5 +1,5 @@
 import { type GasRules, getGasRules, withTimeout } from "@quorate/chain";
-import { type Logger, RetryableError } from "@quorate/core";
+import { getBackoffMs, type Logger, RetryableError } from "@quorate/core";
 import { type Hex, hexToBigInt, hexToNumber, numberToHex, type PublicClient } from "viem";
 
 /** The block fields needed for fees and time. */
@@ -60,7 +60,7 @@ export class Endpoint {
   /** Records whether the endpoint responded. A failing one is skipped for up to 30 seconds. */
   recordOutcome(failed: boolean, now: number): void {
     this.#streak = failed ? this.#streak + 1 : 0;
-    this.#backoffUntil = failed ? now + Math.min(MAX_BACKOFF_MS, 1000 * 2 ** Math.min(this.#streak, 5)) : 0;
+    this.#backoffUntil = failed ? now + getBackoffMs(this.#streak + 1, 1000, MAX_BACKOFF_MS) : 0;
   }
 
   /** Whether its backoff is over. */

@@ -1,7 +1,6 @@
 import { once } from "node:events";
-import { sleep } from "@quorate/chain";
 import { afterCommit } from "@quorate/chain/sqlite";
-import { FatalError, Mutex, QuorateError, RetryableError } from "@quorate/core";
+import { FatalError, getBackoffMs, Mutex, pauseUnlessAborted, QuorateError, RetryableError } from "@quorate/core";
 import type { Hex, TransactionReceipt } from "viem";
 import { assignNonces, byUrgency, fillNonceGap } from "./assign-nonces.ts";
 import { getEndEvent, OutboxContext } from "./context.ts";
@@ -99,10 +98,10 @@ export function createOutbox(options: OutboxOptions): Outbox {
           }
           if (isDirty && failures === 0) continue;
           const waitMs =
-            Math.min(30_000, policy.pollIntervalMs * 2 ** Math.min(failures, 8)) * (0.9 + Math.random() * 0.2);
+            getBackoffMs(Math.min(failures, 8) + 1, policy.pollIntervalMs, 30_000) * (0.9 + Math.random() * 0.2);
           const woken = new AbortController();
           wake = () => woken.abort();
-          await (options.sleep ?? sleep)(waitMs, AbortSignal.any([signal, woken.signal]));
+          await (options.sleep ?? pauseUnlessAborted)(waitMs, AbortSignal.any([signal, woken.signal]));
           wake = undefined;
         }
       } finally {

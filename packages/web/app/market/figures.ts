@@ -133,15 +133,17 @@ export function countBy<Series extends string>(
 }
 
 /** How a job stands for a chart. */
-export type JobOutcome = "accepted" | "inconclusive" | "open";
+export type OutcomeSeries = "accepted" | "inconclusive" | "open";
 
 /** Jobs by the time of their opening and how they came out. */
-export function jobOutcomes({ jobs }: Pick<MarketModel, "jobs">): { at: number; series: JobOutcome; value: number }[] {
+export function jobOutcomes({
+  jobs,
+}: Pick<MarketModel, "jobs">): { at: number; series: OutcomeSeries; value: number }[] {
   return [...jobs.values()].map(({ facts }) => ({ at: facts.openedAt, series: getOutcome(facts), value: 1 }));
 }
 
 /** Where a job stands for figures and filters: `inconclusive` is every job that ended without a result. */
-export function getOutcome({ settled }: JobFacts): JobOutcome {
+export function getOutcome({ settled }: JobFacts): OutcomeSeries {
   if (settled === undefined) return "open";
   return getJobOutcome(settled) === "result" ? "accepted" : "inconclusive";
 }

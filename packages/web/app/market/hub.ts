@@ -9,9 +9,8 @@ import {
   getPollIntervalMs,
   isLocalChain,
   type LogFilter,
-  sleep,
 } from "@quorate/chain";
-import { type Address, isQuorateError } from "@quorate/core";
+import { type Address, isQuorateError, pauseUnlessAborted } from "@quorate/core";
 import { exclusively } from "../data/db.ts";
 import {
   adoptHistory,
@@ -203,7 +202,7 @@ export class MarketHub {
   }
 
   async #firstBlockLater(signal: AbortSignal): Promise<number> {
-    await sleep(POLL_MS, signal);
+    await pauseUnlessAborted(POLL_MS, signal);
     signal.throwIfAborted();
     return await this.#firstBlock(signal);
   }

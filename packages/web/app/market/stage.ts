@@ -2,7 +2,7 @@ import { type JobFacts, JobStatus, statusAt } from "@quorate/core";
 import { getJobOutcome } from "@quorate/sdk/jobs";
 
 /** Where a job stands, in words. */
-export type JobStage = {
+export type StageDescription = {
   readonly status: JobStatus;
   readonly title: string;
   readonly tone: "info" | "good" | "warn" | "neutral";
@@ -17,7 +17,7 @@ export type JobStage = {
  *
  * @param now - The chain's Unix time in seconds.
  */
-export function describeStage(facts: JobFacts, now: number): JobStage {
+export function describeStage(facts: JobFacts, now: number): StageDescription {
   const { status, revealAt, revealDeadline } = statusAt(facts, now);
   switch (status) {
     case JobStatus.Committing:
@@ -44,7 +44,7 @@ export function describeStage(facts: JobFacts, now: number): JobStage {
 }
 
 /** Whether there is a result: providers can also agree that the program failed. */
-function acceptedStage({ settled }: JobFacts): JobStage {
+function acceptedStage({ settled }: JobFacts): StageDescription {
   const status = JobStatus.Accepted;
   const outcome = settled && getJobOutcome(settled);
   if (outcome === "failed") return { status, title: "Program failed", tone: "warn" };

@@ -10,7 +10,7 @@ import {
 import type { Envelope } from "../envelope.ts";
 import type { Cursor } from "../pages.ts";
 import { type CheckedMessage, checkPage, readPage, type VerifiedMessages } from "./topic.ts";
-import { backoffMs } from "./transport.ts";
+import { getJitteredBackoffMs } from "./transport.ts";
 import type { RelayCursors, SubscribeOptions, Subscription } from "./types.ts";
 
 /** What a subscription needs from its client. */
@@ -192,7 +192,7 @@ async function readRelay(
     }
     if (fruitless > 0) {
       try {
-        await pause(backoffMs(fruitless, MIN_BACKOFF_MS, MAX_BACKOFF_MS), signal);
+        await pause(getJitteredBackoffMs(fruitless, MIN_BACKOFF_MS, MAX_BACKOFF_MS), signal);
       } catch {
         return;
       }

@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, pause, QuorateError, RetryableError, readJson } from "@quorate/core";
+import { FatalError, getBackoffMs, isQuorateError, pause, QuorateError, RetryableError, readJson } from "@quorate/core";
 import { domainErrors } from "../domain/errors.ts";
 import { relayErrorBodySchema, relayErrors } from "../errors.ts";
 
@@ -199,8 +199,8 @@ export function badResponse(url: string, why: string, cause?: unknown, party?: P
  *
  * @param failures Consecutive failures, from 1.
  */
-export function backoffMs(failures: number, baseMs: number, maxMs: number): number {
-  const full = Math.min(maxMs, baseMs * 2 ** Math.min(failures - 1, 20));
+export function getJitteredBackoffMs(failures: number, baseMs: number, maxMs: number): number {
+  const full = getBackoffMs(failures, baseMs, maxMs);
   return full / 2 + (Math.random() * full) / 2;
 }
 
@@ -218,7 +218,7 @@ export async function withRetries<T>(
       const final = !(error instanceof RetryableError) || error.details?.status === 404 || attempt >= attempts;
       if (final || signal?.aborted) throw error;
       const asked = error.details?.retryAfterMs;
-      await pause(Math.max(backoffMs(attempt, 200, 5_000), typeof asked === "number" ? asked : 0), signal);
+      await pause(Math.max(getJitteredBackoffMs(attempt, 200, 5_000), typeof asked === "number" ? asked : 0), signal);
     }
   }
 }

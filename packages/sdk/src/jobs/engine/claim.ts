@@ -1,4 +1,4 @@
-import { FatalError, pause, RetryableError, systemClock } from "@quorate/core";
+import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core";
 import { bytesToHex } from "viem";
 import type { JobClient } from "../client.ts";
 import type { Unlock } from "../run-store.ts";
@@ -46,11 +46,7 @@ export async function tryClaim({ runStore }: JobClient, key: string): Promise<Cl
 
 /** Waits until no other call has a run. That's how calls share one: each continues from where the last one stopped. */
 export async function claim(client: JobClient, key: string, signal: AbortSignal | undefined): Promise<Claim> {
-  for (;;) {
-    const claimed = await tryClaim(client, key);
-    if (claimed !== undefined) return claimed;
-    await pause(LOCK_POLL_MS, signal);
-  }
+  return await waitForLock(() => tryClaim(client, key), LOCK_POLL_MS, signal);
 }
 
 /**

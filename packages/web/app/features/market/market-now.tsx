@@ -5,8 +5,8 @@ import { count, formatAmount, formatNumber } from "../../lib/format.ts";
 import {
   chooseBucket,
   countActivity,
-  type JobOutcome,
   jobOutcomes,
+  type OutcomeSeries,
   payments,
   sumMoney,
   useMarket,
@@ -98,7 +98,7 @@ function Figures({ token }: { readonly token: Address }): ReactNode {
   );
 }
 
-const outcomeSeries: readonly Series<JobOutcome>[] = [
+const outcomeSeries: readonly Series<OutcomeSeries>[] = [
   { id: "accepted", title: "with a result", color: "var(--chart-1)" },
   { id: "inconclusive", title: "no result", color: "var(--chart-2)" },
   { id: "open", title: "still running", color: "var(--chart-3)" },

@@ -13,7 +13,7 @@ import { DraftedView } from "./drafted-view.tsx";
 import { FirstRound } from "./first-round.tsx";
 import { OffersView } from "./offers-view.tsx";
 import { OpeningView } from "./opening-view.tsx";
-import type { JobStage } from "./stage.ts";
+import type { PageStage } from "./stage.ts";
 import { useJobView } from "./use-job.ts";
 import { getEnd, type PageRun, useRun } from "./use-run.ts";
 import { WatchView } from "./watch-view.tsx";
@@ -34,7 +34,7 @@ export default function JobPage(): ReactNode {
   return <Job key={jobId} jobId={jobId} />;
 }
 
-const leads: Readonly<Partial<Record<JobStage, string>>> = {
+const leads: Readonly<Partial<Record<PageStage, string>>> = {
   published: "Providers are sending their prices. You pay once enough of those you chose have answered.",
 };
 
@@ -74,7 +74,7 @@ function getNews({ current, consent, output, error, plan }: PageRun): Parameters
   return consent === undefined && (error ?? plan) !== undefined ? "failed" : "running";
 }
 
-const stageWords: Readonly<Partial<Record<JobStage, Word>>> = {
+const stageWords: Readonly<Partial<Record<PageStage, Word>>> = {
   drafted: { text: "Not sent", tone: "warn" },
   published: { text: "Asking providers", tone: "info" },
   opening: { text: "Paying", tone: "info" },

@@ -1,9 +1,9 @@
 import type { JobRecord } from "@quorate/sdk";
-import { getJobStage, type JobStage as KnownStage } from "@quorate/sdk/jobs";
+import { getJobStage, type JobStage } from "@quorate/sdk/jobs";
 import type { MarketJob } from "../../../market/index.ts";
 
 /** What a job's page shows. */
-export type JobStage =
+export type PageStage =
   /** Not known yet. */
   | "reading"
   /** Neither this browser nor the market knows it. */
@@ -12,7 +12,7 @@ export type JobStage =
   | "unread"
   /** The record of this browser is for another market. */
   | "elsewhere"
-  | KnownStage;
+  | JobStage;
 
 /** What the contract has stored of a job. */
 export type ChainPhase = "none" | "open" | "accepted" | "inconclusive";
@@ -29,7 +29,7 @@ export function getPageStage(known: {
   readonly phase: ChainPhase | undefined;
   readonly chainId: number;
   readonly market: string;
-}): JobStage {
+}): PageStage {
   const { record, job, phase } = known;
   if (!known.isRecordRead) return "reading";
   if (

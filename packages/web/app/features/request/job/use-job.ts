@@ -5,12 +5,12 @@ import { useSession } from "../../../connection/index.ts";
 import { onChange } from "../../../data/db.ts";
 import { jobStore } from "../../../data/stores.ts";
 import { type MarketJob, useEachBlock, useMarket } from "../../../market/index.ts";
-import { type ChainPhase, getPageStage, type JobStage } from "./stage.ts";
+import { type ChainPhase, getPageStage, type PageStage } from "./stage.ts";
 
 /** A job as its page knows it. */
 export type KnownJob = {
   readonly jobId: Hex;
-  readonly stage: JobStage;
+  readonly stage: PageStage;
   readonly record: JobRecord | undefined;
   readonly job: MarketJob | undefined;
   /** What kept the record or the chain from being read. */
