@@ -1,7 +1,7 @@
 // docs/reference/errors.md has a cause and a remedy for every error code in the source. Those two columns are written
-// by hand. This script keeps the rest of the page current.
+// by hand. This script keeps the rest of the page current, and the type `ErrorCode`.
 import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { contractErrors, queryContractErrors, tokenErrors } from "@quorate/sdk";
 import { orderContractErrors } from "@quorate/sdk/orders";
 import { domainErrors, relayErrors } from "@quorate/wire";
@@ -13,6 +13,7 @@ import { loadProgram } from "./lib/program.ts";
 import { root } from "./lib/workspace.ts";
 
 const PAGE = "docs/reference/errors.md";
+const UNION = "packages/core/src/error-codes.ts";
 const CODE = /(?<![=!]= )"([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)*)"/g;
 
 /** A place in the source that throws an error with this code. */
@@ -72,6 +73,63 @@ export function findErrorUses(program: ts.Program, files: readonly string[]): re
       return getLiteralCodes(node.arguments[position]).map((code) => ({ code: prefix + code, retryable }));
     }),
   );
+}
+
+/**
+ * Finds codes that an error is compared with, but that no error has. The compiler accepts them, because programs may
+ * have codes of their own.
+ */
+export function findUnknownCodes(
+  program: ts.Program,
+  files: readonly string[],
+  known: readonly string[],
+): readonly string[] {
+  const checker = program.getTypeChecker();
+  const isErrorCode = (node: ts.Node | undefined): boolean => {
+    if (node === undefined || !/\bcode$/.test(node.getText())) return false;
+    const type = checker.getTypeAtLocation(node);
+    return type.isUnion() && type.types.some((each) => each.isStringLiteral() && each.value === "ACTOR_ENDED");
+  };
+
+  const listCompared = (node: ts.Node): readonly ts.Node[] => {
+    if (ts.isCaseClause(node)) return isErrorCode(node.parent.parent.expression) ? [node.expression] : [];
+    if (ts.isBinaryExpression(node))
+      return node.operatorToken.getText().endsWith("==") && isErrorCode(node.left) ? [node.right] : [];
+    if (!ts.isCallExpression(node)) return [];
+
+    const { expression: callee, arguments: given } = node;
+    if (ts.isIdentifier(callee)) return callee.text === "isQuorateError" ? given.slice(1) : [];
+    if (!ts.isPropertyAccessExpression(callee)) return [];
+
+    const isLookup = ["has", "includes"].includes(callee.name.text) && isErrorCode(given[0]);
+    const isSearch = callee.name.text === "some" && /isQuorateError\(\w+, code\)/.test(node.getText());
+    if (!isLookup && !isSearch) return [];
+    return [checker.getSymbolAtLocation(callee.expression)?.valueDeclaration ?? callee.expression];
+  };
+
+  return files.flatMap((file) =>
+    walkPostOrder(program.getSourceFile(file) as ts.Node)
+      .flatMap(listCompared)
+      .flatMap(walkPostOrder)
+      .filter(ts.isStringLiteral)
+      .filter(({ text }) => !known.includes(text))
+      .map(({ text }) => `${relative(root, file)}: no error has the code ${text}`),
+  );
+}
+
+/** Every code on the page, contract reverts included. */
+function listCodes(page: string): readonly string[] {
+  const codes = Array.from(page.matchAll(/^\| `([A-Z0-9_]+)` \|/gm), ([, code = ""]) => code);
+  return [...new Set(codes)].sort();
+}
+
+function renderUnion(codes: readonly string[]): string {
+  return `// Generated from docs/reference/errors.md by \`npm run docs -- --write\`. Do not edit.
+
+/** Every code in the error reference. A release may add more. */
+export type ErrorCode =
+${codes.map((code) => `  | "${code}"`).join("\n")};
+`;
 }
 
 /** The cause and remedy of each code on the page, as Markdown. */
@@ -142,14 +200,20 @@ function listOtherUses(): readonly ErrorUse[] {
   ];
 }
 
-/** Reports missing, stale and unexplained codes. With `write`, it adds and removes rows first. */
+/** Reports missing, stale, misspelled and unexplained codes. With `write`, it adds and removes rows first. */
 export function checkErrors(write: boolean): readonly string[] {
   const files = globSync("packages/*/{src,app}/**/*.{ts,tsx}", { cwd: root })
     .filter((file) => !isTestFile(file))
     .map((file) => join(root, file));
   const uses = [...findErrorUses(loadProgram(files), files), ...listOtherUses()];
   const page = renderPage(uses, readFileSync(join(root, PAGE), "utf8"));
-  return [...keepFiles({ [PAGE]: page }, write, "npm run docs -- --write"), ...findUnexplained(page)];
+  const codes = listCodes(page);
+
+  return [
+    ...keepFiles({ [PAGE]: page, [UNION]: renderUnion(codes) }, write, "npm run docs -- --write"),
+    ...findUnexplained(page),
+    ...findUnknownCodes(loadProgram(files), files, codes),
+  ];
 }
 
 await checkMain(import.meta.url, `Checks that ${PAGE} explains every error code.`, checkErrors);

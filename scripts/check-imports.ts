@@ -110,7 +110,8 @@ export async function checkImports(at: string = root): Promise<readonly string[]
       moduleSystems: ["es6"],
       skipAnalysisNotInRules: true,
     },
-    { exportsFields: ["exports"], conditionNames: ["import", "node", "default"] },
+    // Without the condition `node`, a package's `imports` lead where they do in a browser.
+    { exportsFields: ["exports"], conditionNames: ["import", "default"] },
   );
   const { modules, summary } = output as ICruiseResult;
   const findings = summary.violations.map(({ from, to, rule, cycle, via }) => {
@@ -137,7 +138,7 @@ export async function checkImports(at: string = root): Promise<readonly string[]
         findings.push(...checkFrontEnd(source, code));
       }
       for (const { module, coreModule } of imports) {
-        const [dependency] = /^(@[^/]+\/)?[^/.:]+(?=\/|$)/.exec(module) ?? [];
+        const [dependency] = /^(@[^/]+\/)?[^/.:#]+(?=\/|$)/.exec(module) ?? [];
         if (dependency === undefined || coreModule) continue;
         if (!(dependency in allowed)) findings.push(`${source}: ${dependency} is not in ${folder}package.json`);
       }

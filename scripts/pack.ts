@@ -8,7 +8,7 @@ import { ExitCode } from "../packages/cli/src/framework/exit-codes.ts";
 import { relocateLinks } from "./docs/markdown.ts";
 import { isMain, readOptions } from "./lib/check.ts";
 import { buildCommand } from "./lib/command.ts";
-import { addLicenseAndScript, compiledEntry, compilePackage, writeFiles } from "./lib/emit.ts";
+import { addLicenseAndScript, compiledEntry, compileImports, compilePackage, writeFiles } from "./lib/emit.ts";
 import { collectInterfaces } from "./lib/interfaces.ts";
 import { addLibraries, SDK_LIBRARIES } from "./lib/libraries.ts";
 import { type Manifest, packageNames, readManifest, root } from "./lib/workspace.ts";
@@ -150,7 +150,7 @@ export function packedManifest(manifest: Manifest): Record<string, unknown> {
     return [subpath, Object.fromEntries(Object.entries(target).map(([key, file]) => [key, compiledEntry(file)]))];
   });
   const published = Object.fromEntries([...entries, ["./package.json", "./package.json"]]);
-  return { ...rest, exports: published, files: [...new Set([...files, "dist"])] };
+  return { ...rest, ...compileImports(manifest), exports: published, files: [...new Set([...files, "dist"])] };
 }
 
 function renderSlimReadme({ name, description, engines, license, exports = {} }: Manifest): string {

@@ -2,13 +2,16 @@
 import { join, posix } from "node:path";
 import ts from "typescript";
 import { ALL_LIBRARIES } from "../lib/libraries.ts";
-import { exportsOf, loadProgram, publicEntries } from "../lib/program.ts";
+import { type Export, exportsOf, loadProgram, publicEntries } from "../lib/program.ts";
 import { root } from "../lib/workspace.ts";
 import { banner, code, joinBlocks, table } from "./markdown.ts";
 import { formatComment, getDocComment } from "./schema.ts";
 
 /** The libraries that applications import. The others are listed by TypeDoc only. */
 const INDEXED = ["sdk", "receipt-check"];
+
+/** `quorate/sdk` exports their names too, but the index lists them once. */
+const LOWER_STEPS = ["actions", "certificates", "draws", "steps"].map((name) => `quorate/sdk/${name}`);
 
 /** The entry points of libraries, by the name that users import. */
 function listEntries(libraries: readonly string[]): readonly { specifier: string; file: string }[] {
@@ -20,8 +23,8 @@ function listEntries(libraries: readonly string[]): readonly { specifier: string
 }
 
 /** The first sentence of an export's doc comment, or what replaces it if it's deprecated. */
-function summarize(symbol: ts.Symbol): string {
-  const deprecated = symbol.getJsDocTags().find(({ name }) => name === "deprecated");
+function summarize({ symbol, exported }: Export): string {
+  const deprecated = [...exported.getJsDocTags(), ...symbol.getJsDocTags()].find(({ name }) => name === "deprecated");
   if (deprecated !== undefined) return `Deprecated. ${formatComment(deprecated.text ?? [])}`;
   return getDocComment(symbol).split(/(?<=\.)\s+(?=[A-Z`])|\n\n/)[0] ?? "";
 }
@@ -29,12 +32,17 @@ function summarize(symbol: ts.Symbol): string {
 /** The index of the SDK's exports. */
 export function renderSdkIndex(): string {
   const program = loadProgram(publicEntries().map(({ file }) => file));
+  const lowerNames = listEntries(INDEXED)
+    .filter(({ specifier }) => LOWER_STEPS.includes(specifier))
+    .flatMap(({ file }) => exportsOf(program, file).map(({ name }) => name));
+
   const sections = listEntries(INDEXED).map(({ specifier, file }) => {
-    const exported = exportsOf(program, file);
+    const omitted = specifier === "quorate/sdk" ? lowerNames : [];
+    const exported = exportsOf(program, file).filter(({ name }) => !omitted.includes(name));
     const listRows = (isValue: boolean): readonly (readonly string[])[] =>
       exported
         .filter(({ symbol }) => Boolean(symbol.flags & ts.SymbolFlags.Value) === isValue)
-        .map(({ name, symbol }) => [code(name), summarize(symbol)]);
+        .map((each) => [code(each.name), summarize(each)]);
     return joinBlocks(
       `## ${specifier}`,
       table(["Function, class or constant", "Summary"], listRows(true)),
@@ -45,6 +53,7 @@ export function renderSdkIndex(): string {
     `${banner("the doc comments of the packages")}\n# SDK reference`,
     `Every export of the SDK and the receipt checker, by entry point. If you install the packages separately,
 \`quorate/sdk\` is \`@quorate/sdk\`. To get started, read [the SDK guide](../integrate/sdk.md).`,
+    `The names of ${LOWER_STEPS.map((name) => code(name)).join(", ")} can also be imported from \`quorate/sdk\`.`,
     `On the documentation site, each name links to its TypeDoc page, with signatures, parameters and errors. Those pages
 also cover the libraries that the SDK is built on. \`npm run docs\` builds the site in a checkout.`,
     ...sections,

@@ -5,7 +5,7 @@ import { dirname, join, sep } from "node:path";
 import { build } from "rolldown";
 import { transformSync } from "rolldown/utils";
 import { isTestFile } from "./files.ts";
-import { readManifest, root } from "./workspace.ts";
+import { type Manifest, readManifest, root } from "./workspace.ts";
 
 /** For pages without a bundler: one file, named in the package's `files`. */
 const PAGE_SCRIPTS: Readonly<Record<string, { readonly entry: string; readonly file: string }>> = {
@@ -70,6 +70,17 @@ export function rewriteReferences(text: string): string {
 export function compiledEntry(file: string, dist = "./dist/"): Record<string, string> | string {
   const script = file.replace(/^\.\/src\//, dist).replace(/\.(m?)tsx?$/, ".$1js");
   return /\.m?tsx?$/.test(file) ? { types: script.replace(/\.(m?)js$/, ".d.$1ts"), default: script } : script;
+}
+
+/** A package's `imports`, with compiled files for each condition. Empty if it has none. */
+export function compileImports({ imports }: Manifest): { readonly imports?: object } {
+  if (imports === undefined) return {};
+
+  const entries = Object.entries(imports).map(([name, conditions]) => {
+    const compiled = Object.entries(conditions).map(([condition, file]) => [condition, compiledEntry(file)]);
+    return [name, Object.fromEntries(compiled)];
+  });
+  return { imports: Object.fromEntries(entries) };
 }
 
 /** Writes a package's license into its packed folder, and its script for pages without a bundler if it has one. */

@@ -2,7 +2,7 @@
 // See docs/decisions/0070-one-package.md.
 import { cpSync, existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix, relative } from "node:path";
-import { addLicenseAndScript, compiledEntry, compilePackage, writeFiles } from "./emit.ts";
+import { addLicenseAndScript, compiledEntry, compileImports, compilePackage, writeFiles } from "./emit.ts";
 import { collectInterfaces } from "./interfaces.ts";
 import { entriesOf, readManifest, root } from "./workspace.ts";
 
@@ -58,9 +58,10 @@ export async function addLibraries(
       .filter(([path]) => !existsSync(join(folder, path)))
       .map(([path, text]) => [path, adapt(linkImports(text, `packages/${name}/${path}`, scripts), name)] as const);
     writeFiles(folder, compiled);
-    // Bundlers read `sideEffects` and `browser` from the nearest package.json.
+    // Bundlers read `imports`, `sideEffects` and `browser` from the nearest package.json.
     const { exports: _, files = [], devDependencies: __, ...manifest } = readManifest(source);
-    writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
+    const packed = { ...manifest, ...compileImports(manifest) };
+    writeFileSync(join(folder, "package.json"), `${JSON.stringify(packed, undefined, 2)}\n`);
     for (const file of files.filter((each) => (hasGpl && GPL_FILE.test(each)) || each === "programs"))
       cpSync(join(source, file), join(folder, file), { recursive: true });
     await addLicenseAndScript(name, folder);

@@ -31,14 +31,18 @@ export function loadProgram(files: readonly string[]): ts.Program {
   return loaded;
 }
 
+/** An exported name. `symbol` is its declaration, and `exported` may be a re-export. */
+export type Export = { readonly name: string; readonly symbol: ts.Symbol; readonly exported: ts.Symbol };
+
 /** Names that an entry point exports, sorted, with their symbols followed to the declaration. */
-export function exportsOf(program: ts.Program, file: string): readonly { name: string; symbol: ts.Symbol }[] {
+export function exportsOf(program: ts.Program, file: string): readonly Export[] {
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(file);
   const module = source && checker.getSymbolAtLocation(source);
   return (module === undefined ? [] : checker.getExportsOfModule(module))
     .map((symbol) => ({
       name: symbol.name,
+      exported: symbol,
       symbol: symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol,
     }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));

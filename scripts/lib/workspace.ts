@@ -14,6 +14,7 @@ export type Manifest = {
   license?: string;
   private?: boolean;
   exports?: Record<string, string | Record<string, string>>;
+  imports?: Record<string, Record<string, string>>;
   files?: string[];
   engines?: Record<string, string>;
   scripts?: Record<string, string>;

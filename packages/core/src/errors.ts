@@ -1,14 +1,31 @@
+import type { ErrorCode } from "./error-codes.ts";
+import type { ErrorDetailsByCode } from "./error-details.ts";
+
+export type { ErrorCode, ErrorDetailsByCode };
+
+/** One of our codes, which editors complete, or a program's own. */
+export type AnyErrorCode = ErrorCode | (string & {});
+
+/** What is known about a code's details. */
+type KnownDetails<Code> = [Code] extends [keyof ErrorDetailsByCode] ? ErrorDetailsByCode[Code] : unknown;
+
+/** An error with a certain code, and that code's details. */
+export type ErrorWithCode<Code extends AnyErrorCode> = QuorateError & {
+  readonly code: Code;
+  readonly details: KnownDetails<Code>;
+};
+
 /** Machine-readable error details. Never contains a secret. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean>>;
 
 /** Optional parts of a {@link QuorateError}. */
-export type QuorateErrorOptions = {
+export type QuorateErrorOptions<Code extends AnyErrorCode = AnyErrorCode> = {
   /** The underlying error. */
   readonly cause?: unknown;
   /** A helpful page under `docs/`, such as `protocol/lifecycle.md#actions`. */
   readonly docsPath?: string | undefined;
   /** Machine-readable details, without secrets. */
-  readonly details?: ErrorDetails | undefined;
+  readonly details?: (ErrorDetails & KnownDetails<Code>) | undefined;
 };
 
 /**
@@ -30,19 +47,19 @@ function shareAcrossCopies(type: { readonly prototype: Error }, name: string): v
  *
  * The code is stable and meant for programs. The message says what happened, why, and what to do.
  */
-export class QuorateError extends Error {
+export class QuorateError<Code extends AnyErrorCode = AnyErrorCode> extends Error {
   static {
     shareAcrossCopies(QuorateError, "QuorateError");
   }
 
   /** A stable code in SCREAMING_SNAKE_CASE. */
-  readonly code: string;
+  readonly code: AnyErrorCode;
   /** A helpful page under `docs/`. */
   readonly docsPath: string | undefined;
   /** Machine-readable details. */
   readonly details: ErrorDetails | undefined;
 
-  constructor(code: string, message: string, options: QuorateErrorOptions = {}) {
+  constructor(code: Code, message: string, options: QuorateErrorOptions<Code> = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = new.target.name;
     this.code = code;
@@ -52,20 +69,23 @@ export class QuorateError extends Error {
 }
 
 /** The same call may succeed later without any change: a lost connection, a busy endpoint. */
-export class RetryableError extends QuorateError {
+export class RetryableError<Code extends AnyErrorCode = AnyErrorCode> extends QuorateError<Code> {
   static {
     shareAcrossCopies(RetryableError, "RetryableError");
   }
 }
 
 /** An error that a retry can't fix, such as malformed input or a broken rule. */
-export class FatalError extends QuorateError {
+export class FatalError<Code extends AnyErrorCode = AnyErrorCode> extends QuorateError<Code> {
   static {
     shareAcrossCopies(FatalError, "FatalError");
   }
 }
 
+/** Checks whether a value is a {@link QuorateError} with a specific code, and types its `details`. */
+export function isQuorateError<Code extends AnyErrorCode>(value: unknown, code: Code): value is ErrorWithCode<Code>;
 /** Checks whether a value is a {@link QuorateError}, optionally with a specific code. */
+export function isQuorateError(value: unknown, code?: AnyErrorCode): value is QuorateError;
 export function isQuorateError(value: unknown, code?: string): value is QuorateError {
   return value instanceof QuorateError && (code === undefined || value.code === code);
 }

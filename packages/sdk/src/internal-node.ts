@@ -2,3 +2,7 @@
 export { type AccountFolder, getJobProtection, listAccountFolders } from "./connect/account-folders.ts";
 export { openSendingStore } from "./connect/account-journal.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";
+export { cacheFolder } from "./load/cache-folder.ts";
+export { nameInPackage } from "./load/read-files.ts";
+export { describeAmbiguity } from "./load/table-ambiguities.ts";
+export { findGarbledTexts, findUnsetValues } from "./load/warnings.ts";

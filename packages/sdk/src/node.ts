@@ -1,14 +1,39 @@
+export {
+  type ErrorCode,
+  type ErrorDetailsByCode,
+  type ErrorWithCode,
+  FatalError,
+  isQuorateError,
+  QuorateError,
+  RetryableError,
+} from "@quorate/core";
 export type { Amount, Token } from "./connect/amounts.ts";
 export type { BatchResult, TaskOutput } from "./connect/batch.ts";
-export * from "./connect/connect.ts";
+export { type Connection, connect } from "./connect/connect.ts";
 export type { ConnectOptions } from "./connect/context.ts";
-export type * from "./connect/job-request.ts";
+export type {
+  BatchRequest,
+  EstimateRequest,
+  JobRequest,
+  PeriodRequest,
+  SeriesRequest,
+  TableReading,
+  WithTables,
+  WithWarnings,
+} from "./connect/job-request.ts";
+export { ContractRefused } from "./errors.ts";
 export { type FileRunStoreOptions, fileRunStore } from "./jobs/file-run-store.ts";
-export { cacheFolder } from "./load/cache-folder.ts";
+export {
+  /** @deprecated Only meant for the command line and the web app. */
+  cacheFolder,
+} from "./load/cache-folder.ts";
 export { readInstalledFile } from "./load/installed-file.ts";
 export { loadProgram } from "./load/load-program.ts";
-export * from "./load/preview.ts";
-export { nameInPackage } from "./load/read-files.ts";
+export { previewApart, previewIsolated, previewOwn } from "./load/preview.ts";
+export {
+  /** @deprecated Only meant for the command line and the web app. */
+  nameInPackage,
+} from "./load/read-files.ts";
 export {
   type DrawnSeed,
   getSeedSettings,
@@ -17,9 +42,29 @@ export {
   withDrawnSeed,
   withNumber,
 } from "./load/seed-placeholders.ts";
-export * from "./load/table-ambiguities.ts";
-export type * from "./load/types.ts";
-export { findGarbledTexts, findUnsetValues } from "./load/warnings.ts";
+export {
+  type AmbiguityOptions,
+  /** @deprecated Only meant for the command line and the web app. */
+  describeAmbiguity,
+  describeDoubt,
+  resolveAmbiguities,
+  type Settling,
+  settleDoubts,
+} from "./load/table-ambiguities.ts";
+export type {
+  AskAboutTable,
+  FileReport,
+  LoadedProgram,
+  LoadOptions,
+  OptionSpelling,
+  ProgramSource,
+} from "./load/types.ts";
+export {
+  /** @deprecated Only meant for the command line and the web app. */
+  findGarbledTexts,
+  /** @deprecated Only meant for the command line and the web app. */
+  findUnsetValues,
+} from "./load/warnings.ts";
 export { type FileQueryStoreOptions, fileQueryStore } from "./queries/file-query-store.ts";
 export { fileSubjectStore } from "./queries/file-subject-store.ts";
 export {

@@ -1,4 +1,5 @@
 // A requester's code on Windows. The system calls that differ there are replaced by ones that fail as Windows does.
+
 import assert from "node:assert/strict";
 import childProcess from "node:child_process";
 import fs from "node:fs";
@@ -9,7 +10,7 @@ import { type TestContext, test } from "node:test";
 import { shellWord } from "@quorate/core";
 import { toPackageName, writeFileAtomic } from "@quorate/core/node";
 import { availableIsolations } from "@quorate/sandbox/node";
-import { cacheFolder } from "@quorate/sdk/node";
+import { cacheFolder } from "@quorate/sdk/internal/node";
 import { backupState, createKeystore, loadKeystore, restoreState } from "@quorate/service";
 import { testHash } from "@quorate/testkit";
 import { toLocalName } from "../../../packages/cli/src/job/file-names.ts";

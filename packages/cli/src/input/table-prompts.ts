@@ -1,4 +1,5 @@
-import { type AskAboutTable as Ask, describeAmbiguity, type FileReport } from "@quorate/sdk/node";
+import { describeAmbiguity } from "@quorate/sdk/internal/node";
+import type { AskAboutTable as Ask, FileReport } from "@quorate/sdk/node";
 import { describeReport, toFlag } from "@quorate/tables";
 import { askTerminal } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";

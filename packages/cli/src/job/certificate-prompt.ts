@@ -1,5 +1,6 @@
 import { type Hex, isQuorateError } from "@quorate/core";
-import { type CertificateShows, hasOrigins, identifyProgram, type Requester } from "@quorate/sdk";
+import { type CertificateShows, identifyProgram, type Requester } from "@quorate/sdk";
+import { hasOrigins } from "@quorate/sdk/internal";
 import { askTerminal } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
 

@@ -1,7 +1,8 @@
 import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
 import { FatalError, type Hex, pauseUnlessAborted, RetryableError } from "@quorate/core";
 import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
-import { getVerdictName, judgeJob, needsSecondPanel, type Run } from "@quorate/sdk/jobs";
+import { judgeJob, needsSecondPanel } from "@quorate/sdk/internal";
+import { getVerdictName, type Run } from "@quorate/sdk/jobs";
 import type { Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { formatDuration } from "../input/units.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
-import { MAX_LABEL } from "@quorate/sdk";
+import { MAX_LABEL } from "@quorate/sdk/internal";
 import { getPeriod, type PeriodLength, type RunParameters, runSeries } from "@quorate/sdk/jobs";
 import { chooseToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

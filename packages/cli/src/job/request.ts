@@ -1,8 +1,9 @@
 import { basename } from "node:path";
 import { FatalError, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
-import { checkSeed, getFunds, identifyProgram, MAX_LABEL, requireOriginBlocks } from "@quorate/sdk";
+import { checkSeed, getFunds, identifyProgram } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
+import { MAX_LABEL, requireOriginBlocks } from "@quorate/sdk/internal";
 import { getDefaultWindows, getMaxJobCost, JOB_LIMITS, type JobOptions, type RunSnapshot } from "@quorate/sdk/jobs";
 import { chooseToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";

@@ -15,12 +15,11 @@ import {
   type Certificate,
   type CertificateShows,
   encodeCertificate,
-  hasOrigins,
   identifyProgram,
   parseCertificateTitle,
   type Requester,
 } from "@quorate/sdk";
-import { EMPTY_RESULT } from "@quorate/sdk/internal";
+import { EMPTY_RESULT, hasOrigins } from "@quorate/sdk/internal";
 import type { RunOutput } from "@quorate/sdk/jobs";
 import type { Context } from "../framework/context.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";

@@ -4,7 +4,7 @@ import { FatalError } from "@quorate/core";
 import { isPattern } from "@quorate/core/node";
 import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs";
 import { type AnnouncedDraw, hashRules } from "@quorate/sdk";
-import { nameInPackage } from "@quorate/sdk/node";
+import { nameInPackage } from "@quorate/sdk/internal/node";
 import type { Context } from "../framework/context.ts";
 import { withoutTableOptions } from "../input/table-options.ts";
 import { loadPackage, type ProgramOptions, type ReadyPackage } from "../package/load-package.ts";

@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
+import { isUnpaid } from "@quorate/sdk/internal";
 import {
   type CheckedResult,
   type CollectResultOptions,
@@ -10,7 +11,6 @@ import {
   findRun,
   getMaxJobCost,
   getRunCost,
-  isUnpaid,
   type JobClient,
   openRequestedJob,
   type RunAttempt,

@@ -2,17 +2,8 @@ import { isUtf8 } from "node:buffer";
 import { FatalError, MAX_TASKS, type Package, readProgramResult, type TaskResult } from "@quorate/core";
 import type { Usage } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
-import { EMPTY_RESULT } from "@quorate/sdk/internal";
-import {
-  buildTrialPackage,
-  DEFAULT_TASKS_PER_JOB,
-  findFailureReasons,
-  fitTasks,
-  readTrialResults,
-  sampleTasks,
-  type Tasks,
-  type TriedTask,
-} from "@quorate/sdk/tasks";
+import { buildTrialPackage, EMPTY_RESULT, fitTasks, readTrialResults, sampleTasks } from "@quorate/sdk/internal";
+import { DEFAULT_TASKS_PER_JOB, findFailureReasons, type Tasks, type TriedTask } from "@quorate/sdk/tasks";
 import type { Context } from "../framework/context.ts";
 import { parseInteger } from "../input/units.ts";
 import { findNeededLimits, preview, tryProgram, withAdvice } from "../package/preview.ts";

@@ -1,12 +1,7 @@
 import { FatalError, MAX_MEMORY_BYTES, MAX_OUTPUT_BYTES, type Package } from "@quorate/core";
 import { findScriptWarnings } from "@quorate/runtimes";
-import {
-  findGarbledTexts,
-  findUnsetValues,
-  type LoadedProgram,
-  type OptionSpelling,
-  type ProgramSource,
-} from "@quorate/sdk/node";
+import { findGarbledTexts, findUnsetValues } from "@quorate/sdk/internal/node";
+import type { LoadedProgram, OptionSpelling, ProgramSource } from "@quorate/sdk/node";
 import { toFlag } from "@quorate/tables";
 import { parseDuration, parseInteger, parseSize } from "../input/units.ts";
 

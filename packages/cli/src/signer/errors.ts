@@ -1,6 +1,6 @@
 import { classifyBroadcastError } from "@quorate/chain";
 import { FatalError, type QuorateError, RetryableError } from "@quorate/core";
-import { isDeclinedByUser } from "@quorate/sdk";
+import { isDeclinedByUser } from "@quorate/sdk/internal";
 import { formatEndpoint, SignerRpcError } from "./rpc.ts";
 
 /** The codes of EIP-1193 and JSON-RPC that a wallet only uses before it signs. Others may come from its node. */

@@ -1,8 +1,10 @@
 // Pays exactly once through a wallet that sends by itself. There's no signed transaction to record beforehand, so the
 // request is recorded with its nonce.
+
 import { getChainTimeouts } from "@quorate/chain";
 import { type Address, FatalError, type Hex, pause, RetryableError } from "@quorate/core";
-import { findMinedByNonce, toContractError } from "@quorate/sdk";
+import { toContractError } from "@quorate/sdk";
+import { findMinedByNonce } from "@quorate/sdk/internal";
 import { isAddressEqual, type Transaction, TransactionNotFoundError, toFunctionSelector } from "viem";
 import * as z from "zod";
 import type { Context, SigningClient } from "../framework/context.ts";

@@ -2,7 +2,7 @@ import type { DrawOptions } from "../draws/draw-options.ts";
 import type { BatchParameters } from "../jobs/batch/types.ts";
 import type { SeriesParameters } from "../jobs/run-series.ts";
 import type { RunParameters } from "../jobs/types.ts";
-import type { ProgramSource } from "../load/types.ts";
+import type { FileReport, ProgramSource } from "../load/types.ts";
 import type { OriginRecipe } from "../origins/recipe.ts";
 import type { JobOptions } from "../requester/job-options.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
@@ -64,3 +64,14 @@ export type SeriesRequest = Omit<SeriesParameters, "budget" | "getJob"> & {
 
 /** What was also passed to `onWarning`, before anything was paid. */
 export type WithWarnings = { readonly warnings: readonly string[] };
+
+/** How a table was read. */
+export type TableReading = FileReport & {
+  /** The reading in words, as the command line prints it. */
+  readonly description: string;
+  /** In a series, the period whose job read it. */
+  readonly period?: string;
+};
+
+/** How each table was read. `estimateJob` tells before anything is paid. */
+export type WithTables = { readonly tables: readonly TableReading[] };

@@ -144,7 +144,14 @@ async function payUnderLock<Purpose extends string>(
     throw new RetryableError(
       "FUNDS_MISSING",
       `${needed} base units are needed, but the account's available balance is ${free}. Deposit ${amount} first.`,
-      { details: { needed: needed.toString(), free: free.toString(), missing: amount.toString() } },
+      {
+        details: {
+          needed: needed.toString(),
+          available: free.toString(),
+          free: free.toString(),
+          missing: amount.toString(),
+        },
+      },
     );
   }
   await requireTokens(client, { token, payer: account, amount });

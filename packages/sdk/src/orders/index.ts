@@ -14,7 +14,19 @@ export {
   type OrderTerms,
   type PlacedOrder,
 } from "./order.ts";
-export * from "./order-actions.ts";
+export {
+  type DepositOrderFundsParameters,
+  depositOrderFunds,
+  encodeOrderCall,
+  type OrderCall,
+  type OrderWriteOptions,
+  type PlaceOrderParameters,
+  placeOrder,
+  type RetryOrderCallbackParameters,
+  retryOrderCallback,
+  type WithdrawOrderFundsParameters,
+  withdrawOrderFunds,
+} from "./order-actions.ts";
 export { decodeOrderError, orderContractErrors } from "./order-errors.ts";
 export {
   MAX_ORDER_INPUT_BYTES,

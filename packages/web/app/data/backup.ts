@@ -1,5 +1,5 @@
 import { decodeJobRecord } from "@quorate/sdk";
-import { checkRunKey, parseRun, RUN_PREFIX } from "@quorate/sdk/jobs";
+import { checkRunKey, parseRun, RUN_PREFIX } from "@quorate/sdk/internal";
 import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/queries";
 import { type Database, notify, openDatabase, unavailable } from "./db.ts";
 import { decodePurse, readPurseRecords, writePurseRecord } from "./purse-keys.ts";

@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import { isDeclinedByUser } from "@quorate/sdk";
+import { isDeclinedByUser } from "@quorate/sdk/internal";
 import { BaseError } from "viem";
 
 /** An error as people read it. */

@@ -1,4 +1,5 @@
-import { type CheckedCertificate, hasOrigins } from "@quorate/sdk";
+import type { CheckedCertificate } from "@quorate/sdk";
+import { hasOrigins } from "@quorate/sdk/internal";
 import { type ReactNode, useState } from "react";
 import { Button, Note, TextField } from "../ui/index.ts";
 import styles from "./certificate-view.module.css";

@@ -1,13 +1,7 @@
 import type { RunResult } from "@quorate/sandbox";
 import type { MapTask } from "@quorate/sdk";
-import {
-  buildTrialPackage,
-  fitTasks,
-  readTrialResults,
-  sampleTasks,
-  type Tasks,
-  type TriedTask,
-} from "@quorate/sdk/tasks";
+import { buildTrialPackage, fitTasks, readTrialResults, sampleTasks } from "@quorate/sdk/internal";
+import type { Tasks, TriedTask } from "@quorate/sdk/tasks";
 import { useCallback, useEffect, useRef, useState } from "react";
 import { run, type TriedRun } from "../../workers/run.ts";
 import type { Parts, Plan } from "./draft.ts";

@@ -1,5 +1,6 @@
 import { type JobEvent, JobStatus, Outcome, parseManifest, readJson } from "@quorate/core";
-import { type Certificate, hasOrigins } from "@quorate/sdk";
+import type { Certificate } from "@quorate/sdk";
+import { hasOrigins } from "@quorate/sdk/internal";
 
 /** Describes a revealed outcome. */
 function outcomeWords(outcome: number): string {

@@ -1,4 +1,5 @@
-import { findErrorLine, type Tasks, type TriedTask } from "@quorate/sdk/tasks";
+import { findErrorLine } from "@quorate/sdk/internal";
+import type { Tasks, TriedTask } from "@quorate/sdk/tasks";
 import { type ReactNode, useMemo } from "react";
 import { Note } from "../../../ui/index.ts";
 import styles from "../request.module.css";

@@ -1,0 +1,15 @@
+// What `#connect` is on Node.js, and for type checkers. Elsewhere it's `unavailable.ts`.
+export type { Amount, Token } from "./amounts.ts";
+export type { BatchResult, TaskOutput } from "./batch.ts";
+export { type Connection, connect } from "./connect.ts";
+export type { ConnectOptions } from "./context.ts";
+export type {
+  BatchRequest,
+  EstimateRequest,
+  JobRequest,
+  PeriodRequest,
+  SeriesRequest,
+  TableReading,
+  WithTables,
+  WithWarnings,
+} from "./job-request.ts";
