@@ -1,10 +1,11 @@
 import type { Hex } from "viem";
 import type { CanceledRequest } from "../requester/cancel-request.ts";
-import { getRuntime, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { tryClaim } from "./engine/claim.ts";
 import { saveState } from "./engine/saved-state.ts";
 import { getCurrent } from "./engine/state.ts";
 import { findRun } from "./run-record.ts";
+import { getRuntime } from "./runtime.ts";
 import type { RunOptions } from "./types.ts";
 
 /**

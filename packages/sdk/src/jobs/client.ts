@@ -1,6 +1,5 @@
 import type { RequesterContext } from "../requester/context.ts";
 import { bindRequester, createContext, type Requester, type RequesterOptions } from "../requester/create-requester.ts";
-import { JobOpener } from "../requester/job-opener.ts";
 import type { PackageRunner } from "../requester/preview-package.ts";
 import type { RunStore } from "./run-store.ts";
 
@@ -21,27 +20,19 @@ export type JobClientOptions = RequesterOptions & {
 /** The client that the job workflows take. Use its `requester` for individual steps. */
 export type JobClient = JobClientOptions & { readonly requester: Requester };
 
-/** What the calls on one client share. */
-export type ClientRuntime = { readonly context: RequesterContext; readonly opener: JobOpener };
-
-const runtimes = new WeakMap<JobClientOptions, ClientRuntime>();
+const contexts = new WeakMap<JobClient, RequesterContext>();
 
 /** Creates the client that `runJob` and the other workflows take. Keep it: its calls share one queue. */
 export function createJobClient(options: JobClientOptions): JobClient {
-  const runtime = createRuntime(options);
-  const client = { ...options, requester: bindRequester(runtime.context, options) };
-  runtimes.set(client, runtime);
+  const context = createContext(options);
+  const client = { ...options, requester: bindRequester(context, options) };
+  contexts.set(client, context);
   return client;
 }
 
-/** A copy of a client may have other settings, so it gets a runtime of its own. */
-export function getRuntime(client: JobClient): ClientRuntime {
-  const runtime = runtimes.get(client) ?? createRuntime(client);
-  runtimes.set(client, runtime);
-  return runtime;
-}
-
-function createRuntime(options: JobClientOptions): ClientRuntime {
-  const context = createContext(options);
-  return { context, opener: new JobOpener(context, options.sending) };
+/** What the single steps take. A copy of a client may have other settings, so it gets its own. */
+export function getContext(client: JobClient): RequesterContext {
+  const context = contexts.get(client) ?? createContext(client);
+  contexts.set(client, context);
+  return context;
 }

@@ -8,7 +8,7 @@ import type { JobResult } from "../requester/deliveries.ts";
 import type { JobView } from "../requester/job-view.ts";
 import type { JobRecord } from "../requester/record.ts";
 import { requireRecord } from "../requester/recover-job.ts";
-import { getRuntime, type JobClient } from "./client.ts";
+import { getContext, type JobClient } from "./client.ts";
 import type { RunOptions, RunOutput } from "./types.ts";
 import { type LocalState, verifyJob } from "./verify-job.ts";
 
@@ -41,7 +41,7 @@ export async function getJobResult(
   const { requester } = client;
   const { signal, onEvent, onWait, deliveryTimeoutMs: timeoutMs, local = {}, redelivery = true } = options;
   const call = signal ? { signal } : {};
-  const record = await requireRecord(getRuntime(client).context, jobId);
+  const record = await requireRecord(getContext(client), jobId);
   const verified = record.localVote !== undefined;
   try {
     const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery, onWait });

@@ -5,7 +5,7 @@ import type { JobOptions } from "../requester/job-options.ts";
 import type { PreparedPackage } from "../requester/make-package.ts";
 import type { JobRecord } from "../requester/record.ts";
 import { requireRecord } from "../requester/recover-job.ts";
-import { getRuntime, type JobClient } from "./client.ts";
+import { getContext, type JobClient } from "./client.ts";
 import { toRun } from "./engine/saved-state.ts";
 import { createSession, type Session, type Work } from "./engine/session.ts";
 import { type Attempt, getCurrent, type RunState } from "./engine/state.ts";
@@ -99,7 +99,7 @@ async function prepareAgain(
   local: LocalState,
   { signal, onEvent }: RunOptions,
 ): Promise<PreparedPackage> {
-  const { context } = getRuntime(client);
+  const context = getContext(client);
   const { localVote } = await requireRecord(context, jobId);
   local.package ??= await fetchWholePackage(client, jobId, signal);
 

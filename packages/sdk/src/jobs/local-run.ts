@@ -16,7 +16,7 @@ import { describeFailure } from "../internal/describe-failure.ts";
 import { previewPackage } from "../requester/preview-package.ts";
 import type { JobRecord } from "../requester/record.ts";
 import { updateRecord } from "../requester/update-record.ts";
-import { getRuntime, type JobClient } from "./client.ts";
+import { getContext, type JobClient } from "./client.ts";
 
 /** Half of the cores, so that no run hits a time limit that it would meet alone. Node 20 doesn't say, and gets one. */
 const MAX_LOCAL_RUNS = Math.min(4, Math.ceil((globalThis.navigator?.hardwareConcurrency ?? 1) / 2));
@@ -85,7 +85,7 @@ export async function saveLocalVote(client: JobClient, record: JobRecord, result
     result.kind === "ok"
       ? { outcome: Outcome.Ok, resultHash: resultHashOf(resultKey, result.output) }
       : { outcome: Outcome.Failed, resultHash: resultHashOf(resultKey, encodeFailure(result)) };
-  return updateRecord(getRuntime(client).context, record.jobId, (current) => ({ ...current, localVote }));
+  return updateRecord(getContext(client), record.jobId, (current) => ({ ...current, localVote }));
 }
 
 /**

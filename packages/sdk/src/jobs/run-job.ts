@@ -5,7 +5,7 @@ import { requireRecord } from "../requester/recover-job.ts";
 import { resolveVia } from "../requester/resolve-via.ts";
 import { readPaymentStatus } from "../requester/unpaid.ts";
 import { getMaxJobCost } from "./budget.ts";
-import { getRuntime, type JobClient } from "./client.ts";
+import { getContext, type JobClient } from "./client.ts";
 import { budgetTooLow, requireFunds } from "./engine/checks.ts";
 import { claimById, claimUnfinished, requireLock } from "./engine/claim.ts";
 import { drive } from "./engine/drive.ts";
@@ -19,6 +19,7 @@ import { adoptJob, createJobSession, hasLocalResult } from "./job-session.ts";
 import { requireOutput, requireSuccess, runLocally } from "./local-run.ts";
 import { resolveRunTerms } from "./prices.ts";
 import { findRun } from "./run-record.ts";
+import { getRuntime } from "./runtime.ts";
 import { getRequestOptions } from "./second-panel.ts";
 import { requireTakers } from "./takers.ts";
 import type { Run, RunAttempt, RunOptions, RunOutput, RunParameters } from "./types.ts";
@@ -68,7 +69,7 @@ export function startCheckedRun(client: JobClient, parameters: RunParameters, op
  */
 export async function resumeRun(client: JobClient, jobId: Hex, options: RunOptions = {}): Promise<RunOutput> {
   options.signal?.throwIfAborted();
-  const adopted = adoptJob(await requireRecord(getRuntime(client).context, jobId));
+  const adopted = adoptJob(await requireRecord(getContext(client), jobId));
   const { key } = (await findRun(client.runStore, jobId)) ?? adopted;
 
   const unlock = await requireLock(client, key);
@@ -88,7 +89,7 @@ export async function isUnpaid(
   marginS = 0,
 ): Promise<boolean> {
   if (end !== undefined) return false;
-  return (await readPaymentStatus(getRuntime(client).context, jobId, { signal, marginS })).isUnpaid;
+  return (await readPaymentStatus(getContext(client), jobId, { signal, marginS })).isUnpaid;
 }
 
 /** Finds or starts the run of some parameters, and holds its lock while `use` runs. */
@@ -169,7 +170,7 @@ async function resumeSession(
   call: RunOptions,
 ): Promise<JobSession> {
   const first = state.parts[0]?.[0] as Attempt;
-  const { request, requirements, label, localVote } = await requireRecord(getRuntime(client).context, first.jobId);
+  const { request, requirements, label, localVote } = await requireRecord(getContext(client), first.jobId);
   const job = { state, options: getRequestOptions(request), label };
 
   const { engine } = requirements;

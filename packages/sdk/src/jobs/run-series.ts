@@ -6,7 +6,7 @@ import { getMarketDomain } from "../client.ts";
 import { uniqueAddresses } from "../requester/gather-offers.ts";
 import { readPaymentStatus } from "../requester/unpaid.ts";
 import { getMaxJobCost } from "./budget.ts";
-import { getRuntime, type JobClient } from "./client.ts";
+import type { JobClient } from "./client.ts";
 import { formatAmount } from "./engine/checks.ts";
 import { requireLock } from "./engine/claim.ts";
 import { hashForAccount } from "./engine/identity.ts";
@@ -16,6 +16,7 @@ import { resolveRunTerms } from "./prices.ts";
 import { resumeRun, startCheckedRun } from "./run-job.ts";
 import { runPeriod } from "./run-period.ts";
 import { findRun, getRunCost, listRuns } from "./run-record.ts";
+import { getRuntime } from "./runtime.ts";
 import { createSeriesStore, type SeriesState, type SeriesStore } from "./series-store.ts";
 import type { RunEvent, RunOptions, RunParameters } from "./types.ts";
 

@@ -5,7 +5,7 @@ import { explain } from "../requester/context.ts";
 import type { JobView } from "../requester/job-view.ts";
 import type { JobRecord } from "../requester/record.ts";
 import { requireRecord } from "../requester/recover-job.ts";
-import { getRuntime, type JobClient } from "./client.ts";
+import { getContext, type JobClient } from "./client.ts";
 import { fetchWholePackage, runLocally, saveLocalVote } from "./local-run.ts";
 import { needsSecondPanel } from "./second-panel.ts";
 import type { AttemptOutcome, RunAttempt, RunOptions } from "./types.ts";
@@ -33,7 +33,7 @@ export async function verifyJob(
   { local = {}, run = false, signal, onEvent }: VerifyJobOptions = {},
 ): Promise<NonNullable<RunAttempt["end"]>> {
   const { jobId } = view;
-  let record = await requireRecord(getRuntime(client).context, jobId);
+  let record = await requireRecord(getContext(client), jobId);
   const compute = async (runner: JobClient["run"]): Promise<boolean> => {
     const result = await tryRun({ ...client, run: runner }, jobId, local, signal);
     if (result === undefined) return false;

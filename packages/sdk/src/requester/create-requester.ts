@@ -29,9 +29,9 @@ import { type FetchResultOptions, fetchResult } from "./fetch-result.ts";
 import type { JobView } from "./job-view.ts";
 import type { RequesterKeyStore } from "./key-store.ts";
 import { makePackage, type PackageMaker, type PreparedPackage } from "./make-package.ts";
-import { type MapOptions, type MapParameters, type MappedJob, mapTasks } from "./map-tasks.ts";
+import type { MapOptions, MapParameters, MappedJob } from "./map-tasks.ts";
 import { type OpenedResult, openResult, type SealedResult } from "./open-result.ts";
-import { type OpenedJob, type OpenSelectedJobOptions, openSelectedJob } from "./open-selected-job.ts";
+import type { OpenedJob, OpenSelectedJobOptions } from "./open-selected-job.ts";
 import type { PublishVia } from "./publish.ts";
 import type { JobRecord } from "./record.ts";
 import { recoverJobs, requireRecord } from "./recover-job.ts";
@@ -204,7 +204,11 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
       return diagnoseOffers(context, jobId, received, funds, call);
     },
     selectOffers: (jobId, received, call) => selectPanel(context, jobId, received, call),
-    openJob: (jobId, selection, call) => openSelectedJob(context, jobId, selection, call),
+    // The steps that pay are loaded on first use, because most pages only read.
+    async openJob(jobId, selection, call) {
+      const { openSelectedJob } = await import("./open-selected-job.ts");
+      return openSelectedJob(context, jobId, selection, call);
+    },
     watchJob: (jobId, call) => watchJob(context, jobId, call),
     fetchResult: (jobId, call) => fetchResult(context, jobId, call),
     fetchPackage: (jobId, call) => fetchPackage(context, jobId, call),
@@ -213,6 +217,9 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
     listJobs: () => context.keyStore.list(),
     findJobs: async (call = {}) => recoverJobs(context, requireAccount(client).address, call.signal),
     plan: () => planReplication(context.history, context.policy),
-    map: (parameters, call = {}) => mapTasks(context, parameters, { ...call, secret: options.secret }),
+    async *map(parameters, call = {}) {
+      const { mapTasks } = await import("./map-tasks.ts");
+      yield* mapTasks(context, parameters, { ...call, secret: options.secret });
+    },
   };
 }

@@ -5,7 +5,7 @@ import type { JobOptions, ResolvedJobOptions } from "../../requester/job-options
 import { resolveVia } from "../../requester/resolve-via.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import { getMaxJobCost } from "../budget.ts";
-import { getRuntime, type JobClient } from "../client.ts";
+import { getContext, type JobClient } from "../client.ts";
 import { budgetTooLow } from "../engine/checks.ts";
 import { findUnmetTerm } from "../engine/identity.ts";
 import { dropRequest, readPartStatus } from "../engine/request.ts";
@@ -21,6 +21,7 @@ import {
   type RunState,
 } from "../engine/state.ts";
 import { estimateCost, resolveRunTerms } from "../prices.ts";
+import { getRuntime } from "../runtime.ts";
 import { getRequestOptions } from "../second-panel.ts";
 import { requireTakers } from "../takers.ts";
 import type { BatchOptions, BatchParameters, BatchProposal } from "./types.ts";
@@ -40,7 +41,7 @@ export async function agreeOnBatch(
   const state = saved ?? (await createBatch(client, identity, parameters, options));
   await dropUnusedRequests(client, state, parameters, call.signal);
   await requireTermsMet(client, state, options);
-  state.via = await resolveVia(getRuntime(client).context);
+  state.via = await resolveVia(getContext(client));
   state.public = parameters.public === true;
 
   if (saved === undefined && parameters.earlier === undefined) {
@@ -147,7 +148,7 @@ async function createBatch(
   options: JobOptions,
 ): Promise<RunState> {
   const { tasks, perJob = DEFAULT_TASKS_PER_JOB, earlier } = parameters;
-  const { keyStore, clock } = getRuntime(client).context;
+  const { keyStore, clock } = getContext(client);
 
   const parts: Attempt[][] = [];
   for (let part = 0; part * perJob < tasks.length; part++) {

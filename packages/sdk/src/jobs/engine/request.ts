@@ -3,8 +3,8 @@ import type { JobOptions } from "../../requester/job-options.ts";
 import type { RequestedJob } from "../../requester/request-job.ts";
 import { type PaymentStatus, readPaymentStatus } from "../../requester/unpaid.ts";
 import { getMaxJobCost } from "../budget.ts";
-import type { ClientRuntime } from "../client.ts";
 import { saveLocalVote } from "../local-run.ts";
+import type { ClientRuntime } from "../runtime.ts";
 import type { Session } from "./session.ts";
 import { type Attempt, getCurrent, type RunState } from "./state.ts";
 
