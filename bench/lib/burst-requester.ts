@@ -31,7 +31,7 @@ const opened = new Map<number, Hex>();
 async function run(index: number): Promise<void> {
   const files = { "double.js": `print(${index} * 2)` };
   const { jobId, text } = await quorate.runJob(
-    { program: "double.js", files, maxPrice: "150", id: `burst-${index}` },
+    { program: "double.js", files, maxPrice: "1", id: `burst-${index}` },
     {
       signal: AbortSignal.timeout(TIMEOUT_MS),
       onEvent: (event) => {
