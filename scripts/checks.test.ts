@@ -9,7 +9,7 @@ import { findGaps, parsePatch, renderPage as renderAttacks } from "./check-attac
 import { compareInvariants, compareProperties } from "./check-claims.ts";
 import { findDeadDocsPaths, findDeadLinks, findForbidden, findUndocumented, listAnchors } from "./check-docs.ts";
 import { dropGuarded, findTooNew, LINES } from "./check-engines.ts";
-import { findErrorUses, findUnexplained, renderPage } from "./check-errors.ts";
+import { findErrorUses, findUnexplained, findUnknownCodes, renderPage } from "./check-errors.ts";
 import { renderGas, renderQueries, replaceSection } from "./check-figures.ts";
 import { checkImports } from "./check-imports.ts";
 import { checkLicenses, isAllowed } from "./check-licenses.ts";
@@ -374,6 +374,23 @@ describe("TypeScript checks", () => {
         { code: "OTHER_CODE", retryable: true },
         { code: "OWN_CODE", retryable: true },
       ],
+    );
+  });
+
+  it("find a misspelled code wherever an error is compared with it", () => {
+    const file = put(
+      "compared.ts",
+      `declare const error: { code: "ACTOR_ENDED" | (string & {}) };
+      declare const system: { code: string };
+      declare function isQuorateError(value: unknown, code: string): boolean;
+      const LIST = ["ACTOR_ENDED", "LISTED"];
+      export const found = [isQuorateError(error, "GUARDED"), error.code !== "EQUAL", LIST.includes(error.code)];
+      if (system.code === "ENOENT") switch (error.code) { case "CASE": }`,
+    );
+    const findings = findUnknownCodes(loadProgram([file]), [file], ["ACTOR_ENDED"]);
+    assert.deepEqual(
+      findings.map((finding) => finding.split(" ").at(-1)),
+      ["GUARDED", "EQUAL", "LISTED", "CASE"],
     );
   });
 

@@ -38,3 +38,13 @@ test("instanceof accepts errors from a second copy of the module, and still tell
   for (const value of [new Error("a"), { code: "A" }, "A", null, undefined]) assert.deepEqual(classesOf(value), []);
   assert.ok(copy.isQuorateError(new OwnError("A", "a"), "A"));
 });
+
+test("a code types its details, and other errors keep their type", () => {
+  const explain = (error: QuorateError): string =>
+    isQuorateError(error, "FUNDS_MISSING") ? error.details.needed : error.message;
+
+  assert.equal(explain(new RetryableError("FUNDS_MISSING", "", { details: { needed: "2", available: "1" } })), "2");
+  assert.equal(explain(new FatalError("MY_OWN", "own", { details: { needed: 2 } })), "own");
+  // @ts-expect-error: the details of a known code are checked
+  assert.equal(explain(new FatalError("JOB_ALREADY_PAID", "paid", { details: { jobid: "0x01" } })), "paid");
+});

@@ -29,7 +29,7 @@ export function fileSendingStore(folder: string): FileSendingStore {
   return {
     async alone(account, task, signal = new AbortController().signal) {
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      const lock = await waitForLock(() => tryLock(join(folder, account)), PAUSE_MS, signal);
+      const lock = await waitForLock(() => tryLockFile(join(folder, account)), PAUSE_MS, signal);
       try {
         return await task();
       } finally {
@@ -51,7 +51,8 @@ export function fileSendingStore(folder: string): FileSendingStore {
   };
 }
 
-function tryLock(path: string): FileLock | undefined {
+/** Unlike `tryLock`, it leaves the lock files for the next transaction. */
+function tryLockFile(path: string): FileLock | undefined {
   try {
     return lockFile(path);
   } catch (error) {

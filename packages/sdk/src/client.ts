@@ -44,6 +44,8 @@ export type MarketClient = {
   readonly hasExplicitNonces?: boolean;
   /** Pays the gas of wallets that take a paymaster (EIP-5792's `paymasterService`). Others pay their own. */
   readonly paymaster?: Paymaster;
+  /** Writes amounts in error messages, such as `12.5 USDC`. Without it, or if it returns nothing, they're base units. */
+  readonly formatAmount?: ((amount: bigint, token: Address) => string | undefined) | undefined;
 };
 
 /** An ERC-7677 paymaster service. The wallet calls it, so its URL isn't secret. */

@@ -32,6 +32,12 @@ export const client: MarketClient = { public: createPublicClient({ chain, transp
 export const wrong: MarketClient = { ...client, public: wallet };
 `;
 
+const CONNECT = `import { connect, type ConnectOptions } from "quorate/sdk";
+declare const connectOptions: ConnectOptions;
+// @ts-expect-error: a connection is typed, and takes no number as a price
+connect(connectOptions).then((quorate) => quorate.runJob({ program: "a.js", maxPrice: 1 }));
+`;
+
 for (const { file, libraries, maxMegabytes } of [
   { file: "slim", libraries: SDK_LIBRARIES, maxMegabytes: 80 },
   { file: "quorate", libraries: ALL_LIBRARIES, maxMegabytes: 150 },
@@ -95,6 +101,13 @@ for (const { file, libraries, maxMegabytes } of [
       assert.equal(evaluate(program), "42 function undefined\n");
     });
 
+    it("gives connect and its errors to require, on the oldest Node", () => {
+      const program = `import { createRequire } from "node:module";
+        const { connect, isQuorateError } = createRequire(process.cwd() + "/")("quorate/sdk");
+        await connect({}).catch((error) => console.log(isQuorateError(error, "INVALID_OPTIONS")));`;
+      assert.equal(evaluate(program), "true\n");
+    });
+
     it("has every entry point with the recorded exports, on the oldest Node", () => {
       const wanted = entries.map(({ name, subpath, specifier }) => [
         specifier,
@@ -106,7 +119,7 @@ for (const { file, libraries, maxMegabytes } of [
 
     it("has types for every entry point, which accept clients of the project's own viem", () => {
       const lines = entries.map(({ specifier }, index) => `export * as m${index} from "${specifier}";\n`);
-      writeFileSync(join(project, "consumer.ts"), CLIENTS + lines.join(""));
+      writeFileSync(join(project, "consumer.ts"), CLIENTS + lines.join("") + CONNECT);
       const options = consumerOptions(file === "slim" ? "nodenext" : "bundler");
       assert.deepEqual(ourErrors(project, "typescript-native", options, "consumer.ts"), []);
     });

@@ -3,9 +3,9 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "n
 import { join } from "node:path";
 import { after, before, describe, it, type TestContext } from "node:test";
 import { markSignaturesPrivate } from "@quorate/core";
-import { getFunds } from "@quorate/sdk";
+import { connect, deposit, getFunds } from "@quorate/sdk";
 import { packageScript, type RunEvent } from "@quorate/sdk/jobs";
-import { type Connection, type ConnectOptions, connect, type JobRequest, loadProgram } from "@quorate/sdk/node";
+import { type Connection, type ConnectOptions, type JobRequest, loadProgram } from "@quorate/sdk/node";
 import { JsonRpcProvider, Wallet } from "ethers";
 import { createWalletClient, type Hex, http } from "viem";
 import { privateKeyToAccount, toAccount } from "viem/accounts";
@@ -87,7 +87,12 @@ describe("connect", () => {
     assert.equal(await nonce(), sent);
     const onProgress = ({ step }: { step: string }): void =>
       void (step === "waiting" && market.chain.test.mine({ blocks: 1 }));
-    const { text } = await quorate.runJob({ ...draw, draw: { name: "Test raffle", seedFrom: "block", onProgress } });
+    const { text, tables } = await quorate.runJob({
+      ...draw,
+      draw: { name: "Test raffle", seedFrom: "block", onProgress },
+    });
+    assert.match(tables.map(({ file, description }) => `${file}: ${description}`).join(), /^names\.csv: .*3 rows/);
+    assert.deepEqual((await quorate.estimateJob(draw)).tables, tables);
     assert.match(text, /Test.raffle|Test%20raffle/);
     assert.doesNotMatch(text, /rehearsal|0{64}/);
   });
@@ -128,6 +133,18 @@ describe("connect", () => {
     await assert.rejects(quorate.runSeries(series, {} as never), { code: "INVALID_OPTIONS" });
     for (const done of [["2026-02"], []]) assert.deepEqual((await quorate.runSeries(series, options)).done, done);
     assert.deepEqual([certified, money - (await getMoney(quorate))], [["2026-02"], 2_750_000n]);
+  });
+
+  it("takes the settlement fee by either name, and shows a missing balance in tokens", async (t) => {
+    const quorate = await open(t);
+    for (const fee of [{ settlementFee: "0.2" }, { carrierFee: "0.2" }])
+      assert.equal((await quorate.estimateJob({ ...job, ...fee })).options.carrierFee, 200_000n);
+    await assert.rejects(quorate.runJob({ ...job, settlementFee: "0.2", carrierFee: "0.1" }), {
+      code: "INVALID_OPTIONS",
+    });
+
+    const depositing = deposit(quorate.client.client, { token: market.chain.token, amount: 10n ** 24n });
+    await assert.rejects(depositing, { code: "TOKEN_BALANCE_TOO_LOW", message: /but 10{18} \w+ are needed/ });
   });
 
   it("gives each type of amount one meaning, and refuses unknown options", async (t) => {

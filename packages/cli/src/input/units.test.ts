@@ -15,8 +15,8 @@ import {
 
 test("parses durations in s, m, h and d", () => {
   assert.deepEqual(
-    ["90s", "15m", "2h", "1d", "0s", "1.5h", "5 m"].map((text) => parseDuration(text, "--wait")),
-    [90, 900, 7_200, 86_400, 0, 5_400, 300],
+    ["90s", "15m", "2h", "1d", "0s", "1.5h", "5 m", "1.1h", "0.7d"].map((text) => parseDuration(text, "--wait")),
+    [90, 900, 7_200, 86_400, 0, 5_400, 300, 3_960, 60_480],
   );
 });
 

@@ -44,8 +44,12 @@ function parseMeasure(
   if (factor === undefined || readings.length === 0) return undefined;
   const { value, problem } = readNumber(text);
   if (problem !== undefined) return refuse(problem);
-  const measure = Number(value) * factor;
-  return measure >= 0 && (measure > Number.MAX_SAFE_INTEGER || Number.isInteger(measure)) ? measure : undefined;
+
+  // In floating point, 1.1 * 3600 isn't a whole number.
+  const [whole, fraction = ""] = value.split(".");
+  const scale = 10n ** BigInt(fraction.length);
+  const scaled = BigInt(`${whole}${fraction}`) * BigInt(factor);
+  return scaled >= 0n && scaled % scale === 0n ? Number(scaled / scale) : undefined;
 }
 
 /** Formats whole seconds in a form that {@link parseDuration} accepts. */

@@ -95,13 +95,12 @@ export async function repeat(context: Context, program: string, options: RepeatO
         ...publishSeries(folder, series, now, howToCheck(network, "FILE")),
         onEvent(event) {
           if (event.type === "periodDone") output.step(`${event.period}: computed for ${token.format(event.cost)}`);
-          else if (event.type === "periodFailed")
-            output.warn((advise(context, event.error, token, "open") as Error).message);
+          else if (event.type === "periodFailed") output.warn((advise(context, event.error, "open") as Error).message);
           else call.onEvent?.(event);
         },
       },
     ).catch((error: unknown) => {
-      throw advise(context, error, token, "open");
+      throw advise(context, error, "open");
     });
     const idle = Object.keys(missing).length === 0 ? "Nothing was due." : "There's no new data yet.";
     output.result({ folder, done, missing }, [

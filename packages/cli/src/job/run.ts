@@ -50,6 +50,7 @@ export async function requestJob(context: Context, program: string, options: Req
   context.output.progress("uploading the package and publishing the request");
   const run = await startRun(await getJobClient(context, { signs: true }), parameters, {
     signal: context.signal,
+    diagnose: { format: token.format },
     onEvent: showEvents(context, token),
   }).catch((error: unknown) => {
     throw context.signal.aborted ? stoppedEarly() : error;
@@ -131,7 +132,7 @@ export async function openJob(context: Context, job: string, options: OpenOption
   const call = getRunOptions(context, token, { ...options, public: isPublic }, "open");
   context.output.progress(describeOffersWait(context, parseWait(options)));
   const opened = await openRequestedJob(client, jobId, call).catch((error: unknown) => {
-    throw withResumeHint(context, advise(context, error, token, "open"), "open", `job open ${jobId}`);
+    throw withResumeHint(context, advise(context, error, "open"), "open", `job open ${jobId}`);
   });
   context.output.result(opened, [`Next: ${context.next(`job watch ${shortId(jobId)}`)}`]);
 }
@@ -281,7 +282,7 @@ async function followRun(
     await reportDishonestProviders(context, result.run.attempts, options);
   } catch (error) {
     if (error instanceof OutputLost) return;
-    if (jobId === undefined) throw context.signal.aborted ? stoppedEarly() : advise(context, error, token, "resume");
+    if (jobId === undefined) throw context.signal.aborted ? stoppedEarly() : advise(context, error, "resume");
     const saved = context.signal.aborted ? undefined : await findRun(client.runStore, jobId);
     if (saved !== undefined && isFinalError(error)) {
       forgetRun(context.home, jobId);
@@ -289,7 +290,7 @@ async function followRun(
     }
     await reportDishonestProviders(context, saved?.attempts ?? [], options);
     const out = options.out === undefined ? "" : ` --out ${shellWord(options.out)}`;
-    throw withResumeHint(context, advise(context, error, token, "resume"), part, `job resume ${jobId}${out}`);
+    throw withResumeHint(context, advise(context, error, "resume"), part, `job resume ${jobId}${out}`);
   }
 }
 
@@ -384,25 +385,15 @@ export async function getJobToken(context: Context, jobId: Hex): Promise<Token> 
 }
 
 /** Formats the amounts in an SDK error, and adds the command that resumes. */
-export function advise(context: Context, error: unknown, token: Token, again: "open" | "resume"): unknown {
-  if (!isQuorateError(error) || !["TOO_FEW_OFFERS", "FUNDS_MISSING", "BUDGET_TOO_LOW"].includes(error.code))
-    return error;
-  const { jobId, needed, available, maxTotal } = error.details ?? {};
-  const format = (amount: unknown): string => token.format(BigInt(String(amount)));
-  if (error.code === "BUDGET_TOO_LOW") {
-    return reword(
-      error,
-      `The first panel alone can cost ${format(needed)}, and --max-total is ${format(maxTotal)}. ` +
-        "You haven't paid. Raise it, or lower --price.",
-    );
-  }
-  const next = context.next(`job ${again} ${shortId(jobId as Hex)}`);
-  if (error.code === "TOO_FEW_OFFERS") return reword(error, `${error.message} Look again with ${next}`);
-  return reword(
-    error,
-    `The job can need ${format(needed)}, and you have ${format(available)}, so no provider will answer. ` +
-      `You haven't paid for it. Get more, then continue with ${next}, or ask for less.`,
-  );
+export function advise(context: Context, error: unknown, again: "open" | "resume"): unknown {
+  if (isQuorateError(error, "BUDGET_TOO_LOW")) return reword(error, `${error.message} See --max-total and --price.`);
+  if (!isQuorateError(error, "TOO_FEW_OFFERS") && !isQuorateError(error, "FUNDS_MISSING")) return error;
+
+  const { jobId } = error.details;
+  if (jobId === undefined) return error;
+
+  const next = context.next(`job ${again} ${shortId(jobId)}`);
+  return reword(error, `${error.message} ${error.code === "TOO_FEW_OFFERS" ? "Look again" : "Continue"} with ${next}`);
 }
 
 function reword(error: QuorateError, message: string, details: Readonly<Record<string, string>> = {}): QuorateError {

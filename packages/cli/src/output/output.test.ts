@@ -27,12 +27,6 @@ test("with --json, stdout gets one line and everything else goes to stderr", () 
   assert.deepEqual(err, ["• first\n", "… waiting\n", "! careful\n"]);
 });
 
-test("advice for SDK users is left out of CLI messages", () => {
-  const { output, err } = streams(false, { colors: false });
-  output.failure(new FatalError("VALIDITY_OVERLAPS", "Repeat with --add-up (in code: `addUp`)."));
-  assert.deepEqual(err, ["VALIDITY_OVERLAPS: Repeat with --add-up.\n"]);
-});
-
 test("without a terminal, lines are plain and repeated progress is printed once", () => {
   const { output, out, err } = streams(false);
   output.progress("waiting");

@@ -5,9 +5,6 @@ import { isQuorateError, visibleText } from "@quorate/core";
 import pc from "picocolors";
 import { packageFolder } from "../paths.ts";
 
-/** Advice in an error message that only applies to SDK callers. */
-const SDK_ADVICE = / \(in code: [^)]*\)/g;
-
 /** Where a command writes its progress and its result. */
 export type Output = {
   /** True with `--json`: {@link Output.result} prints one JSON line. */
@@ -110,7 +107,7 @@ export function createOutput(options: OutputOptions): Output {
         return;
       }
       const { code, message, causes = [], docs } = describeError(error);
-      stderr.write(`${colors.red(code)}: ${visibleText(message.replaceAll(SDK_ADVICE, ""))}\n`);
+      stderr.write(`${colors.red(code)}: ${visibleText(message)}\n`);
       for (const cause of causes) stderr.write(`  because: ${visibleText(cause)}\n`);
       const page = docs === undefined ? undefined : findManualPage(docs);
       if (page !== undefined) stderr.write(`  see: ${page}\n`);

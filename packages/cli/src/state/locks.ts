@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { getChainTimeouts } from "@quorate/chain";
-import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
+import { FatalError, isQuorateError, RetryableError, waitForLock } from "@quorate/core";
 import { type FileLock, lockFile } from "@quorate/service";
 import type { Network } from "./config.ts";
 
@@ -36,11 +36,10 @@ export async function withStateLock<T>(
   mkdirSync(home, { recursive: true, mode: 0o700 });
   const deadline = performance.now() + timeoutMs;
   let isTold = false;
-  for (;;) {
-    signal.throwIfAborted();
-    let lock: FileLock | undefined;
+
+  const tryLock = (): FileLock | undefined => {
     try {
-      lock = lockFile(join(home, "sending"));
+      return lockFile(join(home, "sending"));
     } catch (error) {
       if (isQuorateError(error, "LOCK_UNAVAILABLE")) throw error;
       if (!isQuorateError(error, "ALREADY_RUNNING")) {
@@ -60,16 +59,17 @@ export async function withStateLock<T>(
         );
       }
     }
-    if (lock !== undefined) {
-      try {
-        return await body();
-      } finally {
-        lock.close();
-      }
-    }
+
     if (!isTold) onWait();
     isTold = true;
-    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+    return undefined;
+  };
+
+  const lock = await waitForLock(tryLock, POLL_INTERVAL_MS, signal);
+  try {
+    return await body();
+  } finally {
+    lock.close();
   }
 }
 

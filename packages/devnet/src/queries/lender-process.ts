@@ -72,7 +72,7 @@ async function run(lender: Lender, command: LenderCommand, signal: AbortSignal):
 
 async function ask(
   { queries, store }: Lender,
-  command: Extract<LenderCommand, { type: "run" }>,
+  { type: _, ...command }: Extract<LenderCommand, { type: "run" }>,
   signal: AbortSignal,
 ): Promise<LenderEvent> {
   const tell = (event: LenderEvent): void => void process.send?.(event);

@@ -81,7 +81,7 @@ export function applyRegistration(state: State, command: RegisterCommand): Regis
     if (near !== undefined)
       throw new FatalError(
         "SUBJECT_SIMILAR",
-        `Nobody has the reference "${reference}", but somebody has "${near.reference}". Use that one, or add --new if this is another person (in code: the option \`isNew\`).`,
+        `Nobody has the reference "${reference}", but somebody has "${near.reference}". Use that one, or add --new if this is another person.`,
         { docsPath: "operate/data-provider.md#subjects" },
       );
     const found = subjects.upsert(reference, papers, { correct, respell: correct });

@@ -230,7 +230,7 @@ export function createSubjects({ db, vault }: State): Subjects {
       if (hasNewPapers && !correct)
         throw new FatalError(
           "PAPERS_DIFFER",
-          `${describeDifference(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct (in code: the mode or option \`correct\`).`,
+          `${describeDifference(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct.`,
           { docsPath: "operate/data-provider.md#subjects" },
         );
       const isKnown = differing !== undefined && differing.length <= 1;
@@ -239,7 +239,7 @@ export function createSubjects({ db, vault }: State): Subjects {
       if (correct === "samePerson" && !isKnown && old === undefined && existing.person !== NOBODY)
         throw new FatalError(
           "PAPERS_DIFFER",
-          `"${reference}" would become somebody else: ${describeDifference(differing).replace(/^./, (letter) => letter.toLowerCase())} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference (in code: \`newPapers\`). To store the others meanwhile, use --leave-out.`,
+          `"${reference}" would become somebody else. ${describeDifference(differing)} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference. To store the others meanwhile, use --leave-out.`,
           { docsPath: "operate/data-provider.md#import" },
         );
       const isCutOff =

@@ -3,6 +3,7 @@ import { RetryableError } from "@quorate/core";
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client.ts";
 import { type ContractRefused, toContractError } from "../errors.ts";
+import { describeAmount } from "../internal/describe-amount.ts";
 import { requireAccount, sendCall } from "../internal/send-call.ts";
 import { createEncoder, type Encode } from "../internal/write-action.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
@@ -55,7 +56,8 @@ export async function deposit(client: MarketClient, parameters: DepositParameter
   if (allowance < amount) {
     throw new RetryableError(
       "TOKEN_ALLOWANCE_TOO_LOW",
-      `The market may take ${allowance} base units of ${token}, but ${amount} are needed. Call \`approveToken\` first.`,
+      `The market may take ${describeAmount(client, allowance, token)}, ` +
+        `but ${describeAmount(client, amount, token)} are needed. Call \`approveToken\` first.`,
       { details: { found: allowance.toString(), required: amount.toString(), token } },
     );
   }
@@ -86,7 +88,8 @@ export async function requireTokens(
   if (balance < amount) {
     throw new RetryableError(
       "TOKEN_BALANCE_TOO_LOW",
-      `${payer} holds ${balance} base units of ${token}, but ${amount} are needed. ` +
+      `${payer} holds ${describeAmount(client, balance, token)}, ` +
+        `but ${describeAmount(client, amount, token)} are needed. ` +
         "Get more tokens, or ask for less: a lower maximum price, or fewer providers.",
       { details: { found: balance.toString(), required: amount.toString(), token } },
     );

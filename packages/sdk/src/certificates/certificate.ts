@@ -179,7 +179,7 @@ export function parseCertificate(text: string): Certificate {
     checkRequest(certificate.request, ANY_WINDOW);
   } catch (cause) {
     if (!isQuorateError(cause)) throw cause;
-    throw invalid(`no job can have this request. ${cause.message.replace(/\.$/, "")}`);
+    throw invalid("no job can have this request", cause);
   }
   return certificate;
 }
@@ -197,6 +197,7 @@ function listInvalidFields({ issues }: z.core.$ZodError): string {
   return [...new Set(fields)].join(", ");
 }
 
-function invalid(what: string): FatalError {
-  return new FatalError("CERTIFICATE_INVALID", `This isn't a certificate of a result: ${what}.`);
+function invalid(what: string, cause?: Error): FatalError {
+  const reason = cause === undefined ? "" : ` ${cause.message}`;
+  return new FatalError("CERTIFICATE_INVALID", `This isn't a certificate of a result: ${what}.${reason}`);
 }

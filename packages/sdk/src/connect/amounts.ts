@@ -69,3 +69,13 @@ export function toBaseUnits(amount: unknown, name: string, { symbol, decimals }:
 export function formatAmount(amount: bigint, { symbol, decimals }: Token): string {
   return `${formatUnits(amount, decimals)} ${symbol}`;
 }
+
+/** A client whose errors show amounts of the connection's token in whole tokens. */
+export function withTokenFormat(client: MarketClient, token: Token | undefined): MarketClient {
+  if (token === undefined) return client;
+  return {
+    ...client,
+    formatAmount: (amount, address) =>
+      isAddressEqual(address, token.address) ? formatAmount(amount, token) : undefined,
+  };
+}

@@ -9,7 +9,7 @@ import type { Network } from "../network.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { type AccountFolder, createAccountFolder, getDefaultRoot } from "./account-folders.ts";
 import { openSendingStore } from "./account-journal.ts";
-import { loadToken, type Token } from "./amounts.ts";
+import { loadToken, type Token, withTokenFormat } from "./amounts.ts";
 import { findNetwork, getDefaultHome } from "./find-network.ts";
 import { checkOptions } from "./options.ts";
 import { deriveStoreSecrets, toStoreKey } from "./store-secrets.ts";
@@ -103,7 +103,8 @@ export async function createContext(options: ConnectOptions): Promise<Connection
   const owner = { account: wallet.account.address, fromBlock: network.fromBlock };
   const folder = await createAccountFolder(root, reader.jobs, owner);
   const sending = openSendingStore(stateFolder, folder, options.directory === undefined ? undefined : folder.path);
-  const connection = withSigner(reader, { wallet, sending, paymaster });
+  const jobs = withTokenFormat(reader.jobs, token);
+  const connection = withSigner({ ...reader, jobs }, { wallet, sending, paymaster });
 
   const secrets = passphrase === undefined ? await deriveStoreSecrets(connection.jobs, folder.path, warn) : [];
   const key = secrets[0] && toStoreKey(secrets[0]);

@@ -22,7 +22,9 @@ export type JobRequest = ProgramSource &
     readonly maxTotal?: Amount | undefined;
     /** What each provider locks. Default: the maximum price. */
     readonly bond?: Amount | undefined;
-    /** Settlement fee. Default: 5% of the maximum price. */
+    /** What whoever settles the job gets. Default: 5% of the maximum price. */
+    readonly settlementFee?: Amount | undefined;
+    /** @deprecated Use `settlementFee`. */
     readonly carrierFee?: Amount | undefined;
     /**
      * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. Default true.

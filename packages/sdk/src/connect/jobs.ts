@@ -1,8 +1,10 @@
 import { isLocalChain } from "@quorate/chain";
 import { FatalError, type Hex, type Package, programHashOf } from "@quorate/core";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
+import { describeReport } from "@quorate/tables";
 import { drawSeed } from "../draws/draw-seed.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
+import { pickOptions } from "../internal/check-arguments.ts";
 import { requireDistinctFiles } from "../jobs/batch/files.ts";
 import { runBatch } from "../jobs/batch/run-batch.ts";
 import type { BatchOptions } from "../jobs/batch/types.ts";
@@ -10,6 +12,7 @@ import { cancelJob } from "../jobs/cancel-job.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { estimateJob, type JobEstimate } from "../jobs/estimate.ts";
 import { requireSuccess, runLocally } from "../jobs/local-run.ts";
+import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { runJob } from "../jobs/run-job.ts";
 import { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "../jobs/run-series.ts";
 import type { RunOptions, RunOutput, RunSnapshot } from "../jobs/types.ts";
@@ -25,7 +28,15 @@ import type { JobOptions } from "../requester/job-options.ts";
 import { type Amount, formatAmount, requireToken, toBaseUnits } from "./amounts.ts";
 import { type BatchResult, decodeResults, previewTasks } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
-import type { BatchRequest, EstimateRequest, JobRequest, SeriesRequest, WithWarnings } from "./job-request.ts";
+import type {
+  BatchRequest,
+  EstimateRequest,
+  JobRequest,
+  SeriesRequest,
+  TableReading,
+  WithTables,
+  WithWarnings,
+} from "./job-request.ts";
 import { checkOptions } from "./options.ts";
 import {
   batchOptionsSchema,
@@ -42,7 +53,10 @@ import { requireTrust } from "./trust.ts";
 /** The calls of a connection that take a program and its files. */
 export type JobCalls = {
   /** Estimates what `runJob` would cost, from the terms that trusted providers publish. It uploads and pays nothing. */
-  estimateJob(request: EstimateRequest, options?: Pick<RunOptions, "signal">): Promise<JobEstimate & WithWarnings>;
+  estimateJob(
+    request: EstimateRequest,
+    options?: Pick<RunOptions, "signal">,
+  ): Promise<JobEstimate & WithWarnings & WithTables>;
   /**
    * Runs a program with several providers, and returns its checked result. After a crash or an abort, the same call
    * continues, and pays for no job twice.
@@ -50,20 +64,20 @@ export type JobCalls = {
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `USAGE_DRAW`; what `fetchOrigins`,
    *   `loadProgram` and `runJob` throw.
    */
-  runJob(request: JobRequest, options?: RunOptions): Promise<RunOutput & WithWarnings>;
+  runJob(request: JobRequest, options?: RunOptions): Promise<RunOutput & WithWarnings & WithTables>;
   /**
    * Runs a program once for each task. The same call continues an interrupted batch, and pays for no job twice.
    *
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`, `TRUST_MISSING`, `PREVIEW_FAILED`; what `loadProgram` and
    *   `runBatch` throw.
    */
-  runBatch(request: BatchRequest, options?: BatchOptions): Promise<BatchResult & WithWarnings>;
+  runBatch(request: BatchRequest, options?: BatchOptions): Promise<BatchResult & WithWarnings & WithTables>;
   /**
    * Runs and certifies a job for each period up to now that has data and no certificate. Call it from a timer.
    *
    * @throws FatalError `INVALID_OPTIONS`, `USAGE_AMOUNT`; what `runSeries` throws.
    */
-  runSeries(request: SeriesRequest, options: SeriesOptions): Promise<SeriesOutput>;
+  runSeries(request: SeriesRequest, options: SeriesOptions): Promise<SeriesOutput & WithTables>;
   /**
    * Cancels an unpaid request, so that providers release their offers.
    *
@@ -83,19 +97,24 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       checkOptions("estimateJob", jobSchema, request);
       const terms = parseTerms(context, request);
       const price = request.maxPrice === undefined ? {} : parsePrice(context, request);
-      const { pkg, warnings } = await load(context, client, request, { signal: options?.signal });
-      const parameters = { ...request, ...terms, options: { ...terms.options, ...price }, package: pkg };
-      return { ...(await estimateJob(client, parameters, options)), warnings };
+      const { pkg, warnings, tables } = await load(context, client, request, { signal: options?.signal });
+      const parameters = {
+        ...pickOptions(request, RUN_PARAMETERS),
+        ...terms,
+        options: { ...terms.options, ...price },
+        package: pkg,
+      };
+      return { ...(await estimateJob(client, parameters, options)), warnings, tables };
     },
     async runJob(request, options = {}) {
       checkOptions("runJob", jobSchema, request);
       checkOptions("runJob", runOptionsSchema, options);
-      const parameters = { ...request, ...parsePricedTerms(context, request) };
+      const parameters = { ...pickOptions(request, RUN_PARAMETERS), ...parsePricedTerms(context, request) };
       if (request.draw !== undefined) requireOriginBlocks(request.origins ?? [], "A draw");
-      const { pkg, warnings, snapshot } = await load(context, client, request, { signal: options.signal });
+      const { pkg, warnings, tables, snapshot } = await load(context, client, request, { signal: options.signal });
       const seeded = await withSeed(context, client, pkg, request, options);
       const running = runJob(client, { ...parameters, package: seeded, snapshot }, { ...defaults, ...options });
-      return { ...(await running), warnings };
+      return { ...(await running), warnings, tables };
     },
     async runBatch(request, options = {}) {
       checkOptions("runBatch", batchSchema, request);
@@ -115,23 +134,34 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
         request.localRun === false
           ? undefined
           : await previewTasks(client, { ...pkg, tasks }, { warn, signal: options.signal });
-      const parameters = { ...request, ...terms, package: pkg, tasks, perJob: request.perJob ?? fitting };
-      return { ...decodeResults(await runBatch(client, parameters, { diagnose, ...options })), warnings };
+      const parameters = {
+        ...pickOptions(request, BATCH_PARAMETERS),
+        ...terms,
+        package: pkg,
+        tasks,
+        perJob: request.perJob ?? fitting,
+      };
+      const batch = await runBatch(client, parameters, { diagnose, ...options });
+      return { ...decodeResults(batch), warnings, tables: loaded.tables };
     },
     cancelJob: (jobId, options) => cancelJob(client, jobId, options),
     async runSeries(request, options) {
       checkOptions("runSeries", seriesSchema, request);
       checkOptions("runSeries", seriesOptionsSchema, options);
       const budget = toBaseUnits(request.budget, "budget", requireToken(context.token));
+      const tables: TableReading[] = [];
       const getJob: SeriesParameters["getJob"] = async (period) => {
         const job = await request.getJob(period);
         if (job === undefined) return undefined;
         checkOptions("runSeries", periodSchema, job);
         const terms = parsePricedTerms(context, job);
-        const { manifest, files } = (await load(context, client, job, { rehearse: false, signal: options.signal })).pkg;
-        return { ...job, ...terms, package: { manifest, files } };
+        const loaded = await load(context, client, job, { rehearse: false, signal: options.signal });
+        tables.push(...loaded.tables.map((table) => ({ ...table, period })));
+        const { manifest, files } = loaded.pkg;
+        return { ...pickOptions(job, RUN_PARAMETERS), ...terms, package: { manifest, files } };
       };
-      return runSeries(client, { ...request, budget, getJob }, { ...defaults, ...options });
+      const series = await runSeries(client, { ...request, budget, getJob }, { ...defaults, ...options });
+      return { ...series, tables };
     },
   };
 }
@@ -141,10 +171,16 @@ type Terms = { readonly options: Omit<JobOptions, "priceCeiling">; readonly maxT
 function parseTerms(context: ConnectionContext, request: EstimateRequest): Terms {
   requireTrust(context.trustPolicy);
   const token = requireToken(context.token);
-  const parse = (name: "bond" | "carrierFee" | "maxTotal"): bigint | undefined =>
+  const parse = (name: "bond" | "settlementFee" | "carrierFee" | "maxTotal"): bigint | undefined =>
     request[name] === undefined ? undefined : toBaseUnits(request[name], name, token);
+
+  const carrierFee = parse("carrierFee");
+  const settlementFee = parse("settlementFee") ?? carrierFee;
+  if (carrierFee !== undefined && carrierFee !== settlementFee)
+    throw new FatalError("INVALID_OPTIONS", "carrierFee is the old name of settlementFee. Pass only settlementFee.");
+
   const unchanged = Object.entries(request).filter(([name]) => TERM_NAMES.includes(name));
-  const given = [...unchanged, ["bond", parse("bond")], ["carrierFee", parse("carrierFee")]];
+  const given = [...unchanged, ["bond", parse("bond")], ["carrierFee", settlementFee]];
   const options = Object.fromEntries(given.filter(([, value]) => value !== undefined));
   return { options: { ...options, token: token.address }, maxTotal: parse("maxTotal") };
 }
@@ -170,7 +206,7 @@ async function load(
     rehearse = true,
     signal,
   }: { hasTasks?: boolean; rehearse?: boolean } & Pick<RunOptions, "signal">,
-): Promise<{ readonly pkg: LoadedProgram; readonly snapshot: RunSnapshot | undefined } & WithWarnings> {
+): Promise<{ readonly pkg: LoadedProgram; readonly snapshot: RunSnapshot | undefined } & WithWarnings & WithTables> {
   const { origins, originRpc: rpc, id } = request;
   const originWarnings: string[] = [];
   const onWarning = (message: string): void => {
@@ -193,7 +229,9 @@ async function load(
       : []),
   ];
   for (const warning of warnings) warn(warning);
-  return { pkg, warnings: [...originWarnings, ...warnings], snapshot: fetched?.snapshot };
+
+  const tables = (pkg.tables ?? []).map((table) => ({ ...table, description: describeReport(table) }));
+  return { pkg, tables, warnings: [...originWarnings, ...warnings], snapshot: fetched?.snapshot };
 }
 
 /** Replaces a placeholder seed with a real one. Other packages are returned unchanged. */

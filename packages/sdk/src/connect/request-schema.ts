@@ -71,6 +71,7 @@ const COMMON_SHAPE = {
   maxPrice: amount,
   maxTotal: amount,
   bond: amount,
+  settlementFee: amount,
   carrierFee: amount,
   replication: z.enum(["majority", "two-first"]).optional(),
   secondPanel: flag,

@@ -3,6 +3,7 @@ import { isQuorateError } from "@quorate/core";
 import { type DrawId, type FixedDraw, formatSeedSource } from "@quorate/programs";
 import { sha256, stringToHex } from "viem";
 import type { MarketClient } from "../client.ts";
+import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { awaitBlock, awaitRound } from "./await-seed.ts";
 import { commitDraw } from "./commit-draw.ts";
 import { parseDrawName } from "./draw-name.ts";
@@ -38,6 +39,19 @@ export type DrawSeedErrorType =
   | FixDrawErrorType
   | { readonly code: "DRAW_NAME_INVALID" | "DRAW_REGISTRY_MISSING" | "BEACON_UNREACHABLE" };
 
+const PARAMETERS: OptionNames<DrawSeedParameters> = {
+  draw: true,
+  name: true,
+  label: true,
+  nothingIsPending: true,
+  seedFrom: true,
+  beaconRelays: true,
+  confirmations: true,
+  timeoutMs: true,
+  signal: true,
+  onProgress: true,
+};
+
 /**
  * Commits to a draw on chain, waits for its seed, and verifies it. An account gets one seed per name, however often
  * and from whichever machine it asks. A list that `fixDraw` locked under the same label keeps its seed.
@@ -49,6 +63,8 @@ export type DrawSeedErrorType =
  * ```
  */
 export async function drawSeed(client: MarketClient, parameters: DrawSeedParameters): Promise<DrawSeedReturnType> {
+  checkArguments("drawSeed", { parameters: [parameters, PARAMETERS] }, ["confirm"]);
+
   const { draw, name, label = "", seedFrom, onProgress } = parameters;
   const id: DrawId =
     name === undefined

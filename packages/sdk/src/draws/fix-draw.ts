@@ -4,6 +4,7 @@ import { type Address, type Hex, sha256, stringToHex } from "viem";
 import * as z from "zod";
 import type { ReadErrorType, WriteErrorCode } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
+import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { findReceipt } from "../internal/find-receipt.ts";
 import { findMinedByNonce } from "../internal/is-replaced.ts";
 import { locateJournal } from "../internal/nonce-lock.ts";
@@ -76,6 +77,14 @@ const noteSchema = z.object({
 /** How many of the account's later transactions to search for a note that the wallet never confirmed. */
 const MAX_SCANNED_TRANSACTIONS = 32;
 
+const PARAMETERS: OptionNames<FixDrawParameters> = {
+  draw: true,
+  name: true,
+  signal: true,
+  timeoutMs: true,
+  nothingIsPending: true,
+};
+
 /**
  * Locks a draw on chain before anyone can know its seed, which {@link readDraw} then reads. A list gets exactly one
  * seed, even across crashes and repeated calls, because anyone who could retry could choose the winners.
@@ -86,10 +95,10 @@ const MAX_SCANNED_TRANSACTIONS = 32;
  * @throws A {@link FixDrawErrorType}. `DRAW_FIXED` if the list was already locked with another program or other
  *   settings. `TRANSACTION_UNKNOWN` if the transaction may still be mined.
  */
-export async function fixDraw(
-  client: MarketClient,
-  { draw, name = "", signal, timeoutMs, nothingIsPending }: FixDrawParameters,
-): Promise<FixDrawReturnType> {
+export async function fixDraw(client: MarketClient, parameters: FixDrawParameters): Promise<FixDrawReturnType> {
+  checkArguments("fixDraw", { parameters: [parameters, PARAMETERS] }, ["confirm"]);
+  const { draw, name = "", signal, timeoutMs, nothingIsPending } = parameters;
+
   const { address } = requireAccount(client);
   const { store, memory } = await locate(client, draw.list, name);
   const text = drawNote(draw);

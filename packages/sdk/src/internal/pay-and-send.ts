@@ -7,6 +7,7 @@ import { getAccount } from "../actions/get-account.ts";
 import type { EncodedCall, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { drain, withBalanceLock } from "./balance-lock.ts";
+import { describeAmount } from "./describe-amount.ts";
 import { encodeMulticall } from "./encode-multicall.ts";
 import type { NonceLock } from "./nonce-lock.ts";
 import { read } from "./read.ts";
@@ -143,7 +144,8 @@ async function payUnderLock<Purpose extends string>(
   if (funding === "none") {
     throw new RetryableError(
       "FUNDS_MISSING",
-      `${needed} base units are needed, but the account's available balance is ${free}. Deposit ${amount} first.`,
+      `${describeAmount(client, needed, token)} are needed, ` +
+        `but the account's available balance is ${describeAmount(client, free, token)}. Deposit the rest first.`,
       {
         details: {
           needed: needed.toString(),

@@ -6,6 +6,7 @@ import { getDefaultWindows } from "../requester/job-options.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../requester/list-providers.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { JobClient } from "./client.ts";
+import { BATCH_PARAMETERS, checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "./option-names.ts";
 import { type CostEstimate, estimateCost, type RunTerms, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
 import type { RunParameters } from "./types.ts";
 
@@ -41,8 +42,13 @@ const TIMEOUT_MS = 5_000;
 export async function estimateJob(
   client: Pick<JobClient, "relays" | "trustPolicy" | "clock">,
   { package: { manifest, files }, ...parameters }: EstimateParameters,
-  { signal }: { readonly signal?: AbortSignal | undefined } = {},
+  call: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<JobEstimate> {
+  // It takes the arguments of the run or batch that it estimates.
+  const names = { ...RUN_PARAMETERS, ...BATCH_PARAMETERS, jobs: true };
+  checkJobArguments("estimateJob", [parameters, names], [call, RUN_OPTIONS]);
+  const { signal } = call;
+
   const timeout = AbortSignal.timeout(TIMEOUT_MS);
   const providers = await listProviders(client.relays, {
     signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),

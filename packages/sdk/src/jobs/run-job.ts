@@ -1,5 +1,6 @@
 import { isQuorateError, readProgramResult } from "@quorate/core";
 import type { Hex } from "viem";
+import { checkArguments } from "../internal/check-arguments.ts";
 import { encodeFiles } from "../internal/encode-files.ts";
 import { requireRecord } from "../requester/recover-job.ts";
 import { resolveVia } from "../requester/resolve-via.ts";
@@ -17,6 +18,7 @@ import { type Attempt, getCurrent, getDishonest, getSpent, lowerLimits, type Run
 import type { CheckedResult } from "./get-job-result.ts";
 import { adoptJob, createJobSession, hasLocalResult } from "./job-session.ts";
 import { requireOutput, requireSuccess, runLocally } from "./local-run.ts";
+import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "./option-names.ts";
 import { resolveRunTerms } from "./prices.ts";
 import { findRun } from "./run-record.ts";
 import { getRuntime } from "./runtime.ts";
@@ -37,7 +39,13 @@ type JobSession = Session<CheckedResult>;
  *   `TOO_FEW_OFFERS`, `RUN_DECLINED`. Without a result: `JOB_FAILED`, `JOB_INCONCLUSIVE`, `JOB_REPORTED`,
  *   `RESULT_WRONG`. After any RetryableError, call again.
  */
-export function runJob(client: JobClient, parameters: RunParameters, options: RunOptions = {}): Promise<RunOutput> {
+export async function runJob(
+  client: JobClient,
+  parameters: RunParameters,
+  options: RunOptions = {},
+): Promise<RunOutput> {
+  checkJobArguments("runJob", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
+
   return withJob(client, parameters, options, async (session) => {
     if (isNew(session)) await requireTakers(client, parameters.package, session.options, options);
     return finishJob(session, options);
@@ -45,7 +53,9 @@ export function runJob(client: JobClient, parameters: RunParameters, options: Ru
 }
 
 /** The first half of {@link runJob}: it publishes the request, and pays nothing. {@link resumeRun} does the rest. */
-export function startRun(client: JobClient, parameters: RunParameters, options: RunOptions = {}): Promise<Run> {
+export async function startRun(client: JobClient, parameters: RunParameters, options: RunOptions = {}): Promise<Run> {
+  checkJobArguments("startRun", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
+
   return withJob(client, parameters, options, async (session) => {
     if (isNew(session)) await publishPart(session, 0, session.options, "first");
     return toRun(session.state);
@@ -53,7 +63,9 @@ export function startRun(client: JobClient, parameters: RunParameters, options: 
 }
 
 /** Like {@link startRun} for a new run that is resumed at once, and so has to pass the checks of {@link runJob}. */
-export function startCheckedRun(client: JobClient, parameters: RunParameters, options: RunOptions): Promise<Hex> {
+export async function startCheckedRun(client: JobClient, parameters: RunParameters, options: RunOptions): Promise<Hex> {
+  checkJobArguments("runSeries", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
+
   return withJob(client, parameters, options, async (session) => {
     await requireTakers(client, parameters.package, session.options, options);
     await requireFunds(session, session.options, undefined);
@@ -68,6 +80,8 @@ export function startCheckedRun(client: JobClient, parameters: RunParameters, op
  * @throws RetryableError `RUN_LOCKED` while another call has the run; what {@link runJob} throws.
  */
 export async function resumeRun(client: JobClient, jobId: Hex, options: RunOptions = {}): Promise<RunOutput> {
+  checkArguments("resumeRun", { options: [options, RUN_OPTIONS] });
+
   options.signal?.throwIfAborted();
   const adopted = adoptJob(await requireRecord(getContext(client), jobId));
   const { key } = (await findRun(client.runStore, jobId)) ?? adopted;

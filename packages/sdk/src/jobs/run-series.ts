@@ -3,6 +3,7 @@ import type { Address, Hex } from "viem";
 import type { Certificate, CertificateShows } from "../certificates/certificate.ts";
 import { type CheckedCertificate, checkCertificate } from "../certificates/check-certificate.ts";
 import { getMarketDomain } from "../client.ts";
+import { checkArguments, type OptionNames, pickOptions } from "../internal/check-arguments.ts";
 import { uniqueAddresses } from "../requester/gather-offers.ts";
 import { readPaymentStatus } from "../requester/unpaid.ts";
 import { getMaxJobCost } from "./budget.ts";
@@ -11,6 +12,7 @@ import { formatAmount } from "./engine/checks.ts";
 import { requireLock } from "./engine/claim.ts";
 import { hashForAccount } from "./engine/identity.ts";
 import { getJobResult } from "./get-job-result.ts";
+import { RUN_OPTIONS } from "./option-names.ts";
 import { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
 import { resolveRunTerms } from "./prices.ts";
 import { resumeRun, startCheckedRun } from "./run-job.ts";
@@ -64,6 +66,15 @@ export type SeriesOutput = { readonly done: readonly string[]; readonly missing:
 /** How far an RPC endpoint may be behind the one that told the time. A timer can wait that long to be sure. */
 const MAX_LAG_S = 600;
 
+const PARAMETERS: OptionNames<SeriesParameters> = {
+  id: true,
+  every: true,
+  from: true,
+  budget: true,
+  shows: true,
+  getJob: true,
+};
+
 /**
  * Runs and certifies a job for each period up to now that has data and no certificate. It returns when nothing is left
  * to do, so call it from a timer. A period without a result is tried again by the next call, within its budget, and
@@ -76,6 +87,9 @@ export async function runSeries(
   parameters: SeriesParameters,
   options: SeriesOptions,
 ): Promise<SeriesOutput> {
+  const optionNames: OptionNames<SeriesOptions> = { ...RUN_OPTIONS, onCertificate: true, store: true };
+  checkArguments("runSeries", { parameters: [parameters, PARAMETERS], "last argument": [options, optionNames] });
+
   const { client: market, runStore, requester, clock = systemClock } = client;
   const { every, budget, shows = "result" } = parameters;
   const key = `series-${hashForAccount(client, parameters.id)}`;
@@ -93,7 +107,10 @@ export async function runSeries(
     let failure: QuorateError | undefined;
     for (const period of listPeriods(every, state.from, getPeriod(every, clock.now()))) {
       if (state.periods[period]?.state === "certified") continue;
-      const call = { ...options, onEvent: (event: RunEvent) => options.onEvent?.({ ...event, period }) };
+      const call = {
+        ...pickOptions(options, RUN_OPTIONS),
+        onEvent: (event: RunEvent) => options.onEvent?.({ ...event, period }),
+      };
       try {
         const outcome = await runPeriod(state.periods[period], {
           async request(spent) {

@@ -4,6 +4,7 @@ import { encodeFunctionData, type Hex, isAddressEqual } from "viem";
 import { getJob } from "../actions/get-job.ts";
 import { encodeSettleJob } from "../actions/settle-job.ts";
 import { ContractRefused } from "../errors.ts";
+import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { type BlockHead, getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
 import { hasAddress } from "../requester/gather-offers.ts";
@@ -27,6 +28,32 @@ import { type PreparedOrder, prepareOrder } from "./prepare-order.ts";
 import { getOrderState, type OrderState, unknownOrder } from "./read-orders.ts";
 import { requireShortLock } from "./stake-lock.ts";
 
+const KEEPER: OptionNames<Keeper> = {
+  client: true,
+  jobOrders: true,
+  relays: true,
+  sender: true,
+  provider: true,
+  run: true,
+  programStore: true,
+  cacheBlock: true,
+  readInstalledFile: true,
+  logger: true,
+};
+
+const OPTIONS: OptionNames<KeepOrderOptions> = {
+  signal: true,
+  onEvent: true,
+  onError: true,
+  decline: true,
+  confirm: true,
+  maxLockSeconds: true,
+  preferred: true,
+  excluded: true,
+  eager: true,
+  wait: true,
+};
+
 /**
  * Carries an order to its end. It runs the program here, waits for the keeper's turn, opens the job and delivers its
  * result. It also settles and delivers what another keeper abandoned, and ends an order that failed or expired.
@@ -40,8 +67,16 @@ import { requireShortLock } from "./stake-lock.ts";
  *   `ORDER_PROGRAM_INVALID` and `RESULT_WRONG`.
  */
 export function keepOrder(keeper: Keeper, placed: PlacedOrder, options: KeepOrderOptions = {}): Promise<OrderState> {
+  // The two are merged below, so an option on the keeper works too.
+  checkArguments("keepOrder", {
+    options: [
+      { ...keeper, ...options },
+      { ...KEEPER, ...OPTIONS },
+    ],
+  });
+
   const account = getKeeperAccount(keeper);
-  const { signal = new AbortController().signal } = options;
+  const { signal = new AbortController().signal } = { ...keeper, ...options };
   const { orderId, order, input, blockNumber } = placed;
   const provider = keeper.provider ?? account;
   const context = { ...keeper, ...options, orderId, order, input, blockNumber, account, provider };

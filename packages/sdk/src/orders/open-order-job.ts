@@ -1,5 +1,6 @@
 import { isQuorateError, longestLock, RetryableError } from "@quorate/core";
 import { type Address, hexToBytes } from "viem";
+import { describeAmount } from "../internal/describe-amount.ts";
 import { getBlockHead } from "../internal/head.ts";
 import { createJobClient, type JobClient, type JobClientOptions } from "../jobs/client.ts";
 import { openJobOfRun } from "../jobs/open-requested-job.ts";
@@ -182,7 +183,8 @@ export async function requireStake({ client, jobOrders, account, order }: Keeper
   if (balance >= required) return;
   throw new RetryableError(
     "ORDER_FUNDS_MISSING",
-    `Opening this order's job takes a stake of ${required} base units, and the keeper has ${balance}. ` +
+    `Opening this order's job takes a stake of ${describeAmount(client, required, token)}, ` +
+      `and the keeper has ${describeAmount(client, balance, token)}. ` +
       `Nothing was paid. To add to it: quorate order deposit AMOUNT --for ${account} --token ${token}`,
     { details: { token, account, balance: String(balance), required: String(required) } },
   );

@@ -11,6 +11,7 @@ import {
 import { requireTokens } from "../actions/deposit.ts";
 import type { EncodedCall, WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
+import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { getApprovalCalls } from "../internal/pay-and-send.ts";
 import { requireAccount, sendCall } from "../internal/send-call.ts";
 import { getOrderId, type Order, type OrderTerms, type PlacedOrder } from "./order.ts";
@@ -112,6 +113,34 @@ export type PlaceOrderParameters = OrderWriteOptions & {
   readonly terms: OrderTerms;
 };
 
+const ORDER_PARAMETERS: OptionNames<PlaceOrderParameters> = {
+  programId: true,
+  input: true,
+  terms: true,
+  jobOrders: true,
+  signal: true,
+  timeoutMs: true,
+  confirmations: true,
+  onSigned: true,
+  onSent: true,
+};
+
+const TERMS: OptionNames<OrderTerms> = {
+  token: true,
+  providers: true,
+  seats: true,
+  quorum: true,
+  spares: true,
+  maxPrice: true,
+  bond: true,
+  keeperFee: true,
+  commitWindow: true,
+  revealWindow: true,
+  turn: true,
+  timeout: true,
+  callbackGas: true,
+};
+
 /**
  * Places an order with the wallet as its consumer, and locks the budget from its balance. Use it to try out terms: the
  * result is in the order's events. If one transaction has identical orders from the wallet, it returns the first.
@@ -120,8 +149,13 @@ export type PlaceOrderParameters = OrderWriteOptions & {
  */
 export async function placeOrder(
   client: MarketClient,
-  { programId, input, terms, ...options }: PlaceOrderParameters,
+  parameters: PlaceOrderParameters,
 ): Promise<WriteResult & PlacedOrder> {
+  checkArguments("placeOrder", { parameters: [parameters, ORDER_PARAMETERS], terms: [parameters.terms, TERMS] }, [
+    "confirm",
+  ]);
+  const { programId, input, terms, ...options } = parameters;
+
   const sent = await send(client, options, { functionName: "placeOrder", args: [programId, input, terms] });
   const blockNumber = Number(sent.receipt.blockNumber);
 

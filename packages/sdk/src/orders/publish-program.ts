@@ -3,6 +3,7 @@ import { FatalError } from "@quorate/core";
 import { type Address, bytesToHex, encodeFunctionData, size } from "viem";
 import type { WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
+import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { sendCall } from "../internal/send-call.ts";
 import { listProgramFiles, type OrderProgram } from "./program.ts";
 
@@ -17,6 +18,16 @@ export type PublishOrderProgramParameters = WriteOptions & {
   readonly program: OrderProgram;
 };
 
+const PARAMETERS: OptionNames<PublishOrderProgramParameters> = {
+  program: true,
+  jobOrders: true,
+  signal: true,
+  timeoutMs: true,
+  confirmations: true,
+  onSigned: true,
+  onSent: true,
+};
+
 /**
  * Publishes a program on chain, for everyone to read. Publishing it again only costs gas. Shared files aren't included.
  *
@@ -24,8 +35,11 @@ export type PublishOrderProgramParameters = WriteOptions & {
  */
 export async function publishOrderProgram(
   client: MarketClient,
-  { jobOrders, program, ...options }: PublishOrderProgramParameters,
+  parameters: PublishOrderProgramParameters,
 ): Promise<WriteResult> {
+  checkArguments("publishOrderProgram", { parameters: [parameters, PARAMETERS] }, ["confirm"]);
+  const { jobOrders, program, ...options } = parameters;
+
   const files = listProgramFiles(program.package).map(({ name, content }) => ({ name, content: bytesToHex(content) }));
   const data = encodeFunctionData({ abi: jobOrdersAbi, functionName: "publish", args: [files] });
   if (size(data) > MAX_CALLDATA_BYTES) {

@@ -25,6 +25,7 @@ import type { DomainOffer, JsonObject, SignedQuestionKey, SubjectKey } from "@qu
 import { type Address, type Hex, isAddressEqual, keccak256, numberToHex } from "viem";
 import { readDataset } from "../actions/read-dataset.ts";
 import { readRoot } from "../actions/read-root.ts";
+import { describeAmount } from "../internal/describe-amount.ts";
 import { getBlockHead } from "../internal/head.ts";
 import { read } from "../internal/read.ts";
 import { requireAccount } from "../internal/send-call.ts";
@@ -101,7 +102,7 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   requireOffered(statement, definition);
   checkStatement(statement, { now: unixSeconds(clock), history: definition.history });
   const encoded = encodeStatement(statement);
-  const offer = requireOffer(listed, encoded.circuit, parameters);
+  const offer = requireOffer(context, listed, encoded.circuit, parameters);
   await requireVerifier(context, offer, context.verifiers[encoded.circuit]);
   parameters.signal?.throwIfAborted();
 
@@ -211,6 +212,7 @@ function requireOffered(statement: Statement, definition: DatasetDefinition): vo
 }
 
 function requireOffer(
+  { client }: AskerContext,
   listed: FetchedDataset,
   circuit: Circuit,
   { maxPrice, token }: Pick<PrepareQueryParameters, "maxPrice" | "token">,
@@ -226,7 +228,8 @@ function requireOffer(
   if (maxPrice !== undefined && offer.price > maxPrice) {
     throw new FatalError(
       "PRICE_TOO_HIGH",
-      `An answer costs ${offer.price} base units of ${offer.token}, more than your limit of ${maxPrice}.`,
+      `An answer costs ${describeAmount(client, offer.price, offer.token)}, ` +
+        `more than your limit of ${describeAmount(client, maxPrice, offer.token)}.`,
       { details: { price: offer.price.toString(), allowed: maxPrice.toString() } },
     );
   }

@@ -4,6 +4,8 @@ import { createDomainClient, type JsonObject } from "@quorate/wire";
 import type { Address } from "viem";
 import { getToken } from "../actions/get-token.ts";
 import { getMarketDomain, type MarketClient } from "../client.ts";
+import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
+import { describeAmount } from "../internal/describe-amount.ts";
 import { buildStatement, type StatementInput } from "./build-statement.ts";
 import { getAsker, getQueryMarket } from "./client.ts";
 import { fetchDataset, findOffer } from "./fetch-dataset.ts";
@@ -40,6 +42,19 @@ export type RequestedConsent = PreparedQuery & {
   readonly request: JsonObject;
 };
 
+const PARAMETERS: OptionNames<RequestConsentParameters> = {
+  providerUrl: true,
+  card: true,
+  statement: true,
+  dataset: true,
+  maxPrice: true,
+  token: true,
+  papers: true,
+  person: true,
+  askerName: true,
+  label: true,
+};
+
 /**
  * Writes and stores a question about a person, and returns the request for their consent. Nothing is paid, and the data
  * provider learns neither the person nor the statement yet.
@@ -50,8 +65,22 @@ export type RequestedConsent = PreparedQuery & {
 export async function requestConsent(
   client: QueryClient,
   parameters: RequestConsentParameters,
-  { signal }: { readonly signal?: AbortSignal | undefined } = {},
+  options: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<RequestedConsent> {
+  // The last argument may be shared with `runQuery`, where its `confirm` works.
+  const unsupported = "confirm" in options ? ["asOf"] : ["asOf", "confirm"];
+  checkArguments(
+    "requestConsent",
+    {
+      parameters: [parameters, PARAMETERS],
+      // `buildStatement` checks its other members.
+      statement: [{ asOf: parameters.statement?.asOf }, { asOf: true }],
+      "last argument": [options, { signal: true }],
+    },
+    unsupported,
+  );
+  const { signal } = options;
+
   const { providerUrl, maxPrice, papers, person, askerName, label } = parameters;
   const token = parameters.token ?? client.network.token;
   if (typeof providerUrl !== "string")
@@ -82,7 +111,8 @@ export async function requestConsent(
   if (offer !== preferred && offer !== undefined && (parameters.token !== undefined || maxPrice !== null)) {
     throw new FatalError(
       "TOKEN_NOT_OFFERED",
-      `The data provider doesn't take the token ${token}. It asks for ${offer.price} base units of ${offer.token}. ` +
+      `The data provider doesn't take the token ${token}. ` +
+        `It asks for ${describeAmount(market, offer.price, offer.token)}. ` +
         "You haven't paid. To pay in that, pass it as token.",
       { details: { token: offer.token, price: offer.price.toString() } },
     );

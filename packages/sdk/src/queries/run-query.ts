@@ -1,6 +1,7 @@
 import { FatalError, isQuorateError, pause, type Quote } from "@quorate/core";
 import { type Circuit, verificationKeyFor } from "@quorate/proofs";
 import type { Hex } from "viem";
+import { checkArguments, type OptionNames, pickOptions } from "../internal/check-arguments.ts";
 import type { AskedQuery, AskQueryOptions, RefundedQuery } from "./ask-query.ts";
 import { getAsker, getTrustedProofs } from "./client.ts";
 import type { QueryView } from "./follow-query.ts";
@@ -53,6 +54,20 @@ export type RunQueryOptions = AskQueryOptions &
 /** An answer. `isProven` is true unless you passed `withoutProof` or `withoutKey`. */
 export type QueryOutput = QueryView & OpenedAnswer;
 
+const PARAMETERS: OptionNames<RunQueryParameters> = { queryId: true, consent: true };
+
+const OPTIONS: OptionNames<RunQueryOptions> = {
+  signal: true,
+  timeoutMs: true,
+  nothingIsPending: true,
+  raiseFee: true,
+  funding: true,
+  withoutProof: true,
+  onEvent: true,
+  confirm: true,
+  withoutKey: true,
+};
+
 /**
  * Takes a question from the person's consent to its verified answer: gets the quote, pays, waits, verifies the proof
  * and decrypts. If no answer comes in time, it reclaims the payment and throws. Call it again after any interruption: a
@@ -67,7 +82,7 @@ export async function runQuery(
   options: RunQueryOptions = {},
 ): Promise<QueryOutput> {
   const { queryId } = await startQuery(client, parameters, options);
-  return await finishQuery(client, queryId, options);
+  return await finishQuery(client, queryId, pickOptions(options, OPTIONS));
 }
 
 /**
@@ -76,9 +91,13 @@ export async function runQuery(
  */
 export async function getQueryQuote(
   client: QueryClient,
-  { queryId, consent }: RunQueryParameters,
+  parameters: RunQueryParameters,
   options: RunQueryOptions = {},
 ): Promise<QueryProposal> {
+  // Every payment starts here. The date was fixed by `requestConsent`.
+  checkArguments("A query", { parameters: [parameters, PARAMETERS], "last argument": [options, OPTIONS] }, ["asOf"]);
+  const { queryId, consent } = parameters;
+
   const asker = getAsker(client);
   const file = typeof consent === "string" ? { version: 1, query: queryId, consent, notAfter: 0 } : consent;
   const sealed = file === undefined ? undefined : parseConsentFile(file, queryId).consent;
@@ -98,8 +117,8 @@ export async function startQuery(
   options: RunQueryOptions = {},
 ): Promise<AskedQuery> {
   const { confirm, onEvent } = options;
-  const asker = getAsker(client);
   const proposal = await getQueryQuote(client, parameters, options);
+  const asker = getAsker(client);
   const { queryId } = proposal;
   if (confirm !== undefined && (await asker.resume(queryId)).stage === "quoted" && !(await confirm(proposal))) {
     throw new FatalError(
@@ -120,6 +139,8 @@ export async function finishQuery(
   queryId: Hex,
   options: RunQueryOptions = {},
 ): Promise<QueryOutput> {
+  checkArguments("A query", { "last argument": [options, OPTIONS] });
+
   const { signal, onEvent } = options;
   const asker = getAsker(client);
   const onChange = (view: QueryView): void => onEvent?.({ type: "status", queryId, view });

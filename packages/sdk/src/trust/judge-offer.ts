@@ -15,6 +15,8 @@ export type OfferFacts = {
   readonly history: ProviderHistory;
   /** In Unix seconds. */
   readonly now: number;
+  /** Writes the amounts in reasons. Default: base units. */
+  readonly formatAmount?: ((amount: bigint) => string) | undefined;
 };
 
 /** Evidence for an offer beyond a single RPC endpoint. It matters because a seated provider can read the package. */
@@ -79,12 +81,15 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
   if (problem !== undefined) against.push(problem);
   if (denied !== undefined)
     against.push(`the provider is on the deny list${denied.reason ? `: ${denied.reason}` : ""}`);
+  const { formatAmount: format = String } = facts;
   const { highestPrice, leastBond } = policy.tokens?.[facts.request.token.toLowerCase()] ?? policy;
   if (highestPrice !== undefined && offer.price > highestPrice) {
-    against.push(`its price ${offer.price} is above the policy's highest price ${highestPrice}`);
+    against.push(`its price ${format(offer.price)} is above the policy's highest price ${format(highestPrice)}`);
   }
   if (leastBond !== undefined && facts.request.bond < leastBond) {
-    against.push(`the request's bond ${facts.request.bond} is below the policy's minimum bond ${leastBond}`);
+    against.push(
+      `the request's bond ${format(facts.request.bond)} is below the policy's minimum bond ${format(leastBond)}`,
+    );
   }
 
   if (trusted !== undefined) inFavor.push("the provider is on the allow list");

@@ -166,7 +166,7 @@ function assembleObjects(list: string | undefined, mustBeAlone: boolean, remarks
         if (isAnother || (mustBeAlone && token.name === "startObject" && place.list !== undefined))
           throw new TableProblem(
             "it has several lists of objects; say which has the people with --list and its path, such as " +
-              "data.employees (in code: the option `list`)",
+              "data.employees",
           );
         if (token.name === "stringValue" && place.list === undefined && remarks.length < FIRST_OBJECTS)
           remarks.push(`${place.path}: ${token.value.slice(0, 200)}`);

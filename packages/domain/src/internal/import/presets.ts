@@ -211,7 +211,7 @@ export function proposeMapping(
   if (times === undefined && !isSameColumn(value.column, attribute) && !isYearly(value.column))
     throw new FatalError(
       "MAPPING_INVALID",
-      `The column "${value.column}" doesn't say what its numbers are. Repeat with --times 12 if they're for a month and "${attribute}" is for a year, --times 1000 if they're thousands, or --times 1 if they're right as they are (in code: \`times\`).`,
+      `The column "${value.column}" doesn't say what its numbers are. Repeat with --times 12 if they're for a month and "${attribute}" is for a year, --times 1000 if they're thousands, or --times 1 if they're right as they are.`,
       { docsPath: "operate/data-provider.md#import" },
     );
   const record = {

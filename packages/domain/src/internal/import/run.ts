@@ -377,8 +377,7 @@ function commitStaged(
     if (mode === "add" && stored.length > 0)
       throw new FatalError(
         "VALIDITY_OVERLAPS",
-        "This person has a record for the same time already. Repeat with --correct to replace it (in code: " +
-          "the mode `correct`), or change the dates.",
+        "This person has a record for the same time already. Repeat with --correct to replace it, or change the dates.",
         { docsPath: "operate/data-provider.md#import" },
       );
     // The old records end in the same tree in which the new one begins, so every root has exactly one version.
@@ -413,7 +412,7 @@ function commitStaged(
     throw new FatalError(
       "VALIDITY_OVERLAPS",
       "An earlier row is about the same person, attribute and time. Leave one out, or repeat with --add-up if " +
-        "both count, as for two contracts (in code: `addUp`). " +
+        "both count, as for two contracts. " +
         "Scorecards can't be added, and a sum has to be in range.",
       { docsPath: "operate/data-provider.md#import" },
     );

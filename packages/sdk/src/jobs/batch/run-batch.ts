@@ -8,6 +8,7 @@ import { hasResult } from "../engine/plan.ts";
 import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
+import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { resolveRunTerms } from "../prices.ts";
 import { agreeOnBatch } from "./agree.ts";
 import { createBatchEmitter, toBatchProblem } from "./events.ts";
@@ -32,6 +33,8 @@ export async function runBatch(
   parameters: BatchParameters,
   options: BatchOptions = {},
 ): Promise<BatchOutput> {
+  checkJobArguments("runBatch", [parameters, BATCH_PARAMETERS], [options, BATCH_OPTIONS]);
+
   requireValidSizes(parameters, options);
   requireDistinctFiles(parameters.package, parameters.tasks);
 

@@ -13,7 +13,7 @@ import { OfferPayment } from "./offers/offer-payment.tsx";
 import { getOffersState, type OfferRow } from "./offers/offers.ts";
 import { useOffers } from "./offers/use-offers.ts";
 import type { PageRun } from "./use-run.ts";
-import { reasonInUnits, sentence } from "./words.ts";
+import { sentence } from "./words.ts";
 
 /**
  * A request that isn't paid yet. After a checkout it only waits. Otherwise it lists the offers and asks for payment.
@@ -23,13 +23,14 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
   const now = useChainTime();
   const { policy, history, choose } = page.trust;
   const { received, error, isListening } = useOffers(record);
-  const state = useMemo(
-    () => getOffersState({ jobId, request, policy, history, received, now: now ?? 0 }),
-    [jobId, request, policy, history, received, now],
-  );
+  const unit = useToken(request.token);
+  const { symbol, decimals } = unit;
+  const state = useMemo(() => {
+    const format = (amount: bigint): string => formatAmount(amount, { symbol, decimals });
+    return getOffersState({ jobId, request, policy, history, received, now: now ?? 0, formatAmount: format });
+  }, [jobId, request, policy, history, received, now, symbol, decimals]);
   const { profiles } = useProfiles();
   const getLabel = useNames();
-  const unit = useToken(request.token);
   const choosing = useTask();
   const isExpired = now !== undefined && now >= request.expiry;
   const isPaying = !isExpired && (page.consent !== undefined || (page.canSend && agreedEscrows.has(jobId)));
@@ -44,7 +45,7 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
   };
   const describe = ({ received: { facts }, judgement, role, reasons }: OfferRow): string | undefined => {
     if (judgement.onAllowList && role === undefined) {
-      return reasons.map((reason) => sentence(reasonInUnits(reason, (value) => formatAmount(value, unit)))).join(" ");
+      return reasons.map(sentence).join(" ");
     }
     return facts.onProbation ? "On probation" : role === "spare" ? "Spare" : undefined;
   };

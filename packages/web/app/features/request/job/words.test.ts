@@ -2,22 +2,10 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { canonicalJson, utf8 } from "@quorate/core";
 import { buildManifest } from "@quorate/testkit";
-import { formatAmount } from "../../../lib/format.ts";
 import { describeDiagnosis } from "./offers/diagnosis.ts";
-import { listCodeFiles, reasonInUnits, revealsRecipes, sentence } from "./words.ts";
+import { listCodeFiles, revealsRecipes, sentence } from "./words.ts";
 
-const unit = { symbol: "tUSD", decimals: 6 };
-const format = (amount: bigint): string => formatAmount(amount, unit);
-
-it("formats the amounts in a policy's reasons", () => {
-  assert.equal(
-    reasonInUnits("its price 80000000 is above the policy's highest price 50000000", format),
-    "its price 80.00\u00a0tUSD is above the policy's highest price 50.00\u00a0tUSD",
-  );
-  assert.equal(
-    reasonInUnits("its answer was accepted in 3 jobs that count", format),
-    "its answer was accepted in 3 jobs that count",
-  );
+it("turns a clause into a sentence", () => {
   assert.equal(sentence("it has expired"), "It has expired.");
 });
 

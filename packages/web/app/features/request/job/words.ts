@@ -47,13 +47,6 @@ export function eventWords(event: JobEvent): EventWords {
   }
 }
 
-const amountInReason = /\b(price|highest price|bond) (\d+)\b/g;
-
-/** Formats the base-unit amounts in a trust policy's reason. */
-export function reasonInUnits(reason: string, format: (amount: bigint) => string): string {
-  return reason.replace(amountInReason, (_, what: string, digits: string) => `${what} ${format(BigInt(digits))}`);
-}
-
 /** Capitalizes a clause and ends it with a period. */
 export function sentence(words: string): string {
   return `${words.slice(0, 1).toUpperCase()}${words.slice(1)}${/[.!?]$/.test(words) ? "" : "."}`;

@@ -54,6 +54,7 @@ export function getOffersState(input: {
   readonly received: readonly ReceivedOffer[];
   /** Unix s. */
   readonly now: number;
+  readonly formatAmount?: (amount: bigint) => string;
 }): OffersState {
   const { jobId, request, policy, history, received, now } = input;
   const good = received.filter((item) => item.kind === "offer");
@@ -66,6 +67,7 @@ export function getOffersState(input: {
       backing: item.backing,
       history: getProviderHistory(history, item.offer.provider),
       now,
+      formatAmount: input.formatAmount,
     }),
   }));
   const judged = keepNewestOffers(all);
