@@ -158,19 +158,24 @@ async function runInProcess(args: readonly string[]): Promise<string> {
   return exitCode === ExitCode.Retryable ? `${error.code}, retryable` : error.code;
 }
 
-/** Every kind of line that the command prints is a step. */
+/** The lines with which the command announces a step. */
+const STEP = /^requested job|likely pay|contract holds|settled:|second panel of|fetching the result/;
+
 async function runUntilKilled(args: readonly string[], { hasOlderEngine, shouldKill }: Call): Promise<string> {
   const main = fileURLToPath(import.meta.resolve("../../../packages/cli/src/main.ts"));
   const preload = hasOlderEngine ? ["--import", import.meta.resolve("./older-engine.ts")] : [];
   const child = spawn(process.execPath, [...preload, main, ...args]);
 
-  let [printed, lastLine] = ["", ""];
+  let [printed, lastLine, panel] = ["", "", "first"];
   child.stdout.on("data", (chunk) => {
     printed += chunk;
   });
   createInterface(child.stderr).on("line", (line) => {
     lastLine = line;
-    if (shouldKill?.(generalize(line), /contract holds/.test(line))) child.kill("SIGKILL");
+    if (line.includes("second panel of")) panel = "second";
+
+    const [step] = STEP.exec(line) ?? [];
+    if (step && shouldKill?.(`${panel} ${step}`, step === "contract holds")) child.kill("SIGKILL");
   });
 
   const [, signal] = await once(child, "close");
