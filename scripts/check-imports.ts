@@ -111,7 +111,7 @@ export async function checkImports(at: string = root): Promise<readonly string[]
       skipAnalysisNotInRules: true,
     },
     // Without the condition `node`, a package's `imports` lead where they do in a browser.
-    { exportsFields: ["exports"], conditionNames: ["import", "default"] },
+    { exportsFields: ["exports"], conditionNames: ["import", "browser", "default"] },
   );
   const { modules, summary } = output as ICruiseResult;
   const findings = summary.violations.map(({ from, to, rule, cycle, via }) => {

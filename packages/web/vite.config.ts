@@ -30,6 +30,10 @@ const here = (file: string): string => normalizePath(join(import.meta.dirname, f
 /** What the entry needs to choose a language. */
 const CHOOSER = /\/app\/(start|shell\/language)\.ts$|\.html$/;
 
+/** Small modules of every page that signs. They import only each other and the first screen, and compress better as one. */
+const SIGNING =
+  /(?<!node_modules.*)\/node_modules\/@noble\/curves\/(utils|abstract\/(curve|modular))\.js$|\/(core\/src\/padding|chain\/src\/timeouts|sdk\/src\/internal\/observed)\.ts$/;
+
 /**
  * The first screen comes in a few files instead of a hundred: one that all languages share, and one in the reader's. The app is named as
  * an entry so that its modules count as initial. Styles and icons of the other pages are too small for files of their own.
@@ -43,6 +47,8 @@ const firstScreenChunks: NonNullable<BuildEnvironmentOptions["rolldownOptions"]>
       groups: [
         { name: (id) => (CHOOSER.test(id) ? null : (languageOf(id) ?? "shared")), tags: ["$initial"] },
         { name: "looks", test: /\.module\.css$|\/lucide-react\// },
+        { name: "signing", test: SIGNING },
+        { name: "table-text", test: /\/tables\/src\/(internal\/split-csv|write-table|printed-json)\.ts$/ },
       ],
     },
   },

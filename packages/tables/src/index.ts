@@ -14,6 +14,7 @@ export { type DecimalMark, type FoundNumber, isCurrency, numberIn } from "./inte
 export type { Bytes } from "./internal/source.ts";
 export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/split-csv.ts";
 export { type OpenText, openText } from "./internal/text.ts";
+export { LEFT_OUT_REASONS } from "./left-out.ts";
 export { inspectTable, type OpenTable, openTable } from "./open-table.ts";
 export {
   expectTable,

@@ -6,6 +6,7 @@ import { chooseColumns, wantedShape } from "./internal/choose-columns.ts";
 import { type Numbers, readsAs, splitsAlike, writeFor } from "./internal/plain-csv.ts";
 import { requireComparable } from "./internal/require-comparable.ts";
 import { TableProblem } from "./internal/split-csv.ts";
+import { LEFT_OUT_REASONS } from "./left-out.ts";
 import { type Cells, interpretCells } from "./read-table.ts";
 import { createReport, type TableReport } from "./report.ts";
 import { narrow, requireValues, unusable } from "./select-columns.ts";
@@ -129,10 +130,7 @@ export function prepareTable(cells: Cells, program: TableProgram, options: Prepa
     return utf8(writeTable([used.map(({ as }) => as), ...rows.filter((row) => row.some((cell) => cell !== ""))]));
   };
   const report = createReport(cells, table, used);
-  const leftOut = [
-    ...report.leftOut,
-    ...empty.map((line) => ({ line, why: "it's empty in the columns that are used" })),
-  ];
+  const leftOut = [...report.leftOut, ...empty.map((line) => ({ line, why: LEFT_OUT_REASONS.empty }))];
   return {
     choice,
     doubts: [],

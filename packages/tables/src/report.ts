@@ -1,4 +1,5 @@
 import { nameLines } from "./internal/line-numbers.ts";
+import { LEFT_OUT_REASONS } from "./left-out.ts";
 import type { Cells } from "./read-table.ts";
 import type { InterpretedTable, LeftOut, Tally, Understood } from "./types.ts";
 
@@ -68,13 +69,13 @@ export function describeReport(
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  "it's a title": "as a title",
-  "it's a total": "as a total",
-  "it's a remark below the table": "as a remark",
-  "it's hidden": "as hidden",
-  "you said so": "as you said",
-  "it repeats the names of the columns": "as a repeated heading",
-  "it's empty in the columns that are used": "as empty in the columns used",
+  [LEFT_OUT_REASONS.title]: "as a title",
+  [LEFT_OUT_REASONS.total]: "as a total",
+  [LEFT_OUT_REASONS.remark]: "as a remark",
+  [LEFT_OUT_REASONS.hidden]: "as hidden",
+  [LEFT_OUT_REASONS.skipped]: "as you said",
+  [LEFT_OUT_REASONS.heading]: "as a repeated heading",
+  [LEFT_OUT_REASONS.empty]: "as empty in the columns used",
 };
 
 function quoted(name: string): string {

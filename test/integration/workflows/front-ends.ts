@@ -131,7 +131,7 @@ const commandLine: FrontEnd = async (market, home) => {
   writeFileSync(program, PROGRAM);
 
   const output = createOutput({ json: true, stdout: silent, stderr: silent });
-  await createContext({ home, passphraseFile }, output, new AbortController().signal).createKey(
+  await createContext({ home, passphraseFile, json: false }, output, new AbortController().signal).createKey(
     "me",
     market.privateKey,
   );

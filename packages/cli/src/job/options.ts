@@ -30,7 +30,10 @@ export function withPackageOptions(command: Command): Command {
 }
 
 /** Adds the options for a job's panel, price and deadlines. */
-export function withRequestOptions(command: Command, { needsPrice = false } = {}): Command {
+export function withRequestOptions(
+  command: Command,
+  { needsPrice = false }: { readonly needsPrice?: boolean } = {},
+): Command {
   if (needsPrice) command.requiredOption("--price <amount>", "maximum price per provider");
   else command.option("--price <amount>", "maximum price per provider (default: from the providers' published prices)");
 

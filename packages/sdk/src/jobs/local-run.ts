@@ -18,8 +18,10 @@ import type { JobRecord } from "../requester/record.ts";
 import { updateRecord } from "../requester/update-record.ts";
 import { getContext, type JobClient } from "./client.ts";
 
+type Host = { readonly navigator?: { readonly hardwareConcurrency: number } };
+
 /** Half of the cores, so that no run hits a time limit that it would meet alone. Node 20 doesn't say, and gets one. */
-const MAX_LOCAL_RUNS = Math.min(4, Math.ceil((globalThis.navigator?.hardwareConcurrency ?? 1) / 2));
+const MAX_LOCAL_RUNS = Math.min(4, Math.ceil(((globalThis as Host).navigator?.hardwareConcurrency ?? 1) / 2));
 
 const queues = new WeakMap<object, Semaphore>();
 

@@ -4,7 +4,7 @@ import { encodeAsk } from "../actions/ask.ts";
 import { encodeExpire } from "../actions/expire.ts";
 import { readQuestion } from "../actions/read-question.ts";
 import { getBlockHead } from "../internal/head.ts";
-import { type Funding, payAndSend, sendJournaled } from "../internal/pay-and-send.ts";
+import type { Funding } from "../internal/pay-and-send.ts";
 import { resolvePending } from "../internal/resolve-pending.ts";
 import { type JournaledSender, withProgress } from "../internal/send-journal.ts";
 import { type AskerContext, requireQuery } from "./context.ts";
@@ -81,6 +81,9 @@ export async function askQuery(
   const finished = await resolvePending(sender, "ask");
   if (finished !== undefined) return asked(finished.hash, true);
   if (quote.expiry <= (await getBlockHead(client)).timestamp) throw quoteExpired();
+
+  // Pages that only show a question don't load this.
+  const { payAndSend } = await import("../internal/pay-and-send.ts");
   options.signal?.throwIfAborted();
   const { token, price: needed } = quote;
   const call = encodeAsk({ market: client.market, quote, signature });
@@ -130,6 +133,8 @@ export async function refundQuery(
   const sender = createSender(context, queryId, options);
   const finished = await resolvePending(sender, "expire");
   if (finished !== undefined) return { queryId, hash: finished.hash, amount };
+
+  const { sendJournaled } = await import("../internal/pay-and-send.ts");
   const { hash } = await sendJournaled(sender, "expire", encodeExpire({ market: client.market, quote }));
   return { queryId, hash, amount };
 }

@@ -18,7 +18,6 @@ import {
   noMessages,
 } from "./job-messages.ts";
 import { buildJobView, isSameView, type JobView, type KeeperActionView } from "./job-view.ts";
-import { openSelectedJob } from "./open-selected-job.ts";
 import { type KeeperPlan, planKeeperAction } from "./plan-keeper-action.ts";
 import { rememberPanel } from "./settled-panel.ts";
 
@@ -203,7 +202,10 @@ function createKeeper(
         const record = await context.keyStore.get(jobId);
         // Nobody opened it yet, or another key store has the transaction.
         if (record === undefined || (record.transactions.length === 0 && record.askedBatch === undefined)) return;
-        await act("open", now, () => openSelectedJob(context, jobId, undefined, { signal, onlyLook: true }));
+        await act("open", now, async () => {
+          const { openSelectedJob } = await import("./open-selected-job.ts");
+          return openSelectedJob(context, jobId, undefined, { signal, onlyLook: true });
+        });
       }),
     done: () => done,
     async stop() {

@@ -1,3 +1,4 @@
+import { LEFT_OUT_REASONS } from "../left-out.ts";
 import type { Aside, LeftOut, ReadOptions, TableDoubt, Tally } from "../types.ts";
 import { type Layout, lineAfter } from "./heading.ts";
 import { countFilledCells } from "./layout.ts";
@@ -72,7 +73,7 @@ export function createBody(
     } else if (role.endsWith("?") && !skip.has(line)) {
       doubtful.push({ line, kind, text: showRow(cells) });
     } else {
-      leftOut.push({ line, why: role.endsWith("?") ? "you said so" : WHY[kind] });
+      leftOut.push({ line, why: role.endsWith("?") ? LEFT_OUT_REASONS.skipped : LEFT_OUT_REASONS[kind] });
       if (kind !== "title" && asides.push({ ...row, isTotal: kind === "total" }) > MAX_ASIDES) asides.shift();
     }
   }
@@ -91,8 +92,8 @@ export function createBody(
     if (lead !== undefined) {
       if (keep.has(row.line)) judge.count(row);
       settle(row, lead === "title" ? "title" : "title?");
-    } else if (row.isHidden && hiddenRows === "skip") leftOut.push({ line: row.line, why: "it's hidden" });
-    else if (repeatsHeading(row)) leftOut.push({ line: row.line, why: "it repeats the names of the columns" });
+    } else if (row.isHidden && hiddenRows === "skip") leftOut.push({ line: row.line, why: LEFT_OUT_REASONS.hidden });
+    else if (repeatsHeading(row)) leftOut.push({ line: row.line, why: LEFT_OUT_REASONS.heading });
     else {
       const verdict = judge.classify(row, isAfterGap);
       if (verdict[0] === "data" && expected?.hasNoTotals !== true) summaries.see(row, isAfterGap);
@@ -171,12 +172,6 @@ export function createBody(
     },
   };
 }
-
-const WHY: Readonly<Record<Kind, string>> = {
-  title: "it's a title",
-  total: "it's a total",
-  remark: "it's a remark below the table",
-};
 
 function showRow(cells: readonly string[]): string {
   return cells

@@ -1,2 +1,2 @@
-// Import this lazily: a page only needs it once the user moves a batch's money.
-export { emptyAccount, fundAccount } from "@quorate/sdk";
+// Import this lazily: a page only needs it once the user moves money.
+export { depositTokens, emptyAccount, fundAccount } from "@quorate/sdk";

@@ -1,4 +1,4 @@
-import { depositTokens, type MarketClient, withdraw } from "@quorate/sdk";
+import { type MarketClient, withdraw } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
 import type { Address, Hex } from "viem";
 import { fundFromFaucet } from "../../connection/burner.ts";
@@ -75,7 +75,9 @@ function TransferForm({ token, account, isDeposit }: Props & { readonly isDeposi
     setStep("Confirm it in your wallet");
     const { hash } = await spending<{ readonly hash: Hex }>(`account-${target.market}`, () =>
       isDeposit
-        ? depositTokens(target, { token, amount: value, onStep, onApprovalSent: onSent, onSent })
+        ? import("../../connection/funding.ts").then(({ depositTokens }) =>
+            depositTokens(target, { token, amount: value, onStep, onApprovalSent: onSent, onSent }),
+          )
         : withdraw(target, { token, to: account.address, amount: value, onSent }),
     );
     setDone({ amount: formatAmount(value, unit), hash });

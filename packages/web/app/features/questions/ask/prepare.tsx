@@ -3,7 +3,6 @@ import {
   findOffer,
   MAX_QUERY_LABEL,
   type QueryClient,
-  requestConsent,
   type SubjectCard,
 } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
@@ -75,6 +74,7 @@ export function Prepare({
           : draft.identity === "same"
             ? { person: BigInt(draft.person) }
             : {};
+      const { requestConsent } = await import("../workflow.ts");
       const { queryId } = await requestConsent(client as QueryClient, {
         providerUrl,
         dataset,

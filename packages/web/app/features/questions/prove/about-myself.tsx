@@ -1,11 +1,5 @@
 import type { Statement } from "@quorate/proofs";
-import {
-  findOffer,
-  type PreparedQuery,
-  type QueryClient,
-  requestConsent,
-  type SubjectClient,
-} from "@quorate/sdk/queries";
+import { findOffer, type PreparedQuery, type QueryClient, type SubjectClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { navigate } from "wouter/use-hash-location";
@@ -95,6 +89,7 @@ function Ask({
       // The records may have been linked in another browser.
       if ((await subject.states()).length === 0) await subject.enrol({});
       const [card, [state]] = await Promise.all([subject.card(), subject.states()]);
+      const { requestConsent } = await import("../workflow.ts");
       const { queryId, ...prepared } = await requestConsent(client as QueryClient, {
         providerUrl: domain.url,
         card,

@@ -1,4 +1,4 @@
-import { type ConsentFile, type QueryClient, startQuery } from "@quorate/sdk/queries";
+import type { ConsentFile, QueryClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useRef, useState } from "react";
 import { type OwnQuestion, useQueryClient } from "../../../connection/asker.ts";
@@ -27,6 +27,7 @@ export function Pay({ record, view, consent }: OwnQuestion & { readonly consent:
       const { signal } = controller;
       current.current?.abort();
       current.current = controller;
+      const { startQuery } = await import("../workflow.ts");
       await startQuery(
         client as QueryClient,
         { queryId: record.queryId, consent: consent?.consent },

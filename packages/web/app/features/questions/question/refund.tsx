@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import { finishQuery, type QueryClient } from "@quorate/sdk/queries";
+import type { QueryClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { type OwnQuestion, useQueryClient } from "../../../connection/asker.ts";
@@ -15,6 +15,7 @@ export function Overdue({ record, view }: OwnQuestion): ReactNode {
   const { canSign, notice } = useIsAsker(record);
   const refunding = useMutation({
     mutationFn: async () => {
+      const { finishQuery } = await import("../workflow.ts");
       await finishQuery(client as QueryClient, record.queryId, { withoutKey: true }).catch((error: unknown) => {
         if (!isQuorateError(error, "QUERY_EXPIRED")) throw error;
       });

@@ -2,8 +2,12 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { canonicalJson, utf8 } from "@quorate/core";
 import { buildManifest } from "@quorate/testkit";
+import { formatAmount } from "../../../lib/format.ts";
 import { describeDiagnosis } from "./offers/diagnosis.ts";
 import { listCodeFiles, revealsRecipes, sentence } from "./words.ts";
+
+const unit = { symbol: "tUSD", decimals: 6 };
+const format = (amount: bigint): string => formatAmount(amount, unit);
 
 it("turns a clause into a sentence", () => {
   assert.equal(sentence("it has expired"), "It has expired.");

@@ -1,4 +1,4 @@
-import type { TableReport } from "@quorate/tables";
+import { LEFT_OUT_REASONS, type TableReport } from "@quorate/tables";
 import { count } from "../../../lib/format.ts";
 import type { Sheet } from "./sheet.ts";
 
@@ -60,10 +60,10 @@ export function describeReport(report: TableReport): readonly string[] {
 }
 
 function leftOutWords(why: string, lines: string): string {
-  if (/title/.test(why)) return `Left out as a title: ${lines}.`;
-  if (/total/.test(why)) return `Left out as a total: ${lines}.`;
-  if (/remark/.test(why)) return `Left out as a remark: ${lines}.`;
-  if (/repeats/.test(why)) return `Left out as a repeated heading: ${lines}.`;
-  if (/empty/.test(why)) return `Left out as empty in the columns used: ${lines}.`;
+  if (why === LEFT_OUT_REASONS.title) return `Left out as a title: ${lines}.`;
+  if (why === LEFT_OUT_REASONS.total) return `Left out as a total: ${lines}.`;
+  if (why === LEFT_OUT_REASONS.remark) return `Left out as a remark: ${lines}.`;
+  if (why === LEFT_OUT_REASONS.heading) return `Left out as a repeated heading: ${lines}.`;
+  if (why === LEFT_OUT_REASONS.empty) return `Left out as empty in the columns used: ${lines}.`;
   return `Left out as you said: ${lines}.`;
 }

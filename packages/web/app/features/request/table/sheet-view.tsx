@@ -1,4 +1,4 @@
-import { type Answers, withAnswer } from "@quorate/tables";
+import { type Answers, LEFT_OUT_REASONS, withAnswer } from "@quorate/tables";
 import type { ReactNode } from "react";
 import { count } from "../../../lib/format.ts";
 import { Button, Disclosure, Note, Select, Table } from "../../../ui/index.ts";
@@ -27,7 +27,9 @@ export function SheetView({
   const { columns, rows, understood, doubts, leftOut, report } = sheet;
   const { kinds, sheets = [] } = understood;
   const read = howRead(sheet);
-  const totals = leftOut.filter(({ why }) => /total|remark/.test(why)).map(({ line }) => line);
+  const totals = leftOut
+    .filter(({ why }) => why === LEFT_OUT_REASONS.total || why === LEFT_OUT_REASONS.remark)
+    .map(({ line }) => line);
   const hasAnswers = Object.keys(answers).some((option) => option !== "columns");
   return (
     <>

@@ -1,0 +1,10 @@
+/** Every `why` of a line that was left out, for front ends that have words of their own. */
+export const LEFT_OUT_REASONS = {
+  title: "it's a title",
+  total: "it's a total",
+  remark: "it's a remark below the table",
+  hidden: "it's hidden",
+  skipped: "you said so",
+  heading: "it repeats the names of the columns",
+  empty: "it's empty in the columns that are used",
+} as const;
