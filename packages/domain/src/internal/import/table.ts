@@ -122,10 +122,14 @@ export function assertUnambiguous([doubt]: readonly TableDoubt[]): void {
   }
   if (doubt.option === "lines" || doubt.option === "hiddenRows" || doubt.option === "column") {
     const flags = doubt.readings.map(({ value }) => toFlag(doubt, value)).join(" or ");
-    throw new TableProblem(`a line is in doubt. ${doubt.question} Say which with ${flags}`);
+    const inCode =
+      doubt.option === "lines" ? "the options `skipLines` and `keepLines`" : `the option \`${doubt.option}\``;
+    throw new TableProblem(`a line is in doubt. ${doubt.question} Say which with ${flags} (in code: ${inCode})`);
   }
   const values = doubt.readings.map(({ value }) => JSON.stringify(value)).join(" or ");
-  throw new TableProblem(`${WHAT[doubt.option]} can be ${values}; say which with --${doubt.option}`);
+  throw new TableProblem(
+    `${WHAT[doubt.option]} can be ${values}; say which with --${doubt.option} (in code: the option \`${doubt.option}\`)`,
+  );
 }
 
 const NO_HEADING =
