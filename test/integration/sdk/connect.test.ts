@@ -91,7 +91,7 @@ describe("connect", () => {
       ...draw,
       draw: { name: "Test raffle", seedFrom: "block", onProgress },
     });
-    assert.match(tables.map(({ file, description }) => `${file}: ${description}`).join(), /^names\.csv: .*3 rows/);
+    assert.match(tables.map(({ file, description }) => `${file}: ${description}`).join(), /^names\.csv: 3 lines/);
     assert.deepEqual((await quorate.estimateJob(draw)).tables, tables);
     assert.match(text, /Test.raffle|Test%20raffle/);
     assert.doesNotMatch(text, /rehearsal|0{64}/);
