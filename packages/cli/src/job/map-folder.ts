@@ -31,6 +31,7 @@ export type MapState = MarketDomain & {
   readonly programId?: string | undefined;
   /** The token that its jobs are paid in. */
   readonly token?: Address | undefined;
+  readonly pricing?: MapPricing | undefined;
   readonly perJob: number;
   /** Keyed by job number. */
   readonly jobs: ReadonlyMap<number, Hex>;
@@ -44,6 +45,9 @@ export type MapState = MarketDomain & {
   readonly lost?: string | undefined;
 };
 
+/** The maximum price that a batch began with, in base units, and whether the default cap stood in for a confirmation. */
+export type MapPricing = { readonly price: string; readonly isCapped: boolean };
+
 const stateSchema = z.strictObject({
   type: z.literal("quorate-map"),
   version: z.literal(1),
@@ -53,6 +57,7 @@ const stateSchema = z.strictObject({
   chainId: z.int().positive(),
   market: addressSetting,
   token: addressSetting.optional(),
+  pricing: z.strictObject({ price: z.string().regex(/^\d+$/), isCapped: z.boolean() }).optional(),
   perJob: z.int().positive(),
   jobs: z.record(z.string().regex(/^\d+$/), z.string().regex(/^0x[0-9a-f]{64}$/) as unknown as z.ZodType<Hex>),
   only: z.array(z.int().min(0)).optional(),
@@ -122,6 +127,7 @@ export function readMap(
   }
   return {
     ...own,
+    ...omitUndefined({ pricing: state.pricing }),
     perJob,
     only,
     ...omitUndefined({ id, leftOut, lost }),

@@ -1,10 +1,17 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { FatalError, isQuorateError, RetryableError, type TaskResult } from "@quorate/core";
+import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
 import { MAX_LABEL } from "@quorate/sdk/internal";
-import { type BatchOutput, type BatchParameters, type BatchProposal, estimateCost, runBatch } from "@quorate/sdk/jobs";
+import {
+  type BatchOutput,
+  type BatchParameters,
+  type BatchProposal,
+  estimateCost,
+  type RunTerms,
+  runBatch,
+} from "@quorate/sdk/jobs";
 import { type Tasks, taskTable } from "@quorate/sdk/tasks";
 import { showWaits } from "../chain/show-waits.ts";
 import { chooseToken, type Token } from "../chain/token.ts";
@@ -27,6 +34,7 @@ import { describeChecks, explainProblem, showBatchEvent } from "./map-events.ts"
 import {
   deleteTaskResults,
   hashWork,
+  type MapPricing,
   type MapState,
   readMap,
   readProgramId,
@@ -89,13 +97,8 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
   reportTables(output, pkg.tables);
   for (const text of getPackageWarnings(pkg)) output.warn(text);
   const token = await chooseToken(context, options.token);
-  const { setVotes: _unset, ...common } = await getJobOptions(context, pkg, options, token);
-  const jobOptions = { ...common, ...omitUndefined({ setVotes: options.setVotes }) };
   // Without a terminal, a confirmed batch resumes without a prompt, as if with --yes.
   const isAsked = options.yes !== true && process.stdin.isTTY && !output.json;
-  const flags = { ...options, yes: !isAsked };
-  const { maxTotal = getDefaultCap(flags, token), ...repair } = parseSecondPanel(flags, token);
-  const terms = { options: jobOptions, ...repair, maxTotal };
   const sampleRate = options.check === undefined ? undefined : parsePercent(options.check, "--check", 100) / 10_000;
   const folder = resolve(options.out);
   requireFolder(folder);
@@ -112,6 +115,14 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       work: hashWork(pkg, work) + (isRetry ? `/${options.perJob ?? ""}` : ""),
     };
     let state = readMap(folder, own, isRetry);
+    const { terms, flags, pricing } = await getBatchTerms(
+      context,
+      pkg,
+      { ...options, yes: !isAsked },
+      token,
+      state?.pricing,
+    );
+    const jobOptions = terms.options;
     if (state === undefined && !isRetry) deleteTaskResults(folder);
     const results: (TaskResult | undefined)[] = isRetry
       ? readTaskResults(folder, work)
@@ -137,13 +148,11 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       if (estimate.secondPanel) output.step(describeTotal(estimate, token));
       requireYes(context, options);
       await confirm(context, "Start?", "Not started. You haven't paid.", options);
-      state = { ...own, id: randomUUID(), perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
+      state = { ...own, id: randomUUID(), pricing, perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
       if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
     } else if (state.jobs.size > 0)
       output.step(`continuing with ${pluralize(state.jobs.size, "job")} of an earlier run`);
-    // A price that somebody confirmed holds for `--resume`, even if nobody is asked then.
-    const confirmed = isAsked && { price: typed.price ?? token.format(jobOptions.priceCeiling) };
-    saveLatest(home, program, { ...typed, ...confirmed });
+    saveLatest(home, program, typed);
     const parameters: BatchParameters = {
       ...terms,
       package: pkg,
@@ -248,6 +257,24 @@ export async function resumeMap(context: Context, typed: MapOptions): Promise<vo
   // The saved options were parsed by the same command.
   const changes = { ...omitUndefined({ secondPanel, maxTotal, check }), ...(retry === true ? { retry, yes } : {}) };
   await mapProgram(context, program, { ...options, ...changes } as unknown as MapOptions);
+}
+
+/** Without `--price`, a batch keeps the price and the cap that it began with, whatever providers publish later. */
+async function getBatchTerms(
+  context: Context,
+  pkg: Package,
+  options: MapOptions,
+  token: Token,
+  saved: MapPricing | undefined,
+): Promise<{ terms: Omit<RunTerms, "package">; flags: MapOptions; pricing: MapPricing }> {
+  const jobOptions = await getJobOptions(context, pkg, options, token, saved && BigInt(saved.price));
+
+  const flags = saved?.isCapped === false ? { ...options, yes: false } : options;
+  const cap = getDefaultCap(flags, token);
+  const { maxTotal = cap, ...repair } = parseSecondPanel(options, token);
+
+  const pricing = { price: String(jobOptions.priceCeiling), isCapped: cap !== undefined };
+  return { terms: { options: jobOptions, ...repair, maxTotal }, flags, pricing };
 }
 
 /** Checks that the results can be written, before anything is paid. */

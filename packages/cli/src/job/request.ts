@@ -143,14 +143,15 @@ export function parseVia({ via }: Pick<RequestOptions, "via">): "relays" | "chai
   throw new FatalError("USAGE_VIA", `--via ${via} isn't valid. Use relays, chain or both.`);
 }
 
-/** A job's options, at `--price` or else at what the providers ask. */
+/** A job's options, at `--price`, or a saved price, or else at what the providers ask. */
 export async function getJobOptions(
   context: Context,
   pkg: Package,
   options: RequestOptions,
   token: Token,
+  savedPrice?: bigint,
 ): Promise<JobOptions> {
-  const given = options.price === undefined ? undefined : token.parse(options.price, "--price");
+  const given = options.price === undefined ? savedPrice : token.parse(options.price, "--price");
   const unpriced = parseJobOptions(options, token, pkg.manifest.limits.wallTimeMs);
   return { ...unpriced, priceCeiling: given ?? (await suggestPrice(context, pkg, unpriced, token)) };
 }

@@ -40,6 +40,7 @@ import { type OutOptions, requireDestination } from "./save-result.ts";
 import { findJobId, findSdkFolder, readSavedJob } from "./saved-jobs.ts";
 import { parseSecondPanel, type SecondPanelOptions } from "./second-panel.ts";
 import { createOptionFormatter } from "./terms.ts";
+import { pointToPaidRuns } from "./unfinished-runs.ts";
 
 /** `job request` */
 export async function requestJob(context: Context, program: string, options: RequestOptions): Promise<void> {
@@ -85,7 +86,10 @@ export async function runProgram(
       "This run locked nothing, and you haven't paid.",
       options,
     ),
-  );
+  ).catch(async (error: unknown) => {
+    await pointToPaidRuns(context, getLabel(program, options), error);
+    throw error;
+  });
   const { pkg, token, jobOptions } = draft;
   const { maxTotal = getDefaultCap(options, token), ...repair } = parseSecondPanel(options, token);
   const parameters = { ...toParameters(draft, options), ...repair, maxTotal };
