@@ -236,6 +236,27 @@ describe("runBatch", { timeout: 600_000 }, () => {
     assert.ok(batch.lost > 0n && batch.cost === (await getSpent()));
   });
 
+  it("doesn't pay for panels that were chosen but never sent, once its total is lowered", async (t) => {
+    const { client, parameters, getSpent } = await setUp(t, 3, ["a", "b"]);
+    const relays = { ...client.relays, checkBlock: () => Promise.reject(new Error("down")) };
+    const first = await runBatch(createJobClient({ ...client, relays }), parameters);
+    assert.deepEqual(readCodes(first), ["PACKAGE_NOT_ON_RELAYS", "PACKAGE_NOT_ON_RELAYS"]);
+
+    const second = await runBatch(client, { ...parameters, maxTotal: 1n });
+    assert.deepEqual([readCodes(second), await getSpent()], [["BUDGET_TOO_LOW", "BUDGET_TOO_LOW"], 0n]);
+  });
+
+  it("refuses a higher bond than its jobs had, and checks what a provider that's now denied agreed on", async (t) => {
+    const { client, parameters } = await setUp(t, 3, ["a", "b"]);
+    assert.equal((await runBatch(client, parameters)).checked, 1);
+
+    const options = wishes(chain, { priceCeiling: 5n * PRICE, bond: 5n * PRICE });
+    await assert.rejects(runBatch(client, { ...parameters, options }), { code: "BATCH_CHANGED", message: /bond/ });
+
+    const trustPolicy = { ...client.trustPolicy, deny: client.trustPolicy.allow.slice(0, 1) };
+    assert.equal((await runBatch(createJobClient({ ...client, trustPolicy }), parameters)).checked, 2);
+  });
+
   it("takes over an interrupted requester.map, without paying again or raising its total", async (t) => {
     const { client, parameters, countOpened } = await setUp(t, 3, ["a", "b", "c"]);
     const jobs: Record<number, Hex> = {};
@@ -301,6 +322,25 @@ describe("simultaneous runJob calls", { timeout: 600_000 }, () => {
     );
     assert.deepEqual([await countOpened(), unpaid.peak], [10, 8]);
     assert.ok(local.peak <= 4 && transactions.size < 10);
+  });
+
+  it("all end when their shared request is canceled, although nobody answers `confirm`", async (t) => {
+    const { client, countOpened } = await setUp(t, 3, []);
+    const confirm = ({ jobId }: { jobId: Hex }) => new Promise<boolean>(() => void cancelJob(client, jobId));
+    const calls = [1, 2].map(() => runJob(client, { ...print(7), id: "invoice" }, { confirm }));
+    await Promise.all(calls.map((call) => assert.rejects(call, { code: "JOB_CANCELED" })));
+    assert.equal(await countOpened(), 0);
+  });
+
+  it("can't be canceled by another client once the payment is being signed", async (t) => {
+    const { client } = await setUp(t, 3, []);
+    let canceling: Promise<unknown> | undefined;
+    const put: typeof client.keyStore.put = async (record) => {
+      if (record.selection) canceling ??= cancelJob(client, record.jobId).catch(({ code }) => code);
+      await client.keyStore.put(record);
+    };
+    const { text } = await runJob(createJobClient({ ...client, keyStore: { ...client.keyStore, put } }), print(7));
+    assert.deepEqual([text, await canceling], ["7\n", "JOB_ALREADY_PAID"]);
   });
 
   it("share a run if they have the same id", async (t) => {

@@ -2,9 +2,11 @@ import { isQuorateError, readProgramResult } from "@quorate/core";
 import type { Hex } from "viem";
 import { checkArguments } from "../internal/check-arguments.ts";
 import { encodeFiles } from "../internal/encode-files.ts";
+import { uniqueAddresses } from "../requester/gather-offers.ts";
 import { requireRecord } from "../requester/recover-job.ts";
 import { resolveVia } from "../requester/resolve-via.ts";
 import { readPaymentStatus } from "../requester/unpaid.ts";
+import { assertNotCanceled } from "../requester/update-record.ts";
 import { getMaxJobCost } from "./budget.ts";
 import { getContext, type JobClient } from "./client.ts";
 import { budgetTooLow, requireFunds } from "./engine/checks.ts";
@@ -114,6 +116,7 @@ async function withJob<T>(
   use: (session: JobSession) => Promise<T>,
 ): Promise<T> {
   const runtime = getRuntime(client);
+  const calledAt = runtime.context.clock.now();
   const { id, label, localRun = true } = parameters;
   const { signal, onEvent } = call;
   signal?.throwIfAborted();
@@ -128,16 +131,21 @@ async function withJob<T>(
 
   const identity = identifyJob(client, prepared.package, options, parameters);
   const { key, saved, unlock } = await (id === undefined
-    ? claimUnfinished(client, identity)
+    ? claimUnfinished(client, identity, parameters)
     : claimById(client, identity, id, signal));
   try {
     const status = saved?.parts[0]?.length === 1 ? await readPartStatus(runtime, saved, 0, signal) : undefined;
     if (saved !== undefined && !status?.isUnpaid) {
       lowerLimits(saved, { secondPanel, maxTotal });
+      if (parameters.excluded) saved.excluded = uniqueAddresses([...(saved.excluded ?? []), ...parameters.excluded]);
       await saveState(client.runStore, saved);
       onEvent?.({ type: "resumed", jobId: (getCurrent(saved, 0) as Attempt).jobId, run: toRun(saved) });
       return await use(await resumeSession(client, saved, local, call));
     }
+
+    // A cancellation also ends the calls that were waiting for the same run.
+    const isCanceledSince = (status?.record.canceledAt ?? 0) > calledAt && saved?.finishedAt !== undefined;
+    if (status !== undefined && isCanceledSince) assertNotCanceled(status.record);
 
     if (localRun === true) {
       onEvent?.({ type: "localRun", purpose: "preview" });

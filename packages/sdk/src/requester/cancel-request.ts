@@ -8,8 +8,7 @@ import type { RequesterContext } from "./context.ts";
 import { deriveJobKeys, publicSecret } from "./derive-job-keys.ts";
 import { createSender } from "./open-selected-job.ts";
 import type { JobRecord } from "./record.ts";
-import { requireRecord } from "./recover-job.ts";
-import { mayShareTransaction, readPaymentStatus } from "./unpaid.ts";
+import { restoreSharedTransaction } from "./shared-transaction.ts";
 import { updateRecord } from "./update-record.ts";
 
 /** A request that won't be paid for. */
@@ -32,7 +31,7 @@ export async function cancelRequest(
   jobId: Hex,
   { signal }: { readonly signal?: AbortSignal | undefined } = {},
 ): Promise<CanceledRequest> {
-  const record = await requireRecord(context, jobId);
+  const record = await restoreSharedTransaction(context, jobId);
   await assertUnpaid(context, record);
   signal?.throwIfAborted();
 
@@ -49,8 +48,7 @@ export async function cancelRequest(
 async function assertUnpaid(context: RequesterContext, record: JobRecord): Promise<void> {
   const { jobId } = record;
   // In this order, a payment that is mined between the two reads shows in at least one.
-  const isPending =
-    (await mayTakeEffect(createSender(context, [jobId], {}), "open")) || (await isPendingElsewhere(context, record));
+  const isPending = await mayTakeEffect(createSender(context, [jobId], {}), "open");
   const { phase } = await getJob(context.client, { jobId });
 
   if (phase !== "none") {
@@ -61,12 +59,6 @@ async function assertUnpaid(context: RequesterContext, record: JobRecord): Promi
     );
   }
   if (isPending) throw paymentPending(jobId);
-}
-
-/** Whether only another job's record has the transaction that opens this one too. */
-async function isPendingElsewhere(context: RequesterContext, record: JobRecord): Promise<boolean> {
-  const hasOwnCopy = record.transactions.some(({ purpose }) => purpose === "open");
-  return mayShareTransaction(record) && !hasOwnCopy && !(await readPaymentStatus(context, record.jobId)).isUnpaid;
 }
 
 function paymentPending(jobId: Hex): RetryableError {

@@ -1,17 +1,33 @@
 import { getChainTimeouts } from "@quorate/chain";
-import { type Address, createSemaphore, FatalError, type Hex, isQuorateError, Mutex } from "@quorate/core";
+import {
+  type Address,
+  createSemaphore,
+  FatalError,
+  type Hex,
+  isQuorateError,
+  Mutex,
+  untilAborted,
+} from "@quorate/core";
+import { mayTakeEffect } from "../internal/resolve-pending.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import { type CanceledRequest, cancelRequest } from "./cancel-request.ts";
 import { getOfferSteps, type PanelRules, requirePanel, selectLeastBusy } from "./choose-panel.ts";
 import type { RequesterContext } from "./context.ts";
-import { type GatheredOffers, gatherOffers } from "./gather-offers.ts";
-import { type OpenedJob, type OpenSelectedJobOptions, openSelectedJob } from "./open-selected-job.ts";
+import { type GatheredOffers, gatherOffers, hasAddress } from "./gather-offers.ts";
+import {
+  createSender,
+  type OpenedJob,
+  type OpenSelectedJobOptions,
+  openSelectedJob,
+  storedEscrow,
+} from "./open-selected-job.ts";
 import { PaymentQueue, type ReadyJob, type SendingLock } from "./payment-queue.ts";
 import type { JobRecord } from "./record.ts";
 import { requireRecord } from "./recover-job.ts";
 import { findRefusedProviders, isRefusal } from "./refusals.ts";
 import { resumeJob } from "./resume-job.ts";
-import { mayShareTransaction, readPaymentStatus } from "./unpaid.ts";
+import { restoreSharedTransaction } from "./shared-transaction.ts";
+import { readPaymentStatus } from "./unpaid.ts";
 import { assertNotCanceled } from "./update-record.ts";
 
 /** By default, a provider holds this many offers for one requester. More unpaid requests would only time out. */
@@ -22,6 +38,9 @@ const MAX_PANELS = 3;
 
 const CANCEL_POLL_MS = 2_000;
 
+/** Keeps other processes from paying for a job or canceling it. Resolves with a function that releases it. */
+export type JobLock = (jobId: Hex, signal: AbortSignal | undefined) => Promise<() => Promise<void>>;
+
 /** A job for {@link JobOpener.open}. */
 export type JobToOpen = {
   /** A requested job, or a function that publishes and saves a new request once it's its turn. */
@@ -31,6 +50,7 @@ export type JobToOpen = {
   readonly isInBatch?: boolean | undefined;
   /** Sees the offers before anything is paid, even if they're too few. */
   readonly onOffers?: ((offers: GatheredOffers) => Promise<void>) | undefined;
+  readonly fitsBudget?: ((escrow: bigint) => boolean) | undefined;
   /** The last step before payment. It may throw. */
   readonly approve?: ((record: JobRecord, selection: Selection) => Promise<void>) | undefined;
   readonly pendingPayment?: OpenSelectedJobOptions | undefined;
@@ -41,6 +61,7 @@ export type JobToOpen = {
 export class JobOpener {
   readonly payments: PaymentQueue;
   readonly #context: RequesterContext;
+  readonly #lockJob: JobLock;
   readonly #requestSlots = createSemaphore(MAX_UNPAID_REQUESTS);
   readonly #selecting = new Mutex();
   /** The panel of each job that is being paid for or followed. */
@@ -49,7 +70,8 @@ export class JobOpener {
   #lastServedTicket = 0;
   #releasedCount = 0;
 
-  constructor(context: RequesterContext, sending?: SendingLock) {
+  constructor(context: RequesterContext, sending?: SendingLock, lockJob: JobLock = async () => async () => {}) {
+    this.#lockJob = lockJob;
     this.#context = context;
     this.payments = new PaymentQueue(context, sending);
   }
@@ -73,9 +95,10 @@ export class JobOpener {
     return this.#selectAndPay(task).finally(leave);
   }
 
-  /** Cancels an unpaid request, between two payments. */
-  cancel(jobId: Hex, signal: AbortSignal | undefined): Promise<CanceledRequest> {
-    return this.payments.runExclusive(() => cancelRequest(this.#context, jobId, { signal }), signal);
+  /** Cancels an unpaid request. If it's being paid for, that payment ends first. */
+  async cancel(jobId: Hex, signal: AbortSignal | undefined): Promise<CanceledRequest> {
+    const unlock = await this.#lockJob(jobId, signal);
+    return cancelRequest(this.#context, jobId, { signal }).finally(unlock);
   }
 
   /** Call this once a job has settled, or is no longer followed. */
@@ -84,7 +107,10 @@ export class JobOpener {
   }
 
   /** Finishes a payment that an earlier call began. Undefined if the job needs a panel. */
-  async #resumePayment(jobId: Hex, { isInBatch, pendingPayment, signal }: JobToOpen): Promise<OpenedJob | undefined> {
+  async #resumePayment(jobId: Hex, task: JobToOpen): Promise<OpenedJob | undefined> {
+    const { pendingPayment, signal } = task;
+    await restoreSharedTransaction(this.#context, jobId);
+
     const { stage, record } = await resumeJob(this.#context, jobId, signal);
     if (stage === "drafted") {
       throw new FatalError(
@@ -92,34 +118,53 @@ export class JobOpener {
         "The request was stopped before it was published. You haven't paid. Request the job again.",
       );
     }
-    if (stage === "published" && !mayShareTransaction(record, isInBatch)) return undefined;
+    if (stage === "published") return undefined;
+
+    // What was sent can't be taken back. But nothing new is signed for a panel that this call rules out.
+    const isRuledOut = stage === "opening" && !this.#allowsStoredPanel(record, task);
+    if (isRuledOut && !(await mayTakeEffect(createSender(this.#context, [jobId], {}), "open"))) return undefined;
 
     try {
-      return await this.#openStored(jobId, signal, stage === "published" ? undefined : pendingPayment);
+      return await this.#openStored(jobId, signal, isRuledOut ? { ...pendingPayment, onlyLook: true } : pendingPayment);
     } catch (error) {
       if (!isRefusal(error)) throw error;
       return undefined;
     }
   }
 
-  #openStored(jobId: Hex, signal: AbortSignal | undefined, options?: OpenSelectedJobOptions): Promise<OpenedJob> {
-    const call = { ...options, ...(signal && { signal }) };
-    return this.payments.runExclusive(() => openSelectedJob(this.#context, jobId, undefined, call), signal);
+  #allowsStoredPanel(record: JobRecord, { getRules, fitsBudget }: JobToOpen): boolean {
+    const { accept, allow, deny } = this.#context.policy;
+    const allowed = allow.map(({ provider }) => provider);
+    const excluded = [...deny.map(({ provider }) => provider), ...(getRules(record).exclude ?? [])];
+    const isAllowed = (provider: Address): boolean =>
+      !hasAddress(excluded, provider) && (accept !== "allow-list" || hasAddress(allowed, provider));
+
+    const offers = record.selection?.offers ?? [];
+    return offers.every(({ provider }) => isAllowed(provider)) && fitsBudget?.(storedEscrow(record)) !== false;
+  }
+
+  async #openStored(jobId: Hex, signal: AbortSignal | undefined, options?: OpenSelectedJobOptions): Promise<OpenedJob> {
+    const open = () => openSelectedJob(this.#context, jobId, undefined, { ...options, ...(signal && { signal }) });
+    const unlock = await this.#lockJob(jobId, signal);
+    return this.payments.runExclusive(open, signal).finally(unlock);
   }
 
   async #selectAndPay(task: JobToOpen): Promise<OpenedJob> {
     const refused: Address[] = [];
     let { job } = task;
-    let ready: ReadyJob | undefined;
-    const prepare = async (): Promise<ReadyJob> => {
-      if (typeof job === "function") job = await job();
-      ready = await this.#select(job, task, refused);
-      return ready;
-    };
 
     for (let panels = 1; ; panels++) {
+      let ready: ReadyJob | undefined;
+      let unlock: (() => Promise<void>) | undefined;
+      const prepare = async (): Promise<ReadyJob> => {
+        if (typeof job === "function") job = await job();
+        ready = await this.#select(job, task, refused);
+        unlock = await this.#lockJob(job, task.signal);
+        return ready;
+      };
+
       try {
-        return await this.payments.pay(prepare, task.signal);
+        return await this.payments.pay(prepare, task.signal).finally(() => unlock?.());
       } catch (error) {
         if (typeof job === "function") throw error;
         this.#running.delete(job);
@@ -154,7 +199,11 @@ export class JobOpener {
       return chosen;
     });
 
-    await task.approve?.(record, selection);
+    // Somebody may take long to answer, and this request holds up others.
+    await this.#untilCanceled(jobId, task.signal, async (signal) => {
+      await Promise.race([task.approve?.(record, selection), untilAborted(signal)]);
+      signal.throwIfAborted();
+    });
     return { jobId, selection, transactionCount: record.transactions.length };
   }
 
@@ -171,6 +220,7 @@ export class JobOpener {
       return await wait(signal ? AbortSignal.any([signal, canceled.signal]) : canceled.signal);
     } finally {
       clearInterval(timer);
+      canceled.abort();
     }
   }
 

@@ -88,9 +88,10 @@ export async function* mapTasks(
   const getRules: JobToOpen["getRules"] = ({ request }) =>
     options.offersMs === undefined ? { minSeats: request.seats } : { timeoutMs: options.offersMs };
 
+  const siblings = [...(jobs?.values() ?? [])];
   const open = async (number: number, request: () => Promise<Hex>): Promise<Hex> => {
     const earlier = jobs?.get(number);
-    const status = earlier && (await readPaymentStatus(context, earlier, { signal, isInBatch: true }));
+    const status = earlier && (await readPaymentStatus(context, earlier, { signal, siblings }));
     if (status?.stage === "open" || status?.stage === "settled") return status.record.jobId;
 
     const isKept = status !== undefined && (status.isUsable || !status.isUnpaid);

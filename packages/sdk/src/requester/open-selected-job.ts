@@ -204,7 +204,8 @@ export function createSender(
   };
 }
 
-function storedEscrow({ request, selection }: JobRecord): bigint {
+/** What the stored panel puts in escrow. */
+export function storedEscrow({ request, selection }: JobRecord): bigint {
   return selection === undefined ? 0n : escrowOf(termsOf(request, selection.spares, selection.offers));
 }
 

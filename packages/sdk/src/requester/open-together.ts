@@ -37,10 +37,8 @@ export async function openTogether(
   const jobIds = [first.jobId, ...others.map(({ jobId }) => jobId)] as const;
   const needed = others.reduce((sum, payment) => sum + payment.needed, first.needed);
   const call = encodeMulticall(context.client.market, [first.call, ...others.map((payment) => payment.call)]);
-  const markGrouped = (isGrouped: boolean): Promise<unknown> =>
-    updateRecords(context, jobIds, (record) => ({ ...record, isGrouped }));
 
-  await markGrouped(true);
+  await updateRecords(context, jobIds, (record) => ({ ...record, groupLeader: first.jobId }));
   try {
     await payAndSend(createSender(context, jobIds, signal ? { signal } : {}), "open", {
       token: first.token,
@@ -49,10 +47,6 @@ export async function openTogether(
     });
     return jobIds;
   } catch (error) {
-    // The first record gets every transaction first.
-    const { transactions } = await requireRecord(context, first.jobId);
-    if (!transactions.some(({ purpose }) => purpose === "open")) await markGrouped(false);
-
     signal?.throwIfAborted();
     if (isQuorateError(error, "TRANSACTION_UNKNOWN")) throw error;
 
@@ -68,6 +62,6 @@ async function prepareIfUnsent(
   signal: AbortSignal | undefined,
 ): Promise<(Payment & { readonly jobId: Hex }) | undefined> {
   const record = await requireRecord(context, jobId);
-  if (record.transactions.length > 0 || record.askedWalletAt !== undefined || record.isGrouped) return undefined;
+  if (record.transactions.length > 0 || record.askedWalletAt !== undefined) return undefined;
   return { jobId, ...(await prepareOpening(context, record, selection, signal)) };
 }

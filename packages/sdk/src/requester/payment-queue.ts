@@ -3,7 +3,7 @@ import { Batcher } from "./batcher.ts";
 import type { RequesterContext } from "./context.ts";
 import { type OpenedJob, openSelectedJob } from "./open-selected-job.ts";
 import { openTogether, type SelectedJob } from "./open-together.ts";
-import { requireRecord } from "./recover-job.ts";
+import { restoreSharedTransaction } from "./shared-transaction.ts";
 
 /** How long jobs that have their panels wait for the next one, to be opened with it. */
 const GROUP_WAIT_MS = 6_000;
@@ -61,7 +61,7 @@ export class PaymentQueue {
     const openedTogether = await entry.group;
 
     // A group or another process may have sent the payment since the panel was chosen.
-    const { transactions } = await requireRecord(this.#context, jobId);
+    const { transactions } = await restoreSharedTransaction(this.#context, jobId);
     const isSent = transactions.length > entry.transactionCount;
 
     const opened = await openSelectedJob(this.#context, jobId, isSent ? undefined : selection, signal && { signal });

@@ -59,8 +59,8 @@ export type JobRecord = {
   readonly publishedAt?: number | undefined;
   /** When the unpaid request was canceled, in Unix milliseconds. This store then never pays for it. */
   readonly canceledAt?: number | undefined;
-  /** Set if a transaction that also opens other jobs may have been signed for it. */
-  readonly isGrouped?: boolean | undefined;
+  /** The job whose record gets a transaction first, if one opens several jobs. */
+  readonly groupLeader?: Hex | undefined;
   readonly selection?: StoredSelection | undefined;
   /** What an honest provider votes, according to a local run. Any other settled result is refused. */
   readonly localVote?: { readonly outcome: number; readonly resultHash: Hex } | undefined;
@@ -102,7 +102,7 @@ const recordSchema = z.strictObject({
   createdAtBlock: count,
   publishedAt: count.optional(),
   canceledAt: count.optional(),
-  isGrouped: z.boolean().optional(),
+  groupLeader: hex(32).optional(),
   localVote: z.strictObject({ outcome: count, resultHash: hex(32) }).optional(),
   selection: z
     .strictObject({

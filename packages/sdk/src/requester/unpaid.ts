@@ -1,8 +1,8 @@
 import type { Hex } from "viem";
 import { getBlockHead } from "../internal/head.ts";
 import type { RequesterContext } from "./context.ts";
-import type { JobRecord } from "./record.ts";
 import { type ResumedJob, resumeJob } from "./resume-job.ts";
+import { restoreSharedTransaction } from "./shared-transaction.ts";
 
 /** A request with less time left is replaced rather than opened. */
 const MIN_TIME_LEFT_S = 300;
@@ -21,31 +21,26 @@ type Options = {
   readonly signal?: AbortSignal | undefined;
   /** How far the RPC endpoint may be behind, in seconds. */
   readonly marginS?: number | undefined;
-  /** Releases opened a batch's jobs together without marking their records. */
-  readonly isInBatch?: boolean | undefined;
+  /** The other jobs of its batch. */
+  readonly siblings?: readonly Hex[] | undefined;
 };
 
 /** Reads a request's payment status from the key store and the chain. */
 export async function readPaymentStatus(
   context: RequesterContext,
   jobId: Hex,
-  { signal, marginS = 0, isInBatch }: Options = {},
+  { signal, marginS = 0, siblings }: Options = {},
 ): Promise<PaymentStatus> {
+  await restoreSharedTransaction(context, jobId, siblings);
+
   // Read first: a job that's still absent after a block past its request's expiry can never be opened.
   const { timestamp } = await getBlockHead(context.client);
   const { stage, record } = await resumeJob(context, jobId, signal);
   const timeLeft = record.request.expiry - timestamp;
 
   const isPaid = stage === "open" || stage === "settled";
-  const wasSent = stage === "opening" || mayShareTransaction(record, isInBatch);
-  const mayBePending = wasSent && timeLeft + marginS > 0;
+  const mayBePending = stage === "opening" && timeLeft + marginS > 0;
   const isLive = stage === "published" && record.canceledAt === undefined && timeLeft > 0;
 
   return { stage, record, isUnpaid: !isPaid && !mayBePending, isLive, isUsable: isLive && timeLeft >= MIN_TIME_LEFT_S };
-}
-
-/** After a crash, a transaction that opens several jobs may be in only one of their records. */
-export function mayShareTransaction(record: JobRecord, isInBatch = false): boolean {
-  if (record.canceledAt !== undefined) return false;
-  return record.isGrouped === true || (isInBatch && record.selection !== undefined);
 }

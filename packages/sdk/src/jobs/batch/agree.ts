@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import { isAddressEqual } from "viem";
 import { getMaxEscrow } from "../../requester/build-request.ts";
-import type { JobOptions, ResolvedJobOptions } from "../../requester/job-options.ts";
+import type { JobOptions } from "../../requester/job-options.ts";
 import { resolveVia } from "../../requester/resolve-via.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import { getMaxJobCost } from "../budget.ts";
@@ -17,6 +17,7 @@ import {
   getSpent,
   hasFailed,
   isEmptyPart,
+  isSuspect,
   lowerLimits,
   type RunState,
 } from "../engine/state.ts";
@@ -40,7 +41,8 @@ export async function agreeOnBatch(
 
   const state = saved ?? (await createBatch(client, identity, parameters, options));
   await dropUnusedRequests(client, state, parameters, call.signal);
-  await requireTermsMet(client, state, options);
+  await requireTermsMet(client, state, parameters);
+  recheckDenied(client, state);
   state.via = await resolveVia(getContext(client));
   state.public = parameters.public === true;
 
@@ -66,11 +68,11 @@ function requireSameWork({ fingerprint, split }: RunState, identity: Identity, {
 }
 
 /** No result may come from a job on weaker terms than this call asks for. */
-async function requireTermsMet({ keyStore }: JobClient, state: RunState, options: ResolvedJobOptions): Promise<void> {
+async function requireTermsMet({ keyStore }: JobClient, state: RunState, terms: BatchParameters): Promise<void> {
   const dishonest = getDishonest(state);
   for (const attempt of listCurrent(state).filter((each) => !hasFailed(each, dishonest))) {
     const record = await keyStore.get(attempt.jobId);
-    const unmet = record && findUnmetTerm(record.request, options);
+    const unmet = record && findUnmetTerm(record.request, terms);
     if (unmet === undefined) continue;
 
     throw new FatalError(
@@ -79,6 +81,15 @@ async function requireTermsMet({ keyStore }: JobClient, state: RunState, options
         "Use the terms that it began with, or start a new batch with another id or output folder.",
       { details: { jobId: attempt.jobId } },
     );
+  }
+}
+
+/** A provider that was denied since no longer vouches for a result, so this machine has to. */
+function recheckDenied({ trustPolicy }: JobClient, state: RunState): void {
+  const denied = trustPolicy.deny.map(({ provider }) => provider);
+  for (const attempt of listCurrent(state)) {
+    const isUnchecked = attempt.check === undefined || attempt.check === "skipped";
+    if (isUnchecked && isSuspect(attempt, denied)) attempt.check = "due";
   }
 }
 
@@ -193,14 +204,18 @@ async function dropUnusedRequests(
   for (const part of state.parts.keys()) {
     const attempt = getCurrent(state, part);
     // Without its record, a job stays as it is: it may have been paid for from another key store.
-    if (!attempt || attempt.isOpened || !(await client.keyStore.get(attempt.jobId))) continue;
+    if (!attempt || attempt.end || !(await client.keyStore.get(attempt.jobId))) continue;
 
     const status = await readPartStatus(runtime, state, part, signal);
+    // A reorg can undo a payment. One that this store didn't send may only be missing from a slow endpoint.
+    if (attempt.isOpened && status?.stage !== "opening") continue;
     attempt.isOpened = status?.stage === "open" || status?.stage === "settled";
     if (!status?.isUnpaid) continue;
 
     const isOverTotal = parameters.maxTotal !== undefined && getCommitted(state) > parameters.maxTotal;
-    const isAsAsked = attempt.panel === "first" && isSameTerms(getRequestOptions(status.record.request), options);
+    const isSameAudience = state.public === (parameters.public === true);
+    const isAsAsked =
+      isSameAudience && attempt.panel === "first" && isSameTerms(getRequestOptions(status.record.request), options);
     if (!status.isUsable || !isAsAsked || isOverTotal) await dropRequest(runtime, state, part, status, signal);
   }
 }

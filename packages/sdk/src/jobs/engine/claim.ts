@@ -1,8 +1,9 @@
 import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core";
 import { bytesToHex } from "viem";
 import type { JobClient } from "../client.ts";
+import type { RunTerms } from "../prices.ts";
 import type { Unlock } from "../run-store.ts";
-import { getRunKey, type JobIdentity } from "./identity.ts";
+import { findUnmetTerm, getRunKey, type JobIdentity } from "./identity.ts";
 import { loadState } from "./saved-state.ts";
 import type { RunState } from "./state.ts";
 
@@ -70,14 +71,23 @@ export async function claimById(
   );
 }
 
-/** Claims an unfinished run of a job that nobody is working on, or else a new key. */
-export async function claimUnfinished(client: JobClient, { keyPrefixes }: JobIdentity): Promise<Claim> {
+/** Claims an unfinished run of a job that meets the terms and that nobody is working on, or else a new key. */
+export async function claimUnfinished(
+  client: JobClient,
+  { keyPrefixes }: JobIdentity,
+  terms: RunTerms,
+): Promise<Claim> {
   const { runStore, clock = systemClock } = client;
   const isOpen = (state: RunState | undefined): boolean => state !== undefined && isResumable(state, clock.now());
 
   const keys = await Promise.all(keyPrefixes.map((prefix) => runStore.keys(prefix)));
   for (const key of keys.flat()) {
-    if (!isOpen(await loadState(runStore, key))) continue;
+    const state = await loadState(runStore, key);
+    const first = state?.parts[0]?.[0];
+    if (first === undefined || !isOpen(state)) continue;
+
+    const record = await client.keyStore.get(first.jobId);
+    if (record !== undefined && findUnmetTerm(record.request, terms) !== undefined) continue;
 
     // Its holder may have finished it just now.
     const claimed = await tryClaim(client, key);

@@ -1,5 +1,6 @@
 // How a later call recognizes a run. An engine's version never counts, so that an update doesn't pay for a run again.
-import { defaultCarrierFee, type Engine, encodePackage, type Package, type Request, utf8 } from "@quorate/core";
+
+import { type Engine, encodePackage, type Package, type Request, utf8 } from "@quorate/core";
 import { isAddressEqual, sha256 } from "viem";
 import { encodeFiles } from "../../internal/encode-files.ts";
 import { requireAccount } from "../../internal/send-call.ts";
@@ -7,6 +8,7 @@ import { completeJobOptions } from "../../requester/build-request.ts";
 import type { JobOptions, ResolvedJobOptions } from "../../requester/job-options.ts";
 import type { BatchParameters } from "../batch/types.ts";
 import type { JobClient } from "../client.ts";
+import { type RunTerms, resolveRunTerms } from "../prices.ts";
 import { RUN_PREFIX } from "../run-record.ts";
 import { getRequestOptions } from "../second-panel.ts";
 import type { RunParameters } from "../types.ts";
@@ -59,10 +61,14 @@ export function identifyBatch(
 }
 
 /** Says in what way a paid job gives less than these terms ask for, if it does. */
-export function findUnmetTerm(paid: Request, asked: ResolvedJobOptions): string | undefined {
+export function findUnmetTerm(paid: Request, terms: RunTerms): string | undefined {
+  const asked = resolveRunTerms(terms).options;
+  // The default bond only follows the price.
+  const { bond = 0n } = terms.options;
+
   if (paid.quorum < asked.quorum) return `a quorum of ${paid.quorum}, not ${asked.quorum}`;
   if (getRequestOptions(paid).acceptProbation && !asked.acceptProbation) return "providers on probation allowed";
-  if (paid.bond < withoutPrice(asked).bond) return "a lower bond";
+  if (paid.bond < bond) return "a lower bond";
   if (asked.callback !== undefined && !isAddressEqual(paid.callback, asked.callback)) return "another callback";
   return undefined;
 }
@@ -85,13 +91,7 @@ function withEngine(pkg: Package, engine: Engine): Package {
 
 /** A price that follows the providers' can change between two calls, and with it the amounts that default to it. */
 function withoutPrice(terms: ResolvedJobOptions): ResolvedJobOptions {
-  const { priceCeiling, bond, carrierFee } = terms;
-  return {
-    ...terms,
-    priceCeiling: 0n,
-    bond: bond === priceCeiling ? 0n : bond,
-    carrierFee: carrierFee === defaultCarrierFee(priceCeiling) ? 0n : carrierFee,
-  };
+  return { ...terms, priceCeiling: 0n, bond: 0n, carrierFee: 0n };
 }
 
 function hashTasks({ package: { manifest, files }, tasks }: BatchParameters): string {

@@ -7,12 +7,12 @@ import type { JobToOpen } from "../../requester/job-opener.ts";
 import type { JobRecord } from "../../requester/record.ts";
 import type { Selection } from "../../trust/select-offers.ts";
 import { getSecondPanelPreferences } from "../second-panel.ts";
-import { requireFunds } from "./checks.ts";
+import { budgetTooLow, requireFunds } from "./checks.ts";
 import { confirmSecondPanel } from "./give-up.ts";
 import type { Step } from "./plan.ts";
 import { dropRequest, publishPart, readPartStatus } from "./request.ts";
 import type { Session } from "./session.ts";
-import { type Attempt, type AttemptEnd, getCurrent, getDishonest, type RunState } from "./state.ts";
+import { type Attempt, type AttemptEnd, getCommitted, getCurrent, getDishonest, type RunState } from "./state.ts";
 
 type RequestStep = Extract<Step, { type: "request" }>;
 
@@ -48,6 +48,7 @@ export function describeOpening(session: PanelSession, part: number): Omit<JobTo
   return {
     getRules: (record) => getPanelRules(session, part, record),
     approve: (record, selection) => approvePanel(session, part, record, selection),
+    fitsBudget: (escrow) => getTotalWith(session.state, part, escrow) <= session.state.maxTotal,
     isInBatch: session.state.parts.length > 1,
     pendingPayment: session.call.pendingPayment,
     signal: session.call.signal,
@@ -117,6 +118,11 @@ function getRepairedEnd(state: RunState, part: number): AttemptEnd | undefined {
   return getCurrent(state, part)?.panel === "second" ? state.parts[part]?.at(-2)?.end : undefined;
 }
 
+/** The most that the run can cost if a part's request takes this escrow. Its total may have been lowered since. */
+function getTotalWith(state: RunState, part: number, escrow: bigint): bigint {
+  return getCommitted(state) - (getCurrent(state, part)?.maxCost ?? 0n) + escrow;
+}
+
 async function approvePanel(
   { state, call, emit }: PanelSession,
   part: number,
@@ -127,6 +133,9 @@ async function approvePanel(
 
   const offers = selection.chosen.map(({ offer }) => offer);
   const escrow = escrowOf(termsOf(request, selection.spares, offers));
+  const needed = getTotalWith(state, part, escrow);
+  if (needed > state.maxTotal) throw budgetTooLow({ needed, maxTotal: state.maxTotal, jobs: state.parts.length }, call);
+
   const secondPanel = state.secondPanel && getRepairedEnd(state, part) === undefined;
   const proposal = { jobId, request, selection, escrow, secondPanel, maxTotal: state.maxTotal };
   if ((await call.confirm?.(proposal)) !== false) return;

@@ -47,7 +47,9 @@ export async function readPartStatus(
 ): Promise<PaymentStatus | undefined> {
   const attempt = getCurrent(state, part);
   if (attempt === undefined || attempt.end !== undefined) return undefined;
-  return readPaymentStatus(context, attempt.jobId, { signal, isInBatch: state.parts.length > 1 });
+
+  const siblings = state.parts.flat().map(({ jobId }) => jobId);
+  return readPaymentStatus(context, attempt.jobId, { signal, siblings });
 }
 
 /**

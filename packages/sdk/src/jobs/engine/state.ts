@@ -55,7 +55,7 @@ export type RunState = {
   via: PublishVia;
   public: boolean;
   readonly preferred: readonly Address[];
-  readonly excluded?: readonly Address[] | undefined;
+  excluded?: readonly Address[] | undefined;
   readonly snapshot?: RunSnapshot | undefined;
   /** Trusted providers that made an offer. */
   candidates: readonly Address[];
