@@ -48,3 +48,10 @@ test("a code types its details, and other errors keep their type", () => {
   // @ts-expect-error: the details of a known code are checked
   assert.equal(explain(new FatalError("JOB_ALREADY_PAID", "paid", { details: { jobid: "0x01" } })), "paid");
 });
+
+// This holds for all packages, which are type-checked together with their tests.
+declare module "./errors.ts" {
+  interface ErrorChecks {
+    details: true;
+  }
+}

@@ -18,6 +18,13 @@ export type ErrorWithCode<Code extends AnyErrorCode> = QuorateError & {
 /** Machine-readable error details. Never contains a secret. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean>>;
 
+/** Merge `{ details: true }` into this to have the details checked wherever you construct an error with our codes. */
+// biome-ignore lint/suspicious/noEmptyInterface: programs extend it by declaration merging
+export interface ErrorChecks {}
+
+/** The check is opt-in, because programs were free to give any code any details. */
+type RequiredDetails<Code> = ErrorChecks extends { details: true } ? KnownDetails<Code> : unknown;
+
 /** Optional parts of a {@link QuorateError}. */
 export type QuorateErrorOptions<Code extends AnyErrorCode = AnyErrorCode> = {
   /** The underlying error. */
@@ -25,7 +32,7 @@ export type QuorateErrorOptions<Code extends AnyErrorCode = AnyErrorCode> = {
   /** A helpful page under `docs/`, such as `protocol/lifecycle.md#actions`. */
   readonly docsPath?: string | undefined;
   /** Machine-readable details, without secrets. */
-  readonly details?: (ErrorDetails & KnownDetails<Code>) | undefined;
+  readonly details?: (ErrorDetails & RequiredDetails<Code>) | undefined;
 };
 
 /**
