@@ -27,6 +27,7 @@ export { type Children, createChildren } from "./host/children.ts";
 export { createFundGauges, type FundGauges } from "./host/fund-gauges.ts";
 export { type CheckResult, type HealthOptions, type HealthServer, startHealthServer } from "./host/health.ts";
 export { type HealthThread, type HealthThreadOptions, startHealthThread } from "./host/health-thread.ts";
+export { isLeaving, type OpenWork, setLeaving } from "./host/leaving.ts";
 export { createLogger, type LoggerOptions, type LogLevel, throttleInfoLogs } from "./host/logger.ts";
 export { createMetrics, type Metrics } from "./host/metrics.ts";
 export {
@@ -35,6 +36,7 @@ export {
   type PolicyProblem,
   parsePolicy,
   setJsonMembers,
+  setJsonValue,
 } from "./host/policy-file.ts";
 export { endpointName, redact } from "./host/redact.ts";
 export { type RunServiceOptions, runService, serviceExitCodes } from "./host/run-service.ts";

@@ -22,6 +22,10 @@ export type HealthOptions = {
   readonly ready: Readonly<Record<string, () => CheckResult | Promise<CheckResult>>>;
   /** If it has `gauge`, the check results are exported as metrics too. */
   readonly metrics?: Pick<Metrics, "text" | "contentType"> & Partial<Pick<Metrics, "gauge">>;
+  /** Renders the HTML page at `/`, which only this machine can read. */
+  readonly page?: (checks: Readonly<Record<string, CheckResult>>) => Promise<string>;
+  /** JSON documents by path, which only this machine can read. */
+  readonly documents?: ReadonlyMap<string, () => unknown>;
   /** Shown by `/health`: name and version. */
   readonly info?: Readonly<Record<string, string>>;
   readonly logger?: Logger;
@@ -83,7 +87,12 @@ export function createResponder(options: Omit<HealthOptions, "host" | "port">, s
   }
 
   async function answer(path: string): Promise<HealthReply> {
-    const { metrics, info } = options;
+    const { metrics, info, page, documents } = options;
+    const document = documents?.get(path);
+    if (document !== undefined) return toJsonReply(200, document());
+    if (path === "/" && page !== undefined)
+      return { status: 200, contentType: "text/html; charset=utf-8", text: await page(await findings(cacheMs)) };
+
     if (path === "/health") return toJsonReply(200, { ok: true, uptimeMs: clock.now() - startedAt, ...info });
     if (path === "/ready") {
       const checks = await findings(cacheMs);

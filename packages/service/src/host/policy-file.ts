@@ -62,6 +62,11 @@ export function setJsonMembers(text: string, members: object): string {
   );
 }
 
+/** Replaces one nested value in handwritten JSON, and leaves all other text as it is. */
+export function setJsonValue(text: string, path: readonly string[], value: unknown): string {
+  return applyEdits(text, modify(text, [...path], value, {}));
+}
+
 function readPolicy<T>(text: string, file: string, schema: ZodType<T>): T {
   const at = (offset: number): { line: number; column: number } => locateOffset(text, offset);
   const { tree, problems } = parseWrittenJson(text);
