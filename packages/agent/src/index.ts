@@ -2,7 +2,7 @@ export { longestLock, type Prices, priceOf, type TokenTerms as TokenPolicy } fro
 export { agentHoldings, factsOf, gasMoneyOfDay, placeOf, pricesOf, readOutlook, stepOf, turnOf } from "./deprecated.ts";
 export { type Agent, createAgent } from "./internal/agent.ts";
 export type { AgentPorts, OrderPorts } from "./internal/agent-ports.ts";
-export type { AgentStatus, JobPhase, KeeperStatus } from "./internal/agent-status.ts";
+export type { AgentStatus, JobPhase, KeeperStatus, RunningJob } from "./internal/agent-status.ts";
 export type { AnswerPhase, SandboxPort, WorkersPort } from "./internal/answer.ts";
 export { type Authorization, type ChainReader, createChainReader } from "./internal/chain-reader.ts";
 export { reportTime } from "./internal/committing.ts";
@@ -42,15 +42,18 @@ export {
   judgeOnce,
   type KnownJob,
   listKnownJobs,
+  readAgentAddresses,
   readEarnings,
   readExplanation,
   readKeptOrders,
+  readOpenWork,
   readPendingCalls,
 } from "./internal/offline.ts";
 export { getKeeperLimits, type KeeperLimits } from "./internal/orders/judge-order.ts";
 export { type Policy, policySchema } from "./internal/policy.ts";
 export { getProfilePrices } from "./internal/presence.ts";
 export { applyMessage, type Message, reduce } from "./internal/reduce.ts";
+export type { Refusal, Refusals } from "./internal/refusals.ts";
 export type { WouldTake } from "./internal/request-queue.ts";
 export { type Duty, dutyOrder, getTurnTime } from "./internal/rotation.ts";
 export { getAgentStorage, type RunAgentPorts, runAgent } from "./internal/run-agent.ts";

@@ -49,6 +49,8 @@ export type AgentPorts = {
   readonly chain?: ChainProfile;
   /** Time between polls of the chain, in milliseconds. 1000 by default. */
   readonly pollIntervalMs?: number;
+  /** While it returns true, the agent finishes its work, but makes no offers and picks up no orders. */
+  readonly isLeaving?: () => boolean;
   /** Called once, when the agent has caught up with the chain. */
   readonly onCaughtUp?: () => void;
 };

@@ -1,6 +1,7 @@
 import type { ChainWarning } from "@quorate/chain";
 import { type Address, type Hex, JobStatus, statusAt } from "@quorate/core";
 import { ARCHIVE_AFTER_S } from "./archiving.ts";
+import type { Refusals } from "./refusals.ts";
 import { type AgentState, findPlace, getJobFacts, type JobState } from "./state.ts";
 
 /** A snapshot of what the agent is doing. */
@@ -37,7 +38,12 @@ export type AgentStatus = {
   readonly warnings?: readonly ChainWarning[];
   /** Set if the agent is a keeper. */
   readonly keeper?: KeeperStatus;
+  readonly running?: readonly RunningJob[];
+  readonly refusals?: Refusals;
 };
+
+/** A job that has opened and isn't settled. */
+export type RunningJob = { readonly jobId: Hex; readonly phase: JobPhase };
 
 /** What the agent is doing as a keeper. */
 export type KeeperStatus = {
@@ -78,6 +84,13 @@ export class JobStats {
     const counts: Record<JobPhase, number> = { offered: 0, committing: 0, revealing: 0, settleable: 0, settled: 0 };
     for (const job of jobs.values()) counts[getPhase(getJobFacts(job), horizons?.head.timestamp ?? 0)] += 1;
     return counts;
+  }
+
+  listRunning(): readonly RunningJob[] {
+    const { jobs, horizons } = this.#getState();
+    return [...jobs.values()]
+      .map((job) => ({ jobId: job.jobId, phase: getPhase(getJobFacts(job), horizons?.head.timestamp ?? 0) }))
+      .filter(({ phase }) => phase !== "offered" && phase !== "settled");
   }
 
   countIncome(jobId: Hex): void {

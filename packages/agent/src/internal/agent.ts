@@ -25,6 +25,7 @@ import { getPolicyWaits, listWaitWarnings } from "./policy-waits.ts";
 import { FINALITY_POLL_MS, PollingPolicy } from "./polling-policy.ts";
 import { RedeliveryWatcher } from "./redelivery-watcher.ts";
 import { applyMessage, type Message, replay } from "./reduce.ts";
+import { RefusalLog } from "./refusals.ts";
 import { createRequestQueue, type RequestQueue, type WouldTake } from "./request-queue.ts";
 import type { AgentState, ReducerSettings } from "./state.ts";
 import { createAgentStore } from "./store.ts";
@@ -58,6 +59,7 @@ class ProviderAgent implements Agent {
   readonly #requests: RequestQueue;
   readonly #polling: PollingPolicy;
   readonly #stats: JobStats;
+  readonly #refusals = new RefusalLog();
   readonly #redeliveries: RedeliveryWatcher;
   readonly #places: SparePlaces;
   readonly #orders: OrderRequests | undefined;
@@ -120,7 +122,11 @@ class ProviderAgent implements Agent {
       domain,
       judgePolicy: (request, requirements) => offers.judgePolicy(request, requirements),
       judge: (...asked) => offers.judge(...asked),
-      offer: (jobId, request, requirements, judgement) => offers.offer(jobId, request, requirements, judgement),
+      offer: (jobId, request, requirements, judgement) => {
+        offers.offer(jobId, request, requirements, judgement);
+        this.#refusals.noteOffer(jobId);
+      },
+      onRefused: (jobId, reasons) => this.#refusals.add({ jobId, at: ports.clock.now(), reasons }),
       getConsumer: (request) => this.#orders?.getConsumer(request),
       isKnown: (jobId) => offers.isDone(jobId),
       listExpiringOffers: () => offers.listExpiringOffers(),
@@ -153,6 +159,8 @@ class ProviderAgent implements Agent {
       entries,
       effects: this.#runner?.active() ?? [],
       failures: Object.fromEntries(this.#runner?.failures() ?? []),
+      running: this.#stats.listRunning(),
+      refusals: this.#refusals.read(),
       income: this.#stats.income,
       seats: { ...this.#stats.seats },
       ...(horizons === undefined ? {} : { head: horizons.head }),

@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 import { Verdict } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
@@ -6,6 +10,8 @@ import { settledJob } from "../testing/agent.ts";
 import { World } from "../testing/world.ts";
 import { sumEarnings } from "./earnings.ts";
 import type { JournalEntry } from "./journal-entry.ts";
+import { readIncomeSince } from "./offline.ts";
+import { createAgentStore } from "./store.ts";
 
 const MONDAY = Date.parse("2026-12-21T00:00:00Z");
 const world = new World({ own: 1 });
@@ -65,4 +71,18 @@ test("doesn't count a settlement that was reorged out", () => {
   const head = world.blocks.at(-1)?.number ?? 0;
   const back = { kind: "chain-rolled-back", jobId: testHash(1), at: MONDAY / 1_000, toBlock: head - 1 } as const;
   assert.deepEqual(sumEarnings([...settled, back], [], { provider }), []);
+});
+
+test("recent income includes the settlement fees of a replaced key", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-income-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const replaced = testAddress(77);
+  const db = new DatabaseSync(join(folder, "agent.db"));
+  createAgentStore(db).append([...job(1, MONDAY - 1_000), ...job(2, MONDAY, { carrier: replaced })]);
+  db.exec(`CREATE TABLE outbox_item AS SELECT '${replaced}' AS signer`);
+  db.close();
+
+  const at = MONDAY / 1_000;
+  const income = readIncomeSince(folder, { provider, agent: testAddress(78) }, at);
+  assert.deepEqual(income, [{ at, token, jobs: 1, paid: price, ...nothing, settlementFees: carrierFee }]);
 });

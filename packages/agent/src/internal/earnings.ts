@@ -26,6 +26,16 @@ export type EarningsOfWeek = {
   readonly gas: bigint;
 };
 
+/** The accounts whose income counts as the provider's. */
+export type EarningAccounts = {
+  readonly provider: Address;
+  readonly agent?: Address | undefined;
+  readonly formerAgents?: readonly Address[];
+};
+
+/** The income from one job, and when it settled, in Unix seconds. */
+export type JobIncome = TokenEarnings & { readonly at: number };
+
 const DAY_MS = 86_400_000;
 
 /** The journal steps that {@link sumEarnings} reads. */
@@ -39,7 +49,7 @@ export const earningSteps = ["chain-fact/JobOpened", "chain-fact/JobSettled", "c
 export function sumEarnings(
   entries: Iterable<JournalEntry>,
   costs: readonly GasCost[],
-  accounts: { readonly provider: Address; readonly agent?: Address | undefined },
+  accounts: EarningAccounts,
 ): readonly EarningsOfWeek[] {
   const weeks = new Map<string, { readonly tokens: Map<Address, TokenEarnings>; gas: bigint }>();
   const weekAt = (ms: number): { readonly tokens: Map<Address, TokenEarnings>; gas: bigint } => {
@@ -51,15 +61,21 @@ export function sumEarnings(
     return known;
   };
   for (const { at, wei } of costs) weekAt(at).gas += wei;
-  for (const job of listSettledJobs(entries)) {
-    const earned = getJobEarnings(job, accounts);
-    if (earned === undefined) continue;
-    const { tokens } = weekAt(job.at * 1_000);
+  for (const { at, ...earned } of listIncome(entries, accounts)) {
+    const { tokens } = weekAt(at * 1_000);
     tokens.set(earned.token, sum(tokens.get(earned.token), earned));
   }
   return [...weeks]
     .map(([week, { tokens, gas }]) => ({ week, tokens: [...tokens.values()], gas }))
     .sort((a, b) => a.week.localeCompare(b.week));
+}
+
+/** Lists the income from each settled job. */
+export function listIncome(entries: Iterable<JournalEntry>, accounts: EarningAccounts): readonly JobIncome[] {
+  return listSettledJobs(entries).flatMap((job) => {
+    const earned = getJobEarnings(job, accounts);
+    return earned === undefined ? [] : [{ ...earned, at: job.at }];
+  });
 }
 
 type NamedEvent<Name extends ChainFact["event"]["eventName"]> = Extract<
@@ -100,11 +116,13 @@ function listSettledJobs(entries: Iterable<JournalEntry>): readonly SettledJob[]
 
 function getJobEarnings(
   { opened, settled }: SettledJob,
-  { provider, agent }: { readonly provider: Address; readonly agent?: Address | undefined },
+  { provider, agent, formerAgents = [] }: EarningAccounts,
 ): TokenEarnings | undefined {
   const { request, places } = opened;
   const own = findPlace({ terms: { places } }, provider);
-  const isCarrier = [provider, agent].some((account) => account?.toLowerCase() === settled.carrier.toLowerCase());
+  const isCarrier = [provider, agent, ...formerAgents].some(
+    (account) => account?.toLowerCase() === settled.carrier.toLowerCase(),
+  );
   const result = own === undefined ? undefined : settled.results[own];
   if (result === undefined && !isCarrier) return undefined;
   return {

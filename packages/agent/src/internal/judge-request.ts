@@ -67,6 +67,12 @@ export type RequestJudgement =
     }
   | { readonly takes: false; readonly reasons: readonly Reason[] };
 
+/** Why a provider that is leaving refuses every request. */
+export const LEAVING: Reason = {
+  code: "PROVIDER_LEAVING",
+  message: "the provider is leaving the market. To stay, run quorate provider setup",
+};
+
 /** A cap across all requesters. Relays limit the messages per sender, and each offer uses memory. */
 const MAX_OFFERS = 512;
 

@@ -19,6 +19,9 @@ export function registerAgentMetrics(metrics: Metrics, status: () => AgentStatus
   metrics.labelled("agent_seats_total", "Places in opened jobs since the start, by decision", "decision", () =>
     Object.entries(status().seats ?? {}),
   );
+  metrics.labelled("agent_refusals_total", "Refused requests since the start, by reason", "code", () =>
+    Object.entries(status().refusals?.counts ?? {}),
+  );
   metrics.labelled("agent_income_base_units", "Paid in jobs that settled since the start, by token", "token", () =>
     Object.entries(status().income).map(([token, amount]) => [token, Number(amount)] as const),
   );

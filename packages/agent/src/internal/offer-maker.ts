@@ -2,7 +2,7 @@ import { type Hex, type Request, type Requirements, RetryableError } from "@quor
 import { findBacklogProblem } from "./accepting.ts";
 import type { AgentPorts } from "./agent-ports.ts";
 import { releaseCanceledOffers } from "./cancellations.ts";
-import { judgeRequest, type RequestJudgement } from "./judge-request.ts";
+import { judgeRequest, LEAVING, type RequestJudgement } from "./judge-request.ts";
 import { getOfferKeyPair } from "./offer-key.ts";
 import type { OrderRequests } from "./orders/order-requests.ts";
 import type { Unstamped } from "./perform-ports.ts";
@@ -39,7 +39,9 @@ export class OfferMaker {
 
   /** Finds reasons to reject a request even with unlimited funds and no other offers. Makes no RPC calls. */
   judgePolicy(request: Request, requirements: Requirements): RequestJudgement["reasons"] | undefined {
-    const { policy, provider, sandbox } = this.#ports;
+    const { policy, provider, sandbox, isLeaving } = this.#ports;
+    if (isLeaving?.()) return [LEAVING];
+
     const judgement = judgeRequest(policy, request, requirements, {
       now: this.#host.getState().horizons?.head.timestamp ?? 0,
       consumer: this.#host.orders?.getConsumer(request),
@@ -125,6 +127,7 @@ export class OfferMaker {
       isNewest,
       signal,
     });
+    if (this.#ports.isLeaving?.()) return { takes: false, reasons: [LEAVING] };
     return judgeRequest(policy, request, requirements, facts);
   }
 

@@ -6,14 +6,22 @@ import { type Address, FatalError, type Hex, jobIdOf, type Request, type Require
 import { supports } from "@quorate/sandbox";
 import { checkHost } from "@quorate/sandbox/node";
 import type { PlacedOrder } from "@quorate/sdk/orders";
-import { type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
+import { isLeaving, type OpenWork, type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient } from "viem";
 import { createChainReader } from "./chain-reader.ts";
-import { type EarningsOfWeek, earningSteps, sumEarnings } from "./earnings.ts";
+import {
+  type EarningAccounts,
+  type EarningsOfWeek,
+  earningSteps,
+  type JobIncome,
+  listIncome,
+  sumEarnings,
+} from "./earnings.ts";
 import { type Explanation, explainJob } from "./explain.ts";
 import { decodeEntry } from "./journal-entry.ts";
-import { judgeRequest } from "./judge-request.ts";
+import { judgeRequest, LEAVING } from "./judge-request.ts";
+import { listOpenWork } from "./open-work.ts";
 import { listKeptOrders } from "./orders/keeper-store.ts";
 import { parseConfig } from "./read-config.ts";
 import { replay } from "./reduce.ts";
@@ -97,9 +105,59 @@ export function readEarnings(dataDir: string, accounts: Parameters<typeof sumEar
     return sumEarnings(
       rows.map(({ body }) => decodeEntry(body as string)),
       readGasCosts(db),
-      accounts,
+      { formerAgents: listSigners(db), ...accounts },
     );
   });
+}
+
+/** Reads the income from jobs that settled since a time in Unix seconds, without decoding older history. */
+export function readIncomeSince(dataDir: string, accounts: EarningAccounts, since: number): readonly JobIncome[] {
+  return withJournal(dataDir, (db) => {
+    const jobIds = new Set<Hex>();
+    const settlements = db.prepare("SELECT body FROM journal WHERE step = 'chain-fact/JobSettled' ORDER BY seq DESC");
+    for (const { body } of settlements.iterate()) {
+      const { jobId, at } = decodeEntry(body as string);
+      if (at < since) break;
+      jobIds.add(jobId);
+    }
+
+    const steps = earningSteps.map(() => "?").join(", ");
+    const select = db.prepare(`SELECT body FROM journal WHERE job_id = ? AND step IN (${steps}) ORDER BY seq`);
+    const rows = [...jobIds].flatMap((jobId) => select.all(jobId, ...earningSteps));
+    const entries = rows.map(({ body }) => decodeEntry(body as string));
+    return listIncome(entries, { formerAgents: listSigners(db), ...accounts });
+  });
+}
+
+/** Lists every key that has sent transactions from a data folder. Safe while the agent is running. */
+export function readAgentAddresses(dataDir: string): readonly Address[] {
+  return existsSync(join(dataDir, "agent.db")) ? withJournal(dataDir, listSigners) : [];
+}
+
+function listSigners(db: DatabaseSync): readonly Address[] {
+  if (!hasTable(db, "outbox_item")) return [];
+  const rows = db.prepare("SELECT DISTINCT signer FROM outbox_item").all();
+  return rows.map(({ signer }) => signer as Address);
+}
+
+function hasTable(db: DatabaseSync, name: string): boolean {
+  return db.prepare("SELECT 1 FROM sqlite_master WHERE name = ?").get(name) !== undefined;
+}
+
+/**
+ * Lists the offers, jobs and orders that an agent still has to see through. Safe while the agent is running.
+ *
+ * @param now Chain time in Unix seconds.
+ */
+export function readOpenWork(dataDir: string, now: number): readonly OpenWork[] {
+  if (!existsSync(join(dataDir, "agent.db"))) return [];
+
+  const rows = withJournal(dataDir, (db) =>
+    hasTable(db, "canceled_request") ? db.prepare("SELECT job_id FROM canceled_request").all() : [],
+  );
+  const canceled = new Set(rows.map((row) => row.job_id));
+  const work = listOpenWork(readState(dataDir), now).filter(({ kind, id }) => kind !== "offer" || !canceled.has(id));
+  return [...work, ...readKeptOrders(dataDir).map(({ orderId }): OpenWork => ({ kind: "order", id: orderId }))];
 }
 
 /** Lists the orders that an agent is keeping, oldest first. Safe while the agent is running. */
@@ -163,6 +221,7 @@ export async function judgeOnce(
   } = await parseConfig(config);
   const invalid = findStaticProblem(request, requirements);
   if (invalid !== undefined) return { takes: false, reasons: [invalid] };
+  if (isLeaving(dataDir)) return { takes: false, reasons: [LEAVING] };
   const domain = { chainId, market };
   const clients = rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
   const block = await (clients[0] as (typeof clients)[number]).getBlock();

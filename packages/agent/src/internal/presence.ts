@@ -6,12 +6,13 @@ import {
   MAX_AMOUNT,
   type MarketDomain,
   type ProviderTerms,
-  pause,
+  type Pulse,
   unixSeconds,
 } from "@quorate/core";
 import {
   type EnvelopeSigner,
   type Profile,
+  profileSchema,
   type RelayClient,
   signPresence,
   signProfile,
@@ -33,6 +34,8 @@ export async function publishPresence(
     readonly profile: NonNullable<AgentConfig["profile"]>;
     readonly config: Pick<AgentConfig, "provider" | "relays">;
     readonly policy: Policy;
+    readonly pricesChanged: Pulse;
+    readonly readProfile?: (() => unknown) | undefined;
     readonly engines: Profile["body"]["engines"];
     readonly signer: EnvelopeSigner;
     readonly domain: MarketDomain;
@@ -58,7 +61,7 @@ export async function publishPresence(
       logger.warn("presence_not_shown", { error });
       waitMs = RETRY_MS;
     }
-    await pause(waitMs, signal).catch(() => {});
+    await input.pricesChanged.wait(signal, waitMs);
   }
 }
 
@@ -93,7 +96,13 @@ export function getProfilePrices({ tokens }: Policy): NonNullable<Profile["body"
 
 async function resolveProfile(input: Parameters<typeof publishPresence>[0], now: number): Promise<Profile> {
   const { profile, config, policy, signer, domain, engines } = input;
-  if ("signature" in profile) return profile;
+  if ("signature" in profile) {
+    // After a key rotation, the stored profile is for the next agent.
+    const stored = profileSchema.safeParse(input.readProfile?.()).data;
+    return stored?.body.agents?.some((agent) => agent.toLowerCase() === signer.address.toLowerCase())
+      ? stored
+      : profile;
+  }
   const body = { ...profile, agents: [], engines, endpoints: config.relays, prices: getProfilePrices(policy) };
   return signProfile({ body, createdAt: now, expiry: now + PROFILE_LIFETIME_S }, signer, domain);
 }

@@ -4,7 +4,7 @@ import { type AgentConfig, agentConfigSchema } from "./config.ts";
 import { type Policy, policySchema } from "./policy.ts";
 
 /** A configuration with its policy file loaded. */
-export type ReadConfig = AgentConfig & { readonly policy: Policy };
+export type ReadConfig = AgentConfig & { readonly policy: Policy; readonly policyFile?: string | undefined };
 
 /**
  * Validates a configuration, and loads its policy file if it names one.
@@ -20,6 +20,7 @@ export async function parseConfig(input: unknown): Promise<ReadConfig> {
   const { policy } = parsed.data;
   const config = {
     ...parsed.data,
+    policyFile: typeof policy === "string" ? policy : undefined,
     policy: typeof policy === "string" ? await loadPolicyFile(policy, policySchema) : policy,
   };
   const named = new Set(config.rpcUrls).size;

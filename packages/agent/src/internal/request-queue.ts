@@ -102,6 +102,8 @@ export function createRequestQueue(input: {
     judgement: Extract<RequestJudgement, { takes: true }>,
   ) => void;
   readonly getConsumer?: (request: Request) => string | undefined;
+  /** Called once per request, however often it's reconsidered. */
+  readonly onRefused?: (jobId: Hex, reasons: readonly Reason[]) => void;
   readonly isKnown: (jobId: Hex) => boolean;
   readonly listExpiringOffers: () => readonly SeenRequest[];
   readonly now: () => number;
@@ -132,7 +134,10 @@ export function createRequestQueue(input: {
   const isCanceled = (jobId: Hex): boolean => refused.get(jobId)?.includes(CANCELED) === true;
 
   const refuse = (jobId: Hex, reasons: readonly Reason[]): void => {
-    if (!refused.has(jobId)) logger.info("request_refused", { jobId, reasons });
+    if (!refused.has(jobId)) {
+      logger.info("request_refused", { jobId, reasons });
+      input.onRefused?.(jobId, reasons);
+    }
     remember(refused, jobId, reasons);
   };
 

@@ -13,7 +13,7 @@ import {
 import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
 import { fileRunStore } from "@quorate/sdk/node";
-import { createOutbox, type KeyAccount, loadKeystore } from "@quorate/service";
+import { createOutbox, isLeaving, type KeyAccount, loadKeystore } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient, fallback } from "viem";
 import { type Agent, createAgent } from "./agent.ts";
@@ -21,12 +21,14 @@ import type { SandboxPort } from "./answer.ts";
 import { createChainReader } from "./chain-reader.ts";
 import type { AgentConfig } from "./config.ts";
 import { watchGas } from "./gas-watch.ts";
+import { LivePrices } from "./live-prices.ts";
 import { startLocalSandbox } from "./local-sandbox.ts";
 import { getPolicyWaits } from "./policy-waits.ts";
 import { publishPresence } from "./presence.ts";
 import { configError, parseConfig, type ReadConfig } from "./read-config.ts";
 import { HEALTH_INFO, serveHealth } from "./serve-health.ts";
 import { createBlockCache } from "./shared-blocks.ts";
+import { createFigureReader } from "./status-page/figures.ts";
 import { createWorkersPort } from "./workers.ts";
 
 /** Relay timeout in health checks, so that a hanging relay doesn't hide the responsive ones. */
@@ -45,6 +47,8 @@ export type RunAgentPorts = {
   readonly isHostTried?: boolean;
   readonly logger?: Logger;
   readonly clock?: Clock;
+  /** Reads the latest signed profile, which replaces `config.profile` on relays. A profile states prices too. */
+  readonly readProfile?: () => unknown;
   /** Called when another agent is the leader and this one is on standby. */
   readonly onStandby?: () => void;
   /** Called when the agent has caught up with the chain, and again whenever it becomes the leader. */
@@ -93,7 +97,9 @@ async function lead(
   const { account, folder, workers, logger = silentLogger, clock = systemClock } = ports;
   // Derived from the key, so that salts can be recovered from the keystore alone.
   const secret = account.deriveSecret("agent");
-  const { chainId, market, policy } = config;
+  const prices = new LivePrices(config.policy, config.policyFile, logger);
+  const { policy } = prices;
+  const { chainId, market } = config;
   const domain = { chainId, market };
 
   // Take the lock first: two agents in one folder could vote twice.
@@ -120,6 +126,7 @@ async function lead(
     const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, config.pollIntervalMs, inner);
     const reader = createChainReader(clients, domain, policy.finality.endpoints);
     const relays = createRelayClient({ urls: config.relays, domain, clock, logger, signal: inner });
+    const client = { ...domain, public: createPublicClient({ transport: fallback(transports, { retryCount: 0 }) }) };
     const agent = createAgent({
       provider: config.provider,
       domain,
@@ -153,13 +160,14 @@ async function lead(
       orders: config.jobOrders && {
         jobOrders: config.jobOrders,
         previousJobOrders: config.previousJobOrders,
-        client: { ...domain, public: createPublicClient({ transport: fallback(transports, { retryCount: 0 }) }) },
+        client,
         programStore: fileRunStore({ directory: join(config.dataDir, "order-programs") }),
       },
       sharedBlocks: createBlockCache(join(config.dataDir, "shared")),
       clock,
       logger,
       pollIntervalMs,
+      isLeaving: () => isLeaving(config.dataDir),
       onCaughtUp: () => {
         logger.info("agent_ready", { ...info });
         ports.onReady?.(agent, info);
@@ -179,6 +187,8 @@ async function lead(
         }),
         account: account.address,
         problem: own.problem,
+        readFigures: createFigureReader({ ...config, policy }, { client, agent: account.address, clock }, inner),
+        isLeaving: () => isLeaving(config.dataDir),
         startHealth: ports.startHealth,
         workers,
         logger,
@@ -192,14 +202,27 @@ async function lead(
         ? undefined
         : own.works.then(() =>
             publishPresence(
-              { profile, config, policy, engines, signer: account, domain, relays, clock, logger },
+              {
+                profile,
+                readProfile: ports.readProfile,
+                config,
+                policy,
+                pricesChanged: prices.changed,
+                engines,
+                signer: account,
+                domain,
+                relays,
+                clock,
+                logger,
+              },
               inner,
             ),
           );
     const gas = watchGas({ reader, db, account: account.address, policy, clock, logger }, inner);
+    const reloading = prices.run(inner);
     await agent.run(inner);
     stop.abort();
-    await Promise.all([presence, gas]);
+    await Promise.all([presence, gas, reloading]);
   } finally {
     stop.abort();
   }

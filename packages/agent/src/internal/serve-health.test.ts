@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RetryableError, silentLogger } from "@quorate/core";
-import { testAddress } from "@quorate/testkit";
+import { testAddress, testHash } from "@quorate/testkit";
 import type { RelayState } from "@quorate/wire";
 import { BaseError } from "viem";
 import { buildPolicy, fakeReader } from "../testing/ports.ts";
 import type { AgentStatus } from "./agent-status.ts";
 import type { ChainReader } from "./chain-reader.ts";
+import { RefusalLog } from "./refusals.ts";
 import { serveHealth } from "./serve-health.ts";
 
 const status = (): AgentStatus => ({
@@ -50,6 +51,17 @@ async function serve(
       },
       account: testAddress(7),
       problem: () => problem,
+      readFigures: async () => ({
+        gas: undefined,
+        tokens: [
+          {
+            format: (amount) => `${amount} <img>`,
+            price: 1n,
+            funds: undefined,
+            days: [{ day: "2026-01-01", earned: 3n }],
+          },
+        ],
+      }),
       logger: silentLogger,
       clock: { now: () => 2_000 },
     },
@@ -179,4 +191,28 @@ test("exports gas, authorization, declined seats and failed checks as metrics, w
   assert.match(text, /^quorate_agent_seats_total\{decision="declined"\} 2$/m);
   assert.deepEqual(text.match(/^quorate_ready\S+ 0$/gm), ['quorate_ready{check="gas"} 0']);
   assert.equal(authorization.mock.callCount(), 1);
+});
+
+test("the status page escapes strangers' text, hides API keys, and isn't served through a proxy", async (t) => {
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  const log = new RefusalLog();
+  const reasons = [{ code: "ENGINE_NOT_OFFERED", message: "<script>\u001b https://rpc.test/api-key" }];
+  for (let id = 1; id <= 30; id++) log.add({ jobId: testHash(id), at: 0, reasons });
+  log.noteOffer(testHash(30));
+  const running = [{ jobId: testHash(99), phase: "revealing" }] as const;
+  const url = await serve(stop.signal, 5n, undefined, { changes: { refusals: log.read(), running } });
+
+  const response = await fetch(url);
+  const page = await response.text();
+  assert.match(response.headers.get("content-security-policy") ?? "", /^default-src 'none'/);
+  for (const shown of ["Not ready: gas", "&#60;script", "<rect", testHash(29), testHash(99)])
+    assert.ok(page.includes(shown), shown);
+  for (const hidden of ["<script", "<img", "\u001b", "api-key", testHash(1), testHash(30)])
+    assert.ok(!page.includes(hidden), hidden);
+
+  const proxied = { headers: { "x-forwarded-for": "192.0.2.1" } };
+  for (const path of ["/", "/refusals"]) assert.equal((await fetch(url + path, proxied)).status, 403);
+  const metrics = await (await fetch(`${url}/metrics`, proxied)).text();
+  assert.match(metrics, /^quorate_agent_refusals_total\{code="ENGINE_NOT_OFFERED"\} 30$/m);
 });

@@ -12,10 +12,12 @@ import type { RelayClient } from "@quorate/wire";
 import type { Agent } from "./agent.ts";
 import type { ChainReader } from "./chain-reader.ts";
 import { listKnownProviders } from "./judge-panel.ts";
-import { getRequiredGasBalance } from "./judge-request.ts";
+import { getRequiredGasBalance, LEAVING } from "./judge-request.ts";
 import type { LocalSandbox } from "./local-sandbox.ts";
 import { registerAgentMetrics } from "./metrics.ts";
 import type { ReadConfig } from "./read-config.ts";
+import type { Figures } from "./status-page/figures.ts";
+import { renderStatusPage } from "./status-page/render.ts";
 
 /** What `/health` says about the service. */
 export const HEALTH_INFO: Readonly<Record<string, string>> = { name: "quorate-agent" };
@@ -26,7 +28,7 @@ const STALE_MS = 300_000;
 const QUIET_MS = 120_000;
 
 /**
- * Serves an agent's health, readiness and metrics until aborted, which also works during startup.
+ * Serves an agent's status page, health, readiness and metrics until aborted, which also works during startup.
  *
  * @param ports `relays` should have short timeouts, and `account` is the one that pays for gas.
  */
@@ -40,6 +42,8 @@ export async function serveHealth(
     readonly problem: LocalSandbox["problem"];
     readonly workers?: Workers | undefined;
     readonly startHealth?: StartHealth;
+    readonly readFigures: (now: number) => Promise<Figures>;
+    readonly isLeaving?: () => boolean;
     readonly logger: Logger;
     readonly clock: Clock;
   },
@@ -68,6 +72,21 @@ export async function serveHealth(
     metrics,
     logger,
     info: HEALTH_INFO,
+    documents: new Map([["/refusals", () => agent.status().refusals]]),
+    async page(checks) {
+      const now = clock.now();
+      const { head, running = [], refusals } = agent.status();
+      const figures = await ports.readFigures(head?.timestamp ?? now / 1_000);
+      return renderStatusPage({
+        provider,
+        chainId,
+        now,
+        checks,
+        ...figures,
+        jobs: running,
+        refusals: refusals?.recent ?? [],
+      });
+    },
     ready: {
       sandbox: () => ({ ok: problem() === undefined, detail: problem() ?? "programs can run" }),
       ...(ports.workers && { workers: watchWorkers(ports.workers, metrics) }),
@@ -127,6 +146,7 @@ export async function serveHealth(
         return { ok: isFine, detail: isFine ? "bonds can be locked" : problems.join("; ") };
       },
       panel: () => {
+        if (ports.isLeaving?.()) return { ok: false, detail: LEAVING.message };
         const isFine = policy.panel.unknown === "accept" || listKnownProviders(policy, provider).size > 0;
         const detail = isFine
           ? "the policy accepts panels"

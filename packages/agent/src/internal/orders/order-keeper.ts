@@ -125,6 +125,8 @@ export class OrderKeeper {
 
   #pickUp(log: RawLog, deadline: number): KeptOrder | undefined {
     const { policy, provider, logger } = this.#ports;
+    if (this.#ports.isLeaving?.()) return undefined;
+
     const placed = toPlacedOrder(log);
     if (placed === undefined || !isListed(placed.order.terms, provider)) return undefined;
     const { orderId, order } = placed;
