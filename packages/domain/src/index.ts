@@ -1,4 +1,5 @@
 export { domainHoldings } from "./deprecated.ts";
+export type { DomainEarnings } from "./internal/accounts.ts";
 export type { AnswerStep, ProverPort } from "./internal/answerer.ts";
 export type { ChainDataset } from "./internal/chain-reader.ts";
 export {
@@ -40,6 +41,8 @@ export {
   parseImportMapping,
   publishOnce,
   type RegisterSubjectOptions,
+  readDomainEarnings,
+  readDomainWork,
   registerSubject,
   renameSubject,
   type StateAccess,

@@ -9,6 +9,7 @@ import { silentLogger } from "@quorate/core";
 import { encodeState, keyAccountFrom } from "@quorate/service";
 import { assertCode, testHash } from "@quorate/testkit";
 import { day, papers, startS, World } from "../testing/world.ts";
+import { listOpenWork, sumEarnings } from "./accounts.ts";
 import { type AdminHandlers, serveAdmin } from "./admin.ts";
 import { ImportError } from "./import/run.ts";
 import { auditLog, domainStatus, importRecords, registerSubject } from "./offline.ts";
@@ -24,6 +25,8 @@ async function served(work: (world: World) => Promise<void>, options: { dataDir?
     rename: (order: Parameters<typeof applyRename>[1]) => applyRename(state, order),
     audit: (order: Parameters<typeof readAuditEntries>[1]) => readAuditEntries(state, order),
     status: () => summarizeState(state),
+    earnings: () => sumEarnings(state),
+    work: () => listOpenWork(state),
   };
   const { dataDir, account } = world;
   const admin = await serveAdmin({ dataDir, account, handlers, now: () => Date.now(), logger: silentLogger });

@@ -101,6 +101,8 @@ export type DomainPorts = {
   readonly onProved?: ((durationMs: number) => void) | undefined;
   /** Called once, when the agent has caught up with the chain. */
   readonly onCaughtUp?: (() => void) | undefined;
+  /** While it returns true, the agent answers what it has quoted, and quotes nothing new. */
+  readonly isLeaving?: (() => boolean) | undefined;
 };
 
 /** A snapshot of what a data provider's agent is doing. */
@@ -235,6 +237,7 @@ class DomainAgent implements Domain {
         policy: config,
         provider: identity.provider,
         agent: signer.address,
+        isLeaving: ports.isLeaving,
         reader,
         questions: this.#questions,
       }),

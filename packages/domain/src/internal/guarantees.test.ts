@@ -265,6 +265,15 @@ describe("a quote", () => {
     assert.equal(reason(), "GAS_PRICE_HIGH");
   });
 
+  it("quotes nothing while it's leaving", async () => {
+    let isLeaving = true;
+    using world = await World.start({ isLeaving: () => isLeaving });
+    await assertCode(world.quote(), "CANNOT_ANSWER");
+
+    isLeaving = false;
+    await world.quote();
+  });
+
   it("counts a duplicate endpoint only once", () => {
     const { rpcUrls } = new World({
       dataDir: "unused",

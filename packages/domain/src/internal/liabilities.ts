@@ -25,6 +25,7 @@ export type LiabilityPorts = {
   /** Account that pays for the gas. */
   readonly agent: Address;
   readonly reader: Pick<ChainReader, "free" | "reserve" | "gasBalance" | "gasPrice">;
+  readonly isLeaving?: (() => boolean) | undefined;
   readonly questions: Pick<Questions, "sumBonds" | "openCount">;
 };
 
@@ -42,7 +43,14 @@ export type Liabilities = {
 };
 
 /** Creates a tracker of the provider's {@link Liabilities}. */
-export function createLiabilities({ policy, provider, agent, reader, questions }: LiabilityPorts): Liabilities {
+export function createLiabilities({
+  policy,
+  provider,
+  agent,
+  reader,
+  questions,
+  isLeaving,
+}: LiabilityPorts): Liabilities {
   return {
     async readBalances(token) {
       const [free, reserve, gasBalance, gasPrice] = await Promise.all([
@@ -55,6 +63,8 @@ export function createLiabilities({ policy, provider, agent, reader, questions }
       return { free: free > reserve ? free - reserve : 0n, gasBalance, gasPrice };
     },
     assertCovered({ free, gasBalance, gasPrice }, { token, bond }) {
+      if (isLeaving?.()) throw refusal("BOND_LIMIT", "The provider is leaving the market, and locks no more bonds.");
+
       const { promised, locked } = questions.sumBonds(token);
       if (bond > 0n && free < promised + bond)
         throw refusal("BOND_SHORT", "The provider's available balance doesn't cover the bond for another quote.");

@@ -12,7 +12,8 @@ import {
 } from "@quorate/core";
 import { definitionHash, type IdentityDocument, parseDatasetDefinition } from "@quorate/proofs";
 import { encodePublishRoot } from "@quorate/sdk";
-import { type KeyAccount, type Outbox, type OutboxResult, parsePolicy } from "@quorate/service";
+import { type KeyAccount, type OpenWork, type Outbox, type OutboxResult, parsePolicy } from "@quorate/service";
+import { type DomainEarnings, listOpenWork, sumEarnings } from "./accounts.ts";
 import { type AdminCommand, callAdmin } from "./admin.ts";
 import { createChainReader, isZeroAddress } from "./chain-reader.ts";
 import { parseDomainConfig } from "./config.ts";
@@ -202,6 +203,16 @@ export async function auditLog(
 /** Summarizes a data provider's state. */
 export async function domainStatus(access: StateAccess): Promise<StateSummary> {
   return withState(access, "status", {}, summarizeState);
+}
+
+/** Reads a data provider's income and costs by week, oldest first. */
+export async function readDomainEarnings(access: StateAccess): Promise<readonly DomainEarnings[]> {
+  return withState(access, "earnings", {}, sumEarnings);
+}
+
+/** Lists the quotes and questions that a data provider still has to see through. */
+export async function readDomainWork(access: StateAccess): Promise<readonly OpenWork[]> {
+  return withState(access, "work", {}, listOpenWork);
 }
 
 /** A root that {@link publishOnce} published. */

@@ -10,10 +10,12 @@ import {
   createMetrics,
   createOutbox,
   type FundGauges,
+  isLeaving,
   type KeyAccount,
   loadKeystore,
 } from "@quorate/service";
 import { createPublicClient, isAddressEqual, type PublicClient } from "viem";
+import { listOpenWork, sumEarnings } from "./accounts.ts";
 import { serveAdmin } from "./admin.ts";
 import type { ProverPort } from "./answerer.ts";
 import { type ChainReader, createChainReader } from "./chain-reader.ts";
@@ -134,6 +136,7 @@ async function lead(
       sources,
       clock,
       logger,
+      isLeaving: () => isLeaving(config.dataDir),
       onStep: ports.onStep,
       onProved: (durationMs) => meters.proved(durationMs),
       onCaughtUp,
@@ -150,6 +153,8 @@ async function lead(
         rename: (order: RenameCommand) => applyRename(state, order),
         audit: (order: AuditCommand) => readAuditEntries(state, order),
         status: () => summarizeState(state),
+        earnings: () => sumEarnings(state),
+        work: () => listOpenWork(state),
       },
       now: () => clock.now(),
       logger,
@@ -247,7 +252,7 @@ export async function loadAccount({ keystore }: DomainConfig): Promise<KeyAccoun
 }
 
 function readyChecks(
-  { chainId, provider, offers, gas }: DomainConfig,
+  { chainId, provider, offers, gas, dataDir }: DomainConfig,
   domain: Domain,
   reader: ChainReader,
   { address }: KeyAccount,
@@ -303,6 +308,9 @@ function readyChecks(
       return { ok: true, detail: "covers every offer" };
     },
     bond: async () => {
+      if (isLeaving(dataDir))
+        return { ok: false, detail: "the provider is leaving the market. To stay, run quorate data-provider setup" };
+
       const { asked, proven } = domain.status().questions;
       // One usable offer is enough, and locked bonds will be returned.
       let ok = offers.length === 0 || asked + proven > 0;

@@ -123,6 +123,7 @@ export type WorldOptions = {
   readonly logger?: Logger;
   /** Simulates a slow remote signer. */
   readonly slowSigner?: boolean;
+  readonly isLeaving?: () => boolean;
   /** Reuses an earlier world's folder. */
   readonly dataDir?: string;
 };
@@ -243,6 +244,7 @@ export class World implements Disposable {
           ],
         ]),
       ),
+      isLeaving: this.#options.isLeaving,
       outbox: this.outbox as never,
       prover: this.#options.prover ?? stubProver,
       sources: [],
