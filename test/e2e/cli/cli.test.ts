@@ -399,9 +399,9 @@ test("a job is requested, opened and watched by separate commands, each of them 
       assert.equal(first?.jobId, jobId);
       assert.equal(first?.hash, second?.hash, "one transaction opened it");
       const escrow = first?.escrow as string;
-      // 3 seats at the highest payable price of 120, plus 5% of that for the spare and 5% of the ceiling for the
+      // 3 seats at the highest payable price of 0.12, plus 5% of that for the spare and 5% of the ceiling for the
       // carrier.
-      assert.equal(escrow, "373500000");
+      assert.equal(escrow, "7866000");
       const { wallet, free } = (await ok(["account", "show"], user)) as { wallet: string; free: string };
       assert.equal(BigInt(wallet) + BigInt(free), 2_000_000_000n - BigInt(escrow));
       const { jobs } = (await ok(["job", "list"], user)) as { jobs: { stage: string }[] };
@@ -656,7 +656,7 @@ test("a list that an earlier version locked is finished with that version's prog
   assert.equal(await market.client.getTransactionCount({ address }), 1);
 });
 
-test("a provider is set up, earns from a job and stops its agent", async (t) => {
+test("a provider is set up, earns from a job, replaces its key and leaves", async (t) => {
   const { user } = await newUser();
   const provider = newHome();
 
@@ -708,7 +708,10 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
         await ok(["account", "new", "other"], provider);
         const foreign = ["provider", "deposit", "1", "--account", "other"];
         await fails(foreign, { code: "USAGE_WRONG_KEY", exit: 2 }, provider);
-        assert.equal((await ok(["provider", "agent", "add", "--max-bond", "200"], provider)).agent, made.agent);
+        assert.equal(
+          (await ok(["provider", "agent", "add", "--max-bond", "200", "--reserve", "7"], provider)).agent,
+          made.agent,
+        );
       });
     },
   );
@@ -790,6 +793,13 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
     assert.deepEqual([weeks.length, weeks[0]?.tokens[0]?.jobs, weeks[0]?.tokens[0]?.paid], [1, 1, "50000"]);
     assert.match(readFileSync(csv, "utf8"), /^\ufeffweek,token,jobs,paid,.*\r\n\d{4}-\d\d-\d\d,tUSD,1,0\.05,/);
     assert.equal(await countJobs(user), 3);
+
+    await ok(["job", "cancel", jobId], user);
+    await agent.says(new RegExp(`${jobId}.*offer_released`));
+    const shown = (await quorate(["provider", "status"], provider)).stdout.toString();
+    assert.match(shown, new RegExp(`${cheap}, .* ago\\n +PRICE_ABOVE_CEILING`));
+    const page = await (await fetch(JSON.parse(agent.stdout()).healthUrl)).text();
+    assert.match(page, new RegExp(`1000\\.05 tUSD.*<rect .*PRICE_ABOVE_CEILING.*${cheap}`, "s"));
   });
 
   await step(
@@ -822,6 +832,62 @@ test("a provider is set up, earns from a job and stops its agent", async (t) => 
       assert.ok(ended < before && ended > 0, "an authorization in force ends when it is revoked, not earlier");
     },
   );
+
+  await step(t, "a new agent key keeps the settings, the reserve and the earnings", async () => {
+    const file = join(provider.home, "provider", "provider.json");
+    const init = ["provider", "init", "--force", "--name", "Fennel Farm"];
+    const earned = await ok(["provider", "earnings"], provider);
+    await createKeystore(join(provider.home, "keys"), {
+      name: "next.json",
+      passphrase: PASSPHRASE,
+      scrypt: { N: 1_024 },
+    });
+
+    await ok([...init, "--health-port", "7601"], provider);
+    await ok([...init, "--agent-key", "next"], provider);
+    assert.equal(JSON.parse(readFileSync(file, "utf8")).health.port, 7601);
+
+    await withAutomine(() => ok(["provider", "setup", "--health-port", "0", "--yes"], provider));
+    assert.equal((await ok(["provider", "status"], provider)).reserve, "7000000");
+    assert.deepEqual(await ok(["provider", "earnings"], provider), earned);
+  });
+
+  await step(t, "a running agent takes a new price, and finishes its last job before all funds return", async () => {
+    const next = startFor(t, ["provider", "start", "--json"], provider);
+    await next.says(/"ready":true.*\n/);
+    const made = await ok(["provider", "setup", "--price", "0.07", "--yes"], provider);
+    await next.says(/prices_changed/);
+    const { jobId } = (await ok(["job", "request", ...work(), ...JOB_FLAGS], user)) as { jobId: string };
+    await next.says(new RegExp(`${jobId}.*"70000".*offer_fixed`));
+
+    const [network] = Object.keys((await ok(["network", "list"], provider)).networks as object);
+    await ok(["network", "add", network as string, "--job-orders", market.deployment.jobOrders as string], provider);
+    await withAutomine(() => ok(["order", "deposit", "3", "--for", made.agent as string], user));
+
+    await fails(["provider", "leave"], { code: "USAGE_CONFIRM", exit: 2 }, provider);
+    const leaving = startFor(t, ["provider", "leave", "--yes"], provider);
+    await leaving.says(new RegExp(`waiting for offer ${jobId}, until`));
+    await ok(["job", "request", ...work(), "--price", "0.07"], user);
+    await next.says(/PROVIDER_LEAVING/);
+    await ok(["job", "open", jobId, "--offers", "5", "--yes"], user);
+
+    const { code, stdout, stderr } = await leaving.ended();
+    assert.equal(code, 0, stderr);
+    assert.match(
+      stdout.toString(),
+      /Returned 1000\.12 tUSD.*3 tUSD: the keeper's.*gas of next.*gas of agent.*You've left/s,
+    );
+    assert.equal((await next.ended()).code, 0);
+
+    assert.deepEqual(await ok(["provider", "leave", "--yes"], provider), {
+      left: true,
+      open: [],
+      locked: [],
+      onHold: [],
+    });
+    for (const account of [made.provider as string, "agent", "next"])
+      assert.equal((await ok(["account", "show", account], provider)).free, "0");
+  });
 });
 
 test("runs a relay for the network's market until it's stopped, one per folder", async (t) => {

@@ -213,6 +213,9 @@ test("a data provider whose owner is a Safe is set up by one batch file", async 
   assert.deepEqual(methods, ["approve", "deposit", "transfer", "registerDataset", "authorize"]);
   const again = await ok(["domain", "setup"], fresh);
   assert.deepEqual([again.provider, again.transactions, again.safeFile], [safe.address, [], undefined]);
+
+  await ok(["domain", "leave", "--yes", "--safe-file", file("leave.safe.json")], fresh);
+  assert.deepEqual(await safe.execute(file("leave.safe.json")), ["withdraw"]);
 });
 
 test("a lender asks a payroll provider about an applicant", async (t) => {
@@ -471,6 +474,11 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       agent.child.kill("SIGKILL");
       await agent.ended();
       assert.equal((await asking.ended()).code, 0);
+
+      const { left, locked, open } = await ok(["domain", "leave", "--yes"], provider);
+      assert.deepEqual([left, (locked as { amount: string }[])[0]?.amount], [false, "4000000"]);
+      assert.ok((open as { until: number }[]).some(({ until }) => until > 0));
+
       await chain.advance(601);
       const ended = await fails(["query", "answer", queryId as string], { code: "QUERY_EXPIRED", exit: 5 }, lender);
       assert.equal(ended.details?.refunded, PRICE.toString());
@@ -486,5 +494,29 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     assert.deepEqual(entries.map(({ outcome }) => outcome).filter((outcome) => outcome === "answered").length, 4);
     assert.ok(entries.some(({ query }) => BigInt(query) === BigInt(first)));
     assert.doesNotMatch(JSON.stringify(entries), /102345|100000|Ada/);
+  });
+
+  await step(t, "the provider reads its earnings, stops its agent, and leaves with its gas", async () => {
+    const restarted = startCommand(["domain", "start", "--json"], provider);
+    t.after(() => restarted.child.kill("SIGKILL"));
+    await restarted.says(/"ready":true.*\n/);
+    assert.match(await (await fetch(`${JSON.parse(restarted.stdout()).healthUrl}/ready`)).text(), /is leaving/);
+
+    const sum = async (column: "paid" | "lost"): Promise<bigint> => {
+      const { weeks } = (await ok(["domain", "earnings"], provider)) as {
+        weeks: { tokens: { paid: string; lost: string }[] }[];
+      };
+      return weeks.flatMap(({ tokens }) => tokens).reduce((all, sums) => all + BigInt(sums[column]), 0n);
+    };
+    await until(async () => (await sum("lost")) === 4_000_000n, { timeoutMs: 60_000, what: "the lost bond" });
+    assert.equal(await sum("paid"), 4n * PRICE);
+
+    assert.equal((await ok(["domain", "stop"], provider)).stopped, true);
+    assert.equal((await restarted.ended()).code, 0);
+
+    const gas = await chain.public.getBalance({ address: provider.address });
+    assert.equal((await ok(["domain", "leave", "--yes"], provider)).left, true);
+    assert.ok((await chain.public.getBalance({ address: provider.address })) > gas + parseEther("1.9"));
+    assert.equal(await getTotalFunds(provider), await chain.balanceOf(provider.address));
   });
 });

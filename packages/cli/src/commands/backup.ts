@@ -20,6 +20,12 @@ export function backupCommands(): Command[] {
               `The data of ${resolve(home, dirname(file))} is in PostgreSQL, which this backup doesn't include. ` +
                 "Back up the database too, and a relay's bucket if it has one.",
             );
+          const keys = await findOmittedKeys(home);
+          if (keys !== undefined)
+            output.warn(
+              `This backup doesn't include the proving keys in ${keys}. ` +
+                "Run quorate data-provider setup, which copies them into the state folder, and back up again.",
+            );
           output.result({ folder: target, createdAt, files }, [
             `Copied ${Object.keys(files).length} files to ${target}.`,
             "Keep it as safe as the state folder. " +
@@ -42,4 +48,16 @@ export function backupCommands(): Command[] {
         }),
       ),
   ];
+}
+
+/** Earlier releases left a data provider's proving keys outside the state folder. */
+async function findOmittedKeys(home: string): Promise<string | undefined> {
+  const { findOutsideKeys } = await import("../data-provider/proving-keys.ts");
+  const { findDataProviderSettings } = await import("../data-provider/settings.ts");
+  try {
+    return findOutsideKeys(findDataProviderSettings(home)?.prover);
+  } catch {
+    // Damaged settings are no reason to fail a backup.
+    return undefined;
+  }
 }

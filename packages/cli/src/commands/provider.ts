@@ -14,14 +14,17 @@ import { dataFolder, loadAgent, warnOfOldCopy } from "../provider/agent-config.t
 import { agentCommand, requireProviderKey } from "../provider/agents.ts";
 import { earnings } from "../provider/earnings.ts";
 import { init } from "../provider/init.ts";
+import { leaveJobMarket } from "../provider/leave.ts";
 import { list } from "../provider/list.ts";
-import { start, stop } from "../provider/run.ts";
-import { readProvider } from "../provider/settings.ts";
+import { start } from "../provider/run.ts";
+import { providerFolder, readProvider } from "../provider/settings.ts";
 import { setup } from "../provider/setup.ts";
 import { status, withRpcTimeout } from "../provider/status.ts";
 import { wouldTake } from "../provider/would-take.ts";
 import { withGuidedOptions } from "../server/guided-setup.ts";
 import { type InstallOptions, install, installCommand } from "../server/install-service.ts";
+import { leaveCommand } from "../server/leave.ts";
+import { stop } from "../server/running.ts";
 
 /** How many journal entries are searched for a job ID prefix. */
 const MAX_SEARCHED_JOBS = 100_000;
@@ -31,7 +34,7 @@ export function providerCommand(command: Command): void {
   withGuidedOptions(command.command("setup"))
     .description("become a provider, step by step. Run it again to see what's missing")
     .option("--name <text>", "name that requesters see")
-    .option("--price <amount>", "your price for a job")
+    .option("--price <amount>", "your price for a job. A running agent follows a change")
     .option("--max-bond <amount>", "maximum bond per job (default: 200, or four times your price if that's more)")
     .option("--founding-provider <name=address...>", "founding providers for a new policy (default: the network's)")
     .addOption(createSafeOption())
@@ -41,11 +44,11 @@ export function providerCommand(command: Command): void {
     .description("create a provider's profile, policy and agent key")
     .requiredOption("--name <text>", "name that requesters see")
     .option("--url <url>", "your site, which proves the name with /.well-known/quorate.json")
-    .option("--agent-key <name>", "name of the agent's key", "agent")
+    .option("--agent-key <name>", "name of the agent's key (default: the current one, or agent)")
     .option("--price <amount>", "your price for a job, in a new policy (default: 1)")
     .option("--max-bond <amount>", "maximum bond per job, in a new policy (default: 100)")
-    .option("--health-port <port>", "port of /health, /ready and /metrics on 127.0.0.1, or 0 for any free one", "0")
-    .option("--force", "rewrite the settings, keeping the keys and policy")
+    .option("--health-port <port>", "port of the status page and metrics (default: the current one, or any free one)")
+    .option("--force", "change the settings that you name, and keep the rest")
     .action(action(init));
   command
     .command("deposit <amount>")
@@ -76,7 +79,11 @@ export function providerCommand(command: Command): void {
     .command("start")
     .description("take jobs until Ctrl-C, with JSON logs on standard error")
     .action(action(start));
-  command.command("stop").description("stop taking jobs").action(action(stop));
+  command
+    .command("stop")
+    .description("stop taking jobs")
+    .action(action((context) => stop(context, providerFolder(context.home))));
+  leaveCommand(command).action(action(leaveJobMarket));
   installCommand(command).action(
     action((context, options: InstallOptions) =>
       install(context, { name: "provider", key: readProvider(context.home).agentKey }, options),
@@ -84,7 +91,7 @@ export function providerCommand(command: Command): void {
   );
   command
     .command("status")
-    .description("show health, balances and track record")
+    .description("show health, balances, track record and refused requests")
     .option("--token <token>", "symbol or address of the token (default: the network's)")
     .action(action(status));
   command

@@ -12,8 +12,9 @@ import { parseDuration } from "../input/units.ts";
 import { loadQueries } from "../query/queries.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { loadDataProvider } from "./access.ts";
-import { chooseKeys, chooseProver, type ProverSettings } from "./choose-prover.ts";
+import { chooseKeys, chooseProver } from "./choose-prover.ts";
 import { mergeOffers, parseOffers, requireVerifier } from "./offers.ts";
+import { keepProvingKeys, locateProvingKeys } from "./proving-keys.ts";
 import {
   type DataProviderSettings,
   dataProviderDataFolder,
@@ -72,7 +73,8 @@ export async function createDataProvider(
   const codeHashes: Hex[] = [];
   for (const { circuit, verifier } of given)
     codeHashes.push(await requireVerifier(context, client, circuit, verifier as Address));
-  const keys = await chooseKeys(context, known?.prover as ProverSettings | undefined, options.ceremony, codeHashes);
+  const knownProver = locateProvingKeys(dataProviderFolder(home), known?.prover);
+  const keys = await chooseKeys(context, knownProver, options.ceremony, codeHashes);
   const prover = await chooseProver(context, keys, options.prover);
 
   const agentKey = known?.agentKey ?? options.agentKey ?? defaults.agentKey;
@@ -108,7 +110,7 @@ export async function createDataProvider(
     ...known,
     listen: resolveListenAddress(context, known?.listen, options),
     health: resolveHealthAddress(context, known?.health, options),
-    prover,
+    prover: keepProvingKeys(dataProviderFolder(home), prover),
     version: 1,
     provider,
     agentKey,

@@ -8,6 +8,7 @@ import { requireQueryMarket } from "../framework/context.ts";
 import { parseFile } from "../input/json-file.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
+import { locateProvingKeys } from "./proving-keys.ts";
 
 export function dataProviderFolder(home: string): string {
   return join(home, "domain");
@@ -114,6 +115,7 @@ export function buildDataProviderConfig(context: Context): Readonly<Record<strin
     finality: { confirmations: network.confirmations },
     workers: readWorkers(context.home),
     ...settings,
+    prover: locateProvingKeys(dataProviderFolder(context.home), settings.prover),
     dataDir: dataProviderDataFolder(context.home),
   };
 }

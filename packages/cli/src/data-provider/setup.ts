@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
 import { getAuthorization } from "@quorate/sdk";
+import { setLeaving } from "@quorate/service";
 import type { Command } from "commander";
 import { type Address, isAddressEqual } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
@@ -18,6 +19,7 @@ import { createDataProvider, getSavedDefinitionPath, readDefinition } from "./cr
 import { getNeededCircuits } from "./offers.ts";
 import {
   buildDataProviderConfig,
+  dataProviderDataFolder,
   findDataProviderSettings,
   type OfferSettings,
   readDataProviderSettings,
@@ -133,6 +135,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
     },
     options,
   );
+  setLeaving(dataProviderDataFolder(home), false);
   const steps = [...funding, ...transactionsToSend];
   if (hasSafe && steps.length > 0) {
     const next = `Afterward, check that you can answer: ${typed.next("data-provider setup")}`;

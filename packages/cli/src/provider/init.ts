@@ -3,6 +3,7 @@ import { chainOf, getWait, isLocalChain, resolvePollingProfile, viemBlockSource,
 import { type Address, FatalError, isQuorateError, type QuorateError } from "@quorate/core";
 import { availableIsolations, checkHost, type Isolation } from "@quorate/sandbox/node";
 import { loadPolicyFile, parsePolicy } from "@quorate/service";
+import { profileSchema } from "@quorate/wire";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
 import { chooseToken, type Token } from "../chain/token.ts";
@@ -11,20 +12,21 @@ import { parsePort } from "../input/ports.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import type { Network } from "../state/config.ts";
 import { loadAgent } from "./agent-config.ts";
+import { listFormerAgents } from "./agent-keys.ts";
 import { describeWeakIsolation } from "./isolation-advice.ts";
 import { findMemoryProblem, fitToMachine } from "./memory.ts";
 import { describeFraming, getFirstPanelPolicy } from "./panel.ts";
 import { createSignedProfile } from "./profile.ts";
-import { hasProvider, policyFile, writeProvider } from "./settings.ts";
+import { hasProvider, type ProviderSettings, policyFile, readProvider, writeProvider } from "./settings.ts";
 import { createDefaultTerms } from "./tokens.ts";
 
 type InitOptions = {
   readonly name: string;
   readonly url?: string;
-  readonly agentKey: string;
+  readonly agentKey?: string;
   readonly price?: string;
   readonly maxBond?: string;
-  readonly healthPort: string;
+  readonly healthPort?: string;
   readonly force?: boolean;
 };
 
@@ -68,7 +70,15 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   const { policySchema } = await loadAgent();
   const token = await chooseToken(context, undefined);
   const provider = context.address();
-  requireKeyFile(home, options.agentKey);
+
+  const known = findUsableSettings(home);
+  const own = known?.provider.toLowerCase() === provider.toLowerCase() ? known : undefined;
+  const agentKey = options.agentKey ?? known?.agentKey ?? "agent";
+  const url = options.url ?? profileSchema.safeParse(own?.profile).data?.body.url;
+  const health = { host: "127.0.0.1", port: 0, ...known?.health };
+  if (options.healthPort !== undefined) health.port = parsePort(output, options.healthPort, "--health-port");
+
+  requireKeyFile(home, agentKey);
   const hasProfile = !isSafe(home, provider);
   // A wrong passphrase fails before anything is written.
   if (hasProfile) await context.messageSigner();
@@ -82,24 +92,27 @@ export async function createProvider(context: Context, options: InitOptions): Pr
       : fitToMachine(parsePolicy(first, file, policySchema));
   if (first === undefined && (options.price ?? options.maxBond) !== undefined)
     output.warn(`The policy stays as it is. Change price and bonds there: ${file}`);
-  if (!listKeyNames(home).includes(options.agentKey)) {
+  if (!listKeyNames(home).includes(agentKey)) {
     if (options.force === true) {
       output.warn(
         "The previous agent can sign for you until its authorization expires. To revoke it: " +
           "quorate provider agent list, then quorate provider agent revoke ADDRESS",
       );
     }
-    await context.createKey(options.agentKey);
-    output.step(`made the agent's key ${options.agentKey}`);
+    await context.createKey(agentKey);
+    output.step(`made the agent's key ${agentKey}`);
   }
-  const agent = readKeyAddress(home, options.agentKey);
-  const profile = hasProfile ? await createSignedProfile(context, options, agent, policy) : undefined;
+  const agent = readKeyAddress(home, agentKey);
+  const profile = hasProfile
+    ? await createSignedProfile(context, { name: options.name, url: url || undefined }, agent, policy)
+    : undefined;
   if (!hasProfile)
     output.warn(
       "A Safe can't sign a profile, so relays won't list you. " +
         `Requesters add you with: quorate trust allow ${provider} --agent ${agent}`,
     );
-  const isolation = await findStrongestIsolation();
+  const isRotation = known !== undefined && known.agentKey !== agentKey;
+  const isolation = isRotation ? known.isolation : await findStrongestIsolation();
   if (isolation !== "bubblewrap") output.warn(await describeWeakIsolation());
   // The limits are written out, so that they're easy to edit.
   if (first !== undefined) {
@@ -110,14 +123,25 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   writeProvider(home, {
     version: 1,
     provider,
-    agentKey: options.agentKey,
+    agentKey,
     isolation,
-    health: { host: "127.0.0.1", port: parsePort(context.output, options.healthPort, "--health-port") },
+    formerAgents: own && listFormerAgents(home, own, agent),
+    health,
     profile,
   });
   const problem = findMemoryProblem(policy);
   if (problem !== undefined) output.warn(`${problem} in ${file}.`);
   return { provider, agent, isolation, policy: file };
+}
+
+/** `--force` also replaces settings that can't be read. */
+function findUsableSettings(home: string): ProviderSettings | undefined {
+  try {
+    return hasProvider(home) ? readProvider(home) : undefined;
+  } catch (error) {
+    if (isQuorateError(error, "CONFIG_INVALID")) return undefined;
+    throw error;
+  }
 }
 
 /** Finds the strongest sandbox isolation that works on this machine, by trying each. */

@@ -1,4 +1,4 @@
-import { FatalError, RetryableError } from "@quorate/core";
+import { FatalError } from "@quorate/core";
 import { createLogger, loadKeystore } from "@quorate/service";
 import { requireKeyFile } from "../account/external-accounts.ts";
 import { keyFile } from "../account/key-files.ts";
@@ -6,7 +6,7 @@ import { type Context, getPassphrase } from "../framework/context.ts";
 import { warnUnlessReady } from "../server/read-health.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
 import { findPolicyMemoryProblem } from "./memory.ts";
-import { clearRunning, readRunning, recordRunning } from "./settings.ts";
+import { clearRunning, readProvider, readRunning, recordRunning } from "./settings.ts";
 
 /** Runs the agent until the command is stopped. */
 export async function start(context: Context): Promise<void> {
@@ -33,6 +33,7 @@ export async function start(context: Context): Promise<void> {
     await runAgent(config, signal, {
       account,
       logger: createLogger({ level: "info", stream: process.stderr }),
+      readProfile: () => readProvider(home).profile,
       onStandby: () => {
         recordRunning(home);
         output.step("standing by: another agent leads, and this one takes over if it stops");
@@ -40,7 +41,7 @@ export async function start(context: Context): Promise<void> {
       onReady: (_agent, { healthUrl }) => {
         recordRunning(home, healthUrl);
         output.result({ ready: true, pid: process.pid, healthUrl }, [
-          `Ready for jobs${healthUrl === undefined ? "" : `, health at ${healthUrl}/health`}. Press Ctrl-C to stop.`,
+          `Ready for jobs${healthUrl === undefined ? "" : `, status page at ${healthUrl}`}. Press Ctrl-C to stop.`,
         ]);
         if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "jobs");
       },
@@ -49,30 +50,4 @@ export async function start(context: Context): Promise<void> {
     clearRunning(home);
   }
   output.step("stopped. Jobs under way are waiting: start it again before their deadlines");
-}
-
-const STOP_TIMEOUT_MS = 30_000;
-
-/** Asks the running agent to stop, and waits for it. */
-export async function stop({ home, output, signal }: Context): Promise<void> {
-  const running = readRunning(home);
-  if (running === undefined) {
-    output.result({ stopped: false }, ["No agent is running in this state folder."]);
-    return;
-  }
-  process.kill(running.pid, "SIGTERM");
-  output.progress(`waiting for the agent (process ${running.pid}) to end`);
-  const deadline = performance.now() + STOP_TIMEOUT_MS;
-  while (readRunning(home) !== undefined) {
-    signal.throwIfAborted();
-    if (performance.now() > deadline) {
-      throw new RetryableError(
-        "AGENT_NOT_STOPPED",
-        `The agent (process ${running.pid}) hasn't stopped after ${STOP_TIMEOUT_MS / 1_000} s. ` +
-          "Look at its log. You can kill it with kill -9: it will continue where it was.",
-      );
-    }
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  output.result({ stopped: true, pid: running.pid }, [`The agent (process ${running.pid}) has ended.`]);
 }

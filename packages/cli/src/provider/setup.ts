@@ -1,7 +1,7 @@
 import type { Policy } from "@quorate/agent";
 import { type Address, isQuorateError } from "@quorate/core";
 import { checkHost } from "@quorate/sandbox/node";
-import { loadPolicyFile } from "@quorate/service";
+import { loadPolicyFile, setLeaving } from "@quorate/service";
 import { formatUnits } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { readKeyAddress } from "../account/key-files.ts";
@@ -13,7 +13,8 @@ import { getRelayClient } from "../network/relay-client.ts";
 import { fundServer, getGasTarget, parseTarget, type TargetBalance } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions } from "../server/guided-setup.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
-import { loadAgent } from "./agent-config.ts";
+import { dataFolder, loadAgent } from "./agent-config.ts";
+import { readInheritedLimits } from "./agent-keys.ts";
 import { requireProviderKey } from "./agents.ts";
 import { createProvider } from "./init.ts";
 import { describeWeakIsolation } from "./isolation-advice.ts";
@@ -21,7 +22,7 @@ import { findMemoryProblem } from "./memory.ts";
 import { describeFraming } from "./panel.ts";
 import { createSignedProfile, getProfileUpdate } from "./profile.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "./settings.ts";
-import { addToken } from "./tokens.ts";
+import { addToken, writePrice } from "./tokens.ts";
 
 export type SetupOptions = GuidedOptions & {
   readonly name?: string;
@@ -56,7 +57,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
         "--max-bond",
         getDefaultBond(token, price),
       ));
-    await createProvider(context, { name, price, maxBond, agentKey: "agent", healthPort: "0" });
+    await createProvider(context, { name, price, maxBond });
   }
   if (options.healthPort !== undefined) {
     const known = readProvider(home);
@@ -87,19 +88,27 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const token = await readToken(context, tokens.includes(usual) ? usual : (tokens[0] as Address));
   const terms = policy.tokens[token.address.toLowerCase() as Address] as Policy["tokens"][Address];
   const { most: max } = terms.bond;
-  if (!isNew && options.price !== undefined && token.parse(options.price, "--price") !== terms.prices.base)
-    output.warn(`The price stays as it is. Change it in ${policyFile(home)}, then run this command again.`);
   if (!isNew && options.maxBond !== undefined && token.parse(options.maxBond, "--max-bond") !== max)
     output.warn(
       `The highest bond stays as it is. Change bond.most in ${policyFile(home)}, then allow it: ` +
         `${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`,
     );
-  const words = await getProfileUpdate(settings.profile, options.name, policy);
+
+  const base = options.price === undefined ? terms.prices.base : token.parse(options.price, "--price");
+  const newTerms = { ...terms, prices: { ...terms.prices, base } };
+  const repriced = { ...policy, tokens: { ...policy.tokens, [token.address.toLowerCase()]: newTerms } };
+  const words = await getProfileUpdate(settings.profile, options.name, repriced);
   if (words !== undefined) {
     requireProviderKey(context);
-    writeProvider(home, { ...settings, profile: await createSignedProfile(context, words, agent, policy) });
-    output.step("signed your profile again. The agent shows it from its next start");
+    writeProvider(home, { ...settings, profile: await createSignedProfile(context, words, agent, repriced) });
+    output.step("signed your profile again");
   }
+  // After the profile, because a running agent publishes both as soon as the price changes.
+  if (base !== terms.prices.base) {
+    writePrice(home, token.address, base);
+    output.step(`your price is now ${token.format(base)}. Offers that are already out keep theirs`);
+  }
+
   const gas = getGasTarget(
     reader.chainId,
     options.gas,
@@ -107,7 +116,12 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     policy.gas.reserveWei,
   );
   const nothing = { min: 0n, target: 0n };
-  const fundIn = (token: Token, max: bigint, bond: TargetBalance, gas: TargetBalance): Promise<readonly SafeStep[]> =>
+  const fundIn = async (
+    token: Token,
+    max: bigint,
+    bond: TargetBalance,
+    gas: TargetBalance,
+  ): Promise<readonly SafeStep[]> =>
     fundServer(
       context,
       {
@@ -128,6 +142,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
           maxBondPerSeat: max,
           minCommitWindow: policy.windows.leastCommitSeconds,
           lifetimeS: AUTHORIZATION_LIFETIME_S,
+          ...(await readInheritedLimits(reader, settings, token.address)),
         },
       },
       options,
@@ -145,6 +160,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     });
     safeSteps.push(...steps);
   }
+  setLeaving(dataFolder(home), false);
   if (safeSteps.length > 0) {
     const next = `Afterward, check that your provider can take jobs: ${typed.next("provider setup")}`;
     const result = { provider, agent, policy: policyFile(home) };
@@ -158,7 +174,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
       `${policyFile(home)}`,
     ...(isExposed ? [] : [framing]),
     isRunning
-      ? "It's running, and picks up changed settings at its next start. To see how it's doing: " +
+      ? "It's running. Prices apply now, and other settings at its next start. To see how it's doing: " +
         `${typed.next("provider status")}`
       : `Next: ${typed.next("provider start")}, or ${typed.next("provider install")} to keep it running`,
   ]);

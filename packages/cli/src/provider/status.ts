@@ -12,6 +12,7 @@ import { readHealth } from "../server/read-health.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 import { readKeeperStatus } from "./keeper-status.ts";
+import { describeRefusals, readRefusals } from "./refusals.ts";
 import { policyFile, readProvider, readRunning } from "./settings.ts";
 
 /** How long to wait for an RPC endpoint before showing only local data. */
@@ -36,11 +37,13 @@ export async function status(context: Context, options: { token?: string }): Pro
   const { provider, agentKey } = readProvider(home);
   const agent = readKeyAddress(home, agentKey);
   const running = readRunning(home);
-  const [chain, health, { estimateDailyGasCost, listKnownJobs, policySchema, readPendingCalls }] = await Promise.all([
-    withRpcTimeout(readOnChain(context, provider, agent, options.token)),
-    running?.healthUrl === undefined ? undefined : readHealth(running.healthUrl),
-    loadAgent(),
-  ]);
+  const [chain, health, refusals, { estimateDailyGasCost, listKnownJobs, policySchema, readPendingCalls }] =
+    await Promise.all([
+      withRpcTimeout(readOnChain(context, provider, agent, options.token)),
+      running?.healthUrl === undefined ? undefined : readHealth(running.healthUrl),
+      running?.healthUrl === undefined ? undefined : readRefusals(running.healthUrl),
+      loadAgent(),
+    ]);
   await warnOfOldCopy(context);
   const hasJournal = existsSync(join(dataFolder(home), "agent.db"));
   const jobs = hasJournal ? listKnownJobs(dataFolder(home)) : [];
@@ -65,10 +68,23 @@ export async function status(context: Context, options: { token?: string }): Pro
   const further = await withRpcTimeout(Promise.all(asked.map((other) => readOnChain(context, provider, agent, other))));
   const keeper = chain && (await withRpcTimeout(readKeeperStatus(context, policy, agent)));
   output.result(
-    { provider, agent, running, health, ...machines, ...facts, gasForDay, jobs, waiting, keeper: keeper?.funds },
+    {
+      provider,
+      agent,
+      running,
+      health,
+      ...machines,
+      ...facts,
+      gasForDay,
+      jobs,
+      waiting,
+      refusals,
+      keeper: keeper?.funds,
+    },
     [
       `Agent     ${stands}`,
       `Provider  ${provider}`,
+      ...(refusals === undefined ? [] : [`Page      ${running?.healthUrl}`]),
       ...lines,
       `Jobs      ${open.length} under way, ${jobs.length - open.length} done` +
         `${open.map(({ jobId }) => `\n          ${jobId}`).join("")}`,
@@ -81,6 +97,7 @@ export async function status(context: Context, options: { token?: string }): Pro
         : describeChain(chain, agent, gasForDay)),
       ...(further ?? []).map(describeToken),
       ...(keeper?.lines ?? []),
+      ...(refusals === undefined ? [] : describeRefusals(refusals)),
     ],
   );
 }

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import type { Policy } from "@quorate/agent";
 import { type Address, decodeText, FatalError } from "@quorate/core";
-import { parsePolicy } from "@quorate/service";
+import { parsePolicy, setJsonValue } from "@quorate/service";
+import * as z from "zod";
 import { chooseToken, getDefaultAmounts, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { ask } from "../server/guided-setup.ts";
@@ -42,4 +43,13 @@ export async function addToken(
   safeWriteFile(file, text);
   context.output.step(`your policy now takes ${token.symbol} too`);
   return changed;
+}
+
+/** Sets the base price of one of the policy's tokens. The rest of the file is left as it was. */
+export function writePrice(home: string, token: Address, price: bigint): void {
+  const file = policyFile(home);
+  const text = decodeText(readFileSync(file));
+  const { tokens } = parsePolicy(text, file, z.object({ tokens: z.record(z.string(), z.unknown()) }));
+  const key = Object.keys(tokens).findLast((each) => each.toLowerCase() === token.toLowerCase()) ?? token;
+  safeWriteFile(file, setJsonValue(text, ["tokens", key, "prices", "base"], price.toString()));
 }

@@ -82,6 +82,8 @@ export type Limits = {
   /** Seconds. */
   readonly minCommitWindow: number;
   readonly lifetimeS: number;
+  /** The part of the balance that it can never use. Unchanged if omitted. */
+  readonly reserve?: bigint;
 };
 
 /**
@@ -254,10 +256,11 @@ export async function fundServer(
 async function startAuthorization(
   client: MarketClient,
   { agent, token }: ServerNeeds,
-  { maxBondPerSeat, minCommitWindow, lifetimeS }: Limits,
+  { maxBondPerSeat, minCommitWindow, lifetimeS, reserve }: Limits,
 ): Promise<AuthorizeAgentParameters> {
   const validUntil = Number((await client.public.getBlock()).timestamp) + lifetimeS;
-  return { agent, token: token.address, maxBondPerSeat, minCommitWindow, validUntil };
+  const authorization = { agent, token: token.address, maxBondPerSeat, minCommitWindow, validUntil };
+  return reserve ? { ...authorization, reserve } : authorization;
 }
 
 async function planSafeSteps(

@@ -1,0 +1,101 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { RetryableError } from "@quorate/core";
+import * as z from "zod";
+import type { Context } from "../framework/context.ts";
+import { parseFile } from "../input/json-file.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
+
+/** A running agent, as `start` records it for `stop` and `status`. */
+export type RunningAgent = { readonly pid: number; readonly healthUrl?: string | undefined };
+
+const runningSchema = z.object({
+  pid: z.int().positive(),
+  startedAt: z.string().optional(),
+  healthUrl: z.string().optional(),
+});
+
+function runFile(folder: string): string {
+  return join(folder, "run.json");
+}
+
+/** Records this process as the running agent, with its health URL once that is known. */
+export function recordProcess(folder: string, healthUrl?: string): void {
+  safeWriteFile(
+    runFile(folder),
+    `${JSON.stringify({ pid: process.pid, startedAt: readStartTime(process.pid), healthUrl })}\n`,
+  );
+}
+
+/** Deletes the record of the running agent, if it's this process. */
+export function clearProcess(folder: string): void {
+  if (findProcess(folder)?.pid === process.pid) rmSync(runFile(folder), { force: true });
+}
+
+/** The agent running in a server's folder, if any. A killed agent's record doesn't count, even if its PID was reused. */
+export function findProcess(folder: string): RunningAgent | undefined {
+  let noted: unknown;
+  try {
+    noted = parseFile(runFile(folder));
+  } catch {
+    // No valid record, so there is no process to signal. The agent's own lock still prevents a second one from
+    // starting.
+    return undefined;
+  }
+  const parsed = runningSchema.safeParse(noted);
+  if (!parsed.success) return undefined;
+  const { pid, startedAt, healthUrl } = parsed.data;
+  try {
+    process.kill(pid, 0);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EPERM") return undefined;
+  }
+  return readStartTime(pid) === startedAt ? { pid, healthUrl } : undefined;
+}
+
+/** A process's start time in the system's own format. Undefined if unavailable, and then the PID has to do. */
+function readStartTime(pid: number): string | undefined {
+  try {
+    if (process.platform === "darwin") {
+      // Every process must get the same text, whatever its locale and time zone.
+      const env = { LC_ALL: "C", TZ: "UTC" };
+      return execFileSync("/bin/ps", ["-o", "lstart=", "-p", String(pid)], { env, encoding: "utf8" }).trim();
+    }
+    // The name in parentheses can contain anything. The 20th field after it is the start time.
+    return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.split(" ")[19];
+  } catch {
+    return undefined;
+  }
+}
+
+const STOP_TIMEOUT_MS = 30_000;
+
+/** Asks the running agent to stop, and waits for it. Returns its process ID, if one was running. */
+export async function stopProcess({ output, signal }: Context, folder: string): Promise<number | undefined> {
+  const running = findProcess(folder);
+  if (running === undefined) return undefined;
+
+  process.kill(running.pid, "SIGTERM");
+  output.progress(`waiting for the agent (process ${running.pid}) to end`);
+  const deadline = performance.now() + STOP_TIMEOUT_MS;
+  while (findProcess(folder) !== undefined) {
+    signal.throwIfAborted();
+    if (performance.now() > deadline) {
+      throw new RetryableError(
+        "AGENT_NOT_STOPPED",
+        `The agent (process ${running.pid}) hasn't stopped after ${STOP_TIMEOUT_MS / 1_000} s. ` +
+          "Look at its log. You can kill it with kill -9: it will continue where it was.",
+      );
+    }
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+  return running.pid;
+}
+
+/** `provider stop` and `data-provider stop` */
+export async function stop(context: Context, folder: string): Promise<void> {
+  const pid = await stopProcess(context, folder);
+  if (pid === undefined) context.output.result({ stopped: false }, ["No agent is running in this state folder."]);
+  else context.output.result({ stopped: true, pid }, [`The agent (process ${pid}) has ended.`]);
+}
