@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Wallet } from "ethers";
+import sdk from "../../../packages/sdk/package.json" with { type: "json" };
+import { getTarball } from "../support/user.ts";
 import type { Market } from "./market.ts";
 import { PASSPHRASE, runJson } from "./member.ts";
 
@@ -17,7 +19,7 @@ export async function runAsNewcomer({ requesters: { newcomer } }: Market<"newcom
     `until grep -qs "${question}\\|_EXIT_CODE" screen.txt; do sleep 1; done; echo y`;
   const typing = `${answer("Trust them")}; ${answer("Open the job")}; ${answer("You paid")}`;
   const screen = await newcomer.shell(`(${typing}) | script -qefc "quorate job run analysis.py" screen.txt`);
-  assert.match(screen, /Trust them.*likely pay 3\.065 USDC.*Open the job.*42\r\n.*You paid 3\.065 USDC/s);
+  assert.match(screen, /Trust them.*likely pay 3\.0650 USDC.*Open the job.*42\r\n.*You paid 3\.0650 USDC/s);
 
   const batch = "job map analysis.py --each three.csv --per-job 1 --out capped --no-preview --yes";
   await newcomer.fail(batch, /BUDGET_TOO_LOW.*spends at most 10 USDC/s);
@@ -28,8 +30,9 @@ export async function runBackend({ requesters: { backend } }: Market<"backend">)
   const { privateKey } = await Wallet.fromEncryptedJson(keystore, PASSPHRASE);
 
   backend.write("backend.mjs", readFileSync(join(import.meta.dirname, "backend.mjs"), "utf8"));
-  // The package is installed globally, where a program's imports aren't looked for.
-  await backend.shell('mkdir -p node_modules; ln -s "$(npm root --global)"/quorate{,/node_modules/viem} node_modules');
+  await backend.shell(
+    `npm install --prefix . --no-audit --no-fund "${await getTarball()}" viem@${sdk.dependencies.viem}`,
+  );
   await backend.shell(`PRIVATE_KEY=${privateKey} node backend.mjs`);
 
   const { jobs } = await runJson(backend, "job list");

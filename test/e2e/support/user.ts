@@ -62,7 +62,7 @@ export type User = {
 
 /** Installs the package for a new user. Commands download their optional parts with npm, as they do for anyone. */
 export async function createUser(): Promise<User> {
-  const tarball = resolve(process.env.QUORATE_TEST_PACKAGE || ((await packOnce()).quorate ?? assert.fail()));
+  const tarball = await getTarball();
   const home = realpathSync(mkdtempSync(join(tmpdir(), "quorate-user-")));
   const folder = join(home, "work");
   const prefix = join(home, "node");
@@ -179,4 +179,9 @@ function launch(program: string, args: readonly string[], { cwd, env, timeoutMs 
 function trace(pid: number | undefined, line: string): void {
   if (process.env.QUORATE_TEST_VERBOSE === "1")
     console.error(`${new Date().toISOString().slice(11, 21)} [${pid}] ${line}`);
+}
+
+/** The package under test. */
+export async function getTarball(): Promise<string> {
+  return resolve(process.env.QUORATE_TEST_PACKAGE || ((await packOnce()).quorate ?? assert.fail()));
 }
