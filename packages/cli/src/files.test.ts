@@ -146,7 +146,7 @@ test("finds a job by its full ID or a unique prefix", async () => {
 
 test("a damaged job file doesn't hide the others, and unrelated files are ignored", async () => {
   const home = join(folder, "jobs-home");
-  assert.deepEqual(await readSavedJobs(home), { jobs: [], damaged: [] });
+  assert.deepEqual(await readSavedJobs(home), { jobs: [], locked: [], damaged: [] });
   mkdirSync(join(home, "jobs"), { recursive: true });
   writeFileSync(join(home, "jobs", `${testHash(1)}.json`), "garbage");
   writeFileSync(join(home, "jobs", "notes.txt"), "");
