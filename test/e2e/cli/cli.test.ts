@@ -498,6 +498,7 @@ test("publishes a program and maps it over a table through a stop, resume and re
   // Without its id, the folder is what the released version left: all progress is in map.json.
   const { id: _, ...released } = JSON.parse(readFileSync(join(out, "map.json"), "utf8"));
   writeFileSync(join(out, "map.json"), JSON.stringify(released));
+  await fails(["job", "map", "--resume", "--quorum", "3"], { code: "USAGE_TASKS", exit: 2 }, user);
   const { cost, tables, ...mapped } = await ok(["job", "map", "--resume"], user);
   assert.equal((tables as { rows: number }[])[0]?.rows, 4);
   assert.deepEqual(mapped, { folder: out, tasks: 4, done: 3, failed: 1, jobs: 1, checked: 1, dishonest: [] });

@@ -134,7 +134,15 @@ export function jobCommand(command: Command): void {
     .action(lazyAction(async () => (await steps()).mapJobs));
   // With --resume, the folder comes from the saved run.
   map.on("option:resume", () => {
-    map.setOptionValue("out", map.getOptionValue("out") ?? "0");
+    if (map.getOptionValue("out") === undefined) map.setOptionValueWithSource("out", ".", "default");
+  });
+
+  // Only what was typed can contradict the saved options.
+  map.hook("preAction", () => {
+    if (map.getOptionValue("resume") !== true) return;
+    for (const name of Object.keys(map.opts())) {
+      if (map.getOptionValueSource(name) === "default") map.setOptionValue(name, undefined);
+    }
   });
 
   command

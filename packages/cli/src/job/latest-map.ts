@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
@@ -36,4 +37,18 @@ export function readLatest(home: string): LatestBatch {
       cause,
     });
   }
+}
+
+/** @throws FatalError `USAGE_TASKS` if an option beside `--resume` differs from the saved one. */
+export function requireUnchanged(saved: LatestBatch["options"], typed: object): void {
+  const changed = Object.entries(typed).filter(
+    ([name, value]) => name !== "resume" && value !== undefined && !isDeepStrictEqual(value, saved[name]),
+  );
+  if (changed.length === 0) return;
+
+  throw new FatalError(
+    "USAGE_TASKS",
+    `--resume keeps the last run's options, and these differ: ${changed.map(([name]) => name).join(", ")}. ` +
+      "Nothing was paid. Leave them out, or type the whole command.",
+  );
 }

@@ -29,7 +29,7 @@ import { lockFolder } from "../state/locks.ts";
 import { getJobClient } from "./client.ts";
 import { getDefaultCap, requireWithinCap } from "./default-price.ts";
 import { forecast } from "./forecast.ts";
-import { readLatest, saveLatest } from "./latest-map.ts";
+import { readLatest, requireUnchanged, saveLatest } from "./latest-map.ts";
 import { describeChecks, explainProblem, showBatchEvent } from "./map-events.ts";
 import {
   deleteTaskResults,
@@ -152,7 +152,9 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
     } else if (state.jobs.size > 0)
       output.step(`continuing with ${pluralize(state.jobs.size, "job")} of an earlier run`);
-    saveLatest(home, program, typed);
+    // Other options for an existing batch may yet be refused, and mustn't replace those that `--resume` uses.
+    const remember = (): void => saveLatest(home, program, typed);
+    if (isNew) remember();
     const parameters: BatchParameters = {
       ...terms,
       package: pkg,
@@ -175,6 +177,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       wait: options.wait,
       via: parseVia(options),
       agree,
+      onAccepted: remember,
       forget(number) {
         const tasks = wanted.slice(number * perJob, (number + 1) * perJob);
         const kept = readTaskResults(folder, work);
@@ -247,15 +250,20 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
  * @throws FatalError `USAGE_TASKS` if there is none
  */
 export async function resumeMap(context: Context, typed: MapOptions): Promise<void> {
-  const { retry, yes, secondPanel, maxTotal, check } = typed;
+  const { retry, yes, secondPanel, maxTotal, check, wait, ...fixed } = typed;
   const { cwd, program, options } = readLatest(context.home);
+  requireUnchanged(options, fixed);
+
   try {
     process.chdir(cwd);
   } catch (cause) {
     throw new FatalError("USAGE_FILE", `${cwd}, where the last run was started, can't be opened.`, { cause });
   }
   // The saved options were parsed by the same command.
-  const changes = { ...omitUndefined({ secondPanel, maxTotal, check }), ...(retry === true ? { retry, yes } : {}) };
+  const changes = {
+    ...omitUndefined({ secondPanel, maxTotal, check, wait }),
+    ...(retry === true ? { retry, yes } : {}),
+  };
   await mapProgram(context, program, { ...options, ...changes } as unknown as MapOptions);
 }
 
@@ -318,6 +326,7 @@ async function runJobs(
     readonly wait: string | undefined;
     readonly via: ReturnType<typeof parseVia>;
     readonly agree: (proposal: BatchProposal) => Promise<boolean>;
+    readonly onAccepted: () => void;
     /** Drops the saved results of a job that no longer counts. */
     readonly forget: (number: number) => void;
   },
@@ -333,6 +342,7 @@ async function runJobs(
   writeMap(folder, state);
   const client = await getJobClient(context, { signs: true, judges: true, via: run.via });
   let known = saved.jobs;
+  let isAccepted = false;
   try {
     const batch = await runBatch(
       client,
@@ -345,6 +355,9 @@ async function runJobs(
         onWait: showWaits(context),
         onEvent: (event) => showBatchEvent(context, token, wanted, event),
         onProgress: ({ jobs, jobCount, costs, leftOut, lost }) => {
+          if (!isAccepted) run.onAccepted();
+          isAccepted = true;
+
           const current = new Map(Object.entries(jobs).map(([number, jobId]) => [Number(number), jobId]));
           for (const [number, jobId] of known) if (current.get(number) !== jobId) run.forget(number);
           known = current;
