@@ -31,6 +31,7 @@ export type ErrorDetailsByCode = {
   RESULT_DISPUTED: Partial<OfJob> | undefined;
   RESULT_WRONG: Partial<OfJob> | undefined;
   RUN_DECLINED: Partial<OfJob> | undefined;
+  RUN_ID_REUSED: OfJob;
   TOKEN_ALLOWANCE_TOO_LOW: TokenShortfall;
   TOKEN_BALANCE_TOO_LOW: TokenShortfall;
   TOKEN_NOT_OFFERED: { readonly token: Hex; readonly price: Amount };

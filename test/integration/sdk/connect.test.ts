@@ -172,6 +172,16 @@ describe("connect", () => {
     assert.deepEqual(await quorate.client.requester.listJobs(), []);
   });
 
+  it("says where a misplaced option belongs, and never drops table options for a task's file", async (t) => {
+    const quorate = await open(t);
+    await assert.rejects(quorate.runJob(job, { id: "7" } as never), /Pass id in the first argument/);
+    await assert.rejects(quorate.cancelJob(undefined as never), { code: "INVALID_OPTIONS" });
+
+    const tasks = [{ files: { "hours.csv": "group,amount,net\nAda,10,1\n" } }];
+    const batch = { program: "totals", maxPrice: "1", tasks, table: { columns: { amount: "net" } } };
+    await assert.rejects(quorate.runBatch(batch), { code: "INVALID_OPTIONS", details: { option: "table" } });
+  });
+
   it("passes warnings on, and ends a program that never would", async (t) => {
     const seen: string[] = [];
     const quorate = await open(t, { onWarning: (message) => seen.push(message) });

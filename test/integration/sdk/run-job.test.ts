@@ -350,6 +350,17 @@ describe("runJob", () => {
     assert.equal(await getSpent(), 0n);
   });
 
+  it("gives an id to other terms only after its unpaid request is canceled", async (t) => {
+    const { client, parameters } = await setUp(t, [RIGHT, RIGHT, RIGHT]);
+    const invoice = { ...parameters, id: "invoice" };
+    const { attempts } = await startRun(client, { ...invoice, options: { ...invoice.options, quorum: 3 } });
+    const jobId = attempts[0]?.jobId ?? "0x";
+    await assert.rejects(runJob(client, invoice), { code: "RUN_ID_REUSED", details: { jobId } });
+
+    await cancelJob(client, jobId);
+    assert.equal((await runJob(client, invoice)).text, RIGHT);
+  });
+
   it("finishes a job that was requested without a run, and opens no second panel for it", async (t) => {
     const { client, parameters, getPanels } = await setUp(t, ["a", "b", RIGHT, RIGHT, RIGHT]);
     const { jobId } = await client.requester.requestJob({ prepared: smallPackage(), wishes: parameters.options });

@@ -1,4 +1,5 @@
-import { FatalError, type Package, readProgramResult, type TaskResult } from "@quorate/core";
+import { FatalError, type Package, programHashOf, readProgramResult, type TaskResult } from "@quorate/core";
+import { programOfHash } from "@quorate/programs";
 import type { BatchOutput } from "../jobs/batch/types.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { EMPTY_RESULT, requireSuccess, runLocally } from "../jobs/local-run.ts";
@@ -23,6 +24,28 @@ export function decodeResults(batch: BatchOutput): BatchResult {
       ? { ...result, text: new TextDecoder().decode(readProgramResult(result.output).output) }
       : result;
   return { ...batch, results: batch.results.map(decode) };
+}
+
+/**
+ * Only the files that all tasks share are read as tables. A task's own reach the program as they are.
+ *
+ * @throws FatalError `INVALID_OPTIONS` if a ready program would read them without the table options.
+ */
+export function checkTaskTables(
+  work: Package & { readonly tasks: readonly MapTask[] },
+  table: object | undefined,
+  warn: (message: string) => void,
+): void {
+  if (work.tasks.every(({ files = {} }) => Object.keys(files).length === 0)) return;
+
+  const hasOptions = Object.values(table ?? {}).some((value) => value !== undefined);
+  const isReady = programOfHash(programHashOf(work)) !== undefined;
+  const fact = "A task's own files go to the program as they are, without the options and checks for tables.";
+  const advice = "To have them read as tables, call runJob for each.";
+
+  if (isReady && hasOptions)
+    throw new FatalError("INVALID_OPTIONS", `${fact} Nothing was paid. ${advice}`, { details: { option: "table" } });
+  if (isReady || hasOptions) warn(`${fact} ${advice}`);
 }
 
 /**

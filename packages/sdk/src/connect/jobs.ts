@@ -26,7 +26,7 @@ import { requireOriginBlocks } from "../origins/recipe.ts";
 import type { CanceledRequest } from "../requester/cancel-request.ts";
 import type { JobOptions } from "../requester/job-options.ts";
 import { type Amount, formatAmount, requireToken, toBaseUnits } from "./amounts.ts";
-import { type BatchResult, decodeResults, previewTasks } from "./batch.ts";
+import { type BatchResult, checkTaskTables, decodeResults, previewTasks } from "./batch.ts";
 import type { ConnectionContext } from "./context.ts";
 import type {
   BatchRequest,
@@ -41,6 +41,7 @@ import { checkOptions } from "./options.ts";
 import {
   batchOptionsSchema,
   batchSchema,
+  cancelSchema,
   jobSchema,
   periodSchema,
   runOptionsSchema,
@@ -107,8 +108,8 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       return { ...(await estimateJob(client, parameters, options)), warnings, tables };
     },
     async runJob(request, options = {}) {
-      checkOptions("runJob", jobSchema, request);
-      checkOptions("runJob", runOptionsSchema, options);
+      checkOptions("runJob", jobSchema, request, { second: runOptionsSchema });
+      checkOptions("runJob", runOptionsSchema, options, { first: jobSchema });
       const parameters = { ...pickOptions(request, RUN_PARAMETERS), ...parsePricedTerms(context, request) };
       if (request.draw !== undefined) requireOriginBlocks(request.origins ?? [], "A draw");
       const { pkg, warnings, tables, snapshot } = await load(context, client, request, { signal: options.signal });
@@ -117,8 +118,8 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       return { ...(await running), warnings, tables };
     },
     async runBatch(request, options = {}) {
-      checkOptions("runBatch", batchSchema, request);
-      checkOptions("runBatch", batchOptionsSchema, options);
+      checkOptions("runBatch", batchSchema, request, { second: batchOptionsSchema });
+      checkOptions("runBatch", batchOptionsSchema, options, { first: batchSchema });
       const terms = parsePricedTerms(context, request);
       requireOriginBlocks(request.origins ?? [], "A batch");
       const loaded = await load(context, client, request, { hasTasks: true, rehearse: false, signal: options.signal });
@@ -130,6 +131,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
         warnings.push(message);
         context.warn(message);
       };
+      checkTaskTables({ ...pkg, tasks }, request.table, warn);
       const fitting =
         request.localRun === false
           ? undefined
@@ -144,10 +146,13 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       const batch = await runBatch(client, parameters, { diagnose, ...options });
       return { ...decodeResults(batch), warnings, tables: loaded.tables };
     },
-    cancelJob: (jobId, options) => cancelJob(client, jobId, options),
+    async cancelJob(jobId, options = {}) {
+      checkOptions("cancelJob", cancelSchema, { ...options, jobId });
+      return cancelJob(client, jobId, options);
+    },
     async runSeries(request, options) {
-      checkOptions("runSeries", seriesSchema, request);
-      checkOptions("runSeries", seriesOptionsSchema, options);
+      checkOptions("runSeries", seriesSchema, request, { second: seriesOptionsSchema });
+      checkOptions("runSeries", seriesOptionsSchema, options, { first: seriesSchema });
       const budget = toBaseUnits(request.budget, "budget", requireToken(context.token));
       const tables: TableReading[] = [];
       const getJob: SeriesParameters["getJob"] = async (period) => {

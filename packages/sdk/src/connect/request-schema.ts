@@ -161,3 +161,9 @@ export const runOptionsSchema: z.ZodType = z.strictObject({
   ...RUN_OPTIONS_SHAPE,
   onResult: callback,
 } satisfies Shape<RunOptions>);
+
+/** Validates the arguments of `cancelJob`. */
+export const cancelSchema: z.ZodType = z.strictObject({
+  jobId: z.string().regex(/^0x[0-9a-fA-F]{64}$/, "expected a job ID"),
+  signal: OPTIONS_SHAPE.signal,
+});

@@ -39,7 +39,8 @@ export async function readPaymentStatus(
   const timeLeft = record.request.expiry - timestamp;
 
   const isPaid = stage === "open" || stage === "settled";
-  const mayBePending = stage === "opening" && timeLeft + marginS > 0;
+  // A request is only canceled once nothing that was sent can pay for it.
+  const mayBePending = stage === "opening" && record.canceledAt === undefined && timeLeft + marginS > 0;
   const isLive = stage === "published" && record.canceledAt === undefined && timeLeft > 0;
 
   return { stage, record, isUnpaid: !isPaid && !mayBePending, isLive, isUsable: isLive && timeLeft >= MIN_TIME_LEFT_S };

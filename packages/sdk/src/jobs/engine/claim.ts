@@ -1,11 +1,12 @@
 import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core";
-import { bytesToHex } from "viem";
-import type { JobClient } from "../client.ts";
+import { bytesToHex, type Hex } from "viem";
+import { readPaymentStatus } from "../../requester/unpaid.ts";
+import { getContext, type JobClient } from "../client.ts";
 import type { RunTerms } from "../prices.ts";
 import type { Unlock } from "../run-store.ts";
 import { findUnmetTerm, getRunKey, type JobIdentity } from "./identity.ts";
 import { loadState } from "./saved-state.ts";
-import type { RunState } from "./state.ts";
+import type { Attempt, RunState } from "./state.ts";
 
 /** After this long, the same call means a new job: a daily script mustn't get yesterday's. */
 const RESUME_WITHIN_MS = 12 * 3_600_000;
@@ -51,7 +52,7 @@ export async function claim(client: JobClient, key: string, signal: AbortSignal 
 }
 
 /**
- * Claims the run with an idempotency key.
+ * Claims the run with an idempotency key. A canceled request frees its key for other work.
  *
  * @throws FatalError `RUN_ID_REUSED`
  */
@@ -64,11 +65,22 @@ export async function claimById(
   const claimed = await claim(client, getRunKey(client, id), signal);
   if (claimed.saved === undefined || fingerprints.includes(claimed.saved.fingerprint)) return claimed;
 
+  const { jobId } = claimed.saved.parts.flat()[0] as Attempt;
+  const isFree = await isCanceledForGood(client, jobId).catch(() => false);
+  if (isFree) return claimed;
+
   await claimed.unlock();
   throw new FatalError(
     "RUN_ID_REUSED",
-    "This id belongs to a run of another program, other data or other terms. Nothing more was paid. Use a new id.",
+    `This id belongs to job ${jobId}, which has another program, other data or other terms. Nothing more was paid. ` +
+      "Use a new id, or cancel that job if it's unpaid.",
+    { details: { jobId } },
   );
+}
+
+async function isCanceledForGood(client: JobClient, jobId: Hex): Promise<boolean> {
+  const { record, isUnpaid } = await readPaymentStatus(getContext(client), jobId);
+  return isUnpaid && record.canceledAt !== undefined;
 }
 
 /** Claims an unfinished run of a job that meets the terms and that nobody is working on, or else a new key. */
