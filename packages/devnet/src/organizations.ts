@@ -23,6 +23,9 @@ export const organizations: readonly Organization[] = [
 /** Test dollars that each provider deposits for bonds. */
 export const DEPOSIT = 1_000;
 
+/** Test dollars that each provider locks in a demo job. */
+export const BOND = 2;
+
 /** Test dollars that each agent deposits for its stakes as a keeper. */
 export const KEEPER_STAKE = 5_000;
 

@@ -5,7 +5,9 @@ import { unaccountedMoney } from "./balances.ts";
 import { listenToRequester, type RequesterEventQueue } from "./event-queue.ts";
 import type { LocalMarket, Provider } from "./market.ts";
 import type { Narrator } from "./narrator.ts";
+import { formatMoney } from "./narrator.ts";
 import { getMoneyFlow, type JobSummary, type ObservedJob, observeJobs, summarizeJob } from "./observer.ts";
+import { BOND, dollars } from "./organizations.ts";
 import type { RequesterEvent } from "./requester-events.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
 
@@ -155,7 +157,7 @@ async function expectReinstated(market: LocalMarket, narrator: Narrator, signal:
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
   narrator.say("");
-  narrator.step(`${provider.name} is off probation and has its bond back`);
+  narrator.step(`${provider.name} is off probation and has its bond of ${formatMoney(dollars(BOND))} back`);
 }
 
 function getProvider(market: LocalMarket, slug: string): Provider {

@@ -1,6 +1,6 @@
 import type { Verdict } from "@quorate/core";
 import type { JobOptions } from "@quorate/sdk/jobs";
-import { dollars } from "./organizations.ts";
+import { BOND, dollars } from "./organizations.ts";
 
 /** A fault that the local market injects into a job. */
 export type Fault =
@@ -34,7 +34,7 @@ export type Scenario = {
 
 const common = {
   priceCeiling: dollars(0.15),
-  bond: dollars(2),
+  bond: dollars(BOND),
   carrierFee: dollars(0.01),
   calloutBps: 1_000,
   standbyBps: 500,
