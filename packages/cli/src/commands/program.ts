@@ -5,7 +5,6 @@ import type { Command } from "commander";
 import { isAddressEqual } from "viem";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
-import { getRelayClient } from "../network/relay-client.ts";
 import { findAnyProgram, listAddedPrograms, removeProgram, saveProgram } from "../package/added-programs.ts";
 
 /** `quorate program`: ready programs and programs published by others. */
@@ -54,6 +53,7 @@ export function programCommand(command: Command): void {
       action(async (context, file: string, description: string) => {
         const { readJsonFile, readTextFile } = await import("../input/json-file.ts");
         const { publishProgram, signProgram } = await import("../package/published-programs.ts");
+        const { getRelayClient } = await import("../network/relay-client.ts");
         if (engineOf(file) !== "quickjs")
           throw new FatalError(
             "USAGE_PROGRAM",
@@ -109,6 +109,7 @@ export function programCommand(command: Command): void {
 /** Resolves the argument to exactly one program, from a file or by name from the relays. */
 async function findPublished(context: Context, text: string, author: string | undefined): Promise<PublishedProgram> {
   const { findPrograms, PROGRAM_NAME, readProgram } = await import("../package/published-programs.ts");
+  const { getRelayClient } = await import("../network/relay-client.ts");
   const { parseAddress } = await import("../input/units.ts");
   const wanted = author === undefined ? undefined : parseAddress(author, "--author");
   const isWanted = (program: PublishedProgram): boolean =>
