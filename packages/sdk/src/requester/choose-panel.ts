@@ -1,7 +1,5 @@
 import { type Address, type Hex, isQuorateError, RetryableError } from "@quorate/core";
-import { getFunds } from "../actions/get-funds.ts";
 import type { Selection } from "../trust/select-offers.ts";
-import { getMaxEscrow } from "./build-request.ts";
 import { collectOffers, type DiagnoseOffersOptions, diagnoseOffers } from "./collect-offers.ts";
 import type { RequesterContext } from "./context.ts";
 import type { ReceivedOffer } from "./examine-offer.ts";
@@ -35,16 +33,14 @@ export function getOfferSteps(context: RequesterContext): OfferSteps {
 /** @throws RetryableError `TOO_FEW_OFFERS`, with the reasons, unless the offers make a panel. */
 export async function requirePanel(
   context: RequesterContext,
-  { jobId, request }: JobRecord,
+  { jobId }: JobRecord,
   { received, selection }: GatheredOffers,
   rules: PanelRules,
 ): Promise<void> {
   if (selection.complete && hasNewcomer(selection, rules)) return;
 
   const { signal, diagnose } = rules;
-  const { free, wallet } = await getFunds(context.client, { token: request.token, account: request.requester });
-  const funds = { available: free + wallet, needed: getMaxEscrow(request) };
-  const reasons = await diagnoseOffers(context, jobId, received, funds, { ...diagnose, ...(signal && { signal }) });
+  const reasons = await diagnoseOffers(context, jobId, received, { ...diagnose, ...(signal && { signal }) });
 
   const missing = selection.complete ? "only the first panel's providers offered" : selection.missing.join(", ");
   const sentences = [

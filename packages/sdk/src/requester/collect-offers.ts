@@ -1,6 +1,8 @@
 import { type Hex, type Request, RetryableError } from "@quorate/core";
 import { getAccount } from "../actions/get-account.ts";
+import { getFunds } from "../actions/get-funds.ts";
 import { getBlockHead } from "../internal/head.ts";
+import { getMaxEscrow } from "./build-request.ts";
 import { describeClockSkew } from "./clock-skew.ts";
 import { compareTerms, describeChange, type TermsAnswer, type TermsChange } from "./compare-terms.ts";
 import type { RequesterContext } from "./context.ts";
@@ -104,14 +106,11 @@ export type DiagnoseOffersOptions = {
 
 /**
  * Explains why a request gets too few offers. It returns at least one cause, the most certain first.
- *
- * @param funds What the requester has in the market and the wallet, and what the job needs, in base units.
  */
 export async function diagnoseOffers(
   context: RequesterContext,
   jobId: Hex,
   received: readonly ReceivedOffer[],
-  funds: { readonly available: bigint; readonly needed: bigint },
   {
     signal,
     format = (amount) => `${amount} base units`,
@@ -119,6 +118,9 @@ export async function diagnoseOffers(
   }: DiagnoseOffersOptions = {},
 ): Promise<readonly OfferDiagnosis[]> {
   const { request, requirements } = await requireRecord(context, jobId);
+  const { free, wallet } = await getFunds(context.client, { token: request.token, account: request.requester });
+  const funds = { available: free + wallet, needed: getMaxEscrow(request) };
+
   const found: OfferDiagnosis[] = [];
   const add = (code: OfferDiagnosis["code"], message: string): void => {
     found.push({ code, message });

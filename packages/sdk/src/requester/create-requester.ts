@@ -3,7 +3,6 @@ import { type BlockSource, chainOf, getPollIntervalMs, viemBlockSource } from "@
 import { type Clock, type Logger, type Package, silentLogger, systemClock } from "@quorate/core";
 import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
 import type { Hex } from "viem";
-import { getFunds } from "../actions/get-funds.ts";
 import type { Certificate } from "../certificates/certificate.ts";
 import { type CertifyOptions, certifyJob } from "../certificates/certify-job.ts";
 import { getMarketDomain, type MarketClient } from "../client.ts";
@@ -12,7 +11,6 @@ import type { TrustedHistory } from "../trust/history.ts";
 import { planReplication, type ReplicationPlan } from "../trust/plan-replication.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
-import { getMaxEscrow } from "./build-request.ts";
 import { cacheHead } from "./cache-head.ts";
 import {
   type CollectOffersOptions,
@@ -34,7 +32,7 @@ import { type OpenedResult, openResult, type SealedResult } from "./open-result.
 import type { OpenedJob, OpenSelectedJobOptions } from "./open-selected-job.ts";
 import type { PublishVia } from "./publish.ts";
 import type { JobRecord } from "./record.ts";
-import { recoverJobs, requireRecord } from "./recover-job.ts";
+import { recoverJobs } from "./recover-job.ts";
 import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./request-job.ts";
 import { type ResumedJob, resumeJob } from "./resume-job.ts";
 import { type SelectOffersOptions, selectPanel } from "./select-panel.ts";
@@ -197,12 +195,7 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
     requestJob: (parameters, call = {}) => requestJob(context, parameters, { ...call, secret: options.secret }),
     continueRequest: (jobId, parameters, call = {}) => continueRequest(context, jobId, parameters, call.signal),
     collectOffers: (jobId, call) => collectOffers(context, jobId, call),
-    async diagnoseOffers(jobId, received, call = {}) {
-      const { request } = await requireRecord(context, jobId);
-      const { free, wallet } = await getFunds(client, { token: request.token, account: request.requester });
-      const funds = { available: free + wallet, needed: getMaxEscrow(request) };
-      return diagnoseOffers(context, jobId, received, funds, call);
-    },
+    diagnoseOffers: (jobId, received, call) => diagnoseOffers(context, jobId, received, call),
     selectOffers: (jobId, received, call) => selectPanel(context, jobId, received, call),
     // The steps that pay are loaded on first use, because most pages only read.
     async openJob(jobId, selection, call) {
