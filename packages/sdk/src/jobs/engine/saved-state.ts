@@ -5,7 +5,7 @@ import type { RunStore } from "../run-store.ts";
 import type { Run } from "../types.ts";
 import type { RunState } from "./state.ts";
 
-export const amount: z.ZodType<bigint, string> = z.codec(z.string().regex(/^[0-9]{1,40}$/), z.bigint(), {
+const amount: z.ZodType<bigint, string> = z.codec(z.string().regex(/^[0-9]{1,40}$/), z.bigint(), {
   decode: BigInt,
   encode: String,
 });
