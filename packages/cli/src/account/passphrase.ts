@@ -116,3 +116,8 @@ async function readAnswer(lines: Interface, question: string, signal: AbortSigna
     lines.close();
   }
 }
+
+/** Whether the answer to a `[y/N]` question is yes. */
+export function isAffirmative(answer = ""): boolean {
+  return /^y(es)?$/i.test(answer.trim());
+}

@@ -1,7 +1,7 @@
 import { type Address, FatalError, type Hex, isQuorateError, type Quote, RetryableError } from "@quorate/core";
 import type { QueryRecord, QueryStatus, QueryView } from "@quorate/sdk/queries";
 import type { Command } from "commander";
-import { askTerminal } from "../account/passphrase.ts";
+import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import { showSending } from "../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../chain/token.ts";
 import { action } from "../framework/action.ts";
@@ -260,7 +260,7 @@ async function confirm(context: Context, { token, price, bond, window }: Quote, 
       `Otherwise you get your payment back, and it loses ${format(bond)}`,
   );
   const terminal = { input: process.stdin, output: process.stderr };
-  if (yes || /^y(es)?$/i.test((await askTerminal(terminal, "Ask? [y/N] ", context.signal)).trim())) return true;
+  if (yes || isAffirmative(await askTerminal(terminal, "Ask? [y/N] ", context.signal))) return true;
   throw new FatalError(
     "USAGE_CONFIRM",
     "Not asked. You haven't paid. The price stays valid for a while, so you can run the same command again.",

@@ -3,7 +3,7 @@ import type { ConsentReview } from "@quorate/proofs";
 import type { OwnRecordView } from "@quorate/sdk/queries";
 import type { Command } from "commander";
 import { numberToHex } from "viem";
-import { askTerminal } from "../account/passphrase.ts";
+import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
@@ -227,7 +227,7 @@ async function consent(
     if (!process.stdin.isTTY) throw unconfirmed;
     const terminal = { input: process.stdin, output: process.stderr };
     const answer = await askTerminal(terminal, "Do you agree to this question? [y/N] ", context.signal);
-    if (!/^y(es)?$/i.test(answer.trim())) {
+    if (!isAffirmative(answer)) {
       throw new FatalError("CONSENT_DECLINED", "You said no. Nothing was signed or sent.");
     }
   }

@@ -1,5 +1,5 @@
 import type { Address, Hex } from "@quorate/core";
-import { askTerminal } from "../account/passphrase.ts";
+import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
 import { readTrust, withoutProvider, writeTrust } from "../state/trust-file.ts";
 import { nameProviders, shortId } from "./progress.ts";
@@ -25,7 +25,7 @@ export async function offerToDeny(
   const answer =
     terminal &&
     (await askTerminal(terminal, "Deny them, so that they're never chosen again? [y/N] ", signal).catch(() => ""));
-  if (!/^y(es)?$/i.test(answer?.trim() ?? "")) {
+  if (!isAffirmative(answer)) {
     for (const provider of dishonest)
       output.step(
         `to never use ${nameProviders(context, [provider])} again: ${context.next(`trust deny ${provider}`)}`,

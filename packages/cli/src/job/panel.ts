@@ -1,6 +1,6 @@
 import { FatalError, type Hex } from "@quorate/core";
 import type { ReceivedOffer, Requester } from "@quorate/sdk";
-import { askTerminal } from "../account/passphrase.ts";
+import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { parseDuration } from "../input/units.ts";
@@ -77,5 +77,5 @@ export async function confirm(
 ): Promise<void> {
   if (yes === true) return;
   const answer = await askTerminal({ input: process.stdin, output: process.stderr }, `${question} [y/N] `, signal);
-  if (!/^y(es)?$/i.test(answer.trim())) throw new FatalError("USAGE_CONFIRM", refusal);
+  if (!isAffirmative(answer)) throw new FatalError("USAGE_CONFIRM", refusal);
 }

@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
 import { isAddressEqual } from "viem";
-import { askTerminal } from "../account/passphrase.ts";
+import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
 import { readTrust, writeTrust } from "../state/trust-file.ts";
 
@@ -53,7 +53,7 @@ export async function offerFounders(context: Context): Promise<void> {
 
   const question = "Trust them to read the programs and data of your jobs? [y/N] ";
   const answer = await askTerminal({ input: process.stdin, output: process.stderr }, question, signal);
-  if (/^y(es)?$/i.test(answer.trim())) allowFounders(home, founders);
+  if (isAffirmative(answer)) allowFounders(home, founders);
 }
 
 function allowFounders(home: string, founders: readonly FoundingProvider[]): void {
