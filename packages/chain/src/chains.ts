@@ -116,6 +116,18 @@ export function formatGasMoney(chainId: number, wei: bigint): string {
 /** Development chains, which hold no real money. */
 const LOCAL_CHAINS: readonly number[] = [1_337, 31_337];
 
+/** The IDs of the chains where money isn't real: local chains and the built-in testnets. */
+export const TEST_CHAINS: readonly number[] = [
+  ...LOCAL_CHAINS,
+  11_155_111,
+  560_048,
+  84_532,
+  11_155_420,
+  421_614,
+  80_002,
+  10_200,
+];
+
 /** Checks whether a chain ID belongs to a local development chain. */
 export function isLocalChain(chainId: number): boolean {
   return LOCAL_CHAINS.includes(chainId);

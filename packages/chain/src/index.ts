@@ -9,7 +9,7 @@ export {
   rhythmOf,
 } from "./block-time.ts";
 export { bloomHoldsLog, bloomMayMatch, bloomOf, logMatches } from "./bloom.ts";
-export { type ChainProfile, chainOf, chains, formatGasMoney, isLocalChain } from "./chains.ts";
+export { type ChainProfile, chainOf, chains, formatGasMoney, isLocalChain, TEST_CHAINS } from "./chains.ts";
 export { type DecodedEvent, decodeLog, decodeMarketLog, jobEventOf, type MarketEvent, marketEvents } from "./decode.ts";
 export * from "./errors.ts";
 export { areFeesSufficient, type FeeInput, type Fees, isEnough, planFees } from "./fees.ts";
@@ -36,6 +36,7 @@ export {
   type SureReading,
 } from "./quorum-read.ts";
 export { type AgreeingOptions, agreeing, quorumTransport, type RpcQuorumOptions } from "./quorum-transport.ts";
+export { readOpStackFee, readRollupFee } from "./rollup-fees.ts";
 export {
   type BroadcastVerdict,
   classifyBroadcastError,

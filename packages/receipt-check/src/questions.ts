@@ -19,6 +19,7 @@ export {
 } from "./internal/accepts.ts";
 export { toJson } from "./internal/json.ts";
 export type { VerificationKey, VerificationPoints } from "./internal/verification-key.ts";
+export * from "./key-risk.ts";
 export * from "./person.ts";
 export * from "./person-like.ts";
 export * from "./query.ts";

@@ -9,6 +9,9 @@ import { refusalWords } from "./words.ts";
  */
 export type CheckVerdict = "accepted" | "untrusted" | "unspecified" | "unanchored" | "unknown" | "refused";
 
+/** Why proofs might be forged. {@link describeKeyRisk} explains each. */
+export type KeyRisk = "test-keys" | "development-phase-1" | "one-contributor" | "unknown-phase-1" | "unknown-origin";
+
 /** What a check of a receipt established, and what it left open. */
 export type ReceiptFacts =
   | {
@@ -35,6 +38,8 @@ export type ReceiptFacts =
       readonly person: "expected" | "any" | "open" | "other";
       /** False for a record that isn't tied to anyone's ID. */
       readonly hasIdDetails: boolean;
+      /** Set if its proof might be forged. */
+      readonly keyRisk?: KeyRisk | undefined;
     };
 
 /** What a checker may say about a receipt. */
@@ -61,16 +66,35 @@ export function judgeReceipt(facts: ReceiptFacts, statement?: string | undefined
   if (facts.person === "other") return refuse("RECEIPT_PERSON");
   if (facts.chain === "unknown")
     return withoutAnswer("unknown", "The receipt couldn't be confirmed, because the chain gave no reliable answer.");
-  const { answer } = facts;
+  const { answer, keyRisk } = facts;
   const verdict = classify(facts);
   const isAccepted = verdict === "accepted";
+  const summary = summarize(isAccepted, answer, listUnknowns(facts));
   return {
     verdict,
     isYes: isAccepted && answer,
     answer,
-    sentence: summarize(isAccepted, answer, listUnknowns(facts)),
+    sentence: keyRisk === undefined ? summary : [describeKeyRisk(keyRisk), summary].join(" "),
     answerSentence: statement === undefined ? undefined : describeAnswer(isAccepted, answer, statement),
   };
+}
+
+/** The warning to show wherever such keys are used. */
+export function describeKeyRisk(risk: KeyRisk): string {
+  switch (risk) {
+    case "test-keys":
+      return "Test keys: answers can be forged by anyone.";
+    case "development-phase-1":
+      return "Unsafe keys: their ceremony used the development phase 1, so answers can be forged.";
+    case "one-contributor":
+      return "Unsafe keys: their ceremony had only one contributor, who can forge answers.";
+    case "unknown-phase-1":
+      return "The keys may be unsafe: their ceremony used an unknown phase 1.";
+    case "unknown-origin":
+      return "The keys may be unsafe: nothing says who made them.";
+    default:
+      return risk satisfies never;
+  }
 }
 
 /** The facts of a receipt whose proof is valid, and that the chain didn't contradict or leave unanswered. */

@@ -20,7 +20,7 @@ export type VerificationKeys = Readonly<Partial<Record<Circuit, VerificationPoin
 
 /**
  * Code hashes of the development verifiers: the current ones first, then the first release's. Anyone can forge proofs
- * for them, so they're only for local chains.
+ * for them, so they're only for local chains and testnets.
  */
 export const developmentVerifiers: KnownVerifiers = {
   "sealed-answer": [codeHashes["sealed-answer"], releasedVerifiers["sealed-answer"].codeHash],
@@ -66,6 +66,7 @@ const publishedKey = z.object({
   vk_gamma_2: g2,
   vk_delta_2: g2,
   IC: z.array(g1).check(z.length(5)),
+  contributors: z.optional(z.array(z.string())),
 });
 
 /**
@@ -93,6 +94,7 @@ export function parseVerificationKey(json: unknown): VerificationPoints {
     gamma: two(key.vk_gamma_2),
     delta: two(key.vk_delta_2),
     signals: key.IC.map(one),
+    ...(key.contributors && { contributors: key.contributors }),
   };
   if (isUsableKey(points)) return points;
   throw new FatalError("VERIFICATION_KEY_INVALID", "The verification key has a point that isn't on its curve.");

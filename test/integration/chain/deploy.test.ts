@@ -286,7 +286,8 @@ test("a data provider is set up with the keys of the verifiers' ceremony alone",
   const output = createOutput({ json: true, stdout: nowhere, stderr: nowhere });
   const context = createContext({ home: join(folder, "provider"), json: true }, output, new AbortController().signal);
   const hashes = (await deployed()).verifiers.scorecard;
-  await assertCode(chooseKeys(context, undefined, undefined, hashes), "USAGE_COMMAND_LINE");
+  assert.equal(await chooseKeys(context, undefined, undefined, hashes), undefined, "the shipped keys need no folder");
+  await assertCode(chooseKeys(context, undefined, undefined, [keccak256("0x00")]), "USAGE_COMMAND_LINE");
   await assertCode(chooseKeys(context, undefined, ceremony, [keccak256("0x00")]), "USAGE_CEREMONY");
   await assertCode(chooseKeys(context, undefined, ceremony, hashes), "ARTIFACTS_MISSING");
 });

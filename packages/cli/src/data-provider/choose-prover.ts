@@ -2,6 +2,8 @@ import { resolve } from "node:path";
 import { FatalError, type Hex, isQuorateError } from "@quorate/core";
 import type { Context } from "../framework/context.ts";
 import { readCeremony } from "../network/ceremony.ts";
+import { findKeyFolder } from "../network/key-files.ts";
+import { loadQueries } from "../query/queries.ts";
 import { ask } from "../server/guided-setup.ts";
 import { isLocal } from "../state/config.ts";
 
@@ -60,7 +62,20 @@ export async function chooseKeys(
       context.output.warn("Before you start, name the keys of your verifiers with --ceremony, or you'll lose bonds.");
     return known;
   }
-  const path = said ?? known?.artifactsDir ?? (await ask(context, "Folder of the market's key ceremony", "--ceremony"));
+
+  const { proofs } = await loadQueries();
+  const shipped = Object.values(proofs.developmentVerifiers).map(([current]) => current);
+  if (said === undefined && codeHashes.every((hash) => shipped.includes(hash))) {
+    if (known === undefined || codeHashes.length === 0) return known;
+    const { artifactsDir: _, ...others } = known;
+    return others;
+  }
+
+  const path =
+    said ??
+    known?.artifactsDir ??
+    findKeyFolder(context) ??
+    (await ask(context, "Folder of the market's key ceremony", "--ceremony"));
   const { folder, verifiers } = await readCeremony(path);
   if (!codeHashes.every((hash) => verifiers.some(({ codeHash }) => codeHash === hash))) {
     throw new FatalError(

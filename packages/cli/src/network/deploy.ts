@@ -12,12 +12,13 @@ import { confirm, requireYes } from "../job/panel.ts";
 import { ask } from "../server/guided-setup.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { isLocal, type Network, readConfig, rememberKey } from "../state/config.ts";
-import type { Ceremony } from "./ceremony.ts";
+import { addKeys, type Ceremony, describeKeys } from "./ceremony.ts";
 import { type Deployments, openDeployments } from "./deployments.ts";
 import { deployRegistry } from "./draw-registry.ts";
 import { buildNetworkFile, readNetworkFile } from "./file.ts";
 import { describeFounders } from "./founders.ts";
 import { addJobOrders } from "./job-orders.ts";
+import { keepKeyFiles } from "./key-files.ts";
 import { canAsk, type DeployOptions, getChainName, makePlan, read } from "./plan.ts";
 import { getRelayClient } from "./relay-client.ts";
 import { saveNetwork } from "./settings.ts";
@@ -45,7 +46,7 @@ export async function deploy(typed: Context, named: string | undefined, options:
   }
   const hasAgreed = await confirmCost(context, deployments, ceremony, options);
 
-  const network = await deployAll(draft, deployments, ceremony);
+  const network = await deployAll(home, draft, deployments, ceremony);
   const findings = await verifyBytecode(context, network);
   const doubt = describeUnconfirmed(network, findings);
   if (doubt !== undefined) output.warn(doubt);
@@ -142,7 +143,7 @@ async function confirmCost(
   const price = await read(node.getGasPrice());
   const cost = gas * (price > leastTip ? price : price + leastTip);
   const money = (wei: bigint): string => formatGasMoney(network.chainId, roundUp(wei));
-  if (ceremony !== undefined) output.step(`keys of a ceremony by ${ceremony.contributors.join(", ")}`);
+  if (ceremony !== undefined) for (const line of await describeKeys(addKeys({}, ceremony))) output.warn(line);
   output.step(
     `${missing.length === 1 ? "1 contract" : `${missing.length} contracts`} to deploy on ` +
       `${getChainName(network)}, for about ${money(cost)} of gas`,
@@ -171,28 +172,33 @@ async function confirmCost(
   return true;
 }
 
-async function deployAll(draft: Network, { deploy }: Deployments, ceremony: Ceremony | undefined): Promise<Network> {
+async function deployAll(
+  home: string,
+  draft: Network,
+  { deploy }: Deployments,
+  ceremony: Ceremony | undefined,
+): Promise<Network> {
   const market = await deploy("job market", creationCodes.market());
   const deployments = { ...draft.deployments, market: market.hash };
   const withMarket = { ...draft, market: market.address, fromBlock: market.block, deployments };
   const forJobs = await addJobOrders(withMarket, { deploy });
   if (ceremony === undefined) return forJobs;
+  // Test keys never replace a market's keys.
+  if (ceremony.folder === undefined && draft.verifierAddresses !== undefined) return forJobs;
+
   const poseidon = await deploy("hash function of questions", creationCodes.poseidon());
   const queries = await deploy("query market", creationCodes.queryMarket(poseidon.address));
-  // Keep an earlier ceremony's verifiers, because receipts refer to them.
-  const [verifiers, verificationKeys] = [{ ...draft.verifiers }, { ...draft.verificationKeys }];
+
   const verifierAddresses = { ...draft.verifierAddresses };
-  for (const { circuit, bytecode, codeHash, key } of ceremony.verifiers) {
+  for (const { circuit, bytecode } of ceremony.verifiers)
     verifierAddresses[circuit] = (await deploy(`verifier of ${circuit}`, bytecode)).address;
-    verifiers[circuit] = [...new Set([...(verifiers[circuit] ?? []), codeHash])];
-    verificationKeys[codeHash] = key;
-  }
+  if (ceremony.folder !== undefined) await keepKeyFiles(home, ceremony.folder);
+
   return {
     ...forJobs,
     queryMarket: queries.address,
     deployments: { ...deployments, queryMarket: queries.hash },
-    verifiers,
-    verificationKeys,
+    ...addKeys(draft, ceremony),
     verifierAddresses,
   };
 }

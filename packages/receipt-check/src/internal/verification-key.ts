@@ -11,6 +11,8 @@ export type VerificationPoints = {
   readonly delta: G2Words;
   /** For the constant and each public signal. */
   readonly signals: readonly G1Words[];
+  /** Who contributed to its ceremony, by their own account. */
+  readonly contributors?: readonly string[] | undefined;
 };
 
 /** Verification key of a circuit. */

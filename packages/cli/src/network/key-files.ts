@@ -1,0 +1,131 @@
+// A ceremony's published files in the state folder. The network file pins the transcript and the proving keys, and the
+// transcript pins the rest, so any server may supply them.
+import { existsSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { FatalError, isQuorateError, RetryableError } from "@quorate/core";
+import { listContributors, parseTranscript, sha256, TRANSCRIPT } from "../ceremony/transcript.ts";
+import type { Context } from "../framework/context.ts";
+import { download } from "../input/download.ts";
+import { loadQueries } from "../query/queries.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
+import type { Network } from "../state/config.ts";
+
+type KeyContext = Pick<Context, "home" | "network">;
+
+const CIRCUITS = ["sealed-answer", "scorecard"] as const;
+/** The transcript comes last, and marks a folder as complete. */
+const FILES = [...CIRCUITS.flatMap((name) => [`${name}.zkey`, `${name}.json`, `${name}.verifier.json`]), TRANSCRIPT];
+const KEY_LIMITS = { bytes: 32 * 2 ** 20, timeoutMs: 300_000 };
+const JSON_LIMITS = { bytes: 2 ** 20, timeoutMs: 20_000 };
+
+/** The folder with the files of the network's ceremony, if this home has them. */
+export function findKeyFolder(context: KeyContext): string | undefined {
+  const hash = getTranscriptHash(context.network().network);
+  const folder = hash && getFolder(context.home, hash);
+  return folder && existsSync(join(folder, TRANSCRIPT)) ? folder : undefined;
+}
+
+/** The paths of the network's proving keys and transcript that this home has, by file name. */
+export async function listKeyFiles(context: KeyContext): Promise<ReadonlyMap<string, string>> {
+  const folder = findKeyFolder(context);
+  if (folder !== undefined) return new Map(FILES.map((name) => [name, join(folder, name)]));
+
+  const codeHash = context.network().network.verifiers?.["sealed-answer"]?.at(-1);
+  if (codeHash === undefined) return new Map();
+  const { proofs } = await loadQueries();
+  if (codeHash !== proofs.developmentVerifiers["sealed-answer"][0]) return new Map();
+
+  const { circuitArtifacts } = await import("@quorate/proofs/node");
+  return new Map(Object.values(await circuitArtifacts()).map(({ zkey }) => [basename(zkey), zkey]));
+}
+
+/** Copies a ceremony's published files into the home, if the folder has all of them. */
+export async function keepKeyFiles(home: string, folder: string): Promise<void> {
+  if (!FILES.every((name) => existsSync(join(folder, name)))) return;
+  await store(home, new Map(FILES.map((name) => [name, readFileSync(join(folder, name))])));
+}
+
+/**
+ * Downloads the files of the network's ceremony from `<server>/keys/`, unless the home has them or there's no ceremony.
+ *
+ * @throws RetryableError `FILE_UNREACHABLE`; FatalError `USAGE_CEREMONY` if the network file misquotes its transcript.
+ */
+export async function fetchKeyFiles(
+  context: KeyContext & Pick<Context, "signal">,
+  servers: readonly string[],
+): Promise<void> {
+  const { network } = context.network();
+  const transcriptHash = getTranscriptHash(network);
+  if (transcriptHash === undefined || findKeyFolder(context) !== undefined) return;
+
+  const transcript = await fetchPinned(servers, TRANSCRIPT, transcriptHash, context.signal);
+  const records = parseTranscript(await new Response(Buffer.from(transcript)).json().catch(() => undefined));
+  const files = new Map([[TRANSCRIPT, transcript]]);
+
+  for (const circuit of CIRCUITS) {
+    const key = getCurrentKey(network, circuit);
+    const record = records?.[circuit];
+    if (!record || JSON.stringify(listContributors(record.contributions)) !== JSON.stringify(key?.contributors)) {
+      throw new FatalError(
+        "USAGE_CEREMONY",
+        "The network file and its ceremony's transcript name different contributors. Don't rely on its keys.",
+      );
+    }
+
+    for (const name of FILES.filter((file) => file.startsWith(circuit))) {
+      const hash = name.endsWith(".zkey") ? key?.provingKeySha256 : record[`${name} SHA-256`];
+      files.set(name, await fetchPinned(servers, name, hash, context.signal));
+    }
+  }
+  await store(context.home, files);
+}
+
+async function fetchPinned(
+  servers: readonly string[],
+  name: string,
+  hash: unknown,
+  signal: AbortSignal,
+): Promise<Uint8Array> {
+  const limits = name.endsWith(".zkey") ? KEY_LIMITS : JSON_LIMITS;
+  const problems = [`No server has the ceremony's ${name}.`];
+
+  for (const server of servers) {
+    const url = `${server.replace(/\/$/, "")}/keys/${name}`;
+    const timeout = AbortSignal.timeout(limits.timeoutMs);
+    try {
+      const bytes = await download(url, limits.bytes, AbortSignal.any([signal, timeout]));
+      if (bytes !== undefined && sha256(bytes) === hash) return bytes;
+      if (bytes !== undefined) problems.push(`${url} has the wrong hash.`);
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!timeout.aborted && !isQuorateError(error)) throw error;
+      problems.push(isQuorateError(error) ? error.message : `${url} took too long.`);
+    }
+  }
+  throw new RetryableError("FILE_UNREACHABLE", `${problems.join(" ")} Try again, or use another member's server.`);
+}
+
+async function store(home: string, files: ReadonlyMap<string, Uint8Array>): Promise<void> {
+  const folder = getFolder(home, sha256(files.get(TRANSCRIPT) as Uint8Array));
+
+  // Witness calculators are code that sees people's records, so they always come from this package.
+  const { circuitArtifacts } = await import("@quorate/proofs/node");
+  for (const { wasm } of Object.values(await circuitArtifacts()))
+    safeWriteFile(join(folder, basename(wasm)), readFileSync(wasm));
+
+  for (const name of FILES) safeWriteFile(join(folder, name), files.get(name) as Uint8Array);
+}
+
+function getFolder(home: string, transcriptHash: string): string {
+  return join(home, "ceremonies", transcriptHash);
+}
+
+/** The key of a circuit's newest verifier, which is listed last. */
+function getCurrentKey(network: Network, circuit: string): Readonly<Record<string, unknown>> | undefined {
+  return network.verificationKeys?.[network.verifiers?.[circuit]?.at(-1) ?? ""];
+}
+
+function getTranscriptHash(network: Network): string | undefined {
+  const hash = getCurrentKey(network, "sealed-answer")?.transcriptSha256;
+  return typeof hash === "string" && /^[\da-f]{64}$/.test(hash) ? hash : undefined;
+}
