@@ -29,7 +29,19 @@ export type TokenTerms = {
     /** Maximum bond, in base units. */
     readonly most: bigint;
   };
+  /** Present if the price follows the price of gas. */
+  readonly gas?:
+    | {
+        /** What a million gas costs the provider now, in base units. */
+        readonly perMegagas: bigint;
+        /** The part of `prices.base` that stands in for gas, for clients that don't compute it. */
+        readonly included: bigint;
+      }
+    | undefined;
 };
+
+/** What a job's gas depends on. The default is three seats, and nothing else. */
+type GasFactors = Partial<Pick<Request, "seats" | "spares" | "shadows" | "callbackGas" | "carrierFee">>;
 
 /** The jobs that a provider accepts and its prices, for any requester. */
 export type ProviderTerms = {
@@ -67,15 +79,16 @@ export type ProviderTerms = {
 };
 
 /** What a job requires of each provider. */
-export type AskedTerms = Pick<Request, "token" | "calloutBps" | "commitWindow" | "revealWindow" | "spares"> & {
-  /** In base units. If omitted, any price is accepted. */
-  readonly priceCeiling?: bigint | undefined;
-  /** In base units. If omitted, the bond isn't checked. */
-  readonly bond?: bigint | undefined;
-  readonly requirements: Requirements;
-  /** Size of the encrypted package, when it is known. */
-  readonly packageBytes?: number | undefined;
-};
+export type AskedTerms = Pick<Request, "token" | "calloutBps" | "commitWindow" | "revealWindow" | "spares"> &
+  GasFactors & {
+    /** In base units. If omitted, any price is accepted. */
+    readonly priceCeiling?: bigint | undefined;
+    /** In base units. If omitted, the bond isn't checked. */
+    readonly bond?: bigint | undefined;
+    readonly requirements: Requirements;
+    /** Size of the encrypted package, when it is known. */
+    readonly packageBytes?: number | undefined;
+  };
 
 /** A job parameter that can be changed to fit a provider's terms. */
 export type TermsFigure =
@@ -116,6 +129,32 @@ export function priceOf(prices: Prices, requirements: Requirements, packageBytes
     divideRoundingUp(BigInt(wallTimeMs) * prices.perSecond, 1000n) +
     divideRoundingUp(BigInt(packageBytes) * prices.perMebibytePackage, MEBIBYTE)
   );
+}
+
+/** Gas of the two transactions that a provider may have to send for a whole panel. */
+const COMMIT_GAS = { fixed: 40_000, perPlace: 10_000 };
+const SETTLE_GAS = { fixed: 50_000, perPlace: 40_000 };
+
+/**
+ * Prices a job's gas in base units.
+ *
+ * @returns What settling costs, and what a provider adds to its price. Any provider may be the one that settles, so
+ *   each charges for committing, and for the part of settling that the settlement fee doesn't cover.
+ */
+export function priceJobGas(
+  perMegagas: bigint,
+  { seats = 3, spares = 0, shadows = 0, callbackGas = 0, carrierFee = 0n }: GasFactors,
+): { readonly settlement: bigint; readonly charge: bigint } {
+  const places = seats + spares + shadows;
+  const getCost = (gas: number): bigint => divideRoundingUp(BigInt(gas) * perMegagas, 1_000_000n);
+
+  const commitment = getCost(COMMIT_GAS.fixed + COMMIT_GAS.perPlace * places);
+  const settlement = getCost(SETTLE_GAS.fixed + SETTLE_GAS.perPlace * places + callbackGas);
+  return { settlement, charge: commitment + getExcess(settlement, carrierFee) };
+}
+
+function getExcess(amount: bigint, covered: bigint): bigint {
+  return amount > covered ? amount - covered : 0n;
 }
 
 function divideRoundingUp(dividend: bigint, divisor: bigint): bigint {
@@ -162,13 +201,21 @@ export function evaluateProviderTerms(
     return { objections };
   }
   const { priceCeiling, bond } = asked;
-  const price = priceOf(token.prices, asked.requirements, asked.packageBytes ?? terms.limits.packageBytes);
-  if (priceCeiling !== undefined && price > priceCeiling)
-    against("PRICE_ABOVE_CEILING", `price would be ${format(price)}, the maximum is ${format(priceCeiling)}`, {
+  const listed = priceOf(token.prices, asked.requirements, asked.packageBytes ?? terms.limits.packageBytes);
+  const work = getExcess(listed, token.gas?.included ?? 0n);
+  const gas = token.gas === undefined ? 0n : priceJobGas(token.gas.perMegagas, asked).charge;
+  const price = work + gas;
+  if (priceCeiling !== undefined && price > priceCeiling) {
+    const code = work > priceCeiling ? "PRICE_ABOVE_CEILING" : "GAS_NOT_COVERED";
+    const share = gas === 0n ? "" : ` with ${format(gas)} for gas`;
+    against(code, `price would be ${format(price)}${share}, the maximum is ${format(priceCeiling)}`, {
       figure: "priceCeiling",
       found: priceCeiling,
-      least: price,
+      // Gas may rise before the next attempt.
+      least: price + gas / 4n,
     });
+  }
+
   const { least, most } = token.bond;
   if (bond !== undefined && bond < least)
     against("BOND_TOO_LOW", `bond is ${format(bond)}, the minimum is ${format(least)} to deter carelessness`, {

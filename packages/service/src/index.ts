@@ -8,6 +8,7 @@ export {
   lockFile,
   readWrittenJson,
 } from "@quorate/core/node";
+export { convertGasCost } from "./coin-rate.ts";
 export { type BackupManifest, backupState, hasDatabase, restoreState } from "./database/backup.ts";
 export { checkpointWal } from "./database/checkpoint-wal.ts";
 export { COPY_TABLE, lockState, type OpenDatabaseOptions, openDatabase, StateDatabase } from "./database/open.ts";

@@ -49,6 +49,10 @@ export type AgentPorts = {
   readonly chain?: ChainProfile;
   /** Time between polls of the chain, in milliseconds. 1000 by default. */
   readonly pollIntervalMs?: number;
+  /** The gas price that published prices and keeper fees follow, in wei with a rollup's data fee. */
+  readonly prices?: { readonly gasPrice: bigint | undefined; noteGasPrice(wei: bigint): void };
+  /** Formats a token's amounts in refusals. Base units by default. */
+  readonly getFormat?: (token: Address) => (amount: bigint) => string;
   /** While it returns true, the agent finishes its work, but makes no offers and picks up no orders. */
   readonly isLeaving?: () => boolean;
   /** Called once, when the agent has caught up with the chain. */

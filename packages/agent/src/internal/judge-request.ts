@@ -12,6 +12,7 @@ import {
   ZERO_ADDRESS,
 } from "@quorate/core";
 import { formatEther } from "viem";
+import { applyGasPrice } from "./gas-pricing.ts";
 import { listKnownProviders, type Reason } from "./judge-panel.ts";
 import type { Policy } from "./policy.ts";
 
@@ -43,6 +44,8 @@ export type RequestFacts = {
   readonly gasBalance: bigint;
   /** Current gas price in wei. */
   readonly gasPrice: bigint;
+  /** A rollup's L1 data fee, in wei per unit of gas. Zero if omitted. */
+  readonly dataFeePerGas?: bigint | undefined;
   /** Open jobs that include this provider. Each still needs gas. */
   readonly openJobs: number;
   /** Total callback gas of those jobs and of live offers. */
@@ -131,7 +134,8 @@ export function judgeRequest(
         `${request.quorum - 1} of them`,
     );
   const { packageBytes } = facts;
-  const terms = facts.engineSupported ? policy : { ...policy, engines: [] };
+  const tokens = applyGasPrice(policy, facts.gasPrice + (facts.dataFeePerGas ?? 0n));
+  const terms = { ...policy, tokens, engines: facts.engineSupported ? policy.engines : [] };
   const { price = 0n, objections } = evaluateProviderTerms(terms, { ...request, requirements, packageBytes }, format);
   reasons.push(...objections.map(({ code, message }) => ({ code, message })));
 

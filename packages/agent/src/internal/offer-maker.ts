@@ -2,6 +2,7 @@ import { type Hex, type Request, type Requirements, RetryableError } from "@quor
 import { findBacklogProblem } from "./accepting.ts";
 import type { AgentPorts } from "./agent-ports.ts";
 import { releaseCanceledOffers } from "./cancellations.ts";
+import { chargesForGas } from "./gas-pricing.ts";
 import { judgeRequest, LEAVING, type RequestJudgement } from "./judge-request.ts";
 import { getOfferKeyPair } from "./offer-key.ts";
 import type { OrderRequests } from "./orders/order-requests.ts";
@@ -42,7 +43,7 @@ export class OfferMaker {
     const { policy, provider, sandbox, isLeaving } = this.#ports;
     if (isLeaving?.()) return [LEAVING];
 
-    const judgement = judgeRequest(policy, request, requirements, {
+    const facts = {
       now: this.#host.getState().horizons?.head.timestamp ?? 0,
       consumer: this.#host.orders?.getConsumer(request),
       provider,
@@ -57,7 +58,8 @@ export class OfferMaker {
       callbackGas: 0,
       engineSupported: sandbox.supports(requirements),
       packageBytes: 0,
-    });
+    };
+    const judgement = judgeRequest(policy, request, requirements, facts, this.#ports.getFormat?.(request.token));
     return judgement.takes ? undefined : judgement.reasons;
   }
 
@@ -124,11 +126,14 @@ export class OfferMaker {
       relays,
       sandbox,
       known: policy.requesters.allow,
+      chargesForGas: chargesForGas(policy),
       isNewest,
       signal,
     });
     if (this.#ports.isLeaving?.()) return { takes: false, reasons: [LEAVING] };
-    return judgeRequest(policy, request, requirements, facts);
+
+    this.#ports.prices?.noteGasPrice(facts.gasPrice + (facts.dataFeePerGas ?? 0n));
+    return judgeRequest(policy, request, requirements, facts, this.#ports.getFormat?.(request.token));
   }
 
   /** Whether the request needs no new offer right now. */

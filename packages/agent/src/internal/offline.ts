@@ -6,7 +6,7 @@ import { type Address, FatalError, type Hex, jobIdOf, type Request, type Require
 import { supports } from "@quorate/sandbox";
 import { checkHost } from "@quorate/sandbox/node";
 import type { PlacedOrder } from "@quorate/sdk/orders";
-import { isLeaving, type OpenWork, type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
+import { type GasCost, isLeaving, type OpenWork, type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
 import { createRelayClient } from "@quorate/wire";
 import { createPublicClient } from "viem";
 import { createChainReader } from "./chain-reader.ts";
@@ -19,6 +19,7 @@ import {
   sumEarnings,
 } from "./earnings.ts";
 import { type Explanation, explainJob } from "./explain.ts";
+import { chargesForGas } from "./gas-pricing.ts";
 import { decodeEntry } from "./journal-entry.ts";
 import { judgeRequest, LEAVING } from "./judge-request.ts";
 import { listOpenWork } from "./open-work.ts";
@@ -127,6 +128,11 @@ export function readIncomeSince(dataDir: string, accounts: EarningAccounts, sinc
     const entries = rows.map(({ body }) => decodeEntry(body as string));
     return listIncome(entries, { formerAgents: listSigners(db), ...accounts });
   });
+}
+
+/** Reads what each of an agent's transactions cost. */
+export function readAgentGasCosts(dataDir: string): readonly GasCost[] {
+  return withJournal(dataDir, readGasCosts);
 }
 
 /** Lists every key that has sent transactions from a data folder. Safe while the agent is running. */
@@ -239,6 +245,7 @@ export async function judgeOnce(
     relays: createRelayClient({ urls: relays, domain, signal }),
     sandbox: { supports },
     known: policy.requesters.allow,
+    chargesForGas: chargesForGas(policy),
     signal,
   });
   const judgement = judgeRequest(policy, request, requirements, facts, format);

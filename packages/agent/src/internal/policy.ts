@@ -1,4 +1,4 @@
-import { type Address, addressSetting, type ProviderTerms } from "@quorate/core";
+import { type Address, addressSetting, type ProviderTerms, type TokenTerms } from "@quorate/core";
 import * as z from "zod";
 
 /**
@@ -6,7 +6,17 @@ import * as z from "zod";
  * version: an agent must be told for whom it works and for how much.
  * An annotated example is in `docs/operate/agent-policy.md`.
  */
-export type Policy = ProviderTerms & {
+export type Policy = Omit<ProviderTerms, "tokens"> & {
+  /** Accepted ERC-20 tokens, by lowercase address. */
+  readonly tokens: Readonly<
+    Record<
+      Address,
+      Omit<TokenTerms, "gas"> & {
+        /** What one native coin, such as 1 ETH, is worth in base units. Without it, prices ignore gas. */
+        readonly coinRate?: bigint | undefined;
+      }
+    >
+  >;
   /** Version of the file's format. */
   readonly version: 1;
   /** Who the provider works for. */
@@ -89,7 +99,7 @@ export type Policy = ProviderTerms & {
       Record<
         Address,
         {
-          /** The minimum fee per order. Default: the token's base price. */
+          /** The minimum fee per order. Default: the token's base price, plus gas if it has a coin rate. */
           readonly minFee?: bigint | undefined;
           /** The most that failed jobs may cost it in 24 hours. Default: the token's maximum bond. */
           readonly maxDailyLoss?: bigint | undefined;
@@ -133,6 +143,7 @@ const token = z.strictObject({
     perMebibytePackage: amount.default(0n),
   }),
   bond: z.strictObject({ least: amount.default(0n), most: amount }),
+  coinRate: amount.optional(),
 });
 
 const windows = z.strictObject({

@@ -6,7 +6,7 @@ import {
   MAX_AMOUNT,
   type MarketDomain,
   type ProviderTerms,
-  type Pulse,
+  pause,
   unixSeconds,
 } from "@quorate/core";
 import {
@@ -19,6 +19,8 @@ import {
   signTerms,
 } from "@quorate/wire";
 import type { AgentConfig } from "./config.ts";
+import { applyGasPrice } from "./gas-pricing.ts";
+import type { LivePrices } from "./live-prices.ts";
 import type { Policy } from "./policy.ts";
 
 /** The heartbeat interval. A heartbeat is valid for three intervals, in local time, which relays use. */
@@ -34,7 +36,7 @@ export async function publishPresence(
     readonly profile: NonNullable<AgentConfig["profile"]>;
     readonly config: Pick<AgentConfig, "provider" | "relays">;
     readonly policy: Policy;
-    readonly pricesChanged: Pulse;
+    readonly prices: Pick<LivePrices, "changed" | "gasPrice">;
     readonly readProfile?: (() => unknown) | undefined;
     readonly engines: Profile["body"]["engines"];
     readonly signer: EnvelopeSigner;
@@ -54,22 +56,24 @@ export async function publishPresence(
       const expiry = now + Math.ceil((3 * HEARTBEAT_MS) / 1000);
       const draft = { provider: input.config.provider, createdAt: now, expiry };
       await relays.putPresence(await signPresence(draft, signer, domain), { signal });
-      const terms = getPublicTerms(input.policy, input.engines);
+      const terms = getPublicTerms(input.policy, input.engines, input.prices.gasPrice);
       await relays.putTerms?.(await signTerms({ ...draft, terms }, signer, domain), { signal });
     } catch (error) {
       if (signal.aborted) return;
       logger.warn("presence_not_shown", { error });
       waitMs = RETRY_MS;
     }
-    await input.pricesChanged.wait(signal, waitMs);
+    await input.prices.changed.wait(signal, waitMs);
+    // Relays tell newer terms by their time in seconds.
+    await pause(1_000, signal).catch(() => {});
   }
 }
 
 /** The public part of a policy. It doesn't reveal requesters or partners. */
-export function getPublicTerms(policy: Policy, engines: Profile["body"]["engines"]): ProviderTerms {
-  const tokens = Object.entries(policy.tokens).map(([token, { prices, bond }]) => [
+export function getPublicTerms(policy: Policy, engines: Profile["body"]["engines"], gasPrice = 0n): ProviderTerms {
+  const tokens = Object.entries(applyGasPrice(policy, gasPrice)).map(([token, { prices, bond, gas }]) => [
     token,
-    { prices: clampToMarket(prices), bond: clampToMarket(bond) },
+    { prices: clampToMarket(prices), bond: clampToMarket(bond), ...(gas && { gas: clampToMarket(gas) }) },
   ]);
   const { leastCalloutBps, windows, limits } = policy;
   const isOffered = ({ name, version }: (typeof engines)[number]): boolean =>

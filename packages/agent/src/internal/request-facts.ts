@@ -79,6 +79,8 @@ export async function collectRequestFacts(input: {
   readonly sandbox: Pick<SandboxPort, "supports">;
   /** The policy's `requesters.allow`. Offers to them reserve funds. */
   readonly known: readonly Address[];
+  /** Whether a price depends on the data fee. */
+  readonly chargesForGas?: boolean;
   /** Whether this is the requester's newest request. */
   readonly isNewest?: boolean;
   /** For an order's job, its consumer. */
@@ -103,6 +105,7 @@ export async function collectRequestFacts(input: {
     authorization,
     packageBytes,
     wasOpened,
+    dataFeePerGas,
   ] = await Promise.all([
     reader.free(token, provider),
     isOwnKey ? 0n : (reader.reserve?.(provider, account, token) ?? 0n),
@@ -114,6 +117,7 @@ export async function collectRequestFacts(input: {
     isOwnKey ? undefined : reader.authorization(provider, account, token),
     fetchPackageSize(input.relays, request, input.signal),
     reader.wasOpened?.(jobId) ?? false,
+    input.chargesForGas ? reader.dataFeePerGas?.() : undefined,
   ]);
   // Requests are free and offers lock nothing, so unused offers to unknown requesters don't reserve funds.
   const own = (input.consumer ?? requester).toLowerCase() as Address;
@@ -137,6 +141,7 @@ export async function collectRequestFacts(input: {
     onProbation,
     gasBalance,
     gasPrice,
+    dataFeePerGas,
     openJobs: open.length,
     callbackGas: callbackGas + sumCallbackGas(open),
     engineSupported: sandbox.supports(requirements),

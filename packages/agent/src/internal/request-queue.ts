@@ -50,6 +50,7 @@ const temporaryReasons: ReadonlySet<string> = new Set([
   "UNOPENED_OFFERS",
   "REQUESTER_UNFUNDED",
   "GAS_RESERVE",
+  "GAS_NOT_COVERED",
   "AGENT_NOT_AUTHORIZED",
   "FACTS_UNAVAILABLE",
   "FINALITY_STANDS_STILL",

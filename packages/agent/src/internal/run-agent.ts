@@ -10,7 +10,7 @@ import {
   type Workers,
   whileLeading,
 } from "@quorate/cluster";
-import { type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
+import { type Address, type Clock, type Logger, silentLogger, systemClock } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
 import { fileRunStore } from "@quorate/sdk/node";
 import { createOutbox, isLeaving, type KeyAccount, loadKeystore } from "@quorate/service";
@@ -29,6 +29,7 @@ import { configError, parseConfig, type ReadConfig } from "./read-config.ts";
 import { HEALTH_INFO, serveHealth } from "./serve-health.ts";
 import { createBlockCache } from "./shared-blocks.ts";
 import { createFigureReader } from "./status-page/figures.ts";
+import { TokenFormats } from "./token-formats.ts";
 import { createWorkersPort } from "./workers.ts";
 
 /** Relay timeout in health checks, so that a hanging relay doesn't hide the responsive ones. */
@@ -127,10 +128,17 @@ async function lead(
     const reader = createChainReader(clients, domain, policy.finality.endpoints);
     const relays = createRelayClient({ urls: config.relays, domain, clock, logger, signal: inner });
     const client = { ...domain, public: createPublicClient({ transport: fallback(transports, { retryCount: 0 }) }) };
+    const formats = new TokenFormats(client.public);
+    // The status page tries again.
+    for (const token of Object.keys(policy.tokens)) formats.load(token as Address).catch(() => {});
+    const following = prices.followGas(reader, inner);
+
     const agent = createAgent({
       provider: config.provider,
       domain,
       policy,
+      prices,
+      getFormat: (token) => formats.get(token),
       signer: account,
       secret,
       db,
@@ -187,7 +195,11 @@ async function lead(
         }),
         account: account.address,
         problem: own.problem,
-        readFigures: createFigureReader({ ...config, policy }, { client, agent: account.address, clock }, inner),
+        readFigures: createFigureReader(
+          { ...config, policy },
+          { client, agent: account.address, clock, formats },
+          inner,
+        ),
         isLeaving: () => isLeaving(config.dataDir),
         startHealth: ports.startHealth,
         workers,
@@ -207,7 +219,7 @@ async function lead(
                 readProfile: ports.readProfile,
                 config,
                 policy,
-                pricesChanged: prices.changed,
+                prices,
                 engines,
                 signer: account,
                 domain,
@@ -222,7 +234,7 @@ async function lead(
     const reloading = prices.run(inner);
     await agent.run(inner);
     stop.abort();
-    await Promise.all([presence, gas, reloading]);
+    await Promise.all([presence, gas, reloading, following]);
   } finally {
     stop.abort();
   }

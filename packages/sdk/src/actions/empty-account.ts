@@ -1,5 +1,5 @@
-import { estimateGasLimit } from "@quorate/chain";
-import { type Address, parseAbi } from "viem";
+import { estimateGasLimit, readOpStackFee } from "@quorate/chain";
+import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
 import { read } from "../internal/read.ts";
 import { requireAccount, sendCall } from "../internal/send-call.ts";
@@ -19,13 +19,6 @@ export type EmptyAccountErrorType = { readonly code: WriteErrorCode };
 
 /** The most that `sendCall` adds to a gas limit at random. */
 const RANDOM_GAS = 65_535n;
-
-/** OP Stack chains, such as Base and Optimism, charge fees besides gas. This predeploy quotes them. */
-const GAS_PRICE_ORACLE: Address = "0x420000000000000000000000000000000000000F";
-const oracleAbi = parseAbi([
-  "function getL1FeeUpperBound(uint256 unsignedTxSize) view returns (uint256)",
-  "function getOperatorFee(uint256 gasUsed) view returns (uint256)",
-]);
 
 /** More than the size of an unsigned transfer. */
 const TRANSFER_BYTES = 100n;
@@ -53,19 +46,12 @@ export async function emptyAccount(
 
 /** The wei that a node requires for a transfer besides its value, with room for rising fees. */
 async function estimateTransferFee({ public: node }: MarketClient, account: Address, to: Address): Promise<bigint> {
-  const [{ limit }, { maxFeePerGas }, oracleCode] = await Promise.all([
+  const [{ limit }, { maxFeePerGas }] = await Promise.all([
     // Only a transfer with a value pays for creating its recipient.
     estimateGasLimit(node, { account, to, data: "0x", value: 1n }, RANDOM_GAS),
     node.estimateFeesPerGas(),
-    node.getCode({ address: GAS_PRICE_ORACLE }),
   ]);
   const execution = (limit * maxFeePerGas * 4n) / 3n;
-  if (oracleCode === undefined) return execution;
-  const oracle = { address: GAS_PRICE_ORACLE, abi: oracleAbi } as const;
-  const [data, operator] = await Promise.all([
-    node.readContract({ ...oracle, functionName: "getL1FeeUpperBound", args: [TRANSFER_BYTES] }),
-    // Chains from before the Isthmus upgrade don't have it.
-    node.readContract({ ...oracle, functionName: "getOperatorFee", args: [limit] }).catch(() => 0n),
-  ]);
-  return execution + 2n * (data + operator);
+  const extra = await readOpStackFee(node, { bytes: TRANSFER_BYTES, gas: limit });
+  return execution + 2n * (extra ?? 0n);
 }

@@ -8,6 +8,7 @@ import {
   type Terms,
 } from "@quorate/core";
 import { getOrderJobOptions, type Order } from "@quorate/sdk/orders";
+import { convertGasCost } from "@quorate/service";
 import type { SandboxPort } from "../answer.ts";
 import { listKnownProviders } from "../judge-panel.ts";
 import type { Policy } from "../policy.ts";
@@ -33,13 +34,22 @@ export function getKeeperLimits(policy: Policy, token: Address): KeeperLimits | 
 const INCLUDED_GAS = 1_000_000n;
 /** Calldata costs up to 40 gas per byte (EIP-7623). */
 const GAS_PER_BYTE = 40;
+/** A keeper's own transactions for an order, without the callback and the result. */
+const KEEPER_GAS = 500_000n;
 
 /**
  * Returns why the policy doesn't keep an order, if it doesn't.
  *
  * @param resultBytes The size of its result, once that's known.
+ * @param gasPrice In wei, with a rollup's data fee.
  */
-export function judgeOrder(policy: Policy, provider: Address, order: Order, resultBytes = 0): string | undefined {
+export function judgeOrder(
+  policy: Policy,
+  provider: Address,
+  order: Order,
+  resultBytes = 0,
+  gasPrice = 0n,
+): string | undefined {
   const { token, providers, quorum, keeperFee, callbackGas } = order.terms;
   const { requesters, keeper, panel } = policy;
   const consumer = order.consumer.toLowerCase() as Address;
@@ -51,7 +61,10 @@ export function judgeOrder(policy: Policy, provider: Address, order: Order, resu
   const maxGas = keeper?.maxCallbackGas ?? 0;
   if (callbackGas > maxGas) return `its callback may use ${callbackGas} gas, and the maximum is ${maxGas}`;
   const gas = BigInt(callbackGas + GAS_PER_BYTE * resultBytes);
-  const minFee = gas > INCLUDED_GAS ? (limits.minFee * gas) / INCLUDED_GAS : limits.minFee;
+  const flatFee = gas > INCLUDED_GAS ? (limits.minFee * gas) / INCLUDED_GAS : limits.minFee;
+  const key = token.toLowerCase() as Address;
+  const coinRate = keeper?.tokens[key]?.minFee === undefined ? policy.tokens[key]?.coinRate : undefined;
+  const minFee = flatFee + convertGasCost((KEEPER_GAS + gas) * gasPrice, coinRate ?? 0n);
   if (keeperFee < minFee) return `its fee is ${keeperFee}, and the minimum is ${minFee}`;
   const known = listKnownProviders(policy, provider);
   const knownCount = providers.filter((listed) => known.has(listed.toLowerCase() as Address)).length;

@@ -131,7 +131,9 @@ export class OrderKeeper {
     if (placed === undefined || !isListed(placed.order.terms, provider)) return undefined;
     const { orderId, order } = placed;
     // The same order in the other contract must not replace one that holds a stake.
-    const reason = this.#store.has(orderId) ? "an order with its ID is under way" : judgeOrder(policy, provider, order);
+    const reason = this.#store.has(orderId)
+      ? "an order with its ID is under way"
+      : judgeOrder(policy, provider, order, 0, this.#ports.prices?.gasPrice);
     logger.info(reason === undefined ? "order_picked_up" : "order_declined", { orderId, reason });
     if (reason !== undefined) return undefined;
     this.#store.add(orderId, deadline, log);
@@ -215,8 +217,13 @@ export class OrderKeeper {
       preferred: policy.panel.unknown === "accept" ? undefined : [provider, ...listKnownProviders(policy, provider)],
       excluded: policy.panel.deny,
       decline: (pkg, result) =>
-        judgeOrder(policy, provider, order, result?.kind === "ok" ? result.output.length : 0) ??
-        judgeOrderPackage(policy, sandbox, order, pkg),
+        judgeOrder(
+          policy,
+          provider,
+          order,
+          result?.kind === "ok" ? result.output.length : 0,
+          this.#ports.prices?.gasPrice,
+        ) ?? judgeOrderPackage(policy, sandbox, order, pkg),
       confirm: (proposal) => this.#confirm(orderId, task, proposal),
       onEvent: (event) => this.#noteEvent(orderId, task, event),
       onError: (error, step) => this.#noteError(kept, task, error, step),

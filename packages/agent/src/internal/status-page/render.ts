@@ -10,6 +10,8 @@ export type TokenView = {
   readonly price: bigint;
   /** Undefined if the chain couldn't be read. */
   readonly funds: { readonly free: bigint; readonly locked: bigint } | undefined;
+  /** Whether gas is subtracted from what it earned. */
+  readonly isNet?: boolean;
   /** Oldest first. */
   readonly days: readonly { readonly day: string; readonly earned: bigint }[];
 };
@@ -37,7 +39,7 @@ dl { display: flex; flex-wrap: wrap; gap: .75rem } dd { font-size: 1.2rem; font-
 dl div { flex: 1 1 auto; border: 1px solid var(--line); border-radius: .5rem; padding: .75rem 1rem }
 table { width: 100%; border-collapse: collapse } th { font-weight: 500; width: 1%; white-space: nowrap }
 th, td { text-align: left; vertical-align: top; padding: .35rem 1.5rem .35rem 0; border-top: 1px solid var(--line) }
-rect { fill: var(--good) } text { fill: currentColor; font-size: 12px; text-anchor: middle } line { stroke: var(--line) }
+rect { fill: currentColor } text { fill: currentColor; font-size: 12px; text-anchor: middle } line { stroke: var(--line) }
 </style>`;
 
 const CHART = { width: 960, height: 170, baseline: 145, tallest: 120 };
@@ -63,7 +65,7 @@ ${tokens.map(renderChart)}
 <h2>Running jobs</h2>
 ${renderTable(jobs.map(renderJob), "None right now.")}
 <h2>Recent refusals</h2>
-<p><small>Since the agent started. Amounts are in the token's base units.</small></p>
+<p><small>Since the agent started.</small></p>
 ${renderTable(refusals.map(renderRefusal), "None.")}
 <h2>Health</h2>
 <table>${Object.entries(checks).map(renderCheck)}</table>
@@ -84,10 +86,10 @@ function renderFigure(name: string, value = "unknown"): Html {
   return html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
 }
 
-function renderChart({ format, days }: TokenView): Html {
+function renderChart({ format, days, isNet }: TokenView): Html {
   const { width, height, baseline, tallest } = CHART;
   const total = days.reduce((sum, { earned }) => sum + earned, 0n);
-  const best = Math.max(...days.map(({ earned }) => Number(earned)));
+  const best = Math.max(...days.map(({ earned }) => Math.abs(Number(earned))));
   const step = Math.floor(width / days.length);
 
   const bars = days.map(({ day, earned }, index) => {
@@ -95,13 +97,13 @@ function renderChart({ format, days }: TokenView): Html {
     const date = html`<text x="${middle}" y="${height - 6}">${day.slice(5)}</text>`;
     if (earned === 0n) return date;
 
-    const size = Math.max(1, Math.round((Number(earned) / best) * tallest));
+    const size = Math.max(1, Math.round((Math.abs(Number(earned)) / best) * tallest));
     const rounded = Number(Number.parseFloat(format(earned)).toPrecision(4));
     return html`${date}<text x="${middle}" y="${baseline - size - 6}">${rounded}</text>
-<rect x="${middle - 22}" y="${baseline - size}" width="44" height="${size}"><title>${day}: ${format(earned)}</title></rect>`;
+<rect x="${middle - 22}" y="${baseline - size}" width="44" height="${size}" class="${earned < 0n ? "bad" : "good"}"><title>${day}: ${format(earned)}</title></rect>`;
   });
 
-  return html`<p><b>${format(total)}</b> in ${days.length} days (UTC), with settlement fees, before gas and lost bonds</p>
+  return html`<p><b>${format(total)}</b> in ${days.length} days (UTC), after lost bonds, ${isNet ? "net of gas at your coin rate" : "before gas"}</p>
 <svg viewBox="0 0 ${width} ${height}"><line x2="${width}" y1="${baseline}" y2="${baseline}"/>${bars}</svg>`;
 }
 
