@@ -133,9 +133,7 @@ export function isLocalChain(chainId: number): boolean {
   return LOCAL_CHAINS.includes(chainId);
 }
 
-const TESTNETS: readonly number[] = [11_155_111, 560_048, 84_532, 11_155_420, 421_614, 80_002, 10_200];
-
 /** Checks whether a chain ID belongs to a known public testnet. */
 export function isTestnet(chainId: number): boolean {
-  return TESTNETS.includes(chainId);
+  return TEST_CHAINS.includes(chainId) && !isLocalChain(chainId);
 }

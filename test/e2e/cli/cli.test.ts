@@ -866,6 +866,11 @@ test("a provider is set up, earns from a job, replaces its key and leaves", asyn
     await withAutomine(() => ok(["order", "deposit", "3", "--for", made.agent as string], user));
 
     await fails(["provider", "leave"], { code: "USAGE_CONFIRM", exit: 2 }, provider);
+    const early = await ok(["provider", "leave", "--yes", "--no-wait"], provider);
+    assert.equal(early.left, false);
+    assert.ok((early.open as { id: string }[]).some(({ id }) => id === jobId));
+    assert.notEqual((await ok(["account", "show", made.provider as string], provider)).free, "0");
+
     const leaving = startFor(t, ["provider", "leave", "--yes"], provider);
     await leaving.says(new RegExp(`waiting for offer ${jobId}, until`));
     await ok(["job", "request", ...work(), "--price", "0.07"], user);
@@ -888,6 +893,12 @@ test("a provider is set up, earns from a job, replaces its key and leaves", asyn
     });
     for (const account of [made.provider as string, "agent", "next"])
       assert.equal((await ok(["account", "show", account], provider)).free, "0");
+  });
+
+  await step(t, "a coin rate makes earnings net of gas", async () => {
+    await withAutomine(() => ok(["provider", "setup", "--coin-rate", "3000", "--yes"], provider));
+    const { stdout } = await quorate(["provider", "earnings"], provider);
+    assert.match(String(stdout), /gas +net\n.*rate of 3000 tUSD per ETH/s);
   });
 });
 

@@ -8,7 +8,10 @@ const script = (source) => ({ program: "main.js", files: { "main.js": source }, 
 const job = script("print(42)");
 
 await assert.rejects(quorate.runJob(script("console.log(42)")), { code: "RESULT_EMPTY" });
-await assert.rejects(quorate.runJob({ ...job, maxPrice: "0.5" }), { code: "TERMS_NOT_TAKEN", message: /1 USDC/ });
+await assert.rejects(quorate.runJob({ ...job, maxPrice: "0.05" }), {
+  code: "TERMS_NOT_TAKEN",
+  message: /a price of 0\.\d+ USDC/,
+});
 await assert.rejects(quorate.runJob({ ...job, maxTotal: "2" }), { code: "BUDGET_TOO_LOW", message: /2 USDC/ });
 await assert.rejects(quorate.runJob({ ...job, confirm: () => false }), { code: "INVALID_OPTIONS" });
 

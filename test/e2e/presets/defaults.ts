@@ -11,7 +11,7 @@ import { PASSPHRASE, runJson } from "./member.ts";
 export async function runAsNewcomer({ requesters: { newcomer } }: Market<"newcomer">): Promise<void> {
   rmSync(join(newcomer.home, "trust.json"));
   newcomer.write("analysis.py", "print(6 * 7)");
-  newcomer.write("three.csv", "n\n1\n2\n3\n");
+  newcomer.write("many.csv", ["n", ...Array(30).keys()].join("\n"));
   await newcomer.fail("job run analysis.py --yes", /TRUST_NOBODY.*trust founders/s);
 
   // `script` provides a terminal, and each answer waits for its question.
@@ -19,9 +19,9 @@ export async function runAsNewcomer({ requesters: { newcomer } }: Market<"newcom
     `until grep -qs "${question}\\|_EXIT_CODE" screen.txt; do sleep 1; done; echo y`;
   const typing = `${answer("Trust them")}; ${answer("Open the job")}; ${answer("You paid")}`;
   const screen = await newcomer.shell(`(${typing}) | script -qefc "quorate job run analysis.py" screen.txt`);
-  assert.match(screen, /Trust them.*likely pay 3\.0650 USDC.*Open the job.*42\r\n.*You paid 3\.0650 USDC/s);
+  assert.match(screen, /Trust them.*likely pay 0\.[45]\d* USDC.*Open the job.*42\r\n.*You paid 0\.[45]\d* USDC/s);
 
-  const batch = "job map analysis.py --each three.csv --per-job 1 --out capped --no-preview --yes";
+  const batch = "job map analysis.py --each many.csv --per-job 1 --out capped --no-preview --yes";
   await newcomer.fail(batch, /BUDGET_TOO_LOW.*spends at most 10 USDC/s);
 }
 
@@ -38,4 +38,12 @@ export async function runBackend({ requesters: { backend } }: Market<"backend">)
   const { jobs } = await runJson(backend, "job list");
   const settled = jobs.filter(({ stage }: { stage: string }) => stage === "settled");
   assert.deepEqual([jobs.length, settled.length], [18, 10]);
+}
+
+export async function checkEarnings({ chain, providers }: Market): Promise<void> {
+  for (const provider of providers) {
+    const { weeks }: { weeks: { net: Record<string, string> }[] } = await runJson(provider, "provider earnings");
+    const total = weeks.reduce((sum, { net }) => sum + BigInt(net[chain.token.address.toLowerCase()] ?? 0), 0n);
+    assert.ok(total > 0n, `${provider.name} earned ${total}`);
+  }
 }

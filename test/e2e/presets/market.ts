@@ -53,7 +53,8 @@ export async function launchMarket<Name extends string>(
   };
   const startProvider = async (provider: Member, index: number): Promise<Running> => {
     await joinMarket(provider);
-    await provider.run(`provider setup --name ${provider.name} --health-port ${port + 1 + index} --yes`);
+    // The scenarios lock more bonds at once than a testnet's default deposit covers.
+    await provider.run(`provider setup --name ${provider.name} --deposit 400 --health-port ${port + 1 + index} --yes`);
     if (keepers.includes(provider)) enableKeeper(join(user.folder, provider.name));
 
     const agent = provider.start("provider start");

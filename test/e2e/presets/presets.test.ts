@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { chainOf } from "@quorate/chain";
-import { runAsNewcomer, runBackend } from "./defaults.ts";
+import { checkEarnings, runAsNewcomer, runBackend } from "./defaults.ts";
 import { runDraw } from "./draw.ts";
 import { runAnnouncedJob, runBatch } from "./jobs.ts";
 import { launchMarket } from "./market.ts";
@@ -49,6 +49,8 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
       await readNarrowEndpoint(market);
     }),
   ]);
+
+  await t.test("every provider earned more than its gas", () => checkEarnings(market));
 
   await t.test("no agent logged an error", () => {
     const lines = market.agents.flatMap((agent) => agent.log().split("\n"));

@@ -269,7 +269,12 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
       await assertMonitored((JSON.parse(agent.stdout()) as { healthUrl: string }).healthUrl, "domain");
       const paidBy = () => chain.public.getTransactionCount({ address: provider.address });
       const sent = await paidBy();
-      await ok(["domain", "setup", "--deposit", "50", "--yes"], provider);
+      const isAsking = async (price: bigint): Promise<boolean> =>
+        (await createDomainClient({ url }).info()).datasets[0]?.offers[0]?.price === price;
+      await ok(["domain", "setup", "--price", "3", "--coin-rate", "3000", "--yes"], provider);
+      await until(() => isAsking(3_000_000n), { timeoutMs: 60_000, what: "the new price" });
+      await ok(["domain", "setup", "--price", "2.5", "--deposit", "50", "--yes"], provider);
+      await until(() => isAsking(PRICE), { timeoutMs: 60_000, what: "the first price" });
       assert.equal(await paidBy(), sent, "set-up works while the agent runs, and what is paid is not paid again");
       const enrol = ["subject", "enrol", code as string, ...ID_DOCUMENT, "--url", url];
       const enrolled = await ok([...enrol, "--provider", provider.address], applicant);
@@ -510,6 +515,7 @@ test("a lender asks a payroll provider about an applicant", async (t) => {
     };
     await until(async () => (await sum("lost")) === 4_000_000n, { timeoutMs: 60_000, what: "the lost bond" });
     assert.equal(await sum("paid"), 4n * PRICE);
+    assert.match(String((await quorate(["domain", "earnings"], provider)).stdout), /gas +net\n.*rate of 3000/s);
 
     assert.equal((await ok(["domain", "stop"], provider)).stopped, true);
     assert.equal((await restarted.ended()).code, 0);

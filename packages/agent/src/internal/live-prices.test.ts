@@ -9,7 +9,7 @@ import { policySchema } from "./policy.ts";
 
 const createPolicy = (base: string, most: string) => ({
   version: 1,
-  tokens: { [testAddress(1)]: { prices: { base }, bond: { most } } },
+  tokens: { [testAddress(1)]: { prices: { base }, bond: { most }, coinRate: `${base}000` } },
   requesters: { mode: "any" },
 });
 

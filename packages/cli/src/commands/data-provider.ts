@@ -202,6 +202,7 @@ async function start(context: Context): Promise<void> {
 
   await runDomain(config, signal, {
     account,
+    readConfig: () => buildDataProviderConfig(context),
     logger: createLogger({ level: "info", stream: process.stderr }),
     onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),
     onReady: ({ url, healthUrl }) => {

@@ -34,8 +34,15 @@ export function providerCommand(command: Command): void {
   withGuidedOptions(command.command("setup"))
     .description("become a provider, step by step. Run it again to see what's missing")
     .option("--name <text>", "name that requesters see")
-    .option("--price <amount>", "your price for a job. A running agent follows a change")
-    .option("--max-bond <amount>", "maximum bond per job (default: 200, or four times your price if that's more)")
+    .option("--price <amount>", "your base price for a job. A running agent follows a change")
+    .option(
+      "--coin-rate <amount>",
+      "what 1 ETH, or the chain's own coin, is worth in the token. Adds gas to your price",
+    )
+    .option(
+      "--max-bond <amount>",
+      "maximum bond per job (default: 200, 5 on a testnet, or at least four times your price)",
+    )
     .option("--founding-provider <name=address...>", "founding providers for a new policy (default: the network's)")
     .addOption(createSafeOption())
     .action(action(setup));
@@ -45,8 +52,9 @@ export function providerCommand(command: Command): void {
     .requiredOption("--name <text>", "name that requesters see")
     .option("--url <url>", "your site, which proves the name with /.well-known/quorate.json")
     .option("--agent-key <name>", "name of the agent's key (default: the current one, or agent)")
-    .option("--price <amount>", "your price for a job, in a new policy (default: 1)")
-    .option("--max-bond <amount>", "maximum bond per job, in a new policy (default: 100)")
+    .option("--price <amount>", "your base price for a job, in a new policy (default: 1, or 0.1 on a testnet)")
+    .option("--coin-rate <amount>", "what 1 ETH, or the chain's own coin, is worth in the token, in a new policy")
+    .option("--max-bond <amount>", "maximum bond per job, in a new policy (default: 100, or 5 on a testnet)")
     .option("--health-port <port>", "port of the status page and metrics (default: the current one, or any free one)")
     .option("--force", "change the settings that you name, and keep the rest")
     .action(action(init));

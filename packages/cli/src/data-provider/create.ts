@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { datasetIdOf, FatalError, isQuorateError } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
 import { encodeProfile } from "@quorate/wire";
-import { type Address, type Hex, isAddressEqual } from "viem";
+import { type Address, getAddress, type Hex, isAddressEqual } from "viem";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
 import { chooseToken } from "../chain/token.ts";
@@ -10,6 +10,7 @@ import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseDuration } from "../input/units.ts";
 import { loadQueries } from "../query/queries.ts";
+import { getDefaultCoinRate } from "../server/coin-rate.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { loadDataProvider } from "./access.ts";
 import { chooseKeys, chooseProver } from "./choose-prover.ts";
@@ -60,6 +61,8 @@ export async function createDataProvider(
   const reserve = options.reserve === undefined ? undefined : token.parse(options.reserve, "--reserve");
   const given = parseOffers(options, definition, token);
   const known = findDataProviderSettings(home);
+  const usualRate = known === undefined ? getDefaultCoinRate(context.network().network.chainId, token) : undefined;
+  const coinRate = options.coinRate === undefined ? usualRate : token.parse(options.coinRate, "--coin-rate");
   const provider = context.address();
   const signer = isSafe(home, provider) ? undefined : await context.querySigner();
   const client = signer ?? (await context.queryReader());
@@ -117,6 +120,9 @@ export async function createDataProvider(
     name: options.name,
     profile: profile && encodeProfile(profile),
     offers,
+    ...(coinRate !== undefined && {
+      coinRates: { ...known?.coinRates, [getAddress(token.address)]: String(coinRate) },
+    }),
   };
   const settingsFile = writeDataProviderSettings(home, settings);
   safeWriteFile(getSavedDefinitionPath(home), `${JSON.stringify(definition, null, 2)}\n`);

@@ -37,6 +37,8 @@ export type DataProviderSettings = Readonly<Record<string, unknown>> & {
   readonly agentKey: string;
   readonly name: string;
   readonly offers: readonly OfferSettings[];
+  /** What one native coin is worth, in base units by token. Only `earnings` uses it. */
+  readonly coinRates?: Readonly<Record<string, string>> | undefined;
 };
 
 const settingsSchema = z.looseObject({
@@ -45,6 +47,7 @@ const settingsSchema = z.looseObject({
   agentKey: z.string().min(1),
   name: z.string().min(1),
   offers: z.array(z.looseObject({ dataset: z.string() })),
+  coinRates: z.record(addressSetting, z.string().regex(/^\d+$/)).optional(),
 });
 
 function settingsFile(home: string): string {
@@ -102,7 +105,12 @@ export function dataProviderDataFolder(home: string): string {
 /** The agent's configuration: the network's settings, overridden by the operator's. */
 export function buildDataProviderConfig(context: Context): Readonly<Record<string, unknown>> {
   const { network } = context.network();
-  const { version: _version, agentKey: _agentKey, ...settings } = readDataProviderSettings(context.home);
+  const {
+    version: _version,
+    agentKey: _agentKey,
+    coinRates: _rates,
+    ...settings
+  } = readDataProviderSettings(context.home);
   return {
     chainId: network.chainId,
     market: requireQueryMarket(context),

@@ -6,6 +6,7 @@ export type InitOptions = {
   readonly name: string;
   readonly verifier?: readonly string[];
   readonly price?: string;
+  readonly coinRate?: string;
   readonly bond?: string;
   readonly window?: string;
   readonly grace: string;
@@ -35,7 +36,8 @@ export function withDataProviderOptions(command: Command): Command {
       "--ceremony <folder>",
       "the trusted setup ceremony that produced them, on a real chain (default: no change)",
     )
-    .option("--price <amount>", "price of an answer (default: 1, or no change)")
+    .option("--price <amount>", "price of an answer. A running agent follows a change (default: 1, or no change)")
+    .option("--coin-rate <amount>", "what 1 ETH, or the chain's own coin, is worth in the token, for net earnings")
     .option("--bond <amount>", "what you lose if you don't answer in time (default: 1, or no change)")
     .option("--window <duration>", "time to answer (default: 1h, or no change)")
     .option(

@@ -145,7 +145,7 @@ async function setup(typed: Context, named: string | undefined, options: SetupOp
   requireNoProblem("Your data provider can't answer yet", problems);
   output.result({ ...files, transactions }, [
     `${name} (${provider}) can answer questions about dataset ${dataset}, once it has records.`,
-    `Its settings, which apply from its next start: ${files.settings}`,
+    `Prices apply now, and its other settings from its next start: ${files.settings}`,
     `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider register REFERENCE")} ` +
       `for each person, then ${typed.next("data-provider start")}`,
   ]);

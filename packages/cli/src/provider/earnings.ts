@@ -1,14 +1,16 @@
+import { loadPolicyFile } from "@quorate/service";
 import { readKeyAddress } from "../account/key-files.ts";
 import type { Context } from "../framework/context.ts";
 import { showEarnings } from "../server/earnings-table.ts";
+import { findGasToken } from "../server/net-earnings.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 import { listAgentKeys } from "./agent-keys.ts";
-import { readProvider } from "./settings.ts";
+import { policyFile, readProvider } from "./settings.ts";
 
 /** `provider earnings`: income and costs by week, under all of this folder's agent keys. */
 export async function earnings(context: Context, { csv }: { readonly csv?: string }): Promise<void> {
   const { home } = context;
-  const { readEarnings } = await loadAgent();
+  const { policySchema, readEarnings } = await loadAgent();
   const { provider, agentKey } = readProvider(home);
   await warnOfOldCopy(context);
   const weeks = readEarnings(dataFolder(home), { provider, agent: readKeyAddress(home, agentKey) });
@@ -19,7 +21,10 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
     ...(await listAgentKeys(home)).map((key) => `  quorate account withdraw all --account ${key} --to ${provider}`),
   ];
 
+  const policy = await loadPolicyFile(policyFile(home), policySchema);
   await showEarnings(context, weeks, {
+    role: "provider",
+    gasToken: findGasToken(Object.entries(policy.tokens).map(([token, { coinRate }]) => [token, coinRate])),
     headings: ["jobs", "paid", "settlement fees", "bonds lost", "bonds on hold"],
     getCells: ({ jobs, paid, settlementFees, lost, onHold }) => [jobs, paid, settlementFees, lost, onHold],
     notes: hasFees ? advice : [],

@@ -18,14 +18,12 @@ import { findMemoryProblem, fitToMachine } from "./memory.ts";
 import { describeFraming, getFirstPanelPolicy } from "./panel.ts";
 import { createSignedProfile } from "./profile.ts";
 import { hasProvider, type ProviderSettings, policyFile, readProvider, writeProvider } from "./settings.ts";
-import { createDefaultTerms } from "./tokens.ts";
+import { createDefaultTerms, type TypedTerms } from "./tokens.ts";
 
-type InitOptions = {
+type InitOptions = TypedTerms & {
   readonly name: string;
   readonly url?: string;
   readonly agentKey?: string;
-  readonly price?: string;
-  readonly maxBond?: string;
   readonly healthPort?: string;
   readonly force?: boolean;
 };
@@ -90,7 +88,7 @@ export async function createProvider(context: Context, options: InitOptions): Pr
     first === undefined
       ? await loadPolicyFile(file, policySchema)
       : fitToMachine(parsePolicy(first, file, policySchema));
-  if (first === undefined && (options.price ?? options.maxBond) !== undefined)
+  if (first === undefined && (options.price ?? options.maxBond ?? options.coinRate) !== undefined)
     output.warn(`The policy stays as it is. Change price and bonds there: ${file}`);
   if (!listKeyNames(home).includes(agentKey)) {
     if (options.force === true) {
@@ -195,7 +193,7 @@ export async function getFinalityDepth({
  */
 export function createDefaultPolicy(
   token: Token,
-  options: Pick<InitOptions, "price" | "maxBond">,
+  options: TypedTerms,
   network: Pick<Network, "chainId" | "rpc" | "confirmations" | "maxFeeGwei" | "foundingProviders">,
   depth: number,
   own: Address,
@@ -206,7 +204,7 @@ export function createDefaultPolicy(
     isLocalChain(network.chainId) ? undefined : getWait(network.chainId, kind, blocks).seconds;
   const policy = {
     version: 1,
-    tokens: { [token.address]: createDefaultTerms(token, options) },
+    tokens: { [token.address]: createDefaultTerms(network.chainId, token, options) },
     requesters: { mode: "any", allow: [], deny: [] },
     panel: getFirstPanelPolicy(network, own),
     confirmations: network.confirmations,

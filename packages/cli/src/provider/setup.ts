@@ -1,4 +1,5 @@
 import type { Policy } from "@quorate/agent";
+import { isTestnet } from "@quorate/chain";
 import { type Address, isQuorateError } from "@quorate/core";
 import { checkHost } from "@quorate/sandbox/node";
 import { loadPolicyFile, setLeaving } from "@quorate/service";
@@ -6,10 +7,11 @@ import { formatUnits } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { readKeyAddress } from "../account/key-files.ts";
 import { type SafeStep, writeSafeFile } from "../account/safe-file.ts";
-import { chooseToken, createToken, getDefaultAmounts, readToken, type Token } from "../chain/token.ts";
+import { chooseToken, createToken, readToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { parsePort } from "../input/ports.ts";
 import { getRelayClient } from "../network/relay-client.ts";
+import { askCoinRate } from "../server/coin-rate.ts";
 import { fundServer, getGasTarget, parseTarget, type TargetBalance } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions } from "../server/guided-setup.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
@@ -22,12 +24,13 @@ import { findMemoryProblem } from "./memory.ts";
 import { describeFraming } from "./panel.ts";
 import { createSignedProfile, getProfileUpdate } from "./profile.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "./settings.ts";
-import { addToken, writePrice } from "./tokens.ts";
+import { addToken, getProviderDefaults, reportCoinRate, writeAmount } from "./tokens.ts";
 
 export type SetupOptions = GuidedOptions & {
   readonly name?: string;
   readonly price?: string;
   readonly maxBond?: string;
+  readonly coinRate?: string;
 };
 
 /** How long the agent may sign. */
@@ -42,23 +45,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const { home, output } = typed;
   const isNew = !hasProvider(home);
   const context = await beginSetup(typed, options, isNew ? undefined : readProvider(home).provider, "provider");
-  if (isNew) {
-    const token = await chooseToken(context, undefined);
-    const { symbol } = token;
-    const name = options.name ?? (await ask(context, "Name that requesters see", "--name"));
-    const price =
-      options.price ??
-      (await ask(context, `Your price for a job, in ${symbol}`, "--price", getDefaultAmounts({ symbol }).price));
-    const maxBond =
-      options.maxBond ??
-      (await ask(
-        context,
-        `Highest bond that you risk in a job, in ${symbol}`,
-        "--max-bond",
-        getDefaultBond(token, price),
-      ));
-    await createProvider(context, { name, price, maxBond });
-  }
+  if (isNew) await createProvider(context, await askTerms(context, options));
   if (options.healthPort !== undefined) {
     const known = readProvider(home);
     const port = parsePort(output, options.healthPort, "--health-port");
@@ -94,6 +81,8 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
         `${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`,
     );
 
+  const coinRate =
+    isNew || options.coinRate === undefined ? terms.coinRate : token.parse(options.coinRate, "--coin-rate");
   const base = options.price === undefined ? terms.prices.base : token.parse(options.price, "--price");
   const newTerms = { ...terms, prices: { ...terms.prices, base } };
   const repriced = { ...policy, tokens: { ...policy.tokens, [token.address.toLowerCase()]: newTerms } };
@@ -105,9 +94,11 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   }
   // After the profile, because a running agent publishes both as soon as the price changes.
   if (base !== terms.prices.base) {
-    writePrice(home, token.address, base);
+    writeAmount(home, token.address, ["prices", "base"], base);
     output.step(`your price is now ${token.format(base)}. Offers that are already out keep theirs`);
   }
+  if (coinRate !== undefined && coinRate !== terms.coinRate) writeAmount(home, token.address, ["coinRate"], coinRate);
+  reportCoinRate(context, token, coinRate);
 
   const gas = getGasTarget(
     reader.chainId,
@@ -180,13 +171,37 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   ]);
 }
 
+/** Asks for what a new provider's options leave open. With test money, `--yes` accepts every default. */
+async function askTerms(context: Context, options: SetupOptions): Promise<Parameters<typeof createProvider>[1]> {
+  const { chainId } = context.network().network;
+  const token = await chooseToken(context, undefined);
+  const { symbol } = token;
+  const usesDefaults = isTestnet(chainId) && options.yes === true;
+  const choose = async (question: string, option: string, usual: string | undefined): Promise<string> =>
+    usesDefaults && usual !== undefined ? usual : await ask(context, question, option, usual);
+
+  const usualName = isTestnet(chainId) ? `Provider ${context.address().slice(0, 8)}` : undefined;
+  const name = options.name ?? (await choose("Name that requesters see", "--name", usualName));
+
+  const usualPrice = getProviderDefaults(chainId, token).price;
+  const price = options.price ?? (await choose(`Your price for a job, in ${symbol}`, "--price", usualPrice));
+
+  const usualBond = getDefaultBond(chainId, token, price);
+  const maxBond =
+    options.maxBond ?? (await choose(`Highest bond that you risk in a job, in ${symbol}`, "--max-bond", usualBond));
+
+  return { name, price, maxBond, coinRate: await askCoinRate(context, token, options) };
+}
+
 /**
  * By default, requesters ask for a bond equal to their maximum price, so this has to be well above the provider's own
  * price.
  */
-function getDefaultBond({ address, symbol, decimals }: Token, price: string): string {
+function getDefaultBond(chainId: number, token: Token, price: string): string {
+  const { address, symbol, decimals } = token;
+  const usual = Number(getProviderDefaults(chainId, token).maxBond) * (isTestnet(chainId) ? 1 : 2);
   const asked = Number(formatUnits(createToken(address, symbol, decimals).parse(price, "--price"), decimals));
-  return String(Number(Math.max(2 * Number(getDefaultAmounts({ symbol }).maxBond), 4 * asked).toPrecision(2)));
+  return String(Number(Math.max(usual, 4 * asked).toPrecision(2)));
 }
 
 /** Problems that keep a provider from getting jobs, and that money can't fix. */

@@ -1,24 +1,61 @@
 import { readFileSync } from "node:fs";
 import type { Policy } from "@quorate/agent";
+import { isLocalChain, isTestnet } from "@quorate/chain";
 import { type Address, decodeText, FatalError } from "@quorate/core";
 import { parsePolicy, setJsonValue } from "@quorate/service";
 import * as z from "zod";
 import { chooseToken, getDefaultAmounts, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
+import { askCoinRate, getCoinSymbol, getDefaultCoinRate } from "../server/coin-rate.ts";
 import { ask } from "../server/guided-setup.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { loadAgent } from "./agent-config.ts";
 import { policyFile } from "./settings.ts";
 
-/** A token's initial terms in a policy file. */
-export function createDefaultTerms(
-  token: Token,
-  typed: { readonly price?: string; readonly maxBond?: string },
-): object {
-  const usual = getDefaultAmounts(token);
+/** The flags that set a token's terms. */
+export type TypedTerms = { readonly price?: string; readonly maxBond?: string; readonly coinRate?: string | undefined };
+
+/** A job's limits cost the base price again for this much time, and for this much memory. */
+const SECONDS_PER_PRICE = 500n;
+const MEBIBYTES_PER_PRICE = 10_000n;
+
+/** A provider's default amounts, as text. On a testnet, one faucet payment covers the deposit. */
+export function getProviderDefaults(chainId: number, token: Token): ReturnType<typeof getDefaultAmounts> {
+  if (!isTestnet(chainId)) return getDefaultAmounts(token);
+  return token.symbol === "WETH" ? { price: "0.00003", maxBond: "0.0015" } : { price: "0.1", maxBond: "5" };
+}
+
+/** A token's initial terms in a policy file. A local chain gets a flat price, unless a coin rate is given. */
+export function createDefaultTerms(chainId: number, token: Token, typed: TypedTerms): object {
+  const usual = getProviderDefaults(chainId, token);
   const price = token.parse(typed.price ?? usual.price, "--price");
   const maxBond = token.parse(typed.maxBond ?? usual.maxBond, "--max-bond");
-  return { prices: { base: price.toString() }, bond: { least: "0", most: maxBond.toString() } };
+  const coinRate =
+    typed.coinRate === undefined ? getDefaultCoinRate(chainId, token) : token.parse(typed.coinRate, "--coin-rate");
+
+  const isFlat = isLocalChain(chainId) && coinRate === undefined;
+  const limits = {
+    perSecond: String(price / SECONDS_PER_PRICE),
+    perMebibyteMemory: String(price / MEBIBYTES_PER_PRICE),
+  };
+  return {
+    prices: { base: String(price), ...(isFlat ? {} : limits) },
+    coinRate: coinRate?.toString(),
+    bond: { least: "0", most: String(maxBond) },
+  };
+}
+
+/** Says whether a token's price covers gas. A rate of zero is the operator's choice to ignore it. */
+export function reportCoinRate(context: Context, token: Token, coinRate: bigint | undefined): void {
+  const { chainId } = context.network().network;
+  const coin = getCoinSymbol(chainId);
+
+  if (coinRate) context.output.step(`gas is added to your price, at ${token.format(coinRate)} per ${coin}`);
+  else if (coinRate === undefined && !isLocalChain(chainId))
+    context.output.warn(
+      `Your price ignores gas, so a job can cost you more than it pays. Say what 1 ${coin} is worth in ` +
+        `${token.symbol}: ${context.next(`provider setup --token ${token.address} --coin-rate AMOUNT`)}`,
+    );
 }
 
 /**
@@ -27,14 +64,17 @@ export function createDefaultTerms(
 export async function addToken(
   context: Context,
   policy: Policy,
-  options: { readonly token?: string; readonly price?: string; readonly maxBond?: string },
+  options: TypedTerms & { readonly token?: string; readonly yes?: boolean },
 ): Promise<Policy> {
   if (options.token === undefined) return policy;
   const token = await chooseToken(context, options.token);
   const key = token.address.toLowerCase() as Address;
   if (key in policy.tokens) return policy;
   const price = options.price ?? (await ask(context, `Your price for a job, in ${token.symbol}`, "--price"));
-  const entry = `"${token.address}": ${JSON.stringify(createDefaultTerms(token, { ...options, price }))}`;
+  const coinRate = await askCoinRate(context, token, options);
+  const terms = createDefaultTerms(context.network().network.chainId, token, { ...options, price, coinRate });
+
+  const entry = `"${token.address}": ${JSON.stringify(terms)}`;
   const file = policyFile(context.home);
   const text = decodeText(readFileSync(file)).replace(/^[^/\n]*"tokens"\s*:\s*\{/m, `$&\n    ${entry},`);
   const changed = parsePolicy(text, file, (await loadAgent()).policySchema);
@@ -45,11 +85,11 @@ export async function addToken(
   return changed;
 }
 
-/** Sets the base price of one of the policy's tokens. The rest of the file is left as it was. */
-export function writePrice(home: string, token: Address, price: bigint): void {
+/** Sets an amount of one of the policy's tokens. The rest of the file is left as it was. */
+export function writeAmount(home: string, token: Address, path: readonly string[], amount: bigint): void {
   const file = policyFile(home);
   const text = decodeText(readFileSync(file));
   const { tokens } = parsePolicy(text, file, z.object({ tokens: z.record(z.string(), z.unknown()) }));
   const key = Object.keys(tokens).findLast((each) => each.toLowerCase() === token.toLowerCase()) ?? token;
-  safeWriteFile(file, setJsonValue(text, ["tokens", key, "prices", "base"], price.toString()));
+  safeWriteFile(file, setJsonValue(text, ["tokens", key, ...path], amount.toString()));
 }

@@ -124,7 +124,6 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
   } = ports;
   const { chainId, market, provider } = identity;
   const domain: MarketDomain = { chainId, market };
-  const offers = policy.offers.map((offer) => ({ ...offer, datasetId: findDataset(datasets, offer.dataset).id }));
   const mutex = new Mutex();
   const codeHashes = new Map<Address, Hex>();
 
@@ -163,9 +162,11 @@ export function createQuoteService(ports: QuoteServicePorts): QuoteService {
         : definition.scorecards.some((scorecard) => schemaOf(scorecard) === schemaOf(statement.scorecard));
     if (!isDefined) throw refusal("STATEMENT_NOT_OFFERED", "The dataset doesn't have what the question is about.");
     const { circuit } = encodeStatement(statement);
-    const offer = offers.find(
+    const offer = policy.offers.find(
       (candidate) =>
-        candidate.datasetId === dataset.id && candidate.circuit === circuit && candidate.verifier === verifier,
+        findDataset(datasets, candidate.dataset).id === dataset.id &&
+        candidate.circuit === circuit &&
+        candidate.verifier === verifier,
     );
     if (offer === undefined) throw refusal("VERIFIER_NOT_OFFERED", "The policy does not offer this verifier.");
     if (offer.window <= ports.leastWindowS())

@@ -25,6 +25,7 @@ import { createDomain, type Domain, type DomainStep } from "./domain.ts";
 import { createDomainApp, listen } from "./http.ts";
 import { createMaintenanceWindow } from "./import/maintenance-window.ts";
 import { getRequiredGasBalance } from "./liabilities.ts";
+import { LiveOffers } from "./live-offers.ts";
 import { registerDomainMetrics } from "./metrics.ts";
 import {
   type AuditCommand,
@@ -48,6 +49,8 @@ export type RunDomainPorts = {
   readonly prover?: ProverPort | undefined;
   readonly logger?: Logger | undefined;
   readonly clock?: Clock | undefined;
+  /** Reads the latest configuration. The agent follows its prices, and nothing else. */
+  readonly readConfig?: (() => unknown) | undefined;
   /** Called when another agent is the leader and this one is on standby. */
   readonly onStandby?: (() => void) | undefined;
   /** Called when the agent has caught up and is serving requests, and again whenever it becomes the leader. */
@@ -119,7 +122,19 @@ async function lead(
     const clients = createClients(settings);
     const sources = settings.rpcUrls.map((url) => viemBlockSource(url, { limits }));
     const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, settings.pollIntervalMs, inner);
-    const config = { ...settings, chain, pollIntervalMs };
+
+    const { readConfig } = ports;
+    const offers = new LiveOffers(settings.offers, logger);
+    if (readConfig !== undefined) void offers.follow(() => parseDomainConfig(readConfig()).offers, inner);
+    const config = {
+      ...settings,
+      chain,
+      pollIntervalMs,
+      get offers() {
+        return offers.current;
+      },
+    };
+
     const reader = createChainReader(clients, { chainId, market });
     let onCaughtUp = (): void => {};
     const caughtUp = new Promise<void>((resolve) => {
