@@ -18,6 +18,7 @@ test("there is no cap if an amount is given or someone is asked", () => {
 });
 
 test("the cap follows the token's worth, and is never guessed", () => {
+  assert.equal(getDefaultCap({ yes: true }, { symbol: "TEST", decimals: 6 }), 10_000_000n);
   assert.equal(getDefaultCap({ yes: true }, { symbol: "WETH", decimals: 18 }), 3n * 10n ** 15n);
   assert.throws(() => getDefaultCap({ yes: true }, { symbol: "WBTC", decimals: 8 }), { code: "USAGE_AMOUNT" });
 });

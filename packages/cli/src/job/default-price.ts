@@ -49,7 +49,7 @@ export function getDefaultCap(
   { symbol, decimals }: Pick<Token, "symbol" | "decimals">,
 ): bigint | undefined {
   if (price !== undefined || maxTotal !== undefined || yes !== true) return undefined;
-  if (/USD|EUR|DAI/i.test(symbol)) return parseUnits("10", decimals);
+  if (/USD|EUR|DAI|^TEST$/i.test(symbol)) return parseUnits("10", decimals);
   if (symbol === "WETH") return parseUnits("0.003", decimals);
 
   throw new FatalError(

@@ -23,7 +23,7 @@ import {
 } from "./draw-seed.ts";
 import { fetchRunData, readRecipes } from "./origins.ts";
 import { type OutOptions, requireDestination } from "./save-result.ts";
-import { checkTerms } from "./terms.ts";
+import { checkTerms, coverSettlement } from "./terms.ts";
 
 export type RequestOptions = ProgramOptions &
   OutOptions &
@@ -153,7 +153,10 @@ export async function getJobOptions(
 ): Promise<JobOptions> {
   const given = options.price === undefined ? savedPrice : token.parse(options.price, "--price");
   const unpriced = parseJobOptions(options, token, pkg.manifest.limits.wallTimeMs);
-  return { ...unpriced, priceCeiling: given ?? (await suggestPrice(context, pkg, unpriced, token)) };
+  const priced = { ...unpriced, priceCeiling: given ?? (await suggestPrice(context, pkg, unpriced, token)) };
+
+  // A batch that continues keeps its fee.
+  return savedPrice === undefined ? await coverSettlement(context, priced) : priced;
 }
 
 /**

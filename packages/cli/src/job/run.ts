@@ -96,7 +96,9 @@ export async function runProgram(
 
   const client = await getJobClient(context);
   const { chainId, market } = context.network().network;
-  const command = { chainId, market, requester: context.address(), pkg, options: jobOptions, public: options.public };
+  const { carrierFee: _fee, ...withoutFee } = jobOptions;
+  const typed = options.carrierFee === undefined ? withoutFee : jobOptions;
+  const command = { chainId, market, requester: context.address(), pkg, options: typed, public: options.public };
   const note = await takeRunNote(
     context.home,
     { ...command, label: getLabel(program, options) },

@@ -10,7 +10,13 @@ import {
   type TermsComparison,
 } from "@quorate/sdk";
 import { findTermsProblem, termsNotTaken } from "@quorate/sdk/internal";
-import { estimateWithProviders, JOB_DEFAULTS } from "@quorate/sdk/jobs";
+import {
+  estimateWithProviders,
+  JOB_DEFAULTS,
+  type JobOptions,
+  resolveJobOptions,
+  suggestSettlementFee,
+} from "@quorate/sdk/jobs";
 import { formatUnits } from "viem";
 import { readToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
@@ -70,6 +76,15 @@ async function onlineProviders(context: Context): Promise<readonly KnownProvider
     context.signal.throwIfAborted();
     return undefined;
   }
+}
+
+/** Raises the default settlement fee to what settling costs, so that every amount that is shown includes it. */
+export async function coverSettlement(context: Context, options: JobOptions): Promise<JobOptions> {
+  if (options.carrierFee !== undefined) return options;
+
+  const online = (await onlineProviders(context)) ?? [];
+  const carrierFee = suggestSettlementFee(filterTrusted(online, readTrust(context.home)), options);
+  return carrierFee > resolveJobOptions(options).carrierFee ? { ...options, carrierFee } : options;
 }
 
 /**

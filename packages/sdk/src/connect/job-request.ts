@@ -22,7 +22,7 @@ export type JobRequest = ProgramSource &
     readonly maxTotal?: Amount | undefined;
     /** What each provider locks. Default: the maximum price. */
     readonly bond?: Amount | undefined;
-    /** What whoever settles the job gets. Default: 5% of the maximum price. */
+    /** What whoever settles the job gets. Default: what settling costs, and at least 5% of the maximum price. */
     readonly settlementFee?: Amount | undefined;
     /** @deprecated Use `settlementFee`. */
     readonly carrierFee?: Amount | undefined;

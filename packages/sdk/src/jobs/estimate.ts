@@ -5,9 +5,11 @@ import { compareTerms, type PlannedJob, type TermsComparison } from "../requeste
 import { getDefaultWindows } from "../requester/job-options.ts";
 import { filterTrusted, type KnownProvider, listProviders } from "../requester/list-providers.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
+import { fitsTotal } from "./budget.ts";
 import type { JobClient } from "./client.ts";
 import { BATCH_PARAMETERS, checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "./option-names.ts";
 import { type CostEstimate, estimateCost, type RunTerms, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
+import { suggestSettlementFee } from "./settlement-fee.ts";
 import type { RunParameters } from "./types.ts";
 
 /** Parameters of {@link estimateJob}. Those of `runJob` fit. */
@@ -97,7 +99,11 @@ export function estimateWithProviders(
   );
   const priceCeiling = given ?? suggestedMaxPrice;
   if (priceCeiling === undefined) return undefined;
-  const options = resolve(priceCeiling);
+
+  const { carrierFee: _fee, ...plain } = resolve(priceCeiling);
+  const raised = { ...plain, carrierFee: parameters.options.carrierFee ?? suggestSettlementFee(trusted, plain) };
+  const options = fitsTotal(raised, parameters) ? raised : resolve(priceCeiling);
+
   const comparison = compare(options);
   const cost = estimateCost(listPrices(comparison, policy, preferred), { ...parameters, options });
   return { ...cost, suggestedMaxPrice, providers: comparison };

@@ -102,6 +102,7 @@ export {
   type SecondPanelParameters,
 } from "./second-panel.ts";
 export type { PeriodState, SeriesState, SeriesStore } from "./series-store.ts";
+export { suggestSettlementFee } from "./settlement-fee.ts";
 export type {
   AttemptOutcome,
   Run,

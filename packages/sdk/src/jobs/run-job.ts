@@ -11,6 +11,7 @@ import { getMaxJobCost } from "./budget.ts";
 import { getContext, type JobClient } from "./client.ts";
 import { budgetTooLow, requireFunds } from "./engine/checks.ts";
 import { claimById, claimUnfinished, requireLock } from "./engine/claim.ts";
+import { withDefaultFee } from "./engine/default-fee.ts";
 import { drive } from "./engine/drive.ts";
 import { identifyJob } from "./engine/identity.ts";
 import { dropRequest, publishPart, readPartStatus } from "./engine/request.ts";
@@ -136,7 +137,7 @@ async function withJob<T>(
   try {
     const status = saved?.parts[0]?.length === 1 ? await readPartStatus(runtime, saved, 0, signal) : undefined;
     if (saved !== undefined && !status?.isUnpaid) {
-      lowerLimits(saved, { secondPanel, maxTotal });
+      lowerLimits(saved, resolveRunTerms(await withDefaultFee(client, parameters, saved)));
       if (parameters.excluded) saved.excluded = uniqueAddresses([...(saved.excluded ?? []), ...parameters.excluded]);
       await saveState(client.runStore, saved);
       onEvent?.({ type: "resumed", jobId: (getCurrent(saved, 0) as Attempt).jobId, run: toRun(saved) });
@@ -158,13 +159,16 @@ async function withJob<T>(
     }
 
     if (saved !== undefined && status !== undefined) await dropRequest(runtime, saved, 0, status, signal);
+
+    // The fee follows gas, so it's no part of the run's identity.
+    const terms = resolveRunTerms(await withDefaultFee(client, parameters));
     const state: RunState = {
       version: 2,
       key,
       fingerprint: identity.fingerprints[0],
       createdAt: runtime.context.clock.now(),
       secondPanel,
-      maxTotal,
+      maxTotal: terms.maxTotal,
       via: parameters.via ?? (await resolveVia(runtime.context)),
       public: parameters.public === true,
       preferred: parameters.preferred ?? [],
@@ -174,7 +178,7 @@ async function withJob<T>(
       parts: [[]],
       replaced: saved?.replaced,
     };
-    return await use(createJobSession(client, { state, options, label, local, prepared }, call));
+    return await use(createJobSession(client, { state, options: terms.options, label, local, prepared }, call));
   } finally {
     await unlock();
   }

@@ -2,7 +2,7 @@ import { encryptedBytes, FatalError, requirementsOf } from "@quorate/core";
 import { encodeFiles } from "../internal/encode-files.ts";
 import { compareTerms, describeChange, type TermsChange, type TermsComparison } from "../requester/compare-terms.ts";
 import type { JobOptions } from "../requester/job-options.ts";
-import { filterTrusted, listProviders } from "../requester/list-providers.ts";
+import { filterTrusted, type KnownProvider, listProviders } from "../requester/list-providers.ts";
 import { shareRead } from "../requester/shared-reads.ts";
 import type { JobClient } from "./client.ts";
 import { formatAmount } from "./engine/checks.ts";
@@ -13,20 +13,25 @@ const TERMS_MS = 5_000;
 
 const LIMITS: readonly string[] = ["wallTimeMs", "fuel", "memoryBytes", "outputBytes"];
 
+/** The trusted providers that are online. None if no relay answers. */
+export async function listTrusted({ client, relays, trustPolicy }: JobClient): Promise<readonly KnownProvider[]> {
+  const list = () => listProviders(relays, { signal: AbortSignal.timeout(TERMS_MS) });
+  const providers = await shareRead(client, `providers ${relays.urls}`, TERMS_MS, list).catch(() => []);
+  return filterTrusted(providers, trustPolicy).filter(({ isOnline }) => isOnline);
+}
+
 /**
  * Refuses a job that the providers' published terms rule out, rather than wait for offers that won't come.
  *
  * @throws FatalError `TERMS_NOT_TAKEN`
  */
 export async function requireTakers(
-  { client, relays, trustPolicy }: JobClient,
+  client: JobClient,
   { manifest, files }: RunParameters["package"],
   options: JobOptions,
   call: Pick<RunOptions, "diagnose">,
 ): Promise<void> {
-  const list = () => listProviders(relays, { signal: AbortSignal.timeout(TERMS_MS) });
-  const providers = await shareRead(client, `providers ${relays.urls}`, TERMS_MS, list).catch(() => []);
-  const trusted = filterTrusted(providers, trustPolicy).filter(({ isOnline }) => isOnline);
+  const trusted = await listTrusted(client);
 
   const packageBytes = encryptedBytes({ manifest, files: encodeFiles(files) });
   const comparison = compareTerms(trusted, { wishes: options, requirements: requirementsOf(manifest), packageBytes });

@@ -182,7 +182,7 @@ export async function diagnoseOffers(
         "Use an engine and version that providers offer.",
     );
   } else if (takers.length < needed) {
-    const isPrice = codes.flat().every((code) => code === "PRICE_ABOVE_CEILING");
+    const isPrice = codes.flat().every((code) => code === "PRICE_ABOVE_CEILING" || code === "GAS_NOT_COVERED");
     const todo =
       changes.length === 0
         ? comparison.reasons.join("; ")

@@ -19,7 +19,7 @@ export type JobOptions = {
   readonly priceCeiling: bigint;
   /** What each provider locks. Default: the maximum price. */
   readonly bond?: bigint;
-  /** Settlement fee, for the account whose call settles. Default: 5% of the maximum price. */
+  /** Settlement fee, for whoever settles. Default: 5% of the maximum price. The workflows raise it to cover gas. */
   readonly carrierFee?: bigint;
   /** Providers that vote. Default 3. */
   readonly seats?: number;

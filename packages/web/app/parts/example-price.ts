@@ -2,10 +2,10 @@ import { type Manifest, utf8 } from "@quorate/core";
 import { argumentsOf, findProgram } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
 import { listProviders, type TrustPolicy } from "@quorate/sdk";
-import { estimateCost, JOB_DEFAULTS, resolveLimits, suggestMaxPrice } from "@quorate/sdk/jobs";
+import { estimateCost, JOB_DEFAULTS, resolveLimits, suggestMaxPrice, suggestSettlementFee } from "@quorate/sdk/jobs";
 import type { Session } from "../connection/index.ts";
 import { story, storyTable } from "./story.ts";
-import { filterSelected, getSupply, listCandidates, listPrices, selectProviders } from "./supply.ts";
+import { filterSelected, getSupply, listCandidates, listPrices, listSelected, selectProviders } from "./supply.ts";
 
 /** Prices the home page's example for the providers that the checkout card preselects. */
 export async function priceExample(
@@ -24,8 +24,13 @@ export async function priceExample(
   const supply = getSupply(await listProviders(relays, { signal }), policy, { manifest, files });
   const { seats } = JOB_DEFAULTS;
   const selection = selectProviders(supply, { policy, founders: network.foundingProviders, chosen: undefined, seats });
-  const candidates = listCandidates(supply, { token });
-  const selected = listPrices(filterSelected(candidates, selection));
-  const prices = selected.length >= seats ? selected : listPrices(candidates);
-  return estimateCost(prices, { options: { token, priceCeiling: suggestMaxPrice(prices) ?? 0n } }).likelyCost;
+  const getPrices = (carrierFee: bigint): readonly bigint[] => {
+    const candidates = listCandidates(supply, { token, carrierFee });
+    const selected = listPrices(filterSelected(candidates, selection));
+    return selected.length >= seats ? selected : listPrices(candidates);
+  };
+
+  const priceCeiling = suggestMaxPrice(getPrices(0n)) ?? 0n;
+  const carrierFee = suggestSettlementFee(listSelected(supply, selection), { token, priceCeiling });
+  return estimateCost(getPrices(carrierFee), { options: { token, priceCeiling, carrierFee } }).likelyCost;
 }

@@ -104,6 +104,11 @@ export function filterSelected(candidates: readonly Candidate[], selection: Prov
   return candidates.filter((candidate) => hasProvider([...selection.agreed, ...selection.proposed], candidate));
 }
 
+/** The online providers that are agreed or proposed. */
+export function listSelected({ providers }: Supply, { agreed, proposed }: ProviderSelection): readonly KnownProvider[] {
+  return providers.filter(({ profile }) => hasProvider([...agreed, ...proposed], profile));
+}
+
 /** The prices of the candidates that publish one. */
 export function listPrices(candidates: readonly Candidate[]): readonly bigint[] {
   return candidates.flatMap(({ price }) => price ?? []);

@@ -2,6 +2,7 @@ import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { claim } from "../engine/claim.ts";
+import { withDefaultFee } from "../engine/default-fee.ts";
 import { drive } from "../engine/drive.ts";
 import { identifyBatch } from "../engine/identity.ts";
 import { hasResult } from "../engine/plan.ts";
@@ -41,8 +42,12 @@ export async function runBatch(
   const identity = identifyBatch(client, parameters);
   const { saved, unlock } = await claim(client, identity.key, options.signal);
   try {
-    const state = await agreeOnBatch(client, { ...identity, saved }, parameters, options);
-    return await finishBatch(client, state, parameters, options);
+    const jobs =
+      saved?.parts.length ?? Math.ceil(parameters.tasks.length / (parameters.perJob ?? DEFAULT_TASKS_PER_JOB));
+    const priced = await withDefaultFee(client, parameters, saved, jobs);
+
+    const state = await agreeOnBatch(client, { ...identity, saved }, priced, options);
+    return await finishBatch(client, state, priced, options);
   } finally {
     await unlock();
   }

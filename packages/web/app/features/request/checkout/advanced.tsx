@@ -207,8 +207,9 @@ export function Advanced({
 
 function AskingHint({ context }: { readonly context: TermsContext }): ReactNode {
   const unit = useToken(context.token);
-  const [lowest] = context.asking;
-  const highest = context.asking.at(-1);
+  const asking = context.quoted ?? context.asking;
+  const [lowest] = asking;
+  const highest = asking.at(-1);
   if (lowest === undefined || highest === undefined) {
     return "No provider online has published a price. Enter what the work is worth to you.";
   }

@@ -1,4 +1,5 @@
 import type { Address, WindowLimits } from "@quorate/core";
+import type { KnownProvider } from "@quorate/sdk";
 import {
   getDefaultWindows,
   getQuorumBounds,
@@ -7,6 +8,7 @@ import {
   type ResolvedJobOptions,
   resolveJobOptions,
   suggestMaxPrice,
+  suggestSettlementFee,
 } from "@quorate/sdk/jobs";
 import { amountText, type Unit } from "../../../lib/format.ts";
 import type { DraftTerms } from "../draft.ts";
@@ -22,6 +24,10 @@ export type TermsContext = Unit & {
   readonly asking: readonly bigint[];
   /** The same for the selected providers. */
   readonly trustedAsking: readonly bigint[];
+  /** What they all ask once the settlement fee is known, which can be less. */
+  readonly quoted?: readonly bigint[];
+  /** The selected providers, whose gas costs set the settlement fee. */
+  readonly selected?: readonly KnownProvider[];
   /** The program's time limit. */
   readonly wallTimeMs: number;
 };
@@ -48,7 +54,14 @@ export function readTerms(typed: DraftTerms, context: TermsContext): ReadTerms {
   const priceCeiling = amount("priceCeiling", suggested === undefined ? "" : amountText(suggested, decimals));
   if (priceCeiling === 0n) problems.priceCeiling ??= `Enter a price above 0 ${symbol}.`;
 
-  const defaults = resolveJobOptions({ token, priceCeiling, ...getDefaultWindows(context.wallTimeMs, windows) });
+  const { seats, spares, shadows } = size;
+  const carrierFee = suggestSettlementFee(context.selected ?? [], { token, priceCeiling, seats, spares, shadows });
+  const defaults = resolveJobOptions({
+    token,
+    priceCeiling,
+    carrierFee,
+    ...getDefaultWindows(context.wallTimeMs, windows),
+  });
   // These default to a share of the maximum price, so they stay empty until there is one.
   const readShare = (field: "bond" | "carrierFee"): bigint =>
     problems.priceCeiling !== undefined && !typed[field] ? 0n : amount(field, amountText(defaults[field], decimals));

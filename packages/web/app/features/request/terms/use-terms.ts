@@ -1,7 +1,7 @@
 import { jobMarketAbi } from "@quorate/abi";
 import { defaultWindowLimits, type WindowLimits } from "@quorate/core";
 import { listProviders, parseTrustPolicy } from "@quorate/sdk";
-import { JOB_DEFAULTS } from "@quorate/sdk/jobs";
+import { JOB_DEFAULTS, JOB_LIMITS } from "@quorate/sdk/jobs";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useMemo, useState } from "react";
 import type { Address } from "viem";
@@ -13,6 +13,7 @@ import {
   getSupply,
   listCandidates,
   listPrices,
+  listSelected,
   type ProviderSelection,
   selectProviders,
 } from "../../../parts/supply.ts";
@@ -67,12 +68,14 @@ export function useTerms({ draft, change }: StoredDraft, current: Parts | undefi
     const seats = wholeNumber(typed.seats ?? "") || Math.max(plan.seats, JOB_DEFAULTS.seats);
     const supply = getSupply(known ?? [], policy, parts);
     const selection = selectProviders(supply, { policy, founders: network.foundingProviders, chosen, seats });
-    const all = listCandidates(supply, { token });
+    const all = listCandidates(supply, { token, seats: Math.min(seats, JOB_LIMITS.seats.max) });
     const [asking, trustedAsking] = [listPrices(all), listPrices(filterSelected(all, selection))];
     const { wallTimeMs } = parts.manifest.limits;
-    const context = { token, symbol, decimals, windows, plan, asking, trustedAsking, wallTimeMs };
+    const selected = listSelected(supply, selection);
+    const context = { token, symbol, decimals, windows, plan, asking, trustedAsking, selected, wallTimeMs };
     const terms = readTerms(typed, context);
-    return { ...terms, context, selection, candidates: terms.options ? listCandidates(supply, terms.options) : all };
+    const candidates = terms.options ? listCandidates(supply, terms.options) : all;
+    return { ...terms, context: { ...context, quoted: listPrices(candidates) }, selection, candidates };
   }, [
     windows,
     isFetched,

@@ -6,7 +6,8 @@ import type { TermsContext } from "./read-terms.ts";
 /** What may keep providers from making an offer, although the contract would accept the terms. */
 export function listWarnings(options: ResolvedJobOptions, context: TermsContext): readonly string[] {
   const { commitWindow, priceCeiling, seats } = options;
-  const { wallTimeMs, asking } = context;
+  const { wallTimeMs } = context;
+  const asking = context.quoted ?? context.asking;
   const warnings: string[] = [];
   if (wallTimeMs * 2 > commitWindow * 1000) {
     const [limit, window] = [wallTimeMs / 1000, commitWindow].map(formatDuration);
