@@ -107,6 +107,7 @@ try {
     ]);
     files.push(["packages/receipt-check/src/generated/verification-keys.ts", keyModule(circuits)]);
     const stored = circuits.flatMap(({ instance: { name }, compiled, keys }) => [
+      ...keepArtifact(`${name}.r1cs`, readFileSync(compiled.r1cs), write === true),
       ...keepArtifact(`${name}.wasm`, readFileSync(compiled.wasm), write === true),
       ...keepArtifact(`${name}.zkey`, readFileSync(keys.zkey), write === true),
     ]);

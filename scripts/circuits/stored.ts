@@ -14,6 +14,9 @@ export function unpackArtifacts(folder: string = join(root, "packages", "proofs"
   mkdirSync(folder, { recursive: true });
   for (const name of readdirSync(stored).filter((file) => file.endsWith(".json"))) {
     const circuit = name.slice(0, -".json".length);
+    // Only a ceremony reads the constraints, so they stay compressed.
+    copyIfChanged(`${circuit}.r1cs${SUFFIX}`, folder);
+
     const { provingKeySha256 } = JSON.parse(readFileSync(join(stored, name), "utf8")) as { provingKeySha256: string };
     const isCurrent = (key: Uint8Array): boolean => createHash("sha256").update(key).digest("hex") === provingKeySha256;
     const [wasm, zkey] = [`${circuit}.wasm`, `${circuit}.zkey`];
@@ -27,6 +30,12 @@ export function unpackArtifacts(folder: string = join(root, "packages", "proofs"
       writeFileAtomicSync(join(folder, file), bytes, 0o666);
     }
   }
+}
+
+function copyIfChanged(name: string, folder: string): void {
+  const bytes = readFileSync(join(stored, name));
+  const target = join(folder, name);
+  if (!existsSync(target) || !readFileSync(target).equals(bytes)) writeFileAtomicSync(target, bytes, 0o666);
 }
 
 /** Compares a stored file, as `scorecard.zkey`, with what was built, or stores it; a finding when it stays another one. */

@@ -84,6 +84,7 @@ export async function buildCommand(target: string): Promise<void> {
     ...(await bundle({ ...shared, entries: SANDBOX_CHILDREN, folder: sandbox })),
     ...(await alone("packages/sandbox/src/testing/check-node.ts", sandbox)),
     ...(await alone("packages/proofs/src/prover/child.ts", prover)),
+    ...(await alone("packages/proofs/src/prover/setup-child.ts", prover)),
     ...(await alone("packages/cluster/src/state/child.ts", join(dist("cluster"), "state"))),
     ...(await alone("packages/service/src/host/health-child.ts", join(dist("service"), "host"))),
     require.resolve(THREADS),

@@ -10,13 +10,6 @@ declare module "snarkjs" {
   >;
   export const zKey: {
     newZKey(r1cs: string, phase1: string, zkey: string): Promise<Uint8Array | -1>;
-    contribute(from: string, to: string, name: string, randomness: string): Promise<Uint8Array>;
-    verifyFromR1cs(
-      r1cs: string,
-      phase1: string,
-      zkey: string,
-      logger: Readonly<Record<"info" | "warn" | "error" | "debug", (text: string) => void>>,
-    ): Promise<boolean>;
     beacon(from: string, to: string, name: string, beaconHex: string, iterationsExponent: number): Promise<Uint8Array>;
     exportVerificationKey(zkey: string): Promise<VerificationKey>;
     exportSolidityVerifier(zkey: string, templates: { readonly groth16: string }): Promise<string>;

@@ -93,6 +93,7 @@ test("has these commands, and the reference lists them all", () => {
     ...["add", "use", "list", "deploy", "deploy-draws", "deploy-orders", "export", "verify-bytecode"].map(
       (name) => `network ${name}`,
     ),
+    ...["contribute", "close", "check"].map((name) => `ceremony ${name}`),
     "relay setup",
     "relay start",
     "relay install",

@@ -63,6 +63,10 @@ const groups: Readonly<Record<string, Group>> = {
     "choose a chain and market, or deploy your own",
     async () => (await import("./commands/network.ts")).networkCommand,
   ],
+  ceremony: [
+    "make the keys for zero-knowledge queries with others",
+    async () => (await import("./commands/ceremony.ts")).ceremonyCommand,
+  ],
   relay: [
     "pass messages between users and providers",
     async () => (await import("./commands/relay.ts")).relayCommand,

@@ -3,6 +3,27 @@ declare module "snarkjs" {
   export const groth16: {
     verify(key: unknown, publicSignals: readonly string[], proof: unknown): Promise<boolean>;
   };
+
+  /** Decimal strings; points in projective coordinates. */
+  export type VerificationKey = { readonly nPublic: number; readonly vk_alpha_1: readonly string[] } & Readonly<
+    Record<"vk_beta_2" | "vk_gamma_2" | "vk_delta_2" | "IC", readonly (readonly string[])[]>
+  >;
+  type Logger = Readonly<Record<"info" | "warn" | "error" | "debug", (text: string) => void>>;
+  export const zKey: {
+    newZKey(r1cs: string | Uint8Array, phase1: string, zkey: string, logger?: Logger): Promise<Uint8Array | -1>;
+    contribute(from: string, to: string, name: string, randomness: string): Promise<Uint8Array>;
+    beacon(
+      from: string,
+      to: string,
+      name: string,
+      hex: string,
+      exponent: number,
+      logger?: Logger,
+    ): Promise<Uint8Array | false>;
+    verifyFromInit(initial: string, phase1: string, zkey: string, logger: Logger): Promise<boolean>;
+    exportVerificationKey(zkey: string): Promise<VerificationKey>;
+    exportSolidityVerifier(zkey: string, templates: { readonly groth16: string }): Promise<string>;
+  };
 }
 
 declare module "ffjavascript" {
