@@ -1,5 +1,4 @@
 export * from "@quorate/receipt-check/questions";
-export * from "./as-of-day.ts";
 export * from "./changes.ts";
 export * from "./consent.ts";
 export * from "./create-receipt.ts";

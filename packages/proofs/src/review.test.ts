@@ -186,7 +186,7 @@ describe("a review", () => {
     const earlier = [{ statement, validFrom: TERMS.validFrom, asker: ASKER }];
     const { words, answer } = reviewConsent({ ...parameters, earlier });
     assert.equal(answer, true);
-    assert.match(words.together, /\(score is at least 700\) holds on 2026-11-22: true/);
+    assert.match(words.together, /score is at least 700 on 2026-11-22: true/);
     assert.match(words.record, /^yearly income 1 EUR, debt 0.05 EUR, score 710; /);
   });
 

@@ -220,14 +220,11 @@ describe("describes statements in words", () => {
       income({ relation: "outside", low: "0.5", high: "1000" }),
       "yearly income is below 0.5 EUR or above 1\u202f000 EUR on 2026-11-22",
     ],
-    [
-      card([DEBT, SCORE], 2),
-      "in credit, all of (0.36 × yearly income (EUR) − debt (EUR) is at least 0) and (score is at least 700) hold on 2026-11-22",
-    ],
-    [card([{ ...SCORE, atLeast: "1000" }], 1), "in credit, (score is at least 1\u202f000) holds on 2026-11-22"],
+    [card([DEBT, SCORE], 2), "in credit, debt is at most 36% of yearly income and score is at least 700 on 2026-11-22"],
+    [card([{ ...SCORE, atLeast: "1000" }], 1), "in credit, score is at least 1\u202f000 on 2026-11-22"],
     [
       card([DEBT, { ...SCORE, weight: 3 }], 3),
-      "in credit, the points 1 for (0.36 × yearly income (EUR) − debt (EUR) is at least 0), 3 for (score is at least 700) add up to 3 or more on 2026-11-22",
+      "in credit, the points 1 for (debt is at most 36% of yearly income), 3 for (score is at least 700) add up to 3 or more on 2026-11-22",
     ],
   ] as const) {
     test(words, () => {

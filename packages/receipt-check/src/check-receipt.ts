@@ -1,6 +1,7 @@
 import { findQuorateError, quorumReadWith, withTimeout } from "@quorate/chain";
 import { FatalError, isQuorateError } from "@quorate/core";
 import { type Address, type Client, createClient, fallback, http, isAddressEqual } from "viem";
+import type { StatementInput } from "./build-statement.ts";
 import { describeStatement } from "./describe.ts";
 import { verifierAbi } from "./internal/abi.ts";
 import {
@@ -10,6 +11,7 @@ import {
   type VerifyReceiptParameters,
 } from "./internal/accepts.ts";
 import { readContract } from "./internal/read-contract.ts";
+import { isByName, resolveExpected } from "./internal/resolve-expected.ts";
 import { challengeMessage, parseReceipt, queryOfReceipt, type Receipt, verifyReceipt } from "./receipt.ts";
 import {
   type CheckVerdict,
@@ -67,6 +69,15 @@ export type CheckReceiptOptions = {
   readonly now?: number | undefined;
   /** Cancels the check. */
   readonly signal?: AbortSignal | undefined;
+};
+
+/** {@link CheckReceiptOptions}, which may also have the question as it was asked, and the person as in JSON. */
+export type CheckReceiptInput = Omit<CheckReceiptOptions, "accepts"> & {
+  readonly accepts: Omit<AcceptedReceipts, "statement" | "person"> & {
+    /** Such as `{ attribute: "annual income", atLeast: "100000 USD" }`. With one provider, the unit is optional. */
+    readonly statement?: AcceptedReceipts["statement"] | StatementInput;
+    readonly person?: AcceptedReceipts["person"] | `${bigint}`;
+  };
 };
 
 /**
@@ -147,7 +158,7 @@ const TOTAL_TIMEOUT_MS = 60_000;
  * ```
  * @throws FatalError `ACCEPTS_INVALID` naming the setting that makes no sense; the reason of the signal.
  */
-export async function checkReceipt(given: unknown, options: CheckReceiptOptions): Promise<JudgedReceipt> {
+export async function checkReceipt(given: unknown, options: CheckReceiptInput): Promise<JudgedReceipt> {
   const { accepts, rpc, now } = checkSettings(options);
   const steps: CheckStep[] = [];
   const add = (step: CheckStep): void => {
@@ -176,7 +187,7 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
   const isTrusted = accepts.providers.some((provider) => isAddressEqual(provider, receipt.provider));
   // Trust is a separate step, since a proof's validity doesn't depend on whom you trust.
   const { maxAgeS, challenge, ...accepted } = accepts;
-  const parameters: VerifyReceiptParameters = {
+  let parameters: VerifyReceiptParameters = {
     ...accepted,
     providers: [receipt.provider],
     maxAge: maxAgeS,
@@ -186,6 +197,11 @@ export async function checkReceipt(given: unknown, options: CheckReceiptOptions)
   let askerPresent = false;
   let facts: ValidFacts;
   try {
+    const question = options.accepts.statement;
+    if (isByName(question)) {
+      parameters = { ...parameters, statement: resolveExpected(question, receipt.statement, accepts.providers) };
+    }
+
     // A smart account's signature can only be verified on chain.
     const shown = await verifyReceipt(receipt, client === undefined ? { ...parameters, challenge } : parameters);
     facts = shown.facts;
@@ -262,7 +278,7 @@ function addChainFacts(facts: ValidFacts, steps: readonly CheckStep[], confirmed
 }
 
 /** Validates the options first, so that a mistake in them isn't blamed on the receipt. */
-function checkSettings(options: CheckReceiptOptions): Pick<CheckReceiptOptions, "rpc"> & {
+function checkSettings(options: CheckReceiptInput): Pick<CheckReceiptOptions, "rpc"> & {
   readonly accepts: AcceptedReceipts & { readonly verificationKeys: VerificationKeys | undefined };
   readonly now: number;
 } {
@@ -271,7 +287,9 @@ function checkSettings(options: CheckReceiptOptions): Pick<CheckReceiptOptions, 
   // `verifyReceipt` calls it maxAge. Ignoring that would let older receipts pass.
   const maxAgeS = given.maxAgeS === undefined ? (given as { readonly maxAge?: number }).maxAge : given.maxAgeS;
   const accepts = { ...given, maxAgeS, verificationKeys: readKeys(given.verificationKeys) };
-  checkAccepts({ ...accepts, maxAge: maxAgeS, now });
+  // A question by name is checked once the receipt has supplied its definition.
+  const statement = isByName(given.statement) ? undefined : given.statement;
+  checkAccepts({ ...accepts, statement, maxAge: maxAgeS, now });
   for (const name of ["challenge", "maxAgeS"] as const) {
     if (Reflect.get(options, name) !== undefined && accepts[name] === undefined)
       throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${name} belongs inside accepts.`);

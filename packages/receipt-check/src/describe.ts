@@ -1,4 +1,5 @@
 import type { AttributeDefinition } from "./dataset.ts";
+import { toPlainClause } from "./internal/plain-clause.ts";
 import { type AttributeStatement, type Clause, dateOf, type ScorecardStatement, type Statement } from "./statement.ts";
 import { decodeValue, encodeValue, formatDecimal, parseDecimal } from "./value.ts";
 
@@ -47,12 +48,11 @@ function describeAttribute(statement: AttributeStatement): string {
 }
 
 function describeScorecard({ scorecard, clauses, cutoff }: ScorecardStatement): string {
-  const parts = clauses.map((clause) => `(${describeClause(clause, scorecard.fields)})`);
+  const rules = clauses.map((clause) => describeClause(clause, scorecard.fields));
+  const parts = rules.map((rule) => `(${rule})`);
   const equal = clauses.every(({ weight }) => weight === 1);
-  const [only = ""] = parts;
   let body: string;
-  if (equal && parts.length === 1 && cutoff === 1) body = `${only} holds`;
-  else if (equal && cutoff === parts.length) body = `all of ${parts.join(" and ")} hold`;
+  if (equal && cutoff === rules.length) body = rules.join(" and ");
   else if (equal && cutoff === 1) body = `one or more of ${parts.join(", ")} hold`;
   else if (equal) body = `${cutoff} or more of ${parts.join(", ")} hold`;
   else {
@@ -62,7 +62,16 @@ function describeScorecard({ scorecard, clauses, cutoff }: ScorecardStatement): 
   return `in ${scorecard.name}, ${body}`;
 }
 
-function describeClause({ coefficients, atLeast }: Clause, fields: readonly AttributeDefinition[]): string {
+function describeClause(clause: Clause, fields: readonly AttributeDefinition[]): string {
+  const plain = toPlainClause(clause, fields);
+  if (plain === undefined) return describeSum(clause, fields);
+
+  const { field, relation, limit, percentOf } = plain;
+  const amount = percentOf === undefined ? withUnit(grouped(limit), field) : `${grouped(limit)}% of ${percentOf.name}`;
+  return `${field.name} is ${relation === "at-least" ? "at least" : "at most"} ${amount}`;
+}
+
+function describeSum({ coefficients, atLeast }: Clause, fields: readonly AttributeDefinition[]): string {
   const used = fields.flatMap((field) => {
     const coefficient = parseDecimal(Object.hasOwn(coefficients, field.name) ? (coefficients[field.name] ?? "0") : "0");
     return coefficient === undefined || coefficient.digits === 0n ? [] : [{ field, coefficient }];

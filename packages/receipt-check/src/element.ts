@@ -1,6 +1,12 @@
 import { FatalError } from "@quorate/core";
 import { type CheckElementProps, element, makeCheckElement } from "./check-element.ts";
-import { type CheckedReceipt, type CheckReceiptOptions, checkReceipt, type JudgedReceipt } from "./check-receipt.ts";
+import {
+  type CheckedReceipt,
+  type CheckReceiptInput,
+  type CheckReceiptOptions,
+  checkReceipt,
+  type JudgedReceipt,
+} from "./check-receipt.ts";
 import { describeSource } from "./receipt.ts";
 import { type CheckVerdict, judgeReceipt, type ReceiptFacts } from "./verdict.ts";
 
@@ -76,7 +82,8 @@ const markWords = { passed: "passed", refused: "refused", unknown: "not known", 
 /** The class of `<quorate-receipt>`; see {@link defineReceiptElement}. */
 export type ReceiptElement = HTMLElement & {
   /** What to accept, and which chain to read. Changing it reruns the check. */
-  options: CheckReceiptOptions | undefined;
+  get options(): CheckReceiptOptions | undefined;
+  set options(options: CheckReceiptInput | undefined);
   /** The receipt, as text or parsed JSON. Without one, the element asks for a file. Changing it reruns the check. */
   receipt: unknown;
   /** The check function. Default: {@link checkReceipt} on the main thread. */

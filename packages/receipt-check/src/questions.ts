@@ -1,4 +1,6 @@
 /** The data model of questions, answers and receipts. `@quorate/proofs` builds on it and re-exports it. */
+export { asOfDay } from "./as-of-day.ts";
+export { buildStatement, type Comparison, type StatementInput, type StatementValue } from "./build-statement.ts";
 export {
   type ChallengeOptions,
   checkChallengeDestination,

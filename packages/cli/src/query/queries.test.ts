@@ -53,7 +53,7 @@ test("a scorecard statement comes from a file, by its name in the dataset", () =
   const file = join(folder, "check.json");
   const clauses = [{ coefficients: { score: "1" }, atLeast: "700", weight: 1 }];
   writeFileSync(file, JSON.stringify({ kind: "scorecard", scorecard: "check", clauses, cutoff: 1 }));
-  assert.match(say({ statement: file }), /in check, \(score is at least 700\) holds on 2025-11-22/);
+  assert.match(say({ statement: file }), /in check, score is at least 700 on 2025-11-22/);
 });
 
 const unclear: readonly [string, StatementOptions, string][] = [

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as proofs from "@quorate/proofs";
+import { buildStatement, type StatementInput } from "@quorate/proofs";
 import { assertCode } from "@quorate/testkit";
-import { buildStatement, type StatementInput } from "./build-statement.ts";
 
 const NOW = 1_763_800_000;
 const income = { name: "income", unit: "EUR", scale: 3, signed: false, description: "" };

@@ -1,6 +1,6 @@
+export { buildStatement, type Comparison, type StatementInput, type StatementValue } from "@quorate/proofs";
 export type { AskedQuery, AskQueryOptions, RefundedQuery, SendQueryOptions } from "./ask-query.ts";
 export { browserQueryStore } from "./browser-query-store.ts";
-export { buildStatement, type Comparison, type StatementInput, type StatementValue } from "./build-statement.ts";
 export { getAsker, getTrustedProofs } from "./client.ts";
 export { type Asker, type AskerOptions, createAsker } from "./create-asker.ts";
 export { createSubject, type SubjectOptions } from "./create-subject.ts";

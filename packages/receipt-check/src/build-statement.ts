@@ -1,14 +1,9 @@
 import { FatalError, localDay, readDay, readNumber } from "@quorate/core";
-import {
-  type AttributeDefinition,
-  asOfDay,
-  type DatasetDefinition,
-  parseStatement,
-  type ScorecardStatement,
-  type Statement,
-} from "@quorate/proofs";
+import { asOfDay } from "./as-of-day.ts";
+import type { AttributeDefinition, DatasetDefinition } from "./dataset.ts";
+import { parseStatement, type ScorecardStatement, type Statement } from "./statement.ts";
 
-/** A decimal in the attribute's unit, such as `100_000` or `"100000.50"`. */
+/** A decimal in the attribute's unit, such as `100_000` or `"100000.50 USD"`. */
 export type StatementValue = string | number | bigint;
 
 /** The day that a statement is about: `YYYY-MM-DD` or unix seconds. Default: today, in this machine's time zone. */

@@ -1,5 +1,5 @@
 import { FatalError } from "@quorate/core";
-import { dateOf } from "@quorate/receipt-check/questions";
+import { dateOf } from "./statement.ts";
 
 /**
  * Returns the timestamp for a statement about a date: now for today, the end of a past day, or the start of a future
