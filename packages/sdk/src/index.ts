@@ -16,6 +16,7 @@ export type {
   WithTables,
   WithWarnings,
 } from "#connect";
+export type { CheckResult, Checks, FinishCheckOptions, StartCheckParameters, StartedCheck } from "./checks/types.ts";
 export { connect } from "./connect/lazy-connect.ts";
 
 // The same workflows for a client of your own, as in a browser. `sdk/jobs` has their stores and prices.

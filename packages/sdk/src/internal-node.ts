@@ -1,4 +1,6 @@
 // Like `internal.ts`, for what needs Node's modules.
+
+export { fileCheckStore } from "./checks/file-check-store.ts";
 export { type AccountFolder, getJobProtection, listAccountFolders } from "./connect/account-folders.ts";
 export { openSendingStore } from "./connect/account-journal.ts";
 export { toStoreKey } from "./connect/store-secrets.ts";

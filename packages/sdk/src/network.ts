@@ -60,6 +60,8 @@ export type Network = {
   readonly fromBlock: number;
   /** Base URLs of the relays. */
   readonly relays: readonly string[];
+  /** URL of the web app, which the link of a check opens. If omitted, the first relay that serves it. */
+  readonly app?: string | undefined;
   /** Providers that started the market. A new user trusts them until they choose their own. */
   readonly foundingProviders?: readonly FoundingProvider[] | undefined;
   /** URLs of drand relays to use instead of the public ones. */
@@ -93,6 +95,7 @@ export const networkSchema: z.ZodType<Network, unknown> = z.strictObject({
   tokens: z.array(addressSetting).max(32).optional(),
   fromBlock: z.int().nonnegative().default(0),
   relays: z.array(urlSetting).default([]),
+  app: urlSetting.optional(),
   foundingProviders: foundingProvidersSetting.optional(),
   beaconRelays: z.array(urlSetting).min(1).max(16).optional(),
   confirmations: z.int().min(1).max(1_000).default(2),
@@ -118,6 +121,7 @@ const SHARED = [
   "token",
   "tokens",
   "relays",
+  "app",
   "foundingProviders",
   "beaconRelays",
   "verifierAddresses",

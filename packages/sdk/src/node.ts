@@ -7,6 +7,7 @@ export {
   QuorateError,
   RetryableError,
 } from "@quorate/core";
+export type { CheckResult, Checks, FinishCheckOptions, StartCheckParameters, StartedCheck } from "./checks/types.ts";
 export type { Amount, Token } from "./connect/amounts.ts";
 export type { BatchResult, TaskOutput } from "./connect/batch.ts";
 export { type Connection, connect } from "./connect/connect.ts";

@@ -96,6 +96,23 @@ export async function* handedOver(relays: RelayClient, secret: string, options?:
   }
 }
 
+/**
+ * Like {@link handedOver}, but ends after the data that is stored now.
+ *
+ * @throws FatalError `HANDOVER_SECRET_INVALID`; RetryableError `RELAYS_UNREACHABLE`.
+ */
+export async function* listHandovers(
+  relays: RelayClient,
+  secret: string,
+  options?: CallOptions,
+): AsyncIterable<unknown> {
+  const keys = deriveHandoverKeys(secret);
+  for (const envelope of await relays.list(keys.topic, options)) {
+    const found = await open(envelope, keys, relays);
+    if (found !== undefined) yield found.json;
+  }
+}
+
 async function open(
   envelope: Envelope,
   { signer, privateKey }: HandoverKeys,

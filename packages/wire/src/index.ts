@@ -10,7 +10,7 @@ export * from "./domain/routes.ts";
 export * from "./domain/seals.ts";
 export * from "./envelope.ts";
 export * from "./errors.ts";
-export { type Handover, handedOver, handOver, handoverSecret, isHandoverSecret } from "./handover.ts";
+export { type Handover, handedOver, handOver, handoverSecret, isHandoverSecret, listHandovers } from "./handover.ts";
 export { line } from "./internal/primitives.ts";
 export * from "./limits.ts";
 export * from "./pages.ts";

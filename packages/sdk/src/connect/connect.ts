@@ -3,6 +3,8 @@ import { FatalError, isQuorateError } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
 import type { CertifyOptions } from "../certificates/certify-job.ts";
+import { fileCheckStore } from "../checks/file-check-store.ts";
+import type { CheckClient, Checks } from "../checks/types.ts";
 import { openJobClient } from "../connection/job-client.ts";
 import { readHistory } from "../connection/read-history.ts";
 import { requireAccount } from "../internal/send-call.ts";
@@ -19,23 +21,24 @@ import { createJobCalls, type JobCalls } from "./jobs.ts";
 import { toSendingStore } from "./sending-store.ts";
 
 /** A wallet's connection to a market. It keeps nothing open, so there's nothing to close. */
-export type Connection = JobCalls & {
-  readonly network: Network;
-  /** The account that pays. */
-  readonly address: Address;
-  /** Where this account's keys and runs are. Back it up. */
-  readonly directory: string;
-  /** For the functions in `sdk/jobs`. Use its `requester` for individual steps, and its `client` for contract calls. */
-  readonly client: JobClient;
-  /** For `requestConsent` and `runQuery` of `sdk/queries`. */
-  readonly queries: QueryClient;
-  /** What amounts are in. Undefined if neither the network nor the caller names a token. */
-  readonly token: Token | undefined;
-  /** Formats base units for display, such as `12.5 USDC`. */
-  formatAmount(amount: bigint): string;
-  /** Makes a certificate of a job's result, which anyone can check. */
-  certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
-};
+export type Connection = JobCalls &
+  Checks & {
+    readonly network: Network;
+    /** The account that pays. */
+    readonly address: Address;
+    /** Where this account's keys and runs are. Back it up. */
+    readonly directory: string;
+    /** For the functions in `sdk/jobs`. Use its `requester` for individual steps, and its `client` for contract calls. */
+    readonly client: JobClient;
+    /** For `requestConsent` and `runQuery` of `sdk/queries`. */
+    readonly queries: QueryClient;
+    /** What amounts are in. Undefined if neither the network nor the caller names a token. */
+    readonly token: Token | undefined;
+    /** Formats base units for display, such as `12.5 USDC`. */
+    formatAmount(amount: bigint): string;
+    /** Makes a certificate of a job's result, which anyone can check. */
+    certify(jobId: Hex, options?: CertifyOptions): Promise<Certificate>;
+  };
 
 /**
  * Connects a wallet to a market. Unless you pass a passphrase, the wallet signs one message twice, for the key that
@@ -47,15 +50,17 @@ export type Connection = JobCalls & {
 export async function connect(options: ConnectOptions): Promise<Connection> {
   const context = await createContext(options);
   const client = await openJobs(context);
+  const queries = openQueryClient(context);
   return {
     network: context.network,
     address: requireAccount(context.client).address,
     directory: context.folder.path,
     client,
-    queries: openQueryClient(context),
+    queries,
     token: context.token,
     formatAmount: (amount) => formatAmount(amount, requireToken(context.token)),
     ...createJobCalls(context, client),
+    ...createCheckCalls(context, queries),
     certify: client.requester.certify,
   };
 }
@@ -74,7 +79,26 @@ async function openJobs(context: ConnectionContext): Promise<JobClient> {
   });
 }
 
-function openQueryClient({ client, network, folder, encryption, runStore, logger }: ConnectionContext): QueryClient {
+type LockingClient = QueryClient & Pick<CheckClient, "sending">;
+
+function createCheckCalls(context: ConnectionContext, queries: LockingClient): Checks {
+  const { network, token, connection, folder, encryption } = context;
+  const client: CheckClient = {
+    ...queries,
+    network: { ...network, token: token?.address },
+    relays: connection.getRelays(),
+    checkStore: fileCheckStore({ directory: join(folder.path, "checks"), ...encryption }),
+  };
+
+  // Programs that only run jobs never load the proof library, which is under the GPL.
+  const load = () => import("../checks/index.ts");
+  return {
+    startCheck: async (parameters, options) => (await load()).startCheck(client, parameters, options),
+    finishCheck: async (id, options) => (await load()).finishCheck(client, id, options),
+  };
+}
+
+function openQueryClient({ client, network, folder, encryption, runStore, logger }: ConnectionContext): LockingClient {
   const locks = toSendingStore(runStore);
   return {
     client,

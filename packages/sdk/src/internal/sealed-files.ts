@@ -23,7 +23,7 @@ export type SealedFilesOptions = {
    */
   readonly key?: ((open: PlainHeader) => Promise<Uint8Array>) | undefined;
   /** The kind of record, for error messages. */
-  readonly what: "job" | "query" | "subject";
+  readonly what: "job" | "query" | "subject" | "check";
 };
 
 /** A string store in a folder. A value is durable once `put` resolves. */

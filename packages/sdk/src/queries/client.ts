@@ -9,7 +9,7 @@ import {
 } from "@quorate/proofs";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { type Asker, createAsker } from "./create-asker.ts";
+import { type Asker, type AskerOptions, createAsker } from "./create-asker.ts";
 import type { QueryClient, QueryNetwork } from "./types.ts";
 
 /** The verifiers and verification keys that a network accepts. Local chains also accept those for development. */
@@ -48,12 +48,17 @@ export function getQueryMarket({ client, network }: QueryClient): MarketClient {
  * @throws FatalError `QUERY_MARKET_MISSING`
  */
 export function getAsker(client: QueryClient): Asker {
+  return createAsker(toAskerOptions(client));
+}
+
+/** The options of the asker behind a query client. */
+export function toAskerOptions(client: QueryClient): AskerOptions {
   const { network, queryStore } = client;
-  return createAsker({
+  return {
     ...client,
     ...getTrustedProofs(network),
     client: getQueryMarket(client),
     store: queryStore,
     confirmations: network.confirmations ?? 1,
-  });
+  };
 }

@@ -85,18 +85,7 @@ export type Asker = {
 
 /** Creates an asker. It's stateless: everything is either in the store or on chain. */
 export function createAsker(options: AskerOptions): Asker {
-  const context: AskerContext = {
-    client: options.client,
-    domain: getMarketDomain(options.client),
-    store: options.store,
-    verifiers: options.verifiers,
-    verificationKeys: options.verificationKeys,
-    clock: options.clock ?? systemClock,
-    logger: options.logger ?? silentLogger,
-    confirmations: options.confirmations ?? 1,
-    pollIntervalMs: options.pollIntervalMs ?? 1_000,
-    connect: (url, signal) => createDomainClient({ url, signal, fetch: options.fetch }),
-  };
+  const context = createAskerContext(options);
   return {
     prepare: (parameters) => prepareQuery(context, parameters),
     consentRequest: async (queryId) => buildConsentRequest(await requireQuery(context, queryId)),
@@ -138,5 +127,21 @@ export function createAsker(options: AskerOptions): Asker {
     },
     resume: async (queryId) => viewQuery(context, await requireQuery(context, queryId)),
     list: () => context.store.list(),
+  };
+}
+
+/** Fills in the defaults of an asker's options. */
+export function createAskerContext(options: AskerOptions): AskerContext {
+  return {
+    client: options.client,
+    domain: getMarketDomain(options.client),
+    store: options.store,
+    verifiers: options.verifiers,
+    verificationKeys: options.verificationKeys,
+    clock: options.clock ?? systemClock,
+    logger: options.logger ?? silentLogger,
+    confirmations: options.confirmations ?? 1,
+    pollIntervalMs: options.pollIntervalMs ?? 1_000,
+    connect: (url, signal) => createDomainClient({ url, signal, fetch: options.fetch }),
   };
 }

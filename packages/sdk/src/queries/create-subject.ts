@@ -136,6 +136,7 @@ function createKeyedSubject(options: SubjectOptions, others: () => Promise<reado
         record,
         used: shown.used,
         leaf,
+        ...(inTree ? { root } : {}),
         state: leaf !== shown.leaf ? "foreign" : changes.length > 0 ? "changed" : inTree ? "published" : "unpublished",
         ...(leaf === shown.leaf && changes.length > 0 ? { changes } : {}),
       };

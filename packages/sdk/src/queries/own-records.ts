@@ -23,6 +23,8 @@ export type OwnRecordView = {
   /** How much of the record's budget is used by given or promised answers. */
   readonly used: number;
   readonly leaf: bigint;
+  /** The published root that the provider showed it under. */
+  readonly root?: bigint;
   /**
    * - `published`: its leaf, recomputed with the subject's key, is under an on-chain root.
    * - `unpublished`: it isn't in the current tree.
@@ -124,6 +126,7 @@ export function requirePath({ path, name }: SubjectRecord): NonNullable<SubjectR
   throw new FatalError(
     "RECORD_NOT_FOUND",
     `Your record "${name}" is not in the data that the provider has published. Ask it when it will be.`,
+    { details: { state: "unpublished" } },
   );
 }
 

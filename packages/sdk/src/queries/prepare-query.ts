@@ -33,7 +33,7 @@ import type { AskerContext } from "./context.ts";
 import { type FetchedDataset, fetchDataset, findOffer } from "./fetch-dataset.ts";
 import { isSamePerson } from "./is-same-person.ts";
 import { findKeyProblem } from "./question-key.ts";
-import type { QueryRecord } from "./record.ts";
+import type { QueryDraft, QueryRecord } from "./record.ts";
 
 /** Parameters of {@link prepareQuery}. */
 export type PrepareQueryParameters = {
@@ -90,89 +90,110 @@ const MIN_KEY_LIFETIME_S = 60;
  *   `createDomainClient`.
  */
 export async function prepareQuery(context: AskerContext, parameters: PrepareQueryParameters): Promise<PreparedQuery> {
-  const { client, domain, clock } = context;
-  const asker = requireAccount(client).address;
-  const agent = context.connect(parameters.providerUrl, parameters.signal);
-  const listed =
-    typeof parameters.dataset === "object"
-      ? parameters.dataset
-      : await fetchDataset(agent, { domain, dataset: parameters.dataset });
-  const { provider, dataset, definition } = listed;
-  const statement = parseStatement(parameters.statement);
-  requireOffered(statement, definition);
-  checkStatement(statement, { now: unixSeconds(clock), history: definition.history });
-  const encoded = encodeStatement(statement);
-  const offer = requireOffer(context, listed, encoded.circuit, parameters);
-  await requireVerifier(context, offer, context.verifiers[encoded.circuit]);
-  parameters.signal?.throwIfAborted();
+  const { client } = context;
+  const { subjectKey, papers, cardPapers } = parameters;
+  const offered = await requireAnswerable(context, parameters);
+  const { provider, dataset } = offered.listed;
 
   // Read the root first, so that a provider that learns of the question can't choose the tree.
-  const head = await getBlockHead(client);
-  const onChain = await readDataset(client, { dataset });
-  if (onChain.root === 0n || !isAddressEqual(onChain.provider, provider)) {
+  const { root, provider: owner } = await readDataset(client, { dataset });
+  if (root === 0n || !isAddressEqual(owner, provider)) {
     throw new RetryableError(
       "DATASET_NOT_PUBLISHED",
       `Dataset ${dataset} has no root on chain yet. A new provider publishes within a minute or two, so try again. ` +
         "If that fails, ask the provider.",
     );
   }
-  const { publishedAt } = await readRoot(client, { dataset, root: onChain.root });
-  const key = await agent.questionKey({ dataset, asker });
+  const { publishedAt } = await readRoot(client, { dataset, root });
+
+  const draft = await draftQuery(context, offered, parameters);
+  const person = papers === undefined ? (parameters.person ?? NOBODY) : await resolvePerson(papers, cardPapers);
+  const record = completeDraft(draft, { subjectKey, person, root });
+  await context.store.put(record);
+
+  const { queryId, offer } = record;
+  return { queryId, consentRequest: buildConsentRequest(record), offer, rootPublishedAt: publishedAt };
+}
+
+/** The parameters of a query that don't depend on its subject. */
+export type DraftParameters = Omit<PrepareQueryParameters, "papers" | "cardPapers" | "person" | "subjectKey">;
+
+type OfferedStatement = { readonly listed: FetchedDataset; readonly statement: Statement; readonly offer: DomainOffer };
+
+/** Checks that the provider answers a statement, within the price limit and with a known verifier. */
+export async function requireAnswerable(context: AskerContext, parameters: DraftParameters): Promise<OfferedStatement> {
+  const { client, domain, clock } = context;
+  const { providerUrl, dataset, signal } = parameters;
+  requireAccount(client);
+  const agent = context.connect(providerUrl, signal);
+  const listed = typeof dataset === "object" ? dataset : await fetchDataset(agent, { domain, dataset });
+
+  const statement = parseStatement(parameters.statement);
+  requireOffered(statement, listed.definition);
+  checkStatement(statement, { now: unixSeconds(clock), history: listed.definition.history });
+
+  const { circuit } = encodeStatement(statement);
+  const offer = requireOffer(context, listed, circuit, parameters);
+  await requireVerifier(context, offer, context.verifiers[circuit]);
+  signal?.throwIfAborted();
+  return { listed, statement, offer };
+}
+
+/** Fetches a one-time key, and generates a query's secrets. */
+export async function draftQuery(
+  context: AskerContext,
+  { listed, statement, offer }: OfferedStatement,
+  { providerUrl, askerName, label, signal }: DraftParameters,
+): Promise<QueryDraft> {
+  const { client, domain, clock } = context;
+  const { provider, dataset, definition } = listed;
+  const asker = requireAccount(client).address;
+
+  const head = await getBlockHead(client);
+  const key = await context.connect(providerUrl, signal).questionKey({ dataset, asker });
   await requireKey(context, key, { listed, asker, now: head.timestamp });
 
-  const person =
-    parameters.papers === undefined
-      ? (parameters.person ?? NOBODY)
-      : await resolvePerson(parameters.papers, parameters.cardPapers);
-  const question: Question = {
-    ...domain,
-    provider,
-    asker,
-    verifier: offer.verifier,
-    nonce: generateNonce(),
-    subjectKey: parameters.subjectKey,
-    subjectNonce: generateSubjectNonce(),
-    person,
-    statement,
-    k: generateAnswerKey(),
-  };
-  const record: QueryRecord = {
+  return {
     version: 1,
-    queryId: numberToHex(queryOfQuestion(question), { size: 32 }),
     ...domain,
     asker,
     provider,
-    providerUrl: parameters.providerUrl,
+    providerUrl,
     dataset,
     definition: definition as unknown as JsonObject,
     statement: statement as unknown as JsonObject,
     offer,
-    root: onChain.root,
-    nonce: question.nonce,
-    subjectKey: question.subjectKey,
-    subjectNonce: question.subjectNonce,
-    person,
-    k: question.k,
+    nonce: generateNonce(),
+    subjectNonce: generateSubjectNonce(),
+    k: generateAnswerKey(),
     key,
-    ...(parameters.askerName === undefined ? {} : { askerName: parameters.askerName }),
-    ...(parameters.label === undefined ? {} : { label: parameters.label }),
+    ...(askerName === undefined ? {} : { askerName }),
+    ...(label === undefined ? {} : { label }),
     createdAt: clock.now(),
     createdAtBlock: head.number,
     transactions: [],
   };
-  await context.store.put(record);
-  return { queryId: record.queryId, consentRequest: buildConsentRequest(record), offer, rootPublishedAt: publishedAt };
+}
+
+/** Makes a draft the query about one subject. */
+export function completeDraft(
+  draft: QueryDraft,
+  subject: Pick<QueryRecord, "subjectKey" | "person" | "root">,
+): QueryRecord {
+  const record = { ...draft, ...subject };
+  const question: Question = { ...record, verifier: draft.offer.verifier, statement: parseStatement(draft.statement) };
+  return { ...record, queryId: numberToHex(queryOfQuestion(question), { size: 32 }) };
 }
 
 /** Uses the provider's spelling of the identity document, if the card has it. */
-async function resolvePerson(seen: IdentityDocument, sealed: string | undefined): Promise<bigint> {
+export async function resolvePerson(seen: IdentityDocument, sealed: string | undefined): Promise<bigint> {
   const person = personOf(seen);
   const written = sealed === undefined ? undefined : await openIdentity(sealed, seen);
   return written !== undefined && (await isSamePerson(written, seen)) ? personOf(written) : person;
 }
 
 /** Everything that the subject needs to recompute a query and decide on it. */
-export function buildConsentRequest(record: QueryRecord): ConsentRequest {
+export function buildConsentRequest(record: Omit<QueryRecord, "queryId">): ConsentRequest {
   const { chainId, market, dataset, provider, asker, root, nonce, subjectKey, subjectNonce, person } = record;
   return {
     version: 1,

@@ -136,6 +136,15 @@ const recordSchema = z.strictObject({
     .optional(),
 });
 
+/** A query whose subject isn't known yet. */
+export type QueryDraft = Omit<QueryRecord, "queryId" | "subjectKey" | "person" | "root">;
+
+/** The schema of a stored {@link QueryDraft}. */
+export function getDraftSchema(): z.ZodType<QueryDraft, unknown> {
+  const schema = recordSchema.omit({ queryId: true, subjectKey: true, person: true, root: true });
+  return schema as unknown as z.ZodType<QueryDraft, unknown>;
+}
+
 /** Serializes a query record as JSON. */
 export function encodeQueryRecord(record: QueryRecord): string {
   return JSON.stringify(z.encode(recordSchema as unknown as z.ZodType<QueryRecord, unknown>, record));

@@ -1,16 +1,22 @@
-import { FatalError, readAmount, systemClock, unixSeconds } from "@quorate/core";
-import { consentRequestToJson, describeStatement, encodeStatement, toJson } from "@quorate/proofs";
+import { FatalError, fromLinkPart, readAmount, readJson, systemClock, unixSeconds } from "@quorate/core";
+import {
+  buildStatement,
+  consentRequestToJson,
+  describeStatement,
+  encodeStatement,
+  type StatementInput,
+  toJson,
+} from "@quorate/proofs";
 import { createDomainClient, type JsonObject } from "@quorate/wire";
 import type { Address } from "viem";
 import { getToken } from "../actions/get-token.ts";
 import { getMarketDomain, type MarketClient } from "../client.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
 import { describeAmount } from "../internal/describe-amount.ts";
-import { buildStatement, type StatementInput } from "./build-statement.ts";
 import { getAsker, getQueryMarket } from "./client.ts";
 import { fetchDataset, findOffer } from "./fetch-dataset.ts";
 import { parseSubjectCard } from "./handover.ts";
-import type { PreparedQuery, PrepareQueryParameters } from "./prepare-query.ts";
+import type { DraftParameters, PreparedQuery, PrepareQueryParameters } from "./prepare-query.ts";
 import type { QueryClient } from "./types.ts";
 
 /** The longest `askerName` and `label` of a question, in characters. */
@@ -20,7 +26,7 @@ export const MAX_QUERY_LABEL = 200;
 export type RequestConsentParameters = Pick<PrepareQueryParameters, "papers" | "person" | "askerName" | "label"> & {
   /** The data provider that you trust. Don't copy it from the card: anyone can set up a provider that says yes. */
   readonly providerUrl: string;
-  /** The person's card, as an object or parsed JSON. */
+  /** The person's card: their link from the web app, JSON text, or an object. */
   readonly card: unknown;
   readonly statement: StatementInput;
   /** Default: the card's. */
@@ -81,7 +87,35 @@ export async function requestConsent(
   );
   const { signal } = options;
 
-  const { providerUrl, maxPrice, papers, person, askerName, label } = parameters;
+  const { papers, person } = parameters;
+  const card = parseSubjectCard(readCard(parameters.card), getMarketDomain(getQueryMarket(client)));
+  const terms = await resolveTerms(client, { ...parameters, dataset: parameters.dataset ?? card.dataset }, signal);
+  const subject = { papers, person, subjectKey: card.subjectKey, cardPapers: card.papers };
+  const prepared = await getAsker(client).prepare({ ...terms, ...subject });
+
+  const request = consentRequestToJson(prepared.consentRequest) as JsonObject;
+  return { ...prepared, statement: describeStatement(terms.statement), request };
+}
+
+/** The JSON of a card in any of its forms. Undefined if it's unreadable. */
+function readCard(card: unknown): unknown {
+  if (typeof card !== "string") return toJson(card);
+
+  const text = card.trim();
+  try {
+    return text.startsWith("{") ? readJson(text) : fromLinkPart(text.slice(text.lastIndexOf("/") + 1));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Looks up a question's definition, token and price limit. */
+export async function resolveTerms(
+  client: QueryClient,
+  parameters: Omit<RequestConsentParameters, "card">,
+  signal: AbortSignal | undefined,
+): Promise<DraftParameters> {
+  const { providerUrl, maxPrice, askerName, label } = parameters;
   const token = parameters.token ?? client.network.token;
   if (typeof providerUrl !== "string")
     throw invalid("Pass the URL of the data provider that you trust as providerUrl.");
@@ -95,13 +129,12 @@ export async function requestConsent(
   }
   const market = getQueryMarket(client);
   const domain = getMarketDomain(market);
-  const card = parseSubjectCard(toJson(parameters.card), domain);
   const dataset =
     typeof parameters.dataset === "object"
       ? parameters.dataset
       : await fetchDataset(createDomainClient({ url: providerUrl, signal, fetch: client.fetch }), {
           domain,
-          dataset: parameters.dataset ?? card.dataset,
+          dataset: parameters.dataset,
         });
   const statement = buildStatement(parameters.statement, dataset.definition, unixSeconds(client.clock ?? systemClock));
   const { circuit } = encodeStatement(statement);
@@ -117,23 +150,17 @@ export async function requestConsent(
       { details: { token: offer.token, price: offer.price.toString() } },
     );
   }
-  const prepared = await getAsker(client).prepare({
+  return {
     providerUrl,
     dataset,
     statement,
-    papers,
-    person,
-    subjectKey: card.subjectKey,
-    cardPapers: card.papers,
     token: offer?.token,
     maxPrice:
       typeof maxPrice === "string" ? await parsePrice(market, token as Address, maxPrice) : (maxPrice ?? undefined),
     askerName,
     label,
     signal,
-  });
-  const request = consentRequestToJson(prepared.consentRequest) as JsonObject;
-  return { ...prepared, statement: describeStatement(statement), request };
+  };
 }
 
 async function parsePrice(client: MarketClient, token: Address, text: string): Promise<bigint> {

@@ -1,5 +1,6 @@
 import { FatalError, isQuorateError, pause, type Quote } from "@quorate/core";
 import { type Circuit, verificationKeyFor } from "@quorate/proofs";
+import type { DomainOffer } from "@quorate/wire";
 import type { Hex } from "viem";
 import { checkArguments, type OptionNames, pickOptions } from "../internal/check-arguments.ts";
 import type { AskedQuery, AskQueryOptions, RefundedQuery } from "./ask-query.ts";
@@ -182,14 +183,18 @@ function sending<T>(
 /** Refuses a question whose proof couldn't be verified, before the consent is used up. */
 async function requireKey(client: QueryClient, queryId: Hex, { withoutKey }: RunQueryOptions): Promise<void> {
   const record = withoutKey === true ? undefined : await client.queryStore.get(queryId);
-  if (record === undefined) return;
-  const { circuit, verifier, verifierCodeHash } = record.offer;
+  if (record !== undefined) requireVerificationKey(client, record.offer, queryId);
+}
+
+/** @throws FatalError `VERIFICATION_KEY_MISSING` */
+export function requireVerificationKey(client: QueryClient, offer: DomainOffer, queryId?: Hex): void {
+  const { circuit, verifier, verifierCodeHash } = offer;
   const { verificationKeys } = getTrustedProofs(client.network);
   if (verificationKeyFor(circuit as Circuit, verifierCodeHash, verificationKeys) !== undefined) return;
   throw new FatalError(
     "VERIFICATION_KEY_MISSING",
     `The network has no verification key for the verifier ${verifier}, so the answer's proof can't be checked. ` +
       "This call paid nothing. Use a network file with the ceremony's keys, then run the question again.",
-    { details: { queryId, verifier } },
+    { details: { ...(queryId && { queryId }), verifier } },
   );
 }

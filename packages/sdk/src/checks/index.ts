@@ -1,0 +1,17 @@
+// For `connect`, the command line, the local market and the web app. Any release may change these.
+export { finishCheck, getCheck } from "./finish-check.ts";
+export { fetchInvitation, type Invitation } from "./invitation.ts";
+export { sendReply } from "./reply.ts";
+export { completeRequest, sendAgreement } from "./respond.ts";
+export { signBlindly } from "./sign-blindly.ts";
+export { startCheck } from "./start-check.ts";
+export {
+  getTestRecord,
+  getTestSecret,
+  TEST_PERSON_NAMES,
+  type TestPersonName,
+  testCreditFile,
+  testIncome,
+  testPeople,
+} from "./test-people.ts";
+export type { CheckClient } from "./types.ts";

@@ -1,0 +1,66 @@
+// What the real calls and the mock have in common.
+import { addressSetting, canonicalJson, FatalError, hashSetting, urlSetting } from "@quorate/core";
+import { checkReturnAddress } from "@quorate/receipt-check/links";
+import { personOf } from "@quorate/receipt-check/questions";
+import { type Hex, sha256, stringToBytes } from "viem";
+import * as z from "zod";
+import { checkOptions } from "../connect/options.ts";
+import { TEST_PERSON_NAMES } from "./test-people.ts";
+import type { FinishCheckOptions, StartCheckParameters } from "./types.ts";
+
+const startSchema = z.strictObject({
+  statement: z.looseObject({}),
+  papers: z.looseObject({}, "expected the name, birthDate and documentNumber of the person's ID"),
+  providerUrl: urlSetting.optional(),
+  maxPrice: z.union([z.string(), z.bigint(), z.null()], 'expected the most that you pay, such as "5"'),
+  returnUrl: z.string().optional(),
+  askerName: z
+    .string()
+    .regex(/^\P{C}{1,200}$/u, "expected 1 to 200 printable characters")
+    .optional(),
+  id: z.string().min(1).max(200).optional(),
+  expiresInS: z.int().min(60).optional(),
+  app: urlSetting.optional(),
+  dataset: hashSetting.optional(),
+  token: addressSetting.optional(),
+  answerAs: z.enum(TEST_PERSON_NAMES).optional(),
+});
+const callSchema = z.strictObject({ signal: z.instanceof(AbortSignal).optional() });
+const finishSchema = callSchema.extend({ wait: z.boolean().optional() });
+
+/** @throws FatalError `INVALID_OPTIONS`, `PAPERS_INVALID`, `RETURN_ADDRESS_INVALID` */
+export function validateStart(parameters: StartCheckParameters, options: object): void {
+  checkOptions("startCheck", startSchema, parameters, { second: callSchema });
+  checkOptions("startCheck", callSchema, options, { first: startSchema });
+
+  const { papers, returnUrl, askerName } = parameters;
+  personOf(papers);
+  if (returnUrl !== undefined) checkReturnAddress(returnUrl, askerName);
+}
+
+/** @throws FatalError `INVALID_OPTIONS` */
+export function validateFinish(options: FinishCheckOptions): void {
+  checkOptions("finishCheck", finishSchema, options);
+}
+
+/** Hashes what must not change under one ID. The deadline is left out, because a retry may count it down. */
+export function hashParameters(parameters: StartCheckParameters): Hex {
+  const { statement, papers, providerUrl, dataset, token, maxPrice, returnUrl, askerName } = parameters;
+  const fixed = { statement, person: personOf(papers), providerUrl, dataset, token, maxPrice, returnUrl, askerName };
+  const isNumber = (value: unknown): boolean => typeof value === "bigint" || typeof value === "number";
+  const text = JSON.stringify(fixed, (_, value) => (isNumber(value) ? `${value}` : value));
+  return sha256(stringToBytes(canonicalJson(JSON.parse(text))));
+}
+
+/** The error for an ID that another check has. */
+export function checkChanged(id: string): FatalError {
+  return new FatalError(
+    "CHECK_CHANGED",
+    `Check "${id}" exists with another person, question or terms. This call changed nothing. Use a new ID.`,
+  );
+}
+
+/** The error for an ID that no check has. */
+export function checkUnknown(): FatalError {
+  return new FatalError("CHECK_UNKNOWN", "No check has this ID. Use the account and the folder that started it.");
+}

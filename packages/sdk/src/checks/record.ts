@@ -1,0 +1,66 @@
+import { describeStatement, type IdentityDocument, parseStatement } from "@quorate/proofs";
+import { linkTo } from "@quorate/receipt-check/links";
+import type { JsonObject } from "@quorate/wire";
+import { type Hex, sha256, stringToBytes } from "viem";
+import * as z from "zod";
+import { decodeWith, getDraftSchema, type QueryDraft } from "../queries/record.ts";
+import { countSchema, hexSchema, jsonObjectSchema } from "../queries/schemas.ts";
+import { toLinkSecret } from "./invitation.ts";
+import type { CheckClient, StartedCheck } from "./types.ts";
+
+/** How the wait for the person ended. It's set once. After a consent, the query's own record has the progress. */
+export type CheckOutcome = "declined" | { readonly queryId: Hex; readonly consent: string };
+
+/** Everything that is needed to resume a check. It's secret. */
+export type CheckRecord = {
+  readonly version: 1;
+  readonly id: string;
+  readonly parametersHash: Hex;
+  readonly app: string;
+  readonly deadline: number;
+  readonly papers: IdentityDocument;
+  readonly draft: QueryDraft;
+  /** As published. */
+  readonly invitation: JsonObject;
+  /** Decrypts the person's reply. */
+  readonly privateKey: Hex;
+  readonly outcome?: CheckOutcome | undefined;
+};
+
+function getSchema(): z.ZodType<CheckRecord, unknown> {
+  const consented = z.strictObject({ queryId: hexSchema(32), consent: z.string() });
+  return z.strictObject({
+    version: z.literal(1),
+    id: z.string(),
+    parametersHash: hexSchema(32),
+    app: z.string(),
+    deadline: countSchema,
+    papers: z.object({ name: z.string(), birthDate: z.string(), documentNumber: z.string() }),
+    draft: getDraftSchema(),
+    invitation: jsonObjectSchema,
+    privateKey: hexSchema(32),
+    outcome: z.union([z.literal("declined"), consented]).optional(),
+  });
+}
+
+/** A check's key in the store, and of its lock. One store may serve several markets. */
+export function toCheckKey({ network }: CheckClient, id: string): Hex {
+  return sha256(stringToBytes(`check/${network.chainId}/${network.queryMarket?.toLowerCase()}/${id}`));
+}
+
+/** @throws FatalError `KEY_STORE_DAMAGED` */
+export async function loadCheck(client: CheckClient, id: string): Promise<CheckRecord | undefined> {
+  const text = await client.checkStore.get(toCheckKey(client, id));
+  return text === undefined ? undefined : decodeWith(getSchema(), text, "check");
+}
+
+/** Stores a check. The caller holds its lock. */
+export function saveCheck(client: CheckClient, record: CheckRecord): Promise<void> {
+  return client.checkStore.put(toCheckKey(client, record.id), JSON.stringify(z.encode(getSchema(), record)));
+}
+
+/** What the asker sees of a check. */
+export function viewCheck({ id, app, invitation, draft, deadline }: CheckRecord): StartedCheck {
+  const url = linkTo(`answer/${toLinkSecret(invitation)}`, { app });
+  return { id, url, statement: describeStatement(parseStatement(draft.statement)), deadline };
+}

@@ -1,0 +1,87 @@
+import { isLocalChain } from "@quorate/chain";
+import { FatalError, generateEncryptionKeyPair, systemClock, unixSeconds } from "@quorate/core";
+import { AS_OF_TOLERANCE_S, consentRequestToJson, personOf, sealIdentity } from "@quorate/proofs";
+import { type CallOptions, handOver } from "@quorate/wire";
+import { toAskerOptions } from "../queries/client.ts";
+import { createAskerContext } from "../queries/create-asker.ts";
+import { buildConsentRequest, draftQuery, requireAnswerable } from "../queries/prepare-query.ts";
+import { resolveTerms } from "../queries/request-consent.ts";
+import { requireVerificationKey } from "../queries/run-query.ts";
+import { findApp, findLocalProvider } from "./discover.ts";
+import { toLinkSecret } from "./invitation.ts";
+import { checkChanged, hashParameters, validateStart } from "./parameters.ts";
+import { playTestPerson } from "./play-test-person.ts";
+import { type CheckRecord, loadCheck, saveCheck, toCheckKey, viewCheck } from "./record.ts";
+import type { CheckClient, StartCheckParameters, StartedCheck } from "./types.ts";
+
+/** See `Checks.startCheck`. */
+export async function startCheck(
+  client: CheckClient,
+  parameters: StartCheckParameters,
+  options: CallOptions = {},
+): Promise<StartedCheck> {
+  validateStart(parameters, options);
+  const { id = crypto.randomUUID(), answerAs } = parameters;
+  const { signal } = options;
+  if (answerAs !== undefined && !isLocalChain(client.network.chainId)) {
+    throw new FatalError("INVALID_OPTIONS", "Test people only exist on the local market. Send a real person the link.");
+  }
+
+  const loadOrCreate = async (): Promise<CheckRecord> =>
+    (await loadCheck(client, id)) ?? (await createCheck(client, id, parameters, signal));
+  const record = await client.sending(loadOrCreate, toCheckKey(client, id), signal);
+  if (record.parametersHash !== hashParameters(parameters)) throw checkChanged(id);
+
+  const isOpen = record.outcome === undefined && unixSeconds(client.clock ?? systemClock) < record.deadline;
+  if (isOpen && answerAs !== undefined) await playTestPerson(client, record, answerAs, signal);
+  return viewCheck(record);
+}
+
+async function createCheck(
+  client: CheckClient,
+  id: string,
+  parameters: StartCheckParameters,
+  signal: AbortSignal | undefined,
+): Promise<CheckRecord> {
+  const { papers, returnUrl, expiresInS = Number.POSITIVE_INFINITY } = parameters;
+  const context = createAskerContext(toAskerOptions(client));
+  const app = parameters.app ?? (await findApp(client, signal));
+  const providerUrl = parameters.providerUrl ?? (await requireLocalProvider(client, { ...parameters, app }, signal));
+
+  const terms = await resolveTerms(client, { ...parameters, providerUrl, label: id }, signal);
+  const offered = await requireAnswerable(context, terms);
+  requireVerificationKey(client, offered.offer);
+  const draft = await draftQuery(context, offered, terms);
+
+  const staleAt = offered.listed.definition.history
+    ? Number.POSITIVE_INFINITY
+    : offered.statement.asOf + AS_OF_TOLERANCE_S;
+  const deadline = Math.min(unixSeconds(context.clock) + expiresInS, draft.key.key.expiry, staleAt);
+
+  const { publicKey: replyKey, privateKey } = generateEncryptionKeyPair();
+  const blank = buildConsentRequest({ ...draft, person: personOf(papers), subjectKey: [0n, 0n], root: 0n });
+  const request = consentRequestToJson(blank);
+  const invitation = { version: 1, request, papers: await sealIdentity(papers), replyKey, deadline, returnUrl };
+
+  // Publish first, so that every stored check has a working link. Until this returns, nobody knows that link.
+  await handOver(client.relays, toLinkSecret(invitation), { json: invitation, expiry: deadline }, { signal });
+
+  const parametersHash = hashParameters(parameters);
+  const record: CheckRecord = { version: 1, id, parametersHash, app, deadline, papers, draft, invitation, privateKey };
+  await saveCheck(client, record);
+  return record;
+}
+
+async function requireLocalProvider(
+  client: CheckClient,
+  parameters: StartCheckParameters & { readonly app: string },
+  signal: AbortSignal | undefined,
+): Promise<string> {
+  const found = isLocalChain(client.network.chainId) ? await findLocalProvider(client, parameters, signal) : undefined;
+  if (found !== undefined) return found;
+
+  throw new FatalError(
+    "INVALID_OPTIONS",
+    "Pass the URL of the data provider that you trust as providerUrl, or as --url on the command line.",
+  );
+}

@@ -1,0 +1,127 @@
+// `connect` imports these types, so they can't depend on the GPL packages.
+import type {
+  ExpectedStatement,
+  IdentityDocument,
+  KeyRisk,
+  KnownVerifiers,
+  StatementInput,
+} from "@quorate/receipt-check/questions";
+import type { JsonObject, RelayClient } from "@quorate/wire";
+import type { Address, Hex } from "viem";
+import type { QueryClient } from "../queries/types.ts";
+import type { TestPersonName } from "./test-people.ts";
+
+/** Parameters of `startCheck`. */
+export type StartCheckParameters = {
+  /** Such as `{ attribute: "annual income", atLeast: "100000 USD" }`. */
+  readonly statement: StatementInput;
+  /** The identity document that you checked. Only this person's record can answer. */
+  readonly papers: IdentityDocument;
+  /** The data provider that you trust. Only the local market has a default. */
+  readonly providerUrl?: string | undefined;
+  /** The most that the answer may cost: a decimal in the token, or base units. `null` accepts the advertised price. */
+  readonly maxPrice: string | bigint | null;
+  /** Your page, where the person ends up: HTTPS, or HTTP on localhost. Anyone who has the link can read it. */
+  readonly returnUrl?: string | undefined;
+  /** Your name, as the person sees it. If it's a domain, `returnUrl` must belong to it. */
+  readonly askerName?: string | undefined;
+  /** An idempotency key: the same ID returns the same check. Default: a random UUID, which the link doesn't reveal. */
+  readonly id?: string | undefined;
+  /** Seconds until the deadline, 60 or more. Default and limit: what the data provider allows, usually a day. */
+  readonly expiresInS?: number | undefined;
+  /** The web app's URL. Default: the network's. */
+  readonly app?: string | undefined;
+  /** Default: the provider's only dataset. */
+  readonly dataset?: Hex | undefined;
+  /** The token to pay in. Default: the connection's. */
+  readonly token?: Address | undefined;
+  /** On the local market and the mock, this test person opens the link and replies at once. */
+  readonly answerAs?: TestPersonName | undefined;
+};
+
+/** A check that waits for the person. Nothing is paid yet. */
+export type StartedCheck = {
+  /** For `finishCheck`. */
+  readonly id: string;
+  /** Send the person here. */
+  readonly url: string;
+  /** The question in words. */
+  readonly statement: string;
+  /** Unix seconds. No payment starts after it. */
+  readonly deadline: number;
+};
+
+/** Options of `finishCheck`. */
+export type FinishCheckOptions = {
+  /** False returns `pending` if the person hasn't replied yet, instead of waiting for them. Default true. */
+  readonly wait?: boolean | undefined;
+  /** Stops this call. The next one resumes. */
+  readonly signal?: AbortSignal | undefined;
+};
+
+/** The criteria that a check's receipt meets, for `checkReceipt` and `<quorate-receipt>`. */
+export type CheckAccepts = {
+  readonly chainId: number;
+  readonly market: Address;
+  readonly providers: readonly Address[];
+  readonly verifiers: KnownVerifiers;
+  readonly verificationKeys: Readonly<Record<string, object>>;
+  readonly statement: ExpectedStatement;
+  readonly person: `${bigint}`;
+  /** Set if your network uses test keys. The verdict then says that the proof can be forged. */
+  readonly testKeys?: true;
+};
+
+/**
+ * A check's result, as plain JSON. Only `yes` and `no` cost the price, and their proof was verified.
+ *
+ * - `pending`: the person hasn't replied yet.
+ * - `declined`: they said that they won't or can't agree.
+ * - `expired`: the deadline passed.
+ * - `unanswered`: the data provider refused, or was late and you were refunded.
+ */
+export type CheckResult = StartedCheck &
+  (
+    | {
+        readonly status: "yes" | "no";
+        readonly receipt: JsonObject;
+        readonly accepts: CheckAccepts;
+        /** Set if the proof might be forged, as with test keys. */
+        readonly keyRisk?: KeyRisk | undefined;
+        /** The same as a sentence, to show with the answer. */
+        readonly keyWarning?: string | undefined;
+      }
+    | {
+        readonly status: "pending" | "declined" | "expired" | "unanswered";
+        readonly receipt?: undefined;
+        readonly accepts?: undefined;
+        readonly keyRisk?: undefined;
+        readonly keyWarning?: undefined;
+      }
+  );
+
+/** A yes/no question about a person, in two calls. */
+export type Checks = {
+  /**
+   * Returns the link where a person enrolls, if they must, and consents. They need no wallet.
+   *
+   * @throws FatalError `INVALID_OPTIONS`, `PAPERS_INVALID`, `RETURN_ADDRESS_INVALID`, `CHECK_CHANGED`,
+   *   `STATEMENT_UNCLEAR`, `PRICE_TOO_HIGH`, `VERIFICATION_KEY_MISSING`, `APP_NOT_FOUND`
+   */
+  startCheck(parameters: StartCheckParameters, options?: Pick<FinishCheckOptions, "signal">): Promise<StartedCheck>;
+  /**
+   * Waits for the consent, pays, and verifies the proof. Repeat it at any time, also after a restart: it pays once.
+   *
+   * @throws FatalError `CHECK_UNKNOWN`; RetryableError if funds are missing, or a server can't be reached.
+   */
+  finishCheck(id: string, options?: FinishCheckOptions): Promise<CheckResult>;
+};
+
+/** What checks need beyond a query client. */
+export type CheckClient = QueryClient & {
+  readonly network: { readonly app?: string | undefined };
+  readonly relays: RelayClient;
+  /** Holds decryption keys and identity documents. A value is durable once `put` resolves. */
+  readonly checkStore: { get(key: Hex): Promise<string | undefined>; put(key: Hex, text: string): Promise<void> };
+  readonly sending: NonNullable<QueryClient["sending"]>;
+};

@@ -1,0 +1,145 @@
+import { FatalError, pause, systemClock, unixSeconds } from "@quorate/core";
+import {
+  buildStatement,
+  checkStatement,
+  compareIdentities,
+  type DatasetDefinition,
+  describeStatement,
+  encodeValue,
+  evaluateStatement,
+  personOf,
+  SCORECARD_FIELDS,
+  type Statement,
+} from "@quorate/receipt-check/questions";
+import { type MockQueryMarket, mockQueryMarket } from "@quorate/receipt-check/testing";
+import { checkChanged, checkUnknown, hashParameters, validateFinish, validateStart } from "../checks/parameters.ts";
+import { getTestRecord, type TestPersonName, testCreditFile, testIncome, testPeople } from "../checks/test-people.ts";
+import type { CheckResult, Checks, StartCheckParameters } from "../checks/types.ts";
+
+/** A stand-in for a connection's checks. `client` and `listen` are the chain that confirms its receipts. */
+export type MockChecks = Checks &
+  Pick<MockQueryMarket, "client" | "listen"> & {
+    /** Opens a check's link as a test person, who replies as on the local market. Returns the `returnUrl`. */
+    visit(url: string, person: TestPersonName): string | undefined;
+    /** Ends the check behind a link with a status, whoever it's about. Returns the `returnUrl`. */
+    end(url: string, status: Ending): string | undefined;
+  };
+
+type Ending = Exclude<CheckResult["status"], "pending">;
+type MockCheck = { readonly parameters: StartCheckParameters; readonly statement: Statement; result: CheckResult };
+
+const DAY_S = 86_400;
+const POLL_INTERVAL_MS = 10;
+const LOCAL_DATASET: DatasetDefinition = {
+  version: 1,
+  name: "Test people",
+  history: false,
+  attributes: [testIncome],
+  scorecards: [testCreditFile],
+};
+
+/**
+ * Runs checks in memory, for unit tests. Anyone can forge its receipts.
+ *
+ * @param definition Your data provider's dataset. Default: the local market's attribute and scorecard.
+ */
+export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockChecks {
+  const market = mockQueryMarket();
+  const checks = new Map<string, MockCheck>();
+
+  const create = (id: string, parameters: StartCheckParameters): MockCheck => {
+    const now = unixSeconds(systemClock);
+    const statement = buildStatement(parameters.statement, definition, now);
+    checkStatement(statement, { now, history: definition.history });
+
+    const url = `https://app.invalid/#/answer/${crypto.randomUUID()}`;
+    const deadline = now + Math.min(parameters.expiresInS ?? DAY_S, DAY_S);
+    return {
+      parameters,
+      statement,
+      result: { id, url, statement: describeStatement(statement), deadline, status: "pending" },
+    };
+  };
+
+  const find = (url: string): MockCheck => {
+    const found = [...checks.values()].find(({ result }) => result.url === url);
+    if (found === undefined) throw new FatalError("HANDOVER_NOT_FOUND", "This mock didn't make that link.");
+    return found;
+  };
+
+  const end: MockChecks["end"] = (url, status) => {
+    const check = find(url);
+    const { parameters, statement, result } = check;
+    const { papers, returnUrl } = parameters;
+    if (result.status !== "pending") return returnUrl;
+
+    if (isLate(check)) {
+      check.result = { ...result, status: "expired" };
+    } else if (status === "yes" || status === "no") {
+      const { verificationKeys = {} } = market.accepts;
+      const accepts = { ...market.accepts, verificationKeys, statement, person: `${personOf(papers)}` as const };
+      const receipt = market.receipt({ statement, papers, kind: status });
+      check.result = { ...result, status, receipt, accepts };
+    } else {
+      check.result = { ...result, status };
+    }
+    return returnUrl;
+  };
+
+  const visit: MockChecks["visit"] = (url, person) => end(url, getEnding(find(url), person));
+
+  return {
+    client: market.client,
+    listen: market.listen,
+    visit,
+    end,
+
+    async startCheck(parameters, options = {}) {
+      validateStart(parameters, options);
+      const { id = crypto.randomUUID(), answerAs } = parameters;
+      const check = checks.get(id) ?? create(id, parameters);
+      if (hashParameters(check.parameters) !== hashParameters(parameters)) throw checkChanged(id);
+      checks.set(id, check);
+
+      const { url, statement, deadline } = check.result;
+      if (answerAs !== undefined) visit(url, answerAs);
+      return { id, url, statement, deadline };
+    },
+
+    async finishCheck(id, options = {}) {
+      validateFinish(options);
+      const { wait = true, signal } = options;
+      const check = checks.get(id);
+      if (check === undefined) throw checkUnknown();
+
+      while (wait && check.result.status === "pending" && !isLate(check)) await pause(POLL_INTERVAL_MS, signal);
+      if (isLate(check)) end(check.result.url, "expired");
+      return structuredClone(check.result);
+    },
+  };
+}
+
+function isLate({ result }: MockCheck): boolean {
+  return unixSeconds(systemClock) >= result.deadline;
+}
+
+function getEnding({ parameters, statement }: MockCheck, person: TestPersonName): Ending {
+  if (person === "declines") return "declined";
+
+  const isNamed = compareIdentities(testPeople[person], parameters.papers).length === 0;
+  if (person === "expired" || !isNamed) return "unanswered";
+
+  const { income, debtService, score } = getTestRecord(person);
+  const record = new Map([
+    ["annual income", income],
+    ["debt service", debtService],
+    ["credit score", score],
+  ]);
+  const fields = statement.kind === "attribute" ? [statement.attribute] : statement.scorecard.fields;
+  if (!fields.every(({ name }) => record.has(name))) return "unanswered";
+
+  const values = fields.map((field) => encodeValue(`${record.get(field.name)}`, field));
+  const length = statement.kind === "attribute" ? 1 : SCORECARD_FIELDS;
+  const padded = Array.from({ length }, (_, index) => values[index] ?? 0n);
+  return evaluateStatement(statement, padded) ? "yes" : "no";
+}
