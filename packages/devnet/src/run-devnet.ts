@@ -1,10 +1,14 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Address, isQuorateError, shellWord } from "@quorate/core";
+import type { Network } from "@quorate/sdk";
+import { testWallet } from "@quorate/sdk/testing";
 import { bufferOutput, type OutputStream } from "./buffer-output.ts";
+import { createFaucet } from "./faucet.ts";
 import { type LocalMarket, type MarketRig, startLocalMarket } from "./market.ts";
 import { createNarrator, type Narrator } from "./narrator.ts";
 import { buildNetworkCommand } from "./network-command.ts";
+import { dollars } from "./organizations.ts";
 import type { CrashedActor } from "./processes.ts";
 import type { QueriesSummary } from "./queries/run-scenarios.ts";
 import type { QueryServices } from "./queries/services.ts";
@@ -85,7 +89,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
         tell.step(text);
       };
       services = await queries.startQueryServices(market, options.port + FIRST_DATA_PROVIDER_PORT, PEOPLE, onStep);
-      addQueryMarket(market, services.site.market);
+      extendNetwork(market, { queryMarket: services.site.market });
       if (!options.withStories) return undefined;
       const players = await queries.startQueryActors(market, services, onStep);
       return told(queries.runQueryScenarios({ ...services, ...players }, tell, end));
@@ -107,6 +111,8 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
       const served = await startWebApp(market, services, options.port + WEB_PORT);
       if (typeof served === "string") narrator.step(`skipping the web app: ${served}`);
       else web = served;
+      if (web !== undefined) extendNetwork(market, { app: web.url });
+      await fundTestWallets(market);
       narrator.step("the market stays up. Press Ctrl-C to stop everything");
       narrator.say(`  chain        ${market.rpc} (chain id ${market.deployment.chainId})`);
       narrator.say(`  market       ${market.deployment.market}`);
@@ -123,6 +129,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
       }
       if (queries !== undefined && services !== undefined) {
         const { settings, file } = queries.writeSiteSettings(market, services, web?.url);
+        narrator.say("  test people  above, below, expired and declines, for quorate query check --test-person");
         narrator.say(`  accepts      ${JSON.stringify(settings.accepts)}`);
         narrator.say(`  your site    ${file} has these settings and a question to ask, for a site that checks proofs`);
       }
@@ -166,13 +173,21 @@ async function runBoth<A, B>(
 /** A checkout has the CLI in node_modules. Elsewhere, `npx` might download an unrelated package with that name. */
 const command = existsSync(new URL("./package.json", import.meta.url)) ? "quorate" : "npx quorate";
 
-/** Adds the query market to the network file and the requester's settings. */
-function addQueryMarket({ folder, requester }: LocalMarket, queryMarket: Address): void {
+/** Adds settings to the network file and the requester's settings. */
+function extendNetwork({ folder, requester }: LocalMarket, settings: Partial<Network>): void {
   for (const file of [join(folder, "network.json"), join(requester.home, "config.json")]) {
     const json = JSON.parse(readFileSync(file, "utf8"));
-    (json.networks?.local ?? json).queryMarket = queryMarket;
+    Object.assign(json.networks?.local ?? json, settings);
     writeFileSync(file, `${JSON.stringify(json, null, 2)}\n`);
   }
+}
+
+/** The requester's own tokens are deposited for jobs, so it needs more for queries. */
+async function fundTestWallets({ client, deployment, requester }: LocalMarket): Promise<void> {
+  await createFaucet(client, deployment.token).fund([
+    { account: requester.address, tokens: dollars(1_000) },
+    { account: testWallet().address, ether: "100", tokens: dollars(100_000) },
+  ]);
 }
 
 /** The payroll's size, large enough that the guessing attack has many candidates. */

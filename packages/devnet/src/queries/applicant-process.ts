@@ -5,19 +5,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Hex } from "@quorate/core";
-import {
-  type ConsentRequest,
-  consentMessage,
-  deriveSubjectSecret,
-  leafOf,
-  queryOfQuestion,
-  subjectFromSecret,
-  subjectIdOf,
-} from "@quorate/proofs";
+import { deriveSubjectSecret } from "@quorate/proofs";
+import { signBlindly } from "@quorate/sdk/internal/checks";
 import { fileSubjectStore } from "@quorate/sdk/node";
 import { createSubject, type SubjectClient } from "@quorate/sdk/queries";
 import { createLogger, keyAccountFrom, runService } from "@quorate/service";
-import { sealConsent } from "@quorate/wire";
 import { createPublicClient, http, type PublicClient } from "viem";
 import { parseSettings, serveCommands } from "../channel.ts";
 import type { ApplicantCommand, ApplicantConfig, ApplicantEvent, KnownProvider } from "./messages.ts";
@@ -55,7 +47,8 @@ async function run(command: ApplicantCommand): Promise<ApplicantEvent> {
       return { type: "enrolled", subjectKey: client.publicKey };
     case "consent":
       if (command.manner === "blindly") {
-        return { type: "consented", sealed: await signBlindly(client, secret, command) };
+        const { sealed } = await signBlindly(client, secret, command.request);
+        return { type: "consented", sealed };
       }
       return consent(client, command);
   }
@@ -82,24 +75,4 @@ async function consent(
   if (manner === "refuses") return { type: "refused", words };
   const { sealed } = await client.consent(request, review);
   return { type: "consented", sealed, words };
-}
-
-/**
- * Acts as a cheating client: signs for a record that doesn't match the query, and skips every check. The real client
- * has no such option.
- */
-async function signBlindly(
-  client: SubjectClient,
-  secret: Uint8Array,
-  { at, request }: { readonly at: KnownProvider; readonly request: ConsentRequest },
-): Promise<string> {
-  const subject = subjectFromSecret(secret, at.provider);
-  const [view] = await client.records();
-  if (view === undefined) throw new Error("the provider shows no record");
-  const query = queryOfQuestion(request);
-  const leaf = leafOf(view.record, { subjectId: subjectIdOf(subject.publicKey, request.person), nk: subject.nk });
-  const { key } = request.questionKey;
-  const consented = { query, leaf, notAfter: key.expiry, signature: subject.sign(consentMessage(query, leaf)) };
-  const { chainId, market, dataset, asker } = request;
-  return sealConsent(consented, key.encryptionKey, { chainId, market, provider: at.provider, dataset, asker });
 }

@@ -8,6 +8,7 @@ import { dollars } from "../organizations.ts";
 import type { DataProviderConfig, QuerySite } from "./messages.ts";
 import { getIdentityDocument, type Person } from "./people.ts";
 import { type DataProviderSlug, datasets } from "./scenarios.ts";
+import { testEmployees } from "./test-people.ts";
 
 /** A data provider's initial state. */
 export type DataProviderSetupOptions = {
@@ -37,7 +38,7 @@ const DAY_S = 86_400;
 const PROFILE_LIFETIME_S = 30 * DAY_S;
 /** How many answers one record may give. */
 const BUDGET = 5;
-/** The demo person's budget. */
+/** The budget of the demo person and the test people. */
 const DEMO_BUDGET = 60_000;
 
 const records = {
@@ -87,7 +88,7 @@ export async function setUpDataProvider(
     },
   });
   const codes = new Map<Person, string>();
-  for (const person of options.enrolling) {
+  for (const person of [...options.enrolling, ...testEmployees.values()]) {
     const { code } = await registerSubject({
       ...access,
       reference: person.number,
@@ -123,6 +124,8 @@ export async function setUpDataProvider(
         window: options.window,
       },
     ],
+    // A test suite asks far more often than a lender, and from one address.
+    limits: { quotesPerAskerPerDay: DEMO_BUDGET, openKeysPerSource: 10_000, writesPerMinute: 6_000 },
     publish: { everyS: 1 },
     answer: { reserveS: 5 },
   };
@@ -131,7 +134,9 @@ export async function setUpDataProvider(
 
 function toCsv({ people, stale, demo, now }: DataProviderSetupOptions): string {
   const day = (time: number): string => new Date(time * 1000).toISOString().slice(0, 10);
-  const rows = people.map((person) =>
+  const expired = [stale, testEmployees.get("expired")];
+  const reusable = [demo, ...testEmployees.values()];
+  const rows = [...people, ...testEmployees.values()].map((person) =>
     [
       person.number,
       person.name,
@@ -141,8 +146,8 @@ function toCsv({ people, stale, demo, now }: DataProviderSetupOptions): string {
       person.debtService,
       person.score,
       day(now - 180 * DAY_S),
-      day(person === stale ? now - 30 * DAY_S : now + 180 * DAY_S),
-      person === demo ? DEMO_BUDGET : BUDGET,
+      day(expired.includes(person) ? now - 30 * DAY_S : now + 180 * DAY_S),
+      reusable.includes(person) ? DEMO_BUDGET : BUDGET,
     ].join(","),
   );
   return (

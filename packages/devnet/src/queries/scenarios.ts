@@ -1,4 +1,5 @@
-import type { AttributeDefinition, DatasetDefinition, ScorecardDefinition, Statement } from "@quorate/proofs";
+import type { DatasetDefinition, Statement } from "@quorate/proofs";
+import { testCreditFile, testIncome } from "@quorate/sdk/internal/checks";
 import { generatePeople, type Person } from "./people.ts";
 
 /** The local market's data providers. */
@@ -35,33 +36,10 @@ export const MIN_INCOME = 104_250;
 const MAX_DEBT_PERCENT = 36;
 const MIN_SCORE = 700;
 
-const income: AttributeDefinition = {
-  name: "annual income",
-  unit: "USD",
-  scale: 0,
-  signed: false,
-  description: "Gross income of the last twelve months, all sources.",
-};
-const creditFile: ScorecardDefinition = {
-  name: "credit file",
-  description: "Income, cost of loans and score of the same day.",
-  fields: [
-    income,
-    {
-      name: "debt service",
-      unit: "USD",
-      scale: 0,
-      signed: false,
-      description: "What all loans cost in twelve months, interest and repayment.",
-    },
-    { name: "credit score", unit: "", scale: 0, signed: false, description: "300 to 850, higher is better." },
-  ],
-};
-
 /** The providers' datasets. */
 export const datasets: Readonly<Record<DataProviderSlug, DatasetDefinition>> = {
-  payroll: { version: 1, name: "Payroll", history: false, attributes: [income], scorecards: [] },
-  credit: { version: 1, name: "Credit files", history: false, attributes: [], scorecards: [creditFile] },
+  payroll: { version: 1, name: "Payroll", history: false, attributes: [testIncome], scorecards: [] },
+  credit: { version: 1, name: "Credit files", history: false, attributes: [], scorecards: [testCreditFile] },
 };
 
 /**
@@ -71,11 +49,11 @@ export const datasets: Readonly<Record<DataProviderSlug, DatasetDefinition>> = {
  */
 export function getStatement(at: DataProviderSlug, asOf: number): Statement {
   if (at === "payroll") {
-    return { kind: "attribute", attribute: income, relation: "at-least", value: String(MIN_INCOME), asOf };
+    return { kind: "attribute", attribute: testIncome, relation: "at-least", value: String(MIN_INCOME), asOf };
   }
   return {
     kind: "scorecard",
-    scorecard: creditFile,
+    scorecard: testCreditFile,
     clauses: [
       // debt <= 36 % of income
       {

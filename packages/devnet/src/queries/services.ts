@@ -34,6 +34,7 @@ import {
   STALE_APPLICANT,
   VISITOR,
 } from "./scenarios.ts";
+import { enrollTestPeople } from "./test-people.ts";
 
 /** A running data provider. */
 export type DataProvider = Restartable & {
@@ -202,6 +203,7 @@ export async function startQueryServices(
       };
       const running = startRestartable(actors, launch, "ready ", START_TIMEOUT_MS);
       const url = await waitForServer(running.process(), "ready ", port + number, START_TIMEOUT_MS);
+      await enrollTestPeople(own, { provider: provider.address, providerUrl: url }, codes);
       return {
         ...running,
         name: providerNames[slug],
