@@ -1,14 +1,14 @@
-import { type Address, FatalError, type Hex, isQuorateError, type Quote, RetryableError } from "@quorate/core";
+import { type Address, FatalError, type Hex, isQuorateError, RetryableError } from "@quorate/core";
 import type { QueryRecord, QueryStatus, QueryView } from "@quorate/sdk/queries";
-import type { Command } from "commander";
-import { askTerminal, isAffirmative } from "../account/passphrase.ts";
+import { type Command, Option } from "commander";
 import { showSending } from "../chain/show-waits.ts";
 import { chooseToken, readToken, type Token } from "../chain/token.ts";
 import { action } from "../framework/action.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
-import { Interrupted } from "../framework/exit-codes.ts";
 import { readJsonFile } from "../input/json-file.ts";
-import { formatDuration, parseDuration } from "../input/units.ts";
+import { parseDuration } from "../input/units.ts";
+import { check } from "../query/check.ts";
+import { confirmQuote, requireConfirmable, withResumeHint } from "../query/paying.ts";
 import { findQueryId, getQueryClient, loadDataset, loadQueries } from "../query/queries.ts";
 import {
   type IdentityOptions,
@@ -37,6 +37,29 @@ type AskOptions = StatementOptions &
 
 /** `quorate query`: from a statement about a person to a receipt. */
 export function queryCommand(command: Command): void {
+  withIdentityOptions(withStatementOptions(command.command("check [id]")))
+    .description(
+      "show a link for the person, wait for their consent, and print the verified answer. An ID resumes a check",
+    )
+    .option("--url <url>", "the data provider's URL (default on the local market: its own)")
+    .option("--dataset <id>", "dataset, if the provider has several")
+    .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
+    .option("--max-price <amount>", "maximum price")
+    .option("--asker-name <text>", "your name, as the person sees it")
+    .option("--expires-in <duration>", "how long the link works (default: as long as the provider allows)")
+    .option("--app <url>", "the web app that the link opens (default: the network's)")
+    .addOption(
+      new Option("--test-person <name>", "on the local market, a person who replies by themselves").choices([
+        "above",
+        "below",
+        "expired",
+        "declines",
+      ]),
+    )
+    .option("--out <file>", "file for the receipt")
+    .option("-y, --yes", "pay without asking first")
+    .action(action(check));
+
   withIdentityOptions(withStatementOptions(command.command("ask [query]")))
     .description(
       "draft a query and request the subject's consent. With --consent, pay and send it to the data provider",
@@ -223,9 +246,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       "You can't change a question once it's written. Leave out the statement and the provider.",
     );
   }
-  if (options.yes !== true && (!process.stdin.isTTY || output.json)) {
-    throw new FatalError("USAGE_CONFIRM", "This costs money. Add --yes to confirm.");
-  }
+  requireConfirmable(context, options);
   const { sdk } = await loadQueries();
   const consent =
     options.consent === undefined
@@ -239,7 +260,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       {
         signal,
         withoutKey: true,
-        confirm: ({ quote }) => confirm(context, quote, options.yes === true),
+        confirm: ({ quote }) => confirmQuote(context, quote, options.yes === true),
         onEvent({ type }) {
           if (type === "quoting") output.progress("sending the question to the provider");
           if (type === "paying") showSending(context, "asking: the contract will hold your payment");
@@ -251,20 +272,6 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
     asked.resumed ? `Query ${queryId} was already asked, and you paid only once.` : `Asked, transaction ${asked.hash}.`,
     `Next: ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
   ]);
-}
-
-async function confirm(context: Context, { token, price, bond, window }: Quote, yes: boolean): Promise<true> {
-  const { format } = await readToken(context, token);
-  context.output.step(
-    `the data provider will answer within ${formatDuration(window)} for ${format(price)}. ` +
-      `Otherwise you get your payment back, and it loses ${format(bond)}`,
-  );
-  const terminal = { input: process.stdin, output: process.stderr };
-  if (yes || isAffirmative(await askTerminal(terminal, "Ask? [y/N] ", context.signal))) return true;
-  throw new FatalError(
-    "USAGE_CONFIRM",
-    "Not asked. You haven't paid. The price stays valid for a while, so you can run the same command again.",
-  );
 }
 
 type AnswerOptions = { readonly wait?: string; readonly withoutProof?: boolean };
@@ -352,15 +359,4 @@ function describeView(view: QueryView, next: readonly string[]): string[] {
     `Stage     ${stage}${deadline === undefined ? "" : `, until ${new Date(deadline * 1_000).toISOString()}`}`,
     ...next.map((command) => `Next      ${command}`),
   ];
-}
-
-/** After Ctrl-C, says how to resume. */
-async function withResumeHint<T>(context: Context, command: string, body: () => Promise<T>): Promise<T> {
-  try {
-    return await body();
-  } catch (error) {
-    if (!context.signal.aborted || isQuorateError(error, "INTERRUPTED")) throw error;
-    const next = context.next(`query ${command}`);
-    throw new Interrupted(`Stopped. You won't pay twice. Continue with: ${next}`, next);
-  }
 }

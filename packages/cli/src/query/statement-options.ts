@@ -1,5 +1,5 @@
 import { FatalError, isQuorateError } from "@quorate/core";
-import type { IdentityDocument, Statement } from "@quorate/proofs";
+import type { IdentityDocument } from "@quorate/proofs";
 import type { StatementInput } from "@quorate/sdk/queries";
 import type { Command } from "commander";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -42,10 +42,7 @@ export function withStatementOptions(command: Command): Command {
  * @param build - The SDK's `buildStatement`, bound to the dataset.
  * @throws FatalError `USAGE_STATEMENT`, `STATEMENT_INVALID`, `VALUE_INVALID`
  */
-export function parseStatementOptions(
-  options: StatementOptions,
-  build: (input: StatementInput) => Statement,
-): Statement {
+export function parseStatementOptions<T>(options: StatementOptions, build: (input: StatementInput) => T): T {
   const { attribute, atLeast, atMost, lessThan, greaterThan, equal, notEqual, between, outside, asOf } = options;
   const comparisons = omitUndefined({ atLeast, atMost, lessThan, greaterThan, equal, notEqual, between, outside });
   const count = Object.keys(comparisons).length;

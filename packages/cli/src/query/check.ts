@@ -1,0 +1,131 @@
+import { join } from "node:path";
+import { FatalError, type Hex, shellWord } from "@quorate/core";
+import type { CheckResult, StartCheckParameters, StartedCheck } from "@quorate/sdk";
+import type { CheckClient, TestPersonName } from "@quorate/sdk/internal/checks";
+import { fileCheckStore } from "@quorate/sdk/internal/node";
+import type { RunQueryOptions } from "@quorate/sdk/queries";
+import { showSending } from "../chain/show-waits.ts";
+import { chooseToken } from "../chain/token.ts";
+import type { Context } from "../framework/context.ts";
+import { parseDuration } from "../input/units.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
+import { confirmQuote, requireConfirmable, withResumeHint } from "./paying.ts";
+import { getFileSecrets, getQueryClient, loadQueries, queryFolder } from "./queries.ts";
+import {
+  type IdentityOptions,
+  parseIdentityDocument,
+  parseStatementOptions,
+  type StatementOptions,
+} from "./statement-options.ts";
+
+type QuestionOptions = StatementOptions &
+  IdentityOptions & {
+    readonly url?: string;
+    readonly dataset?: Hex;
+    readonly token?: string;
+    readonly maxPrice?: string;
+    readonly askerName?: string;
+    readonly expiresIn?: string;
+    readonly app?: string;
+    readonly testPerson?: TestPersonName;
+  };
+
+type CheckOptions = QuestionOptions & { readonly out?: string; readonly yes?: boolean };
+
+const ENDINGS = {
+  pending: "The person hasn't replied yet. You haven't paid.",
+  declined: "The person declined. You haven't paid.",
+  expired: "The check expired. You haven't paid. Start a new one.",
+  unanswered: "The data provider gave no answer, which isn't a no. Any payment is back in your balance for questions.",
+} as const;
+
+/** `quorate query check`: from a question to its verified answer. */
+export async function check(context: Context, given: string | undefined, options: CheckOptions): Promise<void> {
+  const { output, signal } = context;
+  const { out, yes = false, ...question } = options;
+  await loadQueries();
+  const { finishCheck, getCheck, startCheck } = await import("@quorate/sdk/internal/checks");
+
+  const isResumed = given !== undefined && Object.keys(question).length === 0;
+  const target = isResumed ? given : { ...(await parseQuestion(context, question)), id: given };
+  requireConfirmable(context, options);
+
+  const client = await getCheckClient(context);
+  const started =
+    typeof target === "string" ? await getCheck(client, target) : await startCheck(client, target, { signal });
+  output.step(`check ${started.id}: whether ${started.statement}`);
+  if (question.testPerson === undefined) await showLink(context, started);
+
+  const resume = `check ${shellWord(started.id)}${yes ? " --yes" : ""}${out ? ` --out ${shellWord(out)}` : ""}`;
+  const hooks: RunQueryOptions = {
+    confirm: ({ quote }) => confirmQuote(context, quote, yes, context.next(`query ${resume}`)),
+    onEvent({ type }) {
+      if (type === "quoting") output.step("the person agreed");
+      if (type === "paying") showSending(context, "asking: the contract will hold your payment");
+      if (type === "asked") output.progress("waiting for the provider's proof");
+    },
+  };
+  const result = await withResumeHint(context, resume, () => finishCheck(client, started.id, { signal }, hooks));
+  showResult(context, result, out);
+}
+
+async function parseQuestion(context: Context, options: QuestionOptions): Promise<StartCheckParameters> {
+  const { url, dataset, askerName, app, expiresIn, testPerson, maxPrice = null } = options;
+  const { testPeople } = await import("@quorate/sdk/internal/checks");
+  const statement = parseStatementOptions(options, (input) => input);
+
+  const papers = parseIdentityDocument(options) ?? (testPerson && testPeople[testPerson]);
+  if (papers === undefined) {
+    throw new FatalError(
+      "USAGE_PAPERS",
+      "Say who it's about with --name, --birth-date and --document, as on their ID.",
+    );
+  }
+
+  const expiresInS = expiresIn === undefined ? undefined : parseDuration(expiresIn, "--expires-in");
+  const token =
+    options.token === undefined && maxPrice === null ? undefined : await chooseToken(context, options.token);
+  const price = {
+    token: token?.address,
+    maxPrice: token && maxPrice !== null ? token.parse(maxPrice, "--max-price") : null,
+  };
+  return { statement, papers, providerUrl: url, dataset, ...price, askerName, app, expiresInS, answerAs: testPerson };
+}
+
+async function getCheckClient(context: Context): Promise<CheckClient> {
+  return {
+    ...(await getQueryClient(context, { signs: true })),
+    network: context.network().network,
+    relays: (await context.connection()).getRelays(),
+    checkStore: fileCheckStore({ directory: join(queryFolder(context), "checks"), ...(await getFileSecrets(context)) }),
+    sending: context.sending,
+  };
+}
+
+/** The link goes to standard error in every mode, since the command can't finish without it. */
+async function showLink({ output }: Context, { id, url, deadline }: StartedCheck): Promise<void> {
+  if (output.json) {
+    process.stderr.write(`${JSON.stringify({ id, url, deadline })}\n`);
+    return;
+  }
+
+  const { default: encodeQR } = await import("qr");
+  process.stderr.write(
+    `\n${encodeQR(url, "ascii")}\nHave the person scan this code, or send them the link:\n${url}\n\n`,
+  );
+  output.progress(`waiting for their consent, until ${new Date(deadline * 1_000).toISOString()}`);
+}
+
+function showResult({ output }: Context, result: CheckResult, file: string | undefined): void {
+  if (result.receipt === undefined) {
+    const { id, status } = result;
+    throw new FatalError("CHECK_NOT_ANSWERED", ENDINGS[status], { details: { id, status } });
+  }
+
+  if (result.keyWarning !== undefined) output.warn(result.keyWarning);
+  if (file !== undefined) safeWriteFile(file, `${JSON.stringify(result.receipt, null, 2)}\n`);
+  output.result({ ...result, file }, [
+    `${result.status === "yes" ? "True" : "False"}: ${result.statement}`,
+    `The proof is verified.${file === undefined ? "" : ` Its receipt is in ${file}.`}`,
+  ]);
+}
