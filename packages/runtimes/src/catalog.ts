@@ -75,8 +75,11 @@ export async function loadFile(runtime: Runtime, name: string, file: RuntimeFile
   }
 }
 
-/** Servers set `Content-Encoding`, so browsers decompress the file. */
+/** Servers set `Content-Encoding`, so browsers decompress the file. A static export has gzip files instead. */
 async function read(url: URL, file: RuntimeFile, keep: string | undefined): Promise<Uint8Array> {
   if (url.protocol === "file:") return unpackFile(url, file, keep);
-  return new Uint8Array(await (await fetch(url)).arrayBuffer());
+
+  const { body } = await fetch(url);
+  const content = url.pathname.endsWith(".bin") ? body?.pipeThrough(new DecompressionStream("gzip")) : body;
+  return new Uint8Array(await new Response(content).arrayBuffer());
 }

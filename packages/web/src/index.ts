@@ -8,4 +8,5 @@ export {
   type TokenConfig,
   type WalletConnectConfig,
 } from "./config.ts";
-export { type RunningWeb, siteFolder, startWeb, type WebOptions } from "./serve/start-web.ts";
+export { exportSite } from "./serve/export-site.ts";
+export { createWebHandler, type RunningWeb, siteFolder, startWeb, type WebOptions } from "./serve/start-web.ts";

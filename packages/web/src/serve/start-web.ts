@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { createServer, type Server } from "node:http";
+import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -42,49 +42,8 @@ export async function startWeb({
   config,
   folder = siteFolder,
 }: WebOptions): Promise<RunningWeb> {
-  if (!existsSync(join(folder, "index.html"))) {
-    throw new FatalError("WEB_NOT_BUILT", `${folder} holds no built web app. Install a packed quorate, which has it.`);
-  }
-  const app = express();
-  app.disable("x-powered-by");
-  app.use(
-    helmet({
-      contentSecurityPolicy: {
-        useDefaults: false,
-        directives: Object.fromEntries(
-          Object.entries(getHeaderPolicy(config)).map(([name, sources]) => [name, [...sources]]),
-        ),
-      },
-      referrerPolicy: { policy: "no-referrer" },
-      // The app is served on loopback without TLS too; a host with TLS adds it.
-      strictTransportSecurity: false,
-      crossOriginEmbedderPolicy: false,
-      // It can't name origins, so `frame-ancestors` alone decides once there are any.
-      xFrameOptions: !config.frameAncestors?.length && { action: "deny" },
-    }),
-  );
-  app.use(compression());
-  app.get("/config.json", (_, response) => {
-    response.set("Cache-Control", "no-store").json(config);
-  });
-  // Safe and wallet apps show the app's name and icon.
-  app.get(["/manifest.json", "/favicon.svg"], (_, response, next) => {
-    response.set({ "Access-Control-Allow-Origin": "*", "Cross-Origin-Resource-Policy": "cross-origin" });
-    next();
-  });
-  app.use(
-    express.static(folder, {
-      index: "index.html",
-      redirect: false,
-      setHeaders(response, path) {
-        // Built files have a content hash in their names. The page that refers to them is revalidated each time.
-        const isNamedByContent = path.startsWith(join(folder, "assets"));
-        response.setHeader("Cache-Control", isNamedByContent ? "public, max-age=31536000, immutable" : "no-cache");
-        // Interpreters are stored compressed, and the browser decompresses them.
-        if (path.endsWith(".br")) response.setHeader("Content-Encoding", "br");
-      },
-    }),
-  );
+  const app = createWebHandler(() => config, folder);
+
   // Guards a public server against slow clients. Browsers send their headers at once.
   const server = createServer(
     { headersTimeout: 10_000, requestTimeout: 30_000, connectionsCheckingInterval: 2_000 },
@@ -111,6 +70,65 @@ export async function startWeb({
       await new Promise<void>((resolve) => server.close(() => resolve()));
     },
   };
+}
+
+/**
+ * Creates the handler that {@link startWeb} serves.
+ *
+ * @param getConfig - Called for each request of `config.json`. The security headers follow its first result.
+ * @throws FatalError `WEB_NOT_BUILT`
+ */
+export function createWebHandler(getConfig: () => SiteConfig, folder: string = siteFolder): RequestListener {
+  requireBuilt(folder);
+
+  const config = getConfig();
+  const app = express();
+  app.disable("x-powered-by");
+  app.use(
+    helmet({
+      contentSecurityPolicy: {
+        useDefaults: false,
+        directives: Object.fromEntries(
+          Object.entries(getHeaderPolicy(config)).map(([name, sources]) => [name, [...sources]]),
+        ),
+      },
+      referrerPolicy: { policy: "no-referrer" },
+      // The app is served on loopback without TLS too; a host with TLS adds it.
+      strictTransportSecurity: false,
+      crossOriginEmbedderPolicy: false,
+      // It can't name origins, so `frame-ancestors` alone decides once there are any.
+      xFrameOptions: !config.frameAncestors?.length && { action: "deny" },
+    }),
+  );
+  app.use(compression());
+  app.get("/config.json", (_, response) => {
+    response.set("Cache-Control", "no-store").json(getConfig());
+  });
+  // Safe and wallet apps show the app's name and icon.
+  app.get(["/manifest.json", "/favicon.svg"], (_, response, next) => {
+    response.set({ "Access-Control-Allow-Origin": "*", "Cross-Origin-Resource-Policy": "cross-origin" });
+    next();
+  });
+  app.use(
+    express.static(folder, {
+      index: "index.html",
+      redirect: false,
+      setHeaders(response, path) {
+        // Built files have a content hash in their names. The page that refers to them is revalidated each time.
+        const isNamedByContent = path.startsWith(join(folder, "assets"));
+        response.setHeader("Cache-Control", isNamedByContent ? "public, max-age=31536000, immutable" : "no-cache");
+        // Interpreters are stored compressed, and the browser decompresses them.
+        if (path.endsWith(".br")) response.setHeader("Content-Encoding", "br");
+      },
+    }),
+  );
+  return app;
+}
+
+export function requireBuilt(folder: string): void {
+  if (!existsSync(join(folder, "index.html"))) {
+    throw new FatalError("WEB_NOT_BUILT", `${folder} holds no built web app. Install a packed quorate, which has it.`);
+  }
 }
 
 /** Limits the concurrent connections from one address, or one IPv6 /48. */
