@@ -48,10 +48,22 @@ export function hasPart(part: Part): boolean {
   // The launcher sends Windows users to WSL 2.
   if (process.platform === "win32") return false;
 
+  if (![readNodePin(manifest), process.env.QUORATE_VERIFIED_NODE].includes(process.versions.node)) return false;
+  return part === "node" || process.env.QUORATE_MARKET_FOLDER !== undefined;
+}
+
+/** The package's folder, and the version of Node that its providers run on. */
+export function getInstallation(): { readonly root: string; readonly node: string } {
+  const folder = dirname(fileURLToPath(import.meta.url));
+  const manifest = join(folder, "package.json");
+  const pin = existsSync(manifest) ? readNodePin(manifest, "linux") : undefined;
+  return { root: join(folder, "..", "..", ".."), node: pin ?? process.versions.node };
+}
+
+function readNodePin(manifest: string, platform: string = process.platform): string | undefined {
   const { nodePins } = JSON.parse(readFileSync(manifest, "utf8")) as {
     readonly nodePins: Readonly<Record<string, { readonly version: string }>>;
   };
-  const pin = nodePins[`${process.platform}-${process.arch}`] ?? nodePins["linux-x64"];
-  if (![pin?.version, process.env.QUORATE_VERIFIED_NODE].includes(process.versions.node)) return false;
-  return part === "node" || process.env.QUORATE_MARKET_FOLDER !== undefined;
+  const pin = nodePins[`${platform}-${process.arch}`] ?? nodePins["linux-x64"];
+  return pin?.version;
 }

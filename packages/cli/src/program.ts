@@ -59,6 +59,17 @@ const groups: Readonly<Record<string, Group>> = {
   ],
   account: ["manage your keys and funds", async () => (await import("./commands/account.ts")).accountCommand],
   trust: ["choose which providers may read your data", async () => (await import("./commands/trust.ts")).trustCommand],
+  join: ["join a market by its link", async () => (await import("./commands/launch.ts")).joinCommand],
+  launch: ["deploy a market that others can join", async () => (await import("./commands/launch.ts")).launchCommand],
+  serve: [
+    "run a server for your market: relay, web app and keys",
+    async () => (await import("./commands/launch.ts")).serveCommand,
+    "sqlite",
+  ],
+  compose: [
+    "write a Docker Compose file for your servers",
+    async () => (await import("./commands/launch.ts")).composeCommand,
+  ],
   network: [
     "choose a chain and market, or deploy your own",
     async () => (await import("./commands/network.ts")).networkCommand,

@@ -1,4 +1,5 @@
 // For the command line and the web app. Any release may change these.
+export { mintTestTokens } from "./actions/mint-test-tokens.ts";
 export {
   type ConnectionSettings,
   type ConnectionSigner,

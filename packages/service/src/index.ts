@@ -56,7 +56,7 @@ export { decodeState, encodeState } from "./journal/codec.ts";
 export { createJournal, type Journal, type JournalOptions, type JournalRecord } from "./journal/journal.ts";
 export { type KeyAccount, keyAccountFrom } from "./keystore/account.ts";
 export { replaceSecretFile, writeSecretFile } from "./keystore/files.ts";
-export { type CreateKeystoreOptions, createKeystore, loadKeystore } from "./keystore/keystore.ts";
+export { type CreateKeystoreOptions, copyKeystore, createKeystore, loadKeystore } from "./keystore/keystore.ts";
 export { createOutbox } from "./outbox/outbox.ts";
 export { type GasCost, type OutboxOutlook, readGasCosts, readOutbox, type WaitingCall } from "./outbox/outlook.ts";
 export { outboxSteps } from "./outbox/steps.ts";

@@ -102,9 +102,10 @@ export async function askTerminal(
 }
 
 async function readAnswer(lines: Interface, question: string, signal: AbortSignal): Promise<string> {
+  const answered = new AbortController();
   try {
     return await new Promise<string>((resolve, reject) => {
-      signal.addEventListener("abort", () => reject(signal.reason), { once: true });
+      signal.addEventListener("abort", () => reject(signal.reason), { signal: answered.signal });
       // In raw mode, Ctrl-C arrives as a key press rather than a signal.
       lines.once("SIGINT", () => reject(new Interrupted("Stopped at a prompt. Nothing was done after it.")));
       lines.once("close", () =>
@@ -113,6 +114,7 @@ async function readAnswer(lines: Interface, question: string, signal: AbortSigna
       lines.question(question, { signal }, resolve);
     });
   } finally {
+    answered.abort();
     lines.close();
   }
 }

@@ -189,7 +189,7 @@ export function dataProviderCommand(command: Command): void {
     );
 }
 
-async function start(context: Context): Promise<void> {
+export async function start(context: Context): Promise<void> {
   const { output, signal } = context;
   const { agentKey } = readDataProviderSettings(context.home);
   const { runDomain } = await loadDataProvider();

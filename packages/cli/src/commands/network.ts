@@ -1,9 +1,10 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
-import { action } from "../framework/action.ts";
+import { action, lazyAction } from "../framework/action.ts";
 import { type Context, createContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
-import type { ExportOptions } from "../network/file.ts";
+import type { ExportOptions } from "../network/export.ts";
+import { PUBLIC_RPC, withChainOptions, withWebOptions } from "../network/options.ts";
 import type { DeployOptions } from "../network/plan.ts";
 import type { NetworkOptions } from "../network/settings.ts";
 import { writeConfig } from "../state/config.ts";
@@ -121,35 +122,31 @@ export function networkCommand(command: Command): void {
       ),
     );
 
-  command
-    .command("export [name]")
+  withWebOptions(command.command("export [name]"))
     .description("print the network file for others to join")
     .option("--public-rpc <url...>", PUBLIC_RPC)
     .option("--web", "print the web app's config.json instead")
-    .option("--walletconnect-project <id>", "with --web: WalletConnect project ID, so that wallet apps can connect")
-    .option(
-      "--frame-ancestor <origin...>",
-      "with --web: origins that may frame the app, such as https://app.safe.global",
-    )
-    .option("--paymaster <url>", "with --web: ERC-7677 service that pays the gas of wallets that take one")
+    .option("--site <folder>", "write the whole web app instead, for any static host")
     .action(
-      action(async (typed, name: string | undefined, options: ExportOptions) => {
-        const { buildNetworkFile, requireUrls, buildWebConfig } = await import("../network/file.ts");
-        const context = switchNetwork(typed, name);
-        const { publicRpc, web } = options;
-        requireUrls(publicRpc, "--public-rpc");
-        if (!web && (options.walletconnectProject ?? options.frameAncestor ?? options.paymaster) !== undefined) {
-          throw new FatalError(
-            "USAGE_COMMAND_LINE",
-            "--walletconnect-project, --frame-ancestor and --paymaster are settings of the web app. Add --web.",
-          );
-        }
-        const file = web
-          ? await buildWebConfig(context, options)
-          : buildNetworkFile(context.network().network, publicRpc);
-        context.output.result(file, JSON.stringify(file, null, 2).split("\n"));
-      }),
+      action(async (typed, name: string | undefined, options: ExportOptions) =>
+        (await import("../network/export.ts")).exportNetwork(switchNetwork(typed, name), options),
+      ),
     );
+
+  command
+    .command("admit")
+    .argument("[member...]", 'addresses, or "NAME=ADDRESS" for a founder (default: all who have joined, after asking)')
+    .description("as the launcher, sign the list of founders. On a testnet, also give the members gas")
+    .option("--remove <address...>", "members to take off the list")
+    .option("-y, --yes", "don't ask about the members that you name")
+    .action(lazyAction(async () => (await import("../launch/admit.ts")).admit));
+
+  command
+    .command("check")
+    .description("show what works and what to fix: endpoints, relays, providers, keys and clocks")
+    .option("--job", "also pay for one small job")
+    .option("-y, --yes", "pay without asking first")
+    .action(lazyAction(async () => (await import("../diagnosis/check-network.ts")).checkNetwork));
 
   command
     .command("verify-bytecode [name]")
@@ -178,25 +175,14 @@ export function networkCommand(command: Command): void {
     );
 }
 
-const PUBLIC_RPC = "JSON-RPC URLs to list in the file. Anyone can see and use them (default: none)";
-
 /** The command's context, switched to the given network. */
 function switchNetwork(context: Context, network: string | undefined): Context {
   return createContext({ ...context.options, ...omitUndefined({ network }) }, context.output, context.signal);
 }
 
 function withChain(command: Command): Command {
-  return command
-    .option("--rpc <url...>", "JSON-RPC URLs")
-    .option("--rpc-batch <calls>", "maximum calls per RPC batch (default: detected)")
-    .option("--rpc-rate <calls>", "maximum RPC calls per second (default: detected)")
-    .option("--rpc-blocks <blocks>", "maximum block range per log query (default: detected)")
-    .option("--founding-provider <name=address...>", 'providers that newcomers trust by default, or "none"')
-    .option("--confirmations <number>", "blocks to wait before acting on an event")
-    .option("--max-fee <gwei>", "maximum fee per gas (default: depends on the chain, 200 for an unknown one)")
-    .option(
-      "--token <tokens>",
-      "symbols or addresses, such as USDC,DAI. Amounts are in the first unless you name another",
-      (more: string, before?: string) => (before === undefined ? more : `${before},${more}`),
-    );
+  return withChainOptions(command).option(
+    "--founding-provider <name=address...>",
+    'providers that newcomers trust by default, or "none"',
+  );
 }

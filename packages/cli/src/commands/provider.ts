@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { FatalError } from "@quorate/core";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { isSafe } from "../account/external-accounts.ts";
 import { writeSafeFile } from "../account/safe-file.ts";
 import { createSafeOption } from "../account/safe-option.ts";
@@ -86,6 +86,9 @@ export function providerCommand(command: Command): void {
   command
     .command("start")
     .description("take jobs until Ctrl-C, with JSON logs on standard error")
+    .addOption(
+      new Option("--isolation <kind>", "sandbox for this run (default: from setup)").choices(["bubblewrap", "process"]),
+    )
     .action(action(start));
   command
     .command("stop")

@@ -1,7 +1,9 @@
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { untilAborted } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
+import { readMembership } from "../directory/store.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -41,7 +43,7 @@ export function relayCommand(command: Command): void {
   );
 }
 
-/** Runs a relay until the command is stopped. */
+/** Runs a relay until the command is stopped. After `launch` or `serve`, it also has the web app and the market's files. */
 export async function runRelay(
   context: Context,
   options: RelayOptions,
@@ -53,6 +55,7 @@ export async function runRelay(
   // Imported lazily, because other commands need no HTTP server.
   const { parseRelayConfig, startRelay } = await import("@quorate/relay");
   const settings = readRelaySettings(home, options.config);
+  const hasSite = existsSync(join(home, "markets")) && readMembership(context).server !== undefined;
   if (settings.markets === undefined) {
     const { network } = context.network();
     settings.markets = [{ chainId: network.chainId, market: network.market }];
@@ -61,9 +64,13 @@ export async function runRelay(
   if (options.host !== undefined) settings.host = options.host;
   if (options.port !== undefined) settings.port = parsePort(context.output, options.port, "--port");
   const logger = createLogger({ level: "info", stream: process.stderr });
-  const relay = await startRelay({ ...parseRelayConfig(settings), logger });
+  const config = parseRelayConfig(settings);
+  const site = hasSite ? await (await import("../launch/site.ts")).createSite(context, config.trustProxy) : undefined;
+
+  const relay = await startRelay({ ...config, logger, middleware: site?.middleware });
   try {
     await onReady(relay.url);
+    await site?.follow();
     if (!signal.aborted) await untilAborted(signal);
   } finally {
     await relay.close();

@@ -1,8 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
-import { action } from "../framework/action.ts";
+import { action, lazyAction } from "../framework/action.ts";
 import { parseAddress } from "../input/units.ts";
-import { trustFounders } from "../network/trust-founders.ts";
 import { readTrust, trustFile, withoutProvider, writeTrust } from "../state/trust-file.ts";
 
 /** `quorate trust`: which providers may see packages and vote on results. */
@@ -47,7 +46,7 @@ export function trustCommand(command: Command): void {
   command
     .command("founders")
     .description("trust the network's founding providers with your data")
-    .action(action(trustFounders));
+    .action(lazyAction(async () => (await import("../directory/founders.ts")).trustFounders));
 
   command
     .command("allow <provider>")

@@ -67,7 +67,7 @@ async function init(context: Context, file: string, options: InitOptions): Promi
 }
 
 /** Sets up everything a data provider needs to answer queries, except the records. */
-async function setup(typed: Context, named: string | undefined, options: SetupOptions): Promise<void> {
+export async function setup(typed: Context, named: string | undefined, options: SetupOptions): Promise<void> {
   const { home, output } = typed;
   const known = findDataProviderSettings(home);
   const kept = existsSync(getSavedDefinitionPath(home)) ? getSavedDefinitionPath(home) : undefined;

@@ -1,4 +1,5 @@
-import { fstatSync } from "node:fs";
+import { existsSync, fstatSync } from "node:fs";
+import { join } from "node:path";
 import { isQuorateError, RetryableError } from "@quorate/core";
 import type { Command } from "commander";
 import { abortRpcCalls } from "../chain/rpc-signal.ts";
@@ -28,8 +29,19 @@ function getOutput(command: Command, json: boolean): Output {
 function getWatchedStreams(command: Command): readonly NodeJS.WriteStream[] {
   const { stdout, stderr } = process;
   // On Windows, fstat can fail for a console, and pipes have no inode.
-  if (command.name() === "start" || process.platform === "win32") return [stdout];
+  if (["start", "serve", "join"].includes(command.name()) || process.platform === "win32") return [stdout];
   return fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
+}
+
+/** The commands that start jobs, and so need the market's current servers and founders. */
+const STARTS_JOBS: readonly string[] = ["job run", "job request", "job map", "job repeat"];
+
+async function withMarketNews(context: Context, command: Command): Promise<Context> {
+  const startsJobs = STARTS_JOBS.includes(`${command.parent?.name()} ${command.name()}`);
+  if (!startsJobs || !existsSync(join(context.home, "markets"))) return context;
+
+  const { refreshMarket } = await import("../directory/founders.ts");
+  return await refreshMarket(context, command.opts().yes !== true);
 }
 
 /** Two signals within this time count as one key press: npx and the launcher forward what the terminal already sent. */
@@ -70,6 +82,7 @@ export function action<Arguments extends readonly unknown[]>(
       const { createContext } = await import("./context.ts");
       context = createContext(options, getOutput(command, options.json), controller.signal);
       await (await import("./proxy.ts")).useProxy(process.env, context.output);
+      context = await withMarketNews(context, command);
       await body(context, ...([...command.processedArgs, command.opts()] as unknown as Arguments));
     } catch (thrown) {
       const error = findWalletError(thrown) ?? thrown;

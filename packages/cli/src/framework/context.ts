@@ -76,7 +76,24 @@ export type Context = {
   sending<T>(body: () => Promise<T>): Promise<T>;
   /** A follow-up command line with the same state folder, network and key. */
   next(words: string): string;
+  readonly unlocked: UnlockedKeys;
 };
+
+type UnlockedKeys = {
+  /** By file. */
+  readonly accounts: Map<string, Promise<KeyAccount>>;
+  /** By the key's name. */
+  readonly passphrases: Map<string, Promise<string>>;
+};
+
+/** A context with the settings as they're saved now. It asks for no passphrase twice. */
+export function reloadContext(
+  { options, output, signal, unlocked }: Context,
+  changes: Pick<GlobalOptions, "network" | "account"> = {},
+  draft?: ReturnType<Context["network"]>,
+): Context {
+  return createContext({ ...options, ...changes }, output, signal, draft, unlocked);
+}
 
 /** @param draft - A network that isn't saved yet. */
 export function createContext(
@@ -84,12 +101,12 @@ export function createContext(
   output: Output,
   signal: AbortSignal,
   draft?: ReturnType<Context["network"]>,
+  unlocked: UnlockedKeys = { accounts: new Map(), passphrases: new Map() },
 ): Context {
   const home = homeFolder(options.home, process.env);
   const config = readConfig(home);
   const logger = output.json ? createLazyLogger() : createWarningLogger(output);
-  const accounts = new Map<string, Promise<KeyAccount>>();
-  const passphrases = new Map<string, Promise<string>>();
+  const { accounts, passphrases } = unlocked;
   const signers = new Map<string, Promise<SigningConnection>>();
   let connection: Promise<MarketConnection> | undefined;
   const choose = (name?: string): string => chooseAccount(config, home, name ?? options.account);
@@ -101,6 +118,7 @@ export function createContext(
     logger,
     signal,
     options,
+    unlocked,
     network: () => draft ?? chooseNetwork(config, options.network),
     connection() {
       connection ??= loadConnection().then(({ openConnection }) => openConnection(context));

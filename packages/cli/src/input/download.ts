@@ -5,11 +5,16 @@ import { isQuorateError, RetryableError } from "@quorate/core";
  *
  * @throws RetryableError `FILE_UNREACHABLE`; the signal's reason.
  */
-export async function download(address: string, max: number, signal: AbortSignal): Promise<Uint8Array | undefined> {
+export async function download(
+  address: string,
+  max: number,
+  signal: AbortSignal,
+  redirect: "follow" | "error" = "follow",
+): Promise<Uint8Array | undefined> {
   const away = (why: string, cause?: unknown): RetryableError =>
     new RetryableError("FILE_UNREACHABLE", `${address} can't be read: ${why}.`, { cause });
   try {
-    const response = await fetch(address, { signal });
+    const response = await fetch(address, { signal, redirect });
     if (response.status === 404) return undefined;
     if (!response.ok) throw away(`the server answered with status ${response.status}`);
     const chunks: Uint8Array[] = [];

@@ -49,7 +49,8 @@ export async function requireTrust(context: Context, { yes }: Pick<OpenOptions, 
   if (accept !== "allow-list" || allow.length > 0) return;
 
   const commands = [context.next("trust allow ADDRESS")];
-  if (listUndecidedFounders(context).length > 0) commands.unshift(context.next("trust founders"));
+  if (listUndecidedFounders(context.home, context.network().network.foundingProviders ?? []).length > 0)
+    commands.unshift(context.next("trust founders"));
   throw new FatalError(
     "TRUST_NOBODY",
     "You don't trust any provider yet. You haven't paid. Choose the ones that may read your program and data: " +

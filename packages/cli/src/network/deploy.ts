@@ -1,17 +1,17 @@
 import { existsSync } from "node:fs";
 import { drawRegistryArtifact } from "@quorate/abi/artifacts";
 import { chainOf, estimateGasLimit, formatGasMoney } from "@quorate/chain";
-import { FatalError, isLoopbackUrl, isQuorateError, RetryableError, shellWord } from "@quorate/core";
+import { type Address, FatalError, isLoopbackUrl, isQuorateError, RetryableError, shellWord } from "@quorate/core";
 import { DRAW_REGISTRY } from "@quorate/sdk";
 import { formatEther, isAddressEqual, size, zeroAddress } from "viem";
-import { keyFile, listKeyNames } from "../account/key-files.ts";
-import { type Context, createContext } from "../framework/context.ts";
+import { listKeyNames } from "../account/key-files.ts";
+import { type Context, reloadContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { roundUp } from "../input/units.ts";
 import { confirm, requireYes } from "../job/panel.ts";
-import { ask } from "../server/guided-setup.ts";
+import { ask, createAccountKey } from "../server/guided-setup.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
-import { isLocal, type Network, readConfig, rememberKey } from "../state/config.ts";
+import { isLocal, type Network, readConfig } from "../state/config.ts";
 import { addKeys, type Ceremony, describeKeys } from "./ceremony.ts";
 import { type Deployments, openDeployments } from "./deployments.ts";
 import { deployRegistry } from "./draw-registry.ts";
@@ -19,10 +19,10 @@ import { buildNetworkFile, readNetworkFile } from "./file.ts";
 import { describeFounders } from "./founders.ts";
 import { addJobOrders } from "./job-orders.ts";
 import { keepKeyFiles } from "./key-files.ts";
-import { canAsk, type DeployOptions, getChainName, makePlan, read } from "./plan.ts";
+import { canAsk, type DeployOptions, getChainName, makePlan, type Plan, read } from "./plan.ts";
 import { getRelayClient } from "./relay-client.ts";
 import { saveNetwork } from "./settings.ts";
-import { creationCodes, describeUnconfirmed, verifyBytecode } from "./verify.ts";
+import { creationCodes, describeUnconfirmed, type Finding, verifyBytecode } from "./verify.ts";
 
 /**
  * Deploys a market, verifies it, and writes the network file that others join with. A rerun does whatever is missing.
@@ -30,38 +30,18 @@ import { creationCodes, describeUnconfirmed, verifyBytecode } from "./verify.ts"
  * @throws FatalError `USAGE_NETWORK`, `CHAIN_UNSUPPORTED`; RetryableError `MONEY_MISSING`, all before anything is sent.
  */
 export async function deploy(typed: Context, named: string | undefined, options: DeployOptions): Promise<void> {
-  const { home, output, signal } = typed;
-  const { name, draft, symbols, ceremony, relayPort } = await makePlan(typed, named, options);
-  const hasKey = listKeyNames(home).length > 0;
-  const account = typed.options.account ?? (hasKey ? undefined : "deployer");
-  const chosen = { ...typed.options, network: name, ...omitUndefined({ account }) };
-  const context = createContext(chosen, output, signal, { name, network: draft });
-  const deployments = openDeployments(context);
+  const { output } = typed;
+  const plan = await makePlan(typed, named, options);
+  const { name, draft, symbols, relayPort } = plan;
   const out = options.out ?? `${name}.network.json`;
-  const published = requireDestination(context, deployments, out);
-  if (!hasKey && account !== undefined) {
-    const address = await context.createKey(account);
-    rememberKey(context, account);
-    output.step(`made your key ${account}: ${address}. Back up ${keyFile(home, account)} and its passphrase`);
-  }
-  const hasAgreed = await confirmCost(context, deployments, ceremony, options);
+  const drafted = reloadContext(typed, {}, { name, network: draft });
+  const published = requireDestination(drafted, requireOwnMarket(drafted), out);
 
-  const network = await deployAll(home, draft, deployments, ceremony);
-  const findings = await verifyBytecode(context, network);
-  const doubt = describeUnconfirmed(network, findings);
-  if (doubt !== undefined) output.warn(doubt);
-  saveNetwork({ home, config: readConfig(home) }, name, network);
+  const { network, findings, doubt } = await deployMarket(typed, plan, options);
   const publicRpc = options.publicRpc ?? published;
   safeWriteFile(out, `${JSON.stringify(buildNetworkFile(network, publicRpc), null, 2)}\n`, SHARED);
-  if (hasAgreed || options.yes === true) {
-    // The market works without it, and the first draw tries again.
-    await deployRegistry(context).catch((error: unknown) => {
-      if (signal.aborted || !isQuorateError(error)) throw error;
-      output.warn(`The draw registry wasn't deployed. ${error.message}`);
-    });
-  }
 
-  const done = createContext({ ...typed.options, network: name }, output, signal);
+  const done = reloadContext(typed, { network: name });
   const tell = async (): Promise<void> =>
     output.result({ name, file: out, ...buildNetworkFile(network, publicRpc), findings }, [
       `Your market is on ${getChainName(network)} at ${network.market}, with ${symbols.join(", ")}.` +
@@ -83,16 +63,62 @@ export async function deploy(typed: Context, named: string | undefined, options:
   else await (await import("../commands/relay.ts")).runRelay(done, { port: relayPort }, tell);
 }
 
-/** Refuses to overwrite another market's settings or network file. Returns an existing file's public RPC URLs. */
-function requireDestination(context: Context, deployments: Deployments, out: string): readonly string[] | undefined {
+type PaymentOptions = {
+  readonly yes?: boolean | undefined;
+  /** Waits for more gas, in place of failing or prompting. */
+  readonly onShortfall?: ((context: Context, wei: bigint) => Promise<void>) | undefined;
+};
+
+/** Deploys what a plan still lacks, verifies it, and saves the network. */
+export async function deployMarket(
+  typed: Context,
+  plan: Plan,
+  options: PaymentOptions,
+): Promise<{ readonly network: Network; readonly findings: readonly Finding[]; readonly doubt: string | undefined }> {
+  const { home, output, signal } = typed;
+  const { name, draft } = plan;
+  const hasKey = listKeyNames(home).length > 0;
+  const account = typed.options.account ?? (hasKey ? undefined : "deployer");
+  const context = reloadContext(typed, { network: name, ...omitUndefined({ account }) }, { name, network: draft });
+  requireOwnMarket(context);
+  if (!hasKey && account !== undefined) await createAccountKey(context, account);
+
+  const deployments = openDeployments(context);
+  const hasAgreed = await confirmCost(context, deployments, plan, options);
+  const token = plan.testToken && (await deployments.deploy("test token", plan.testToken)).address;
+  const network = await deployAll(home, { ...draft, ...omitUndefined({ token }) }, deployments, plan.ceremony);
+
+  const findings = await verifyBytecode(context, network);
+  const doubt = describeUnconfirmed(network, findings);
+  if (doubt !== undefined) output.warn(doubt);
+  saveNetwork({ home, config: readConfig(home) }, name, network);
+
+  if (hasAgreed || options.yes === true) {
+    // The market works without it, and the first draw tries again.
+    await deployRegistry(context).catch((error: unknown) => {
+      if (signal.aborted || !isQuorateError(error)) throw error;
+      output.warn(`The draw registry wasn't deployed. ${error.message}`);
+    });
+  }
+  return { network, findings, doubt };
+}
+
+/** Refuses to overwrite another market's settings. Returns the market that an earlier run deployed, or zero. */
+function requireOwnMarket(context: Context): Address {
   const { name, network } = context.network();
-  const own = deployments.find(creationCodes.market())?.address ?? zeroAddress;
+  const own = openDeployments(context).find(creationCodes.market())?.address ?? zeroAddress;
   if (network.market !== zeroAddress && !isAddressEqual(network.market, own)) {
     throw new FatalError(
       "USAGE_NETWORK",
       `Network "${name}" already has the market ${network.market}. Nothing was sent. Give the new one another name.`,
     );
   }
+  return own;
+}
+
+/** Refuses to overwrite another market's network file. Returns an existing file's public RPC URLs. */
+function requireDestination(context: Context, own: Address, out: string): readonly string[] | undefined {
+  const { network } = context.network();
   if (!existsSync(out)) return undefined;
   try {
     const { chainId, market, rpc } = readNetworkFile(out);
@@ -110,9 +136,11 @@ function requireDestination(context: Context, deployments: Deployments, out: str
 async function confirmCost(
   context: Context,
   deployments: Deployments,
-  ceremony: Ceremony | undefined,
-  options: DeployOptions,
+  plan: Plan,
+  payment: PaymentOptions,
 ): Promise<boolean> {
+  const { ceremony, testToken } = plan;
+  const options = omitUndefined({ yes: payment.yes });
   const { output } = context;
   const { network } = context.network();
   const poseidon = deployments.find(creationCodes.poseidon())?.address ?? zeroAddress;
@@ -126,7 +154,8 @@ async function confirmCost(
         ];
   const market = deployments.find(creationCodes.market())?.address ?? zeroAddress;
   const forOrders = network.jobOrders === undefined ? [creationCodes.jobOrders(market)] : [];
-  const missing = [creationCodes.market(), ...forOrders, ...forQuestions].filter(
+  const tokens = testToken === undefined ? [] : [testToken];
+  const missing = [...tokens, creationCodes.market(), ...forOrders, ...forQuestions].filter(
     (data) => !deployments.isStarted(data),
   );
   if (missing.length === 0) return false;
@@ -153,9 +182,14 @@ async function confirmCost(
   const balance = await read(node.getBalance({ address: account }));
   const shortfall = balance < (cost * 8n) / 5n ? 2n * cost - balance : 0n;
   if (shortfall > 0n && !isLocal(network)) {
+    if (payment.onShortfall !== undefined) {
+      requireYes(context, options);
+      await payment.onShortfall(context, shortfall);
+      return await confirmCost(context, deployments, plan, payment);
+    }
     if (canAsk(context) && options.yes !== true) {
       await ask(context, `Send ${money(shortfall)} to your account ${account}, then press Enter`, "--yes", "");
-      return await confirmCost(context, deployments, ceremony, options);
+      return await confirmCost(context, deployments, plan, payment);
     }
     throw new RetryableError(
       "MONEY_MISSING",

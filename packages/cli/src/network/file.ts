@@ -22,21 +22,37 @@ export function buildNetworkFile(network: Network, publicRpc: readonly string[] 
   return { version: 1, ...omitUndefined({ rpc: publicRpc }), ...getSharedSettings(network) };
 }
 
-/** Options of `network export`. */
-export type ExportOptions = {
-  readonly publicRpc?: readonly string[];
-  readonly web?: boolean;
-  readonly walletconnectProject?: string;
-  readonly frameAncestor?: readonly string[];
-  readonly paymaster?: string;
+/** What an operator chooses for the web app. */
+export type WebOptions = {
+  readonly publicRpc?: readonly string[] | undefined;
+  readonly walletconnectProject?: string | undefined;
+  readonly frameAncestor?: readonly string[] | undefined;
+  readonly paymaster?: string | undefined;
 };
+
+/** The most data providers that the web app's configuration can list. */
+const MAX_DOMAINS = 32;
+
+/** Imported lazily, because it's under the GPL and optional. */
+export async function loadWeb(): Promise<typeof import("@quorate/web")> {
+  try {
+    return await import("@quorate/web");
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw cause;
+    throw new FatalError("WEB_NOT_BUILT", "The web app is installed separately: npm install @quorate/web", { cause });
+  }
+}
 
 /**
  * Builds the web app's `config.json` for the selected network.
  *
  * @throws FatalError `USAGE_NETWORK` without a public RPC URL or a token, or for an invalid option.
  */
-export async function buildWebConfig(context: Context, options: ExportOptions): Promise<object> {
+export async function buildWebConfig(
+  context: Context,
+  options: WebOptions,
+  dataProviders?: readonly string[],
+): Promise<object> {
   const { publicRpc, walletconnectProject: projectId, frameAncestor, paymaster: url } = options;
   const given = [
     ["--walletconnect-project", projectIdSetting, projectId] as const,
@@ -71,10 +87,13 @@ export async function buildWebConfig(context: Context, options: ExportOptions): 
   } = getSharedSettings(network);
   if (url !== undefined)
     context.output.warn("Every visitor can read the paymaster's URL, including any API key in it. Cap its spending.");
+  const domains = omitUndefined({ domains: dataProviders?.slice(0, MAX_DOMAINS) });
   const sponsor = url === undefined ? {} : { paymaster: { url } };
   return {
     version: 1,
-    networks: [{ name, rpc: publicRpc, confirmations: network.confirmations, ...shared, tokens, ...sponsor }],
+    networks: [
+      { name, rpc: publicRpc, confirmations: network.confirmations, ...shared, tokens, ...domains, ...sponsor },
+    ],
     ...(projectId !== undefined && { walletConnect: { projectId } }),
     ...omitUndefined({ frameAncestors: frameAncestor }),
   };

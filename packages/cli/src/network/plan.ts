@@ -30,6 +30,8 @@ export type Plan = {
   /** Its tokens' symbols. */
   readonly symbols: readonly string[];
   readonly ceremony: Ceremony | undefined;
+  /** The creation code of a token to deploy. */
+  readonly testToken: Hex | undefined;
   /** The port of a relay on this machine. */
   readonly relayPort: string | undefined;
 };
@@ -37,8 +39,15 @@ export type Plan = {
 /**
  * Prompts for whatever the options and an earlier run leave open, and validates each answer. Nothing is written or
  * sent.
+ *
+ * @param getTestToken - Offers a token to deploy if none is named.
  */
-export async function makePlan(context: Context, named: string | undefined, options: DeployOptions): Promise<Plan> {
+export async function makePlan(
+  context: Context,
+  named: string | undefined,
+  options: DeployOptions,
+  getTestToken?: (chainId: number) => Hex | undefined,
+): Promise<Plan> {
   // A missing part restarts the command, so this comes before the first prompt.
   if (options.startRelay) requirePart("sqlite");
 
@@ -87,14 +96,17 @@ export async function makePlan(context: Context, named: string | undefined, opti
     confirmations: String(chain.confirmations),
   };
   const usual = tokensOf(chain.chainId).map(({ symbol }) => symbol);
-  const { network, symbols } = await take(
-    listNetworkTokens(chain).join(",") || undefined,
-    ["Tokens to pay with, separated by commas", "--token", usual.join(",") || undefined],
-    async (token) => {
-      const network = await describeNetwork(context, name, { ...found, token });
-      return { network, symbols: await readSymbols(on(network)) };
-    },
-  );
+  const askTokens = () =>
+    take(
+      listNetworkTokens(chain).join(",") || undefined,
+      ["Tokens to pay with, separated by commas", "--token", usual.join(",") || undefined],
+      async (token) => {
+        const network = await describeNetwork(context, name, { ...found, token });
+        return { network, symbols: await readSymbols(on(network)) };
+      },
+    );
+  const testToken = chain.token === undefined ? getTestToken?.(chain.chainId) : undefined;
+  const { network, symbols } = testToken === undefined ? await askTokens() : { network: chain, symbols: [] };
   const ceremony = await take(
     options.ceremony ?? (known?.queryMarket === undefined && options.yes !== true ? undefined : ""),
     ["Folder of a key ceremony for questions, or nothing for jobs only", "--ceremony", ""],
@@ -117,14 +129,15 @@ export async function makePlan(context: Context, named: string | undefined, opti
       return words(text);
     },
   );
-  return { name, draft: { ...network, relays }, symbols, ceremony, relayPort };
+  return { name, draft: { ...network, relays }, symbols, ceremony, testToken, relayPort };
 }
 
 /** Whether the user can be prompted. */
 export const canAsk = ({ output }: Context): boolean => process.stdin.isTTY && !output.json;
 
 /** The display name of a network's chain. */
-export const getChainName = ({ chainId }: Network): string => chainOf(chainId)?.title ?? `chain ${chainId}`;
+export const getChainName = ({ chainId }: Pick<Network, "chainId">): string =>
+  chainOf(chainId)?.title ?? `chain ${chainId}`;
 
 /** Uses `TSTORE` and `MCOPY`. The markets need both, but their constructors don't use them. */
 const CANCUN_PROBE: Hex = "0x5f5f5d5f5f5f5e00";

@@ -30,6 +30,8 @@ import { parseFounders } from "./founders.ts";
 
 export type NetworkOptions = {
   readonly file?: string;
+  /** The file's content, if it was downloaded. */
+  readonly content?: NetworkFile;
   readonly rpcBatch?: string;
   readonly rpcRate?: string;
   readonly rpcBlocks?: string;
@@ -46,7 +48,7 @@ export type NetworkOptions = {
   readonly beaconRelay?: readonly string[];
   readonly fromBlock?: string;
   readonly confirmations?: string;
-  readonly agreement?: string;
+  readonly agreement?: string | undefined;
   readonly maxFee?: string;
 };
 
@@ -141,7 +143,9 @@ export async function describeNetwork(
   requireUrls(options.beaconRelay, "--beacon-relay");
   const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
   const known: Partial<Network> | undefined =
-    options.file === undefined ? saved : mergeNetworkFile(name, saved, readNetworkFile(options.file));
+    options.file === undefined
+      ? saved
+      : mergeNetworkFile(name, saved, options.content ?? readNetworkFile(options.file));
   const [first] = options.rpc ?? known?.rpc ?? [];
   if (first === undefined)
     throw new FatalError("USAGE_NETWORK", "The network needs a node of its chain. Name one with --rpc URL.");

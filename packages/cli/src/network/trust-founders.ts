@@ -1,40 +1,17 @@
-import { FatalError } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
 import { isAddressEqual } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import type { Context } from "../framework/context.ts";
 import { readTrust, writeTrust } from "../state/trust-file.ts";
 
-/** The network's founding providers that are on neither list. An earlier decision about one always stands. */
-export function listUndecidedFounders(context: Pick<Context, "home" | "network">): readonly FoundingProvider[] {
-  const { allow, deny } = readTrust(context.home);
-  const { foundingProviders = [] } = context.network().network;
-  return foundingProviders.filter(
+/** The founding providers that are on neither list. An earlier decision about one always stands. */
+export function listUndecidedFounders(
+  home: string,
+  founders: readonly FoundingProvider[],
+): readonly FoundingProvider[] {
+  const { allow, deny } = readTrust(home);
+  return founders.filter(
     ({ provider }) => ![...allow, ...deny].some((entry) => isAddressEqual(entry.provider, provider)),
-  );
-}
-
-/**
- * `trust founders`
- *
- * @throws FatalError `USAGE_TRUST` if the network names none.
- */
-export async function trustFounders(context: Context): Promise<void> {
-  const { name, network } = context.network();
-  if (!network.foundingProviders?.length) {
-    throw new FatalError(
-      "USAGE_TRUST",
-      `Network "${name}" names no founding providers. Choose each one yourself: ${context.next("trust allow ADDRESS")}`,
-    );
-  }
-
-  const added = listUndecidedFounders(context);
-  allowFounders(context.home, added);
-
-  const lines = added.map(({ provider, name }) => `Allowed ${provider} (${name}).`);
-  context.output.result(
-    { added },
-    added.length > 0 ? lines : ["You've already allowed or denied every founding provider."],
   );
 }
 
@@ -45,7 +22,7 @@ export async function offerFounders(context: Context): Promise<void> {
   const isNewcomer = accept === "allow-list" && allow.length === 0;
   if (!isNewcomer || !process.stdin.isTTY || output.json) return;
 
-  const founders = listUndecidedFounders(context);
+  const founders = listUndecidedFounders(home, context.network().network.foundingProviders ?? []);
   if (founders.length === 0) return;
 
   output.step("You don't trust any provider yet. These founded the network:");
@@ -56,7 +33,7 @@ export async function offerFounders(context: Context): Promise<void> {
   if (isAffirmative(answer)) allowFounders(home, founders);
 }
 
-function allowFounders(home: string, founders: readonly FoundingProvider[]): void {
+export function allowFounders(home: string, founders: readonly FoundingProvider[]): void {
   const policy = readTrust(home);
   const entries = founders.map(({ provider, name }) => ({ provider, organization: name }));
   writeTrust(home, { ...policy, allow: [...policy.allow, ...entries] });

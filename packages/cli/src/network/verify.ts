@@ -120,7 +120,7 @@ async function connectEndpoints(
 const OTHER_CODE = "doesn't have the code this version deploys";
 
 /** Whether deployed code matches a build apart from its immutables, which are zero words in the build. */
-function matchesBuild(code: Hex, built: Hex): boolean {
+export function matchesBuild(code: Hex, built: Hex): boolean {
   return code === built.replace(/7f0{64}/g, (word, at: number) => `7f${code.slice(at + 2, at + word.length)}`);
 }
 

@@ -1,17 +1,17 @@
 import { FatalError } from "@quorate/core";
-import { createLogger, loadKeystore } from "@quorate/service";
+import { createLogger } from "@quorate/service";
 import { requireKeyFile } from "../account/external-accounts.ts";
-import { keyFile } from "../account/key-files.ts";
-import { type Context, getPassphrase } from "../framework/context.ts";
+import type { Context } from "../framework/context.ts";
 import { warnUnlessReady } from "../server/read-health.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
+import { runWithMarket } from "./follow-market.ts";
 import { findPolicyMemoryProblem } from "./memory.ts";
 import { clearRunning, readProvider, readRunning, recordRunning } from "./settings.ts";
 
 /** Runs the agent until the command is stopped. */
-export async function start(context: Context): Promise<void> {
-  const { home, output, signal } = context;
-  const { agentKey, ...config } = agentConfig(context);
+export async function start(context: Context, options: { readonly isolation?: string } = {}): Promise<void> {
+  const { home, output } = context;
+  const { agentKey } = agentConfig(context);
   const running = readRunning(home);
   if (running !== undefined) {
     throw new FatalError(
@@ -23,28 +23,36 @@ export async function start(context: Context): Promise<void> {
   const problem = await findPolicyMemoryProblem(home);
   if (problem !== undefined) output.warn(`${problem}.`);
   requireKeyFile(home, agentKey);
-  const account = await loadKeystore(
-    keyFile(home, agentKey),
-    await getPassphrase(context, `Passphrase of ${agentKey}: `),
-  );
+  const account = await context.account(agentKey);
+
+  let isAnnounced = false;
+  const announce = (healthUrl: string | undefined): void => {
+    const line = `Ready for jobs${healthUrl === undefined ? "" : `, status page at ${healthUrl}`}. Press Ctrl-C to stop.`;
+    if (isAnnounced) output.step(line);
+    else output.result({ ready: true, pid: process.pid, healthUrl }, [line]);
+    isAnnounced = true;
+  };
+
   recordRunning(home);
   try {
     const { runAgent } = await loadAgent();
-    await runAgent(config, signal, {
-      account,
-      logger: createLogger({ level: "info", stream: process.stderr }),
-      readProfile: () => readProvider(home).profile,
-      onStandby: () => {
-        recordRunning(home);
-        output.step("standing by: another agent leads, and this one takes over if it stops");
-      },
-      onReady: (_agent, { healthUrl }) => {
-        recordRunning(home, healthUrl);
-        output.result({ ready: true, pid: process.pid, healthUrl }, [
-          `Ready for jobs${healthUrl === undefined ? "" : `, status page at ${healthUrl}`}. Press Ctrl-C to stop.`,
-        ]);
-        if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "jobs");
-      },
+    await runWithMarket(context, async (current, onReady) => {
+      const { agentKey: _, ...config } = { ...agentConfig(current), ...options };
+      await runAgent(config, current.signal, {
+        account,
+        logger: createLogger({ level: "info", stream: process.stderr }),
+        readProfile: () => readProvider(home).profile,
+        onStandby: () => {
+          recordRunning(home);
+          output.step("standing by: another agent leads, and this one takes over if it stops");
+        },
+        onReady: (agent, { healthUrl }) => {
+          recordRunning(home, healthUrl);
+          announce(healthUrl);
+          onReady(agent);
+          if (healthUrl !== undefined) void warnUnlessReady(current, healthUrl, "jobs");
+        },
+      });
     });
   } finally {
     clearRunning(home);

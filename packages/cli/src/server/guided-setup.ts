@@ -2,7 +2,7 @@ import { type Address, FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { findKey, keyFile, listKeyNames } from "../account/key-files.ts";
 import { askTerminal } from "../account/passphrase.ts";
-import { type Context, createContext, requireQueryMarket } from "../framework/context.ts";
+import { type Context, reloadContext, requireQueryMarket } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 import { rememberKey } from "../state/config.ts";
@@ -81,7 +81,7 @@ export async function beginSetup(
   // Adding a token doesn't change what amounts mean in other commands.
   const { token: _token, ...others } = options;
   const context = await ensureNetwork(typed, owner === undefined ? options : others, role);
-  const { home, output, signal } = context;
+  const { home } = context;
   const names = listKeyNames(home);
   const known = owner === undefined ? undefined : findKey(home, owner);
   const account =
@@ -89,19 +89,22 @@ export async function beginSetup(
     known ??
     context.config.account ??
     (names.length > 0 ? undefined : await ask(context, "Name for your key", "--account", "provider"));
-  const chosen = createContext({ ...context.options, ...omitUndefined({ account }) }, output, signal);
-  if (account !== undefined && owner === undefined && !names.includes(account)) {
-    const address = await chosen.createKey(account);
-    rememberKey(chosen, account);
-    output.step(`made your key ${account}: ${address}. Back up ${keyFile(home, account)} and its passphrase`);
-  }
+  const chosen = reloadContext(context, omitUndefined({ account }));
+  if (account !== undefined && owner === undefined && !names.includes(account)) await createAccountKey(chosen, account);
   return chosen;
+}
+
+/** Creates an organization's key, which becomes the default if it's the first. */
+export async function createAccountKey(context: Context, name: string): Promise<void> {
+  const address = await context.createKey(name);
+  rememberKey(context, name);
+  context.output.step(`made your key ${name}: ${address}. Back up ${keyFile(context.home, name)} and its passphrase`);
 }
 
 /** Adds or completes the network, checks that its market exists, and returns a context that uses it. */
 export async function ensureNetwork(typed: Context, options: GuidedOptions, role: Role): Promise<Context> {
   const name = await resolveNetworkName(typed, options);
-  const current = (): Context => createContext({ ...typed.options, network: name }, typed.output, typed.signal);
+  const current = (): Context => reloadContext(typed, { network: name });
   const { market, queryMarket, token, relays } = current().network().network;
   if (role !== "domain") await requireMarket(current(), market, "--market");
   const add = (answer: NetworkOptions): Promise<unknown> => addNetwork(current(), name, answer);

@@ -22,10 +22,13 @@ function runFile(folder: string): string {
 
 /** Records this process as the running agent, with its health URL once that is known. */
 export function recordProcess(folder: string, healthUrl?: string): void {
-  safeWriteFile(
-    runFile(folder),
-    `${JSON.stringify({ pid: process.pid, startedAt: readStartTime(process.pid), healthUrl })}\n`,
-  );
+  const record = { pid: process.pid, startedAt: readStartTime(process.pid), healthUrl };
+  try {
+    safeWriteFile(runFile(folder), `${JSON.stringify(record)}\n`);
+  } catch (error) {
+    // A container's settings are read-only, and its process IDs mean nothing outside.
+    if ((error as NodeJS.ErrnoException).code !== "EROFS") throw error;
+  }
 }
 
 /** Deletes the record of the running agent, if it's this process. */

@@ -49,6 +49,25 @@ export async function createKeystore(
  * @throws `KEYSTORE_MISSING`, `KEYSTORE_OPEN_TO_OTHERS`, `KEYSTORE_INVALID`, `PASSPHRASE_WRONG`.
  */
 export async function loadKeystore(file: string, passphrase: string): Promise<KeyAccount> {
+  return (await openKeystore(file, passphrase)).account;
+}
+
+/**
+ * Writes a key file's key to a new file, with another passphrase.
+ *
+ * @throws What {@link loadKeystore} and {@link createKeystore} throw.
+ */
+export async function copyKeystore(
+  file: string,
+  passphrase: string,
+  directory: string,
+  options: Omit<CreateKeystoreOptions, "privateKey">,
+): Promise<void> {
+  const { privateKey } = await openKeystore(file, passphrase);
+  await createKeystore(directory, { ...options, privateKey });
+}
+
+async function openKeystore(file: string, passphrase: string): Promise<{ account: KeyAccount; privateKey: Hex }> {
   let content: string;
   try {
     const { mode } = await stat(file);
@@ -82,7 +101,7 @@ export async function loadKeystore(file: string, passphrase: string): Promise<Ke
   const named = unlocked.address?.toLowerCase().replace(/^(0x)?/, "0x");
   if (named !== undefined && named !== account.address.toLowerCase())
     throw invalid(file, "Its key doesn't belong to its address.");
-  return account;
+  return { account, privateKey: unlocked.privateKey };
 }
 
 function invalid(file: string, why: string): FatalError {

@@ -1,0 +1,146 @@
+// Checks of the relays, the providers and the data providers.
+import type { Address } from "@quorate/core";
+import { getAccount, getAuthorization, listProviders } from "@quorate/sdk";
+import { connectRelays } from "@quorate/sdk/internal";
+import { isAddressEqual } from "viem";
+import { chooseToken } from "../chain/token.ts";
+import { listUrls } from "../directory/directory.ts";
+import { findProposedFounders } from "../directory/founders.ts";
+import { findDirectory } from "../directory/store.ts";
+import type { Context } from "../framework/context.ts";
+import { download } from "../input/download.ts";
+import { getRelayClient } from "../network/relay-client.ts";
+import { readTrust } from "../state/trust-file.ts";
+import { attempt, type Finding } from "./finding.ts";
+
+type Listing = Awaited<ReturnType<typeof listProviders>>[number];
+
+/** How many providers a job takes by default. */
+const PANEL_SIZE = 3;
+
+/** Anyone can publish a profile, and each takes RPC calls to check. */
+const MAX_STRANGERS = 20;
+
+/** The gas that an agent sets aside for a job by default. */
+const JOB_GAS = 1_000_000n;
+
+export async function checkRelays(context: Context): Promise<readonly Finding[]> {
+  const { relays } = context.network().network;
+  const findings = await Promise.all(relays.map((url) => checkRelay(context, url)));
+  const working = findings.filter(({ status }) => status === "ok").length;
+  if (working > 1) return findings;
+
+  const state = working === 0 ? "None works, and jobs need one." : "Only one works, so new jobs stop if it does.";
+  const command = findDirectory(context) === undefined ? "relay start" : "serve --url URL";
+  const text = `${state} Any member can run another: quorate ${command}`;
+  return [...findings, { status: working === 0 ? "failed" : "warning", subject: "relays", text }];
+}
+
+async function checkRelay({ network: select, logger, signal }: Context, url: string): Promise<Finding> {
+  const { network } = select();
+  const subject = `relay ${url}`;
+  const warn = (text: string): Finding => ({ status: "warning", subject, text });
+
+  const relay = connectRelays({ ...network, relays: [url] }, logger);
+  const [state] = await relay.status({ signal });
+  if (state?.info === undefined)
+    return warn("It doesn't answer. Its operator has to check the server and its certificate.");
+  if (
+    !state.info.markets.some(
+      ({ chainId, market }) => chainId === network.chainId && isAddressEqual(market, network.market),
+    )
+  )
+    return warn("It serves other markets. Its operator has to add this one.");
+
+  const skewS = relay.clockBehindS?.();
+  if (skewS !== undefined)
+    return warn(`Its clock and yours differ by ${Math.round(Math.abs(skewS))} s. Set the wrong one.`);
+
+  const providers = await listProviders(relay, { signal }).catch(() => undefined);
+  if (providers === undefined) return warn("It doesn't list providers. Its operator has to read its log.");
+  return { status: "ok", subject, text: `providers online: ${providers.filter(({ isOnline }) => isOnline).length}` };
+}
+
+export async function checkProviders(context: Context): Promise<readonly Finding[]> {
+  const listings = await listProviders(getRelayClient(context), { signal: context.signal });
+  const { accept, allow, deny } = readTrust(context.home);
+  const founders = findProposedFounders(context) ?? context.network().network.foundingProviders ?? [];
+  const isOn = (list: readonly { provider: Address }[], account: Address): boolean =>
+    list.some(({ provider }) => isAddressEqual(provider, account));
+
+  const others = listings
+    .filter(({ isOnline, profile }) => isOnline && !isOn(founders, profile.provider))
+    .map(({ profile }) => profile);
+  const allowed = others.filter(({ provider }) => isOn(allow, provider));
+  const strangers = others.filter(({ provider }) => !isOn(allow, provider)).slice(0, MAX_STRANGERS);
+
+  const findings: Finding[] = [];
+  let usable = 0;
+  for (const { provider } of [...founders, ...allowed, ...strangers]) {
+    const listing = listings.find(({ profile }) => isAddressEqual(profile.provider, provider));
+    const name = founders.find((founder) => founder.provider === provider)?.name ?? "no founder";
+    const subject = `provider ${provider} (${name})`;
+    const found = await attempt(subject, async () => [{ subject, ...(await checkProvider(context, listing)) }]);
+    findings.push(...found);
+
+    const isTrusted = !isOn(deny, provider) && (accept !== "allow-list" || isOn(allow, provider));
+    if (isTrusted && found[0]?.status === "ok") usable++;
+  }
+  if (usable >= PANEL_SIZE) return findings;
+
+  const ready = findings.filter(({ status }) => status === "ok").length;
+  const advice = ready > usable ? describeTrust(context, founders.length) : "More have to join, or start their agents.";
+  const text = `A default job needs ${PANEL_SIZE} that are ready and that you trust, and you have ${usable}. ${advice}`;
+  return [...findings, { status: "failed", subject: "providers", text }];
+}
+
+function describeTrust(context: Context, founders: number): string {
+  const allow = context.next("trust allow ADDRESS");
+  if (founders > 0) return `To trust more: ${context.next("trust founders")}, or ${allow}`;
+  return `The launcher can name founders with quorate network admit. Or choose your own: ${allow}`;
+}
+
+async function checkProvider(context: Context, listing: Listing | undefined): Promise<Omit<Finding, "subject">> {
+  const warn = (problem: string, command = "setup") =>
+    ({ status: "warning", text: `${problem} Its operator has to run: quorate provider ${command}` }) as const;
+  if (!listing?.isOnline) return warn("No relay lists it as online.", "start");
+
+  const { provider, body } = listing.profile;
+  const [agent = provider] = body.agents;
+  const [reader, token] = await Promise.all([context.reader(), chooseToken(context, undefined)]);
+  const [{ free }, { validUntil }, wei, gasPrice, { timestamp }] = await Promise.all([
+    getAccount(reader, { token: token.address, account: provider }),
+    getAuthorization(reader, { token: token.address, provider, agent }),
+    reader.public.getBalance({ address: agent }),
+    reader.public.getGasPrice(),
+    reader.public.getBlock(),
+  ]);
+
+  if (!isAddressEqual(agent, provider) && validUntil <= timestamp) return warn("Its agent's key isn't authorized.");
+  if (free === 0n) return warn(`It has no ${token.symbol} free for bonds.`, "deposit AMOUNT");
+  if (wei < JOB_GAS * gasPrice) return warn("Its agent lacks the gas for a job.");
+  return { status: "ok", text: `seen recently, with an authorized key, gas, and ${token.format(free)} for bonds` };
+}
+
+export async function checkDataProviders(context: Context): Promise<readonly Finding[]> {
+  const directory = findDirectory(context);
+  if (directory === undefined) return [];
+
+  const { relays, queryMarket } = context.network().network;
+  const check = async (url: string): Promise<Finding> => {
+    const subject = `data provider ${url}`;
+    const signal = AbortSignal.any([context.signal, AbortSignal.timeout(10_000)]);
+    const market = await download(`${url}/v1/info`, 1024 ** 2, signal, "error")
+      .then((bytes) => String(JSON.parse(new TextDecoder().decode(bytes)).market))
+      .catch(() => undefined);
+
+    if (market !== undefined && market.toLowerCase() === queryMarket?.toLowerCase())
+      return { status: "ok", subject, text: "answers" };
+    return {
+      status: "warning",
+      subject,
+      text: "It doesn't answer for this market. Its operator has to run: quorate data-provider start",
+    };
+  };
+  return await Promise.all(listUrls(directory, "dataProviderUrl", relays).map(check));
+}

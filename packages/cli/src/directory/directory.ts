@@ -1,0 +1,188 @@
+// A market's directory: its deployment, its members' entries, and the launcher's list of founders. The link pins the
+// deployment and the rest is signed, so any server may hand it out, and copies merge in any order.
+import {
+  type Address,
+  addressSetting,
+  canonicalJson,
+  foundingProvidersSetting,
+  type Hex,
+  isLoopbackUrl,
+  typedDomain,
+  urlSetting,
+} from "@quorate/core";
+import { type FoundingProvider, NETWORK_NAME, parseNetworkFile } from "@quorate/sdk";
+import { isAddressEqual, type LocalAccount, type TypedDataDefinition, verifyTypedData } from "viem";
+import * as z from "zod";
+
+/** What the link pins. */
+export type Deployment = {
+  readonly name: string;
+  /** The account that signs the roster. It has no rights in the contracts. */
+  readonly launcher: Address;
+  /** The network file, without endpoints, relays and founders. */
+  readonly network: Readonly<Record<string, unknown>>;
+};
+
+type Signed = {
+  readonly signer: Address;
+  /** Of a signer's statements, the one with the highest sequence counts. */
+  readonly sequence: number;
+  readonly signature: Hex;
+};
+
+export type Role = "requester" | "provider" | "data-provider";
+
+/** What a member says about itself. */
+export type Entry = Signed & {
+  readonly name?: string | undefined;
+  readonly roles: readonly Role[];
+  /** The URL of its `quorate serve`. */
+  readonly server?: string | undefined;
+  readonly dataProviderUrl?: string | undefined;
+};
+
+/** Whom the launcher has admitted. */
+export type Roster = Signed & {
+  readonly founders: readonly FoundingProvider[];
+  /** Accounts whose servers every member uses. */
+  readonly members: readonly Address[];
+};
+
+export type Statements = { readonly roster?: Roster | undefined; readonly entries: readonly Entry[] };
+
+export type Directory = Statements & { readonly version: 1; readonly deployment: Deployment };
+
+export const MAX_MEMBERS = 64;
+
+/** Anyone can add an entry, so only this many of strangers are kept. */
+export const MAX_STRANGERS = 64;
+
+/** Whether a URL is a bare origin, as browsers write it. */
+export function isOrigin(text: string): boolean {
+  return /^https?:\/\/[\w.:[\]-]{1,200}$/.test(text) && URL.canParse(text) && new URL(text).origin === text;
+}
+
+/** Whether a member may have this name. */
+export function isMemberName(text: string): boolean {
+  return text === text.trim() && /^[^\p{C}\p{Zl}\p{Zp}]+$/u.test(text) && text.length <= 100;
+}
+
+const origin = urlSetting.refine(isOrigin);
+const signed = {
+  signer: addressSetting,
+  sequence: z.int().positive(),
+  signature: z.custom<Hex>((value) => typeof value === "string" && /^0x[0-9a-f]{130}$/i.test(value)),
+};
+const entrySchema = z.object({
+  ...signed,
+  name: z.string().refine(isMemberName).optional(),
+  roles: z.array(z.enum(["requester", "provider", "data-provider"])).max(3),
+  server: origin.optional(),
+  dataProviderUrl: origin.optional(),
+});
+const roster = z
+  .object({ ...signed, founders: foundingProvidersSetting, members: z.array(addressSetting).max(MAX_MEMBERS) })
+  .optional();
+
+/** What one request may add to a server's directory. */
+export const updateSchema: z.ZodType<Statements, unknown> = z.object({ roster, entries: z.array(entrySchema).max(1) });
+
+export const directorySchema: z.ZodType<Directory, unknown> = z.object({
+  version: z.literal(1),
+  deployment: z.object({
+    name: z.string().regex(NETWORK_NAME),
+    launcher: addressSetting,
+    network: z.record(z.string(), z.unknown()),
+  }),
+  roster,
+  entries: z.array(entrySchema).max(1 + MAX_MEMBERS + MAX_STRANGERS),
+});
+
+/** Signs an entry or a roster that replaces `previous`. */
+export async function signStatement<Body extends object>(
+  deployment: Deployment,
+  account: LocalAccount,
+  body: Body,
+  previous: Signed | undefined,
+): Promise<Body & Signed> {
+  // The time lets a restored backup outrank statements that it doesn't know.
+  const sequence = Math.max(Date.now(), (previous?.sequence ?? 0) + 1);
+  const unsigned = { ...body, signer: account.address, sequence };
+  return { ...unsigned, signature: await account.signTypedData(toTypedData(deployment, unsigned)) };
+}
+
+function toTypedData({ network }: Deployment, statement: object): TypedDataDefinition {
+  const unsigned = JSON.parse(JSON.stringify({ ...statement, signature: undefined }));
+  return {
+    domain: typedDomain(parseNetworkFile(network)),
+    types: { DirectoryStatement: [{ name: "json", type: "string" }] },
+    primaryType: "DirectoryStatement",
+    message: { json: canonicalJson(unsigned) },
+  };
+}
+
+/** Picks the statements that are new to a directory and correctly signed. */
+export async function selectNews(directory: Directory, { roster, entries }: Statements): Promise<Statements> {
+  const { deployment } = directory;
+  const isNews = async (statement: Signed, known: Signed | undefined): Promise<boolean> => {
+    if (!isNewer(statement, known)) return false;
+    const { signer: address, signature } = statement;
+    return await verifyTypedData({ ...toTypedData(deployment, statement), address, signature }).catch(() => false);
+  };
+
+  const isLaunchers = roster !== undefined && isAddressEqual(roster.signer, deployment.launcher);
+  const isNewRoster = isLaunchers && (await isNews(roster, directory.roster));
+  const verdicts = await Promise.all(entries.map((entry) => isNews(entry, findEntry(directory, entry.signer))));
+  return { roster: isNewRoster ? roster : undefined, entries: entries.filter((_, index) => verdicts[index]) };
+}
+
+/** Adds verified statements. Strangers who arrived first make room, but never a member. */
+export function mergeStatements(directory: Directory, news: Statements): Directory {
+  const roster = news.roster && isNewer(news.roster, directory.roster) ? news.roster : directory.roster;
+
+  const newest = new Map<string, Entry>();
+  for (const entry of [...directory.entries, ...news.entries]) {
+    const key = entry.signer.toLowerCase();
+    if (isNewer(entry, newest.get(key))) newest.set(key, entry);
+  }
+
+  const merged = { ...directory, roster, entries: [...newest.values()] };
+  return { ...merged, entries: [...listMembers(merged), ...listStrangers(merged).slice(-MAX_STRANGERS)] };
+}
+
+function isNewer(statement: Signed, known: Signed | undefined): boolean {
+  return statement.sequence > (known?.sequence ?? 0);
+}
+
+export function findEntry({ entries }: Statements, account: Address): Entry | undefined {
+  return entries.find(({ signer }) => isAddressEqual(signer, account));
+}
+
+/** The entries of the launcher and the admitted accounts, in the roster's order. */
+export function listMembers(directory: Directory): readonly Entry[] {
+  const accounts = [directory.deployment.launcher, ...(directory.roster?.members ?? [])];
+  return [...new Set(accounts.flatMap((account) => findEntry(directory, account) ?? []))];
+}
+
+/** The entries of accounts that haven't been admitted. */
+export function listStrangers(directory: Directory): readonly Entry[] {
+  const members = listMembers(directory);
+  return directory.entries.filter((entry) => !members.includes(entry));
+}
+
+/**
+ * Lists the members' URLs of one kind. A member can't point others at their own machine, or at a host without TLS,
+ * unless they already use such a relay.
+ */
+export function listUrls(
+  directory: Directory,
+  kind: "server" | "dataProviderUrl",
+  relays: readonly string[],
+): readonly string[] {
+  const lacksTls = (url: string): boolean => url.startsWith("http:") && !isLoopbackUrl(url);
+  const isAllowed = (url: string): boolean => {
+    if (isLoopbackUrl(url)) return relays.every(isLoopbackUrl);
+    return !lacksTls(url) || relays.some(lacksTls);
+  };
+  return [...new Set(listMembers(directory).flatMap((entry) => entry[kind] ?? []))].filter(isAllowed);
+}

@@ -1,0 +1,89 @@
+// What a state folder keeps of a market that it launched or joined.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { type Address, addressSetting, FatalError } from "@quorate/core";
+import * as z from "zod";
+import type { Context } from "../framework/context.ts";
+import { readJsonFile } from "../input/json-file.ts";
+import type { WebOptions } from "../network/file.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
+import { type Directory, directorySchema } from "./directory.ts";
+
+type Place = Pick<Context, "home" | "network">;
+
+/** This member's own choices. */
+export type Membership = {
+  /** The public URL of its server. */
+  readonly server?: string | undefined;
+  readonly web?: WebOptions | undefined;
+  readonly dataProviderUrl?: string | undefined;
+  /** The account whose entry its server keeps published. */
+  readonly account?: Address | undefined;
+  /** The sequence of a roster that the user declined. */
+  readonly declined?: number | undefined;
+};
+
+const membershipSchema: z.ZodType<Membership, unknown> = z.object({
+  version: z.literal(1),
+  server: z.string().optional(),
+  web: z
+    .object({
+      publicRpc: z.array(z.string()).optional(),
+      walletconnectProject: z.string().optional(),
+      frameAncestor: z.array(z.string()).optional(),
+      paymaster: z.string().optional(),
+    })
+    .optional(),
+  dataProviderUrl: z.string().optional(),
+  account: addressSetting.optional(),
+  declined: z.int().optional(),
+});
+
+export function getMarketFolder({ home, network }: Place): string {
+  return join(home, "markets", network().name);
+}
+
+/** The selected network's directory, unless the network was added by hand. */
+export function findDirectory(place: Place): Directory | undefined {
+  return read(place, "directory.json", directorySchema);
+}
+
+/** @throws FatalError `USAGE_NETWORK` if the selected network was neither launched nor joined. */
+export function readDirectory(place: Place): Directory {
+  const directory = findDirectory(place);
+  if (directory !== undefined) return directory;
+
+  const { name } = place.network();
+  throw new FatalError(
+    "USAGE_NETWORK",
+    `Network "${name}" has no link. Run quorate join LINK, or quorate launch ${name} if you deployed it.`,
+  );
+}
+
+export function writeDirectory(place: Place, directory: Directory): void {
+  write(place, "directory.json", directory);
+}
+
+export function readMembership(place: Place): Membership {
+  return read(place, "membership.json", membershipSchema) ?? {};
+}
+
+export function updateMembership(place: Place, changes: Membership): void {
+  write(place, "membership.json", { version: 1, ...readMembership(place), ...changes });
+}
+
+function read<T>(place: Place, name: string, schema: z.ZodType<T, unknown>): T | undefined {
+  const file = join(getMarketFolder(place), name);
+  if (!existsSync(file)) return undefined;
+
+  const { data } = schema.safeParse(readJsonFile(file, "file of your market"));
+  if (data !== undefined) return data;
+  throw new FatalError(
+    "CONFIG_INVALID",
+    `${file} is damaged, or from a newer version. Upgrade, or move it away and run quorate join LINK again.`,
+  );
+}
+
+function write(place: Place, name: string, value: object): void {
+  safeWriteFile(join(getMarketFolder(place), name), `${JSON.stringify(value, null, 2)}\n`);
+}

@@ -1,0 +1,169 @@
+import { formatGasMoney } from "@quorate/chain";
+import { type Address, FatalError } from "@quorate/core";
+import { type FoundingProvider, sendGasMoney } from "@quorate/sdk";
+import { getAddress, isAddressEqual } from "viem";
+import { payShortfall } from "../chain/pay-once.ts";
+import {
+  type Directory,
+  type Entry,
+  findEntry,
+  listStrangers,
+  MAX_MEMBERS,
+  type Roster,
+  signStatement,
+} from "../directory/directory.ts";
+import { adoptFounders } from "../directory/founders.ts";
+import { readDirectory } from "../directory/store.ts";
+import { addStatements, syncDirectory } from "../directory/sync.ts";
+import type { Context } from "../framework/context.ts";
+import { parseAddress, roundUp } from "../input/units.ts";
+import { confirm } from "../job/panel.ts";
+import { describeFounders, parseFounders } from "../network/founders.ts";
+import { canAsk } from "../network/plan.ts";
+import { requireLauncher } from "./launch.ts";
+import { fillWallet, hasTestMoney, MEMBER_GAS } from "./test-money.ts";
+
+export type AdmitOptions = { readonly remove?: readonly string[]; readonly yes?: boolean };
+
+export type Candidate = Pick<Entry, "signer" | "name" | "roles" | "server" | "dataProviderUrl"> & {
+  /** Whether the launcher typed the name. */
+  readonly isNamed?: boolean;
+};
+
+type Lists = Pick<Roster, "founders" | "members">;
+
+/** `quorate network admit`: signs and publishes the founders' list. On a testnet, it also gives the members gas. */
+export async function admit(context: Context, named: readonly string[], options: AdmitOptions): Promise<void> {
+  const { output } = context;
+  readDirectory(context);
+  requireLauncher(context);
+  await syncDirectory(context);
+
+  const directory = readDirectory(context);
+  const removed = (options.remove ?? []).map((text) => parseAddress(text, "--remove"));
+  const isExplicit = named.length + removed.length > 0;
+  const candidates = isExplicit ? named.map((text) => parseCandidate(directory, text)) : listCandidates(directory);
+  for (const candidate of candidates) output.step(describeCandidate(candidate));
+  for (const account of removed) output.step(`${account}  is removed`);
+
+  const lists = changeLists(directory.roster ?? { founders: [], members: [] }, candidates, removed);
+  if (candidates.length + removed.length > 0) {
+    await confirmLists(context, isExplicit, options);
+    const roster = await signStatement(directory.deployment, await context.messageSigner(), lists, directory.roster);
+    await addStatements(context, { roster, entries: [] });
+    await adoptFounders(context, lists.founders);
+  } else {
+    output.step("nobody new has joined");
+  }
+
+  if ((await syncDirectory(context)) === 0)
+    output.warn("No server has the list yet. Start yours, and run this command again.");
+  if (hasTestMoney(context.network().network.chainId)) await fundMembers(context, lists.members);
+
+  output.result(lists, [
+    ...describeFounders({ foundingProviders: lists.founders }),
+    `Admitted members: ${lists.members.length}. Each confirms the founders when joining, or in quorate network check.`,
+  ]);
+}
+
+/** Strangers, and members who have become providers. */
+function listCandidates(directory: Directory): readonly Candidate[] {
+  const strangers = listStrangers(directory);
+  const isFounder = (account: Address): boolean =>
+    directory.roster?.founders.some(({ provider }) => isAddressEqual(provider, account)) === true;
+  return directory.entries.filter(
+    (entry) => strangers.includes(entry) || (entry.roles.includes("provider") && !isFounder(entry.signer)),
+  );
+}
+
+function parseCandidate(directory: Directory, text: string): Candidate {
+  if (text.includes("=")) {
+    const [{ provider, name }] = parseFounders([text]) as [FoundingProvider];
+    return { ...findEntry(directory, provider), signer: provider, name, roles: ["provider"], isNamed: true };
+  }
+
+  const signer = parseAddress(text, "The member");
+  return findEntry(directory, signer) ?? { signer, roles: [] };
+}
+
+/** Anyone can choose any name, so it comes last, where it can't pass for another column. */
+function describeCandidate({ signer, roles, server, dataProviderUrl, name = "" }: Candidate): string {
+  const titles = roles.map((role) => (role === "provider" ? "founding provider" : role.replace("-", " ")));
+  const facts = [...titles, dataProviderUrl, server && `server ${server}`].filter(Boolean);
+  return `${signer}  ${facts.join(", ") || "hasn't joined, so no founder"}  ${name}`.trimEnd();
+}
+
+/**
+ * Applies a change to the roster.
+ *
+ * @throws FatalError `USAGE_NETWORK`
+ */
+export function changeLists(before: Lists, candidates: readonly Candidate[], removed: readonly Address[]): Lists {
+  const members = new Set(before.members.map((member) => getAddress(member)));
+  const founders = new Map(before.founders.map(({ provider, name }) => [getAddress(provider), name]));
+  const refuse = (message: string): FatalError => new FatalError("USAGE_NETWORK", `${message} Nothing was changed.`);
+
+  for (const account of removed) {
+    if (!members.delete(account)) throw refuse(`${account} hasn't been admitted.`);
+    founders.delete(account);
+  }
+
+  for (const { signer: claimed, roles, name, isNamed } of candidates) {
+    const signer = getAddress(claimed);
+    members.add(signer);
+    if (!roles.includes("provider") || (founders.has(signer) && !isNamed)) continue;
+
+    const isTaken = [...founders.values()].some((other) => other.toLowerCase() === name?.toLowerCase());
+    if (name === undefined || (isTaken && !isNamed))
+      throw refuse(`${signer} has no name of its own, and may be an impostor. Name whom you admit, as "NAME=ADDRESS".`);
+    founders.set(signer, name);
+  }
+
+  if (members.size > MAX_MEMBERS)
+    throw refuse(`The list holds ${MAX_MEMBERS} members. Others can take part without it.`);
+  return { founders: [...founders].map(([provider, name]) => ({ provider, name })), members: [...members] };
+}
+
+/** Anyone can join, so a script has to say whom it means. */
+async function confirmLists(context: Context, isExplicit: boolean, { yes }: AdmitOptions): Promise<void> {
+  if (isExplicit && yes === true) return;
+  if (!canAsk(context))
+    throw new FatalError(
+      "USAGE_CONFIRM",
+      `Anyone can join, so name whom you admit: ${context.next("network admit ADDRESS… --yes")}`,
+    );
+
+  const gas = hasTestMoney(context.network().network.chainId) ? ", and send test gas to those who have none" : "";
+  const refusal = `Nothing was changed. To admit only some: ${context.next("network admit ADDRESS…")}`;
+  await confirm(context, `Check these addresses with their owners. Sign the list${gas}?`, refusal, {});
+}
+
+/** Gives gas to each member who never had any, and tokens to those who don't mint their own. */
+async function fundMembers(context: Context, members: readonly Address[]): Promise<void> {
+  const node = await context.publicClient();
+  const amount = roundUp(MEMBER_GAS * (await node.getGasPrice()));
+  const format = (wei: bigint): string => formatGasMoney(context.network().network.chainId, wei);
+
+  for (const account of members) {
+    if ((await node.getTransactionCount({ address: account })) > 0) continue;
+    const getMissing = async (): Promise<bigint> => ((await node.getBalance({ address: account })) > 0n ? 0n : amount);
+
+    if ((await getMissing()) > 0n) {
+      // A hundredth is kept for the transfer's own fee.
+      if ((await node.getBalance({ address: context.address() })) < amount + amount / 100n) {
+        context.output.warn(`You can't spare ${format(amount)} for ${account}. It needs a faucet, or you do.`);
+        continue;
+      }
+
+      const client = await context.signer();
+      await payShortfall(context, client, ["gas", account], getMissing, async (wei, hooks) => {
+        const { hash } = await sendGasMoney(client, { account, amount: wei, ...hooks });
+        return hash;
+      });
+      context.output.step(`sent ${format(amount)} to ${account}`);
+    }
+
+    const roles = findEntry(readDirectory(context), account)?.roles ?? [];
+    if (roles.every((role) => role === "requester")) await fillWallet(context, account);
+  }
+}

@@ -1,0 +1,92 @@
+import { FatalError } from "@quorate/core";
+import { parseNetworkFile } from "@quorate/sdk";
+import { isAddressEqual } from "viem";
+import type { Deployment } from "../directory/directory.ts";
+import { getFingerprint, parseLink } from "../directory/link.ts";
+import { findDirectory, writeDirectory } from "../directory/store.ts";
+import { addStatements, fetchDirectory, syncDirectory } from "../directory/sync.ts";
+import { type Context, reloadContext } from "../framework/context.ts";
+import { confirm } from "../job/panel.ts";
+import { describeKeys } from "../network/ceremony.ts";
+import { canAsk, getChainName } from "../network/plan.ts";
+import { addNetwork, type NetworkOptions } from "../network/settings.ts";
+import { ask } from "../server/guided-setup.ts";
+import { checkRoleOptions, type RoleOptions, requireOneMarket, takeRole } from "./roles.ts";
+
+export type JoinOptions = RoleOptions & Pick<NetworkOptions, "rpc" | "agreement">;
+
+/** `quorate join`: adds a link's market, and sets up a role in it. A rerun does whatever is missing. */
+export async function join(typed: Context, link: string, options: JoinOptions): Promise<void> {
+  const { server, fingerprint } = parseLink(link);
+  checkRoleOptions(options);
+
+  const offered = await fetchDirectory(server, typed.signal);
+  const { deployment } = offered;
+  if (getFingerprint(deployment) !== fingerprint)
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `${server} serves another deployment than the link names. Nothing was changed. ` +
+        "Ask a member you trust for the current link.",
+    );
+
+  const context = await addMarket(typed, server, deployment, options);
+  writeDirectory(context, { version: 1, entries: [], ...findDirectory(context), deployment });
+  await addStatements(context, offered);
+  await syncDirectory(context);
+
+  await takeRole(reloadContext(context), options);
+}
+
+/** Saves the network, once the member's own endpoints have confirmed its contracts. */
+async function addMarket(
+  typed: Context,
+  server: string,
+  deployment: Deployment,
+  options: JoinOptions,
+): Promise<Context> {
+  const { output, config } = typed;
+  // Whatever a deployment claims, endpoints and founders are the member's choice.
+  const { rpc: _rpc, foundingProviders: _founders, ...file } = parseNetworkFile(deployment.network);
+  const isThisMarket = ([, { chainId, market }]: [string, typeof file]): boolean =>
+    chainId === file.chainId && isAddressEqual(market, file.market);
+  const [knownName] = Object.entries(config.networks).find(isThisMarket) ?? [];
+
+  const name = typed.options.network ?? knownName ?? deployment.name;
+  const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
+  if (saved !== undefined && !isThisMarket([name, saved]))
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `Your network "${name}" is another market. Name this one with --network NAME.`,
+    );
+  requireOneMarket(typed, name);
+
+  output.step(`market ${file.market} on ${getChainName(file)}, launched by ${deployment.launcher}`);
+  for (const line of await describeKeys(file)) output.step(line);
+  if (saved !== undefined) await confirmChange(reloadContext(typed, { network: name }), deployment, options);
+
+  const question = `Your own RPC URLs for ${getChainName(file)}, ideally two or three`;
+  const rpc = options.rpc ?? saved?.rpc ?? (await ask(typed, question, "--rpc")).split(/,?\s+|,(?=http)/);
+  const relays = [...new Set([...(saved?.relays ?? []), server])];
+  await addNetwork(typed, name, { file: server, content: { ...file, relays }, rpc, agreement: options.agreement });
+
+  const isDefault = reloadContext(typed).config.network === name;
+  return reloadContext(typed, isDefault ? {} : { network: name });
+}
+
+/** Anyone can make a link that names a known market together with their own verifiers. */
+async function confirmChange(context: Context, deployment: Deployment, options: JoinOptions): Promise<void> {
+  const { name } = context.network();
+  const known = findDirectory(context)?.deployment;
+  if (known !== undefined && getFingerprint(known) === getFingerprint(deployment)) return;
+  if (known !== undefined && !isAddressEqual(known.launcher, deployment.launcher))
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `Your network "${name}" was launched by ${known.launcher}, but this link names another account. Nothing was changed.`,
+    );
+
+  const change = `This link replaces the contracts, tokens and verification keys of your network "${name}".`;
+  if (options.yes !== true && !canAsk(context))
+    throw new FatalError("USAGE_CONFIRM", `${change} Add --yes to confirm.`);
+  context.output.warn(change);
+  await confirm(context, "Do you trust whoever sent it?", "Nothing was changed.", options);
+}

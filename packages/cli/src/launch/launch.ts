@@ -1,0 +1,115 @@
+import { existsSync } from "node:fs";
+import { formatGasMoney } from "@quorate/chain";
+import { FatalError, isLoopbackUrl, shellWord } from "@quorate/core";
+import { isAddressEqual } from "viem";
+import { type Deployment, signStatement } from "../directory/directory.ts";
+import { formatLink, parseOrigin } from "../directory/link.ts";
+import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
+import { addStatements } from "../directory/sync.ts";
+import { type Context, reloadContext } from "../framework/context.ts";
+import { roundUp } from "../input/units.ts";
+import { chooseKeys, describeKeys } from "../network/ceremony.ts";
+import { deployMarket } from "../network/deploy.ts";
+import { buildNetworkFile } from "../network/file.ts";
+import { type DeployOptions, getChainName, makePlan } from "../network/plan.ts";
+import { parseNetworkName } from "../network/settings.ts";
+import { ask } from "../server/guided-setup.ts";
+import { describeComposeUp, getComposeFolder, writeCompose } from "./compose.ts";
+import { choosePublicRpc } from "./public-rpc.ts";
+import { DEFAULT_SERVER, setUpServer } from "./serve.ts";
+import { getTestTokenCode, hasTestMoney, MEMBER_GAS, waitForGas } from "./test-money.ts";
+
+export type LaunchOptions = Omit<DeployOptions, "relay" | "foundingProvider" | "startRelay" | "out"> & {
+  readonly url?: string;
+};
+
+/** Three providers, a data provider and a requester. */
+const USUAL_MEMBERS = 5n;
+
+/** `quorate launch`: deploys a market and prepares its first server. A rerun does whatever is missing. */
+export async function launch(typed: Context, named: string, options: LaunchOptions): Promise<void> {
+  const name = parseNetworkName(named);
+  const existing = Object.hasOwn(typed.config.networks, name) ? reloadContext(typed, { network: name }) : undefined;
+  const saved = existing && readMembership(existing);
+  if (existing !== undefined) requireLauncher(existing);
+
+  const answer =
+    options.url ?? saved?.server ?? (await ask(typed, "Public URL of your server", "--url", DEFAULT_SERVER));
+  const url = parseOrigin(answer, "--url");
+  const relay = [...new Set([...(existing?.network().network.relays ?? []), url])];
+  const answers = { ...options, relay, startRelay: "", ceremony: "" };
+  const plan = await makePlan(typed, name, answers, (chainId) =>
+    hasTestMoney(chainId) ? getTestTokenCode() : undefined,
+  );
+  const publicRpc = choosePublicRpc(plan.draft, options.publicRpc ?? saved?.web?.publicRpc);
+
+  const keepsKeys = options.ceremony === undefined && plan.draft.queryMarket !== undefined;
+  const ceremony = keepsKeys ? undefined : await chooseKeys(plan.draft.chainId, options.ceremony);
+  const onShortfall = typed.output.json ? undefined : askForGas;
+  await deployMarket(typed, { ...plan, ceremony }, { yes: options.yes, onShortfall });
+
+  const context = reloadContext(typed, { network: name });
+  const deployment = await createDirectory(context);
+  await setUpServer(context, { url, publicRpc });
+  const compose = getComposeFolder(context);
+  if (!existsSync(compose)) await writeCompose(context, compose);
+
+  const { network } = context.network();
+  const link = formatLink(url, deployment);
+  if (isLoopbackUrl(url))
+    context.output.warn("Only this machine can reach your server. Choose another URL with --url.");
+  context.output.result({ name, link, compose, ...buildNetworkFile(network, publicRpc) }, [
+    `Your market is on ${getChainName(network)} at ${network.market}.`,
+    ...(network.queryMarket === undefined
+      ? ["It takes jobs. For queries, hold a quorate ceremony, and run this command again with --ceremony FOLDER."]
+      : ["It takes jobs and queries.", ...(await describeKeys(network))]),
+    `1. Start your server: ${describeComposeUp(compose)}`,
+    `   Or without Docker: ${context.next("serve")}`,
+    `2. Members join with: quorate join ${shellWord(link)}`,
+    `3. Name the founders among them: ${context.next("network admit")}`,
+  ]);
+}
+
+/** @throws FatalError `USAGE_WRONG_KEY` if another account launched the selected network. */
+export function requireLauncher(context: Context): void {
+  const launcher = findDirectory(context)?.deployment.launcher;
+  if (launcher === undefined || isAddressEqual(launcher, context.address())) return;
+  throw new FatalError(
+    "USAGE_WRONG_KEY",
+    `Network "${context.network().name}" was launched by ${launcher}, and your key is ${context.address()}. ` +
+      "If that account is yours, name it with --account.",
+  );
+}
+
+async function askForGas(context: Context, shortfall: bigint): Promise<void> {
+  const { network } = context.network();
+  const node = await context.publicClient();
+  const address = context.address();
+  const [balance, price] = await Promise.all([node.getBalance({ address }), node.getGasPrice()]);
+  const format = (wei: bigint): string => formatGasMoney(network.chainId, roundUp(wei));
+
+  context.output.step(`send at least ${format(shortfall)} to your account ${address} on ${getChainName(network)}`);
+  if (hasTestMoney(network.chainId)) {
+    const total = shortfall + USUAL_MEMBERS * MEMBER_GAS * price;
+    context.output.step(`with ${format(total)} from a faucet, you can also give ${USUAL_MEMBERS} members their gas`);
+  }
+  await waitForGas(context, balance + 1n);
+}
+
+async function createDirectory(context: Context): Promise<Deployment> {
+  const { name, network } = context.network();
+  const { foundingProviders: founders = [] } = network;
+  const pinned = buildNetworkFile({ ...network, relays: [], foundingProviders: undefined }, undefined);
+  const deployment = { name, launcher: context.address(), network: JSON.parse(JSON.stringify(pinned)) };
+
+  const known = findDirectory(context);
+  writeDirectory(context, { version: 1, entries: [], ...known, deployment });
+
+  // A market from `network deploy` may have founders already.
+  if (known?.roster === undefined && founders.length > 0) {
+    const body = { founders, members: founders.map(({ provider }) => provider) };
+    const roster = await signStatement(deployment, await context.messageSigner(), body, undefined);
+    await addStatements(context, { roster, entries: [] });
+  }
+  return deployment;
+}

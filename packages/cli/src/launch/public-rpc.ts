@@ -1,0 +1,51 @@
+import { FatalError, isLoopbackUrl } from "@quorate/core";
+import {
+  arbitrum,
+  arbitrumSepolia,
+  base,
+  baseSepolia,
+  gnosis,
+  gnosisChiado,
+  hoodi,
+  mainnet,
+  optimism,
+  optimismSepolia,
+  polygon,
+  polygonAmoy,
+  sepolia,
+} from "viem/chains";
+import { isLocal, type Network } from "../state/config.ts";
+
+const CHAINS = [
+  arbitrum,
+  arbitrumSepolia,
+  base,
+  baseSepolia,
+  gnosis,
+  gnosisChiado,
+  hoodi,
+  mainnet,
+  optimism,
+  optimismSepolia,
+  polygon,
+  polygonAmoy,
+  sepolia,
+];
+
+/**
+ * The endpoints that the web app's visitors use. The operator's own stay private, since they often contain an API key.
+ *
+ * @throws FatalError `USAGE_NETWORK`
+ */
+export function choosePublicRpc(network: Network, given: readonly string[] | undefined): readonly string[] {
+  if (given !== undefined) return given;
+  if (isLocal(network) && network.rpc.every(isLoopbackUrl)) return network.rpc;
+
+  const known = CHAINS.find(({ id }) => id === network.chainId);
+  // A node on this machine may be a rehearsal, whose contracts the public chain doesn't have.
+  if (known !== undefined && !network.rpc.every(isLoopbackUrl)) return known.rpcUrls.default.http;
+  throw new FatalError(
+    "USAGE_NETWORK",
+    "The web app needs a node that every visitor may use and see. Name it with --public-rpc URL.",
+  );
+}

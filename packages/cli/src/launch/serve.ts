@@ -1,0 +1,91 @@
+import { isLoopbackUrl } from "@quorate/core";
+import { isAddressEqual } from "viem";
+import { runRelay } from "../commands/relay.ts";
+import { listMembers } from "../directory/directory.ts";
+import { formatLink, parseOrigin } from "../directory/link.ts";
+import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
+import { syncDirectory, updateEntry } from "../directory/sync.ts";
+import { type Context, reloadContext } from "../framework/context.ts";
+import { omitUndefined } from "../framework/omit-undefined.ts";
+import { parsePort } from "../input/ports.ts";
+import { buildWebConfig, requireUrls, type WebOptions } from "../network/file.ts";
+import { fetchKeyFiles } from "../network/key-files.ts";
+import { ask } from "../server/guided-setup.ts";
+import { readRelaySettings, relaySettingsFile } from "../server/relay-settings.ts";
+import { safeWriteFile } from "../state/atomic-write.ts";
+import { choosePublicRpc } from "./public-rpc.ts";
+
+export type ServeOptions = WebOptions & {
+  readonly url?: string;
+  readonly host?: string;
+  readonly port?: string | undefined;
+};
+
+const DEFAULT_PORT = 7_400;
+export const DEFAULT_SERVER = "http://127.0.0.1:7400";
+
+/** `quorate serve`: runs a relay with the web app, the network file and the proving keys. */
+export async function serve(context: Context, options: ServeOptions): Promise<void> {
+  const { output } = context;
+  const { deployment } = readDirectory(context);
+  const saved = readMembership(context).server;
+  const url = parseOrigin(options.url ?? saved ?? (await ask(context, "Public URL of your server", "--url")), "--url");
+
+  if (saved === undefined || Object.keys(options).length > 0) {
+    await syncDirectory(context);
+    await setUpServer(reloadContext(context), { ...options, url });
+  }
+  await fetchKeyFiles(context, context.network().network.relays).catch((error: Error) => {
+    context.signal.throwIfAborted();
+    output.warn(`Your server has no proving keys to hand out. ${error.message}`);
+  });
+
+  const link = formatLink(url, deployment);
+  await runRelay(reloadContext(context), {}, (listening) => {
+    output.result({ url, link, listening }, [
+      `Serving the relay and the web app at ${listening}. Press Ctrl-C to stop.`,
+      ...(url.startsWith("https:") ? [`Your TLS proxy has to pass ${url} on to it.`] : []),
+      `Members join with: quorate join ${link}`,
+      isAdmitted(context)
+        ? "Those who have joined start using it by themselves."
+        : "Those who have joined use it once the launcher admits you, or once they join again with this link.",
+    ]);
+  });
+}
+
+/** Saves a server's settings, and lists its URL in the market's directory. */
+export async function setUpServer(context: Context, options: ServeOptions & { readonly url: string }): Promise<void> {
+  const { url, host, port, ...given } = options;
+  const saved = readMembership(context);
+  requireUrls(given.publicRpc, "--public-rpc");
+  const publicRpc = choosePublicRpc(context.network().network, given.publicRpc ?? saved.web?.publicRpc);
+  const web = { ...saved.web, ...given, publicRpc };
+  await buildWebConfig(context, web);
+
+  const known = readRelaySettings(context.home, undefined);
+  const listener =
+    saved.server === url ? {} : getListener(url, saved.server === undefined ? known : { port: known.port });
+  const chosen = omitUndefined({
+    host,
+    port: port === undefined ? undefined : parsePort(context.output, port, "--port"),
+  });
+
+  await updateEntry(context, { server: url });
+  safeWriteFile(relaySettingsFile(context.home), `${JSON.stringify({ ...known, ...listener, ...chosen }, null, 2)}\n`);
+  updateMembership(context, { server: url, web });
+}
+
+/** An HTTPS URL belongs to a proxy in front. Any other is the server's own. */
+function getListener(url: string, known: Readonly<Record<string, unknown>>): object {
+  const { protocol, hostname, port } = new URL(url);
+  if (protocol === "https:")
+    return { host: known.host ?? "127.0.0.1", port: known.port ?? DEFAULT_PORT, trustProxy: known.trustProxy || 1 };
+
+  const host = isLoopbackUrl(url) ? hostname.replace(/[[\]]/g, "") : "0.0.0.0";
+  return { host, port: Number(port || 80), trustProxy: 0 };
+}
+
+function isAdmitted(context: Context): boolean {
+  const { account } = readMembership(context);
+  return listMembers(readDirectory(context)).some(({ signer }) => account && isAddressEqual(signer, account));
+}

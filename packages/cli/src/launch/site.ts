@@ -1,0 +1,102 @@
+// What a market's server adds to its relay: the directory, the network file, the proving keys and the web app.
+import { randomBytes } from "node:crypto";
+import type { RequestListener } from "node:http";
+import { createRateLimiter, createSourceResolver, limitCalls } from "@quorate/service";
+import express, { type ErrorRequestHandler, type RequestHandler } from "express";
+import { listUrls, updateSchema } from "../directory/directory.ts";
+import { readDirectory, readMembership } from "../directory/store.ts";
+import { addStatements, DIRECTORY_PATH, followDirectory } from "../directory/sync.ts";
+import { type Context, createContext, reloadContext } from "../framework/context.ts";
+import { buildNetworkFile, buildWebConfig, loadWeb } from "../network/file.ts";
+import { listKeyFiles } from "../network/key-files.ts";
+
+export type Site = {
+  middleware(relay: RequestListener): RequestListener;
+  /** Keeps up with the other servers until the command is stopped. */
+  follow(): Promise<void>;
+};
+
+const RELAY_PATHS = /^\/(v1\/|ipfs\/|(health|ready|metrics)\b)/;
+
+/** Per client and minute. */
+const LIMITS = { reads: 3_000, updates: 60, keys: 30 };
+
+export async function createSite(typed: Context, trustProxy: number): Promise<Site> {
+  // The default network may change while the server runs.
+  const context = reloadContext(typed, { network: typed.network().name });
+  const { createWebHandler, parseSiteConfig } = await loadWeb();
+  const keys = await listKeyFiles(context);
+  const load = async () => {
+    const { config, ...files } = await readFiles(context);
+    return { ...files, config: parseSiteConfig(config) };
+  };
+  let files = await load();
+  const reload = async (): Promise<void> => {
+    files = await load();
+  };
+
+  const app = express().disable("x-powered-by").set("trust proxy", trustProxy);
+  app.use(limit(LIMITS.reads));
+  app.get([DIRECTORY_PATH, "/network.json"], ({ path }, response) => {
+    response.set({ "Cache-Control": "no-store", "Access-Control-Allow-Origin": "*" });
+    response.json(path === DIRECTORY_PATH ? files.directory : files.network);
+  });
+  app.post(DIRECTORY_PATH, limit(LIMITS.updates), express.json({ limit: "64kb" }), async ({ body }, response) => {
+    const { data: update } = updateSchema.safeParse(body);
+    if (update === undefined) return void response.sendStatus(400);
+
+    await addStatements(context, update);
+    await reload();
+    response.sendStatus(204);
+  });
+  app.get("/keys/:name", limit(LIMITS.keys), ({ params }, response) => {
+    const file = keys.get(String(params.name));
+    if (file === undefined) return void response.sendStatus(404);
+    response.sendFile(file, { dotfiles: "allow" });
+  });
+  app.get("/join/:fingerprint", (_, response) => response.redirect("/"));
+  app.use(createWebHandler(() => files.config));
+  app.use(hideError);
+
+  return {
+    follow: () => followDirectory(context, reload),
+    middleware: (relay) => (request, response) =>
+      (RELAY_PATHS.test(request.url ?? "") ? relay : app)(request, response),
+  };
+}
+
+/** The files name the launcher's founders, whom each reader confirms for themselves. */
+async function readFiles(context: Context): Promise<Readonly<Record<"directory" | "network" | "config", object>>> {
+  const directory = readDirectory(context);
+  const { server, web = {} } = readMembership(context);
+  const { name, network: own } = reloadContext(context).network();
+
+  const relays = [...new Set([...(server === undefined ? [] : [server]), ...own.relays])];
+  const network = { ...own, relays, foundingProviders: directory.roster?.founders };
+  const domains = listUrls(directory, "dataProviderUrl", own.relays);
+
+  // The warnings were shown when the server was set up.
+  const quiet = { ...context.output, warn: () => {} };
+  const published = {
+    ...createContext(context.options, quiet, context.signal, { name, network }),
+    reader: context.reader,
+  };
+  const config = await buildWebConfig(published, web, domains);
+  return { directory, config, network: buildNetworkFile(network, web.publicRpc) };
+}
+
+function limit(perMinute: number): RequestHandler {
+  const limiter = createRateLimiter(perMinute);
+  const getSource = createSourceResolver(randomBytes(32));
+  return limitCalls(
+    () => limiter,
+    getSource,
+    (response, message) => response.writeHead(429).end(message),
+  );
+}
+
+/** Express would send the stack trace. */
+const hideError: ErrorRequestHandler = (error: { readonly status?: number }, _request, response, next) => {
+  if (response.headersSent) next(error);
+  else response.sendStatus(error.status ?? 500);
+};

@@ -1,0 +1,38 @@
+import { readFileSync } from "node:fs";
+import { type Address, decodeText } from "@quorate/core";
+import type { FoundingProvider } from "@quorate/sdk";
+import { parsePolicy, setJsonValue } from "@quorate/service";
+import { isAddressEqual } from "viem";
+import { safeWriteFile } from "../state/atomic-write.ts";
+import { loadAgent } from "./agent-config.ts";
+import { getFirstPanelPolicy } from "./panel.ts";
+import { policyFile, readProvider } from "./settings.ts";
+
+/** Adds confirmed founders to the policy's `panel.known`, and removes former ones. The operator's own entries stay. */
+export async function updateKnown(
+  home: string,
+  founders: readonly FoundingProvider[],
+  dropped: readonly FoundingProvider[],
+): Promise<void> {
+  const file = policyFile(home);
+  const text = decodeText(readFileSync(file));
+  const { panel } = parsePolicy(text, file, (await loadAgent()).policySchema);
+
+  const listed = panel.known.flatMap(({ organization: name, providers }) =>
+    providers.map((provider) => ({ provider, name })),
+  );
+  const kept = listed.filter(({ provider }) => !includes(dropped, provider));
+  const decided = [...kept, ...panel.deny.map((provider) => ({ provider }))];
+  const added = founders.filter(({ provider }) => !includes(decided, provider));
+  if (added.length === 0 && kept.length === listed.length) return;
+
+  const next = getFirstPanelPolicy({ foundingProviders: [...kept, ...added] }, readProvider(home).provider);
+  // Accepting strangers is only a choice for an operator who knew someone.
+  const unknown = listed.length === 0 && next.known.length > 0 ? next.unknown : panel.unknown;
+  const withKnown = setJsonValue(text, ["panel", "known"], next.known);
+  safeWriteFile(file, setJsonValue(withKnown, ["panel", "unknown"], unknown));
+}
+
+function includes(list: readonly { readonly provider: Address }[], account: Address): boolean {
+  return list.some(({ provider }) => isAddressEqual(provider, account));
+}
