@@ -10,6 +10,7 @@ import { type CheckedAccepts, checkAccepts, type VerifyReceiptParameters } from 
 import { address, decimalBelow, fieldElement, hash32, parseWith, toJson, word } from "./internal/json.ts";
 import { readContract } from "./internal/read-contract.ts";
 import { isSignedBy } from "./internal/signature.ts";
+import { findKeyRisk } from "./key-risk.ts";
 import { contextOf, keyHashOf, NONCE_BITS, openCipher, queryOf, SECRET_BITS } from "./query.ts";
 import {
   type Circuit,
@@ -22,7 +23,7 @@ import {
 } from "./statement.ts";
 import { judgeReceipt, type ReceiptFacts, type ReceiptJudgment, type ValidFacts } from "./verdict.ts";
 import { verificationKeyFor } from "./verifiers.ts";
-import { type ProofWords, type Signals, verifyProof } from "./verify.ts";
+import { type ProofWords, type Signals, verificationKeyOf, verifyProof } from "./verify.ts";
 
 /** A shareable answer: the question, the answer key and the proof. Nothing in it identifies the subject's record. */
 export type Receipt = {
@@ -165,9 +166,9 @@ const CLOCK_TOLERANCE_S = 86_400;
  * Verifies a receipt from {@link parseReceipt} against a relying party's criteria.
  *
  * @throws FatalError `ACCEPTS_INVALID` for invalid parameters; `RECEIPT_MARKET`, `_PROVIDER`, `_VERIFIER`,
- *   `_STATEMENT`, `_VACUOUS`, `_PERSON`, `_STALE`, `_QUERY`, `_ANSWER`, `_PROOF`, `_CHALLENGE`, and from the chain
- *   `_UNANSWERED`, `_CIPHER`, `_NULLIFIER`, `_DATASET`, `_ROOT`, `_CODE`; `NODE_OF_OTHER_CHAIN`. The client's errors
- *   are passed through.
+ *   `_STATEMENT`, `_VACUOUS`, `_PERSON`, `_STALE`, `_QUERY`, `_ANSWER`, `_PROOF`, `_TEST_KEYS`, `_CHALLENGE`, and from
+ *   the chain `_UNANSWERED`, `_CIPHER`, `_NULLIFIER`, `_DATASET`, `_ROOT`, `_CODE`; `NODE_OF_OTHER_CHAIN`. The client's
+ *   errors are passed through.
  */
 export async function verifyReceipt(
   receipt: Receipt,
@@ -185,11 +186,22 @@ export async function verifyReceipt(
   if (!(await verifyProof(receipt.circuit, receipt.proof, signals, key))) {
     throw refused("PROOF", "its proof does not verify");
   }
+
+  // Without a key for its verifier, the proof was verified with the test keys.
+  const keyRisk = findKeyRisk(receipt, { [receipt.circuit]: key ?? verificationKeyOf(receipt.circuit) });
+  if (keyRisk === "test-keys" && parameters.testKeys !== true) {
+    throw refused(
+      "TEST_KEYS",
+      "it uses test keys, so it can be forged. To accept it for a test, pass --accept-test-keys or testKeys: true",
+    );
+  }
+
   await checkChallenge(receipt, parameters);
   const root =
     parameters.client === undefined ? undefined : await checkChain(receipt, query, parameters.client, parameters);
   const askerPresent = parameters.challenge !== undefined;
-  const facts = listFacts(receipt, accepts, { answer, chain: root === undefined ? "not-asked" : "confirmed" });
+  const chain = root === undefined ? "not-asked" : "confirmed";
+  const facts = listFacts(receipt, accepts, { answer, chain, ...(keyRisk && { keyRisk }) });
   const { verdict, isYes } = judgeReceipt(facts);
   return {
     ok: accepts.missing.length === 0,
@@ -210,7 +222,7 @@ export async function verifyReceipt(
 function listFacts(
   receipt: Receipt,
   { statement, person, missing }: CheckedAccepts,
-  found: { readonly answer: boolean; readonly chain: "confirmed" | "not-asked" },
+  found: Pick<ValidFacts, "answer" | "chain" | "keyRisk">,
 ): ValidFacts {
   return {
     ...found,

@@ -18,6 +18,10 @@ const refusals: Readonly<Record<string, RefusalWords>> = {
     title: "An unknown contract checked its proof",
     meaning: "Such a contract could accept anything, so the receipt proves nothing.",
   },
+  RECEIPT_TEST_KEYS: {
+    title: "It uses test keys, so it can be forged",
+    meaning: "Anyone can make a proof with these keys. Accept it only for a test.",
+  },
   RECEIPT_STATEMENT: {
     title: "It answers a different question from yours",
     meaning: "The proof may be good. Ask for a receipt that answers your question.",

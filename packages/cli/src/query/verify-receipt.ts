@@ -23,6 +23,7 @@ type VerifyOptions = IdentityOptions & {
   readonly market?: string;
   readonly rpc?: readonly string[];
   readonly offline?: boolean;
+  readonly acceptTestKeys?: boolean;
 };
 
 /** Verifies someone else's receipt against the market that the user trusts. */
@@ -41,11 +42,14 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     );
   }
   const { network, market } = resolveTrustedMarket(context, receipt, options);
+  // Without a network file, only the built-in verifiers are known.
+  const { verifiers = proofs.developmentVerifiers } = network;
   const accepted = {
     market,
     chainId: network.chainId,
     providers: options.provider.map((text) => parseAddress(text, "--provider")),
-    ...sdk.getTrustedProofs(network),
+    ...sdk.getTrustedProofs({ ...network, verifiers }),
+    testKeys: options.acceptTestKeys,
     statement: options.expect === undefined ? undefined : expectedStatement(options.expect, receipt, proofs),
     person: papers === undefined ? undefined : proofs.personLike(papers, receipt.person),
     maxAge: parseDuration(options.maxAge, "--max-age"),
@@ -89,6 +93,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
       answer,
       anchored,
       confirmed: sure,
+      keyRisk: facts.keyRisk,
       askerPresent,
       words,
       query: numberToHex(verified.query, { size: 32 }),

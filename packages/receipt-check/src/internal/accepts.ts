@@ -47,6 +47,8 @@ export type VerifyReceiptParameters = {
   readonly now: number;
   /** A trusted setup's verification keys, used instead of the development keys. */
   readonly verificationKeys?: VerificationKeys | undefined;
+  /** Accepts test keys beyond a local chain, although anyone can forge their proofs. Default: false. */
+  readonly testKeys?: boolean | undefined;
 };
 
 /** A relying party's validated acceptance criteria. */
@@ -84,6 +86,7 @@ const acceptsSchema = z.object({
     }),
   ),
   verificationKeys: z.optional(z.record(z.string(), points)),
+  testKeys: z.optional(z.boolean()),
   now: z.custom<number>(isUnixTime, "isn't a time in seconds since 1970"),
 });
 

@@ -1,5 +1,5 @@
 import { isQuorateError } from "@quorate/core";
-import { isNonMalleable, openCipher } from "@quorate/proofs";
+import { describeKeyRisk, findKeyRisk, isNonMalleable, type KeyRisk, openCipher } from "@quorate/proofs";
 import type { Hex } from "viem";
 import { requireQuote } from "./ask-query.ts";
 import { type AskerContext, requireQuery } from "./context.ts";
@@ -28,6 +28,10 @@ export type OpenedAnswer = {
    * skipped it.
    */
   readonly isProven: boolean;
+  /** Set if the proof might be forged, as with test keys. */
+  readonly keyRisk?: KeyRisk | undefined;
+  /** The same as a sentence, to show with the answer. */
+  readonly keyWarning?: string | undefined;
 };
 
 /**
@@ -44,7 +48,15 @@ export async function openAnswer(
   const record = await requireQuery(context, queryId);
   const { cipher, isProven } = await findProof(context, record, options);
   if (!isProven) context.logger.warn("query.unproven", { queryId });
-  return { queryId, answer: openCipher(cipher, record.k, BigInt(queryId), { isProven }), cipher, isProven };
+  const opened = { queryId, answer: openCipher(cipher, record.k, BigInt(queryId), { isProven }), cipher, isProven };
+
+  const { circuit } = findVerificationKey(context, record);
+  const { verifierCodeHash } = requireQuote(record).quote;
+  const keyRisk = findKeyRisk({ chainId: context.client.chainId, circuit, verifierCodeHash }, context.verificationKeys);
+  if (keyRisk === undefined) return opened;
+
+  context.logger.warn("query.forgeable", { queryId, keyRisk });
+  return { ...opened, keyRisk, keyWarning: describeKeyRisk(keyRisk) };
 }
 
 async function findProof(

@@ -198,6 +198,7 @@ function OnNetwork({
   const key = networkKey(network);
   const trusted = useSetting<readonly Address[]>(`check/${key}`);
   const [terms, setTerms] = useState<Terms>({ days: "30", papers: noPapers, challenge: "", signature: "" });
+  const [testKeys, setTestKeys] = useState(false);
   const providers = trusted.value ?? [];
   const accepts: AcceptedReceipts = {
     chainId: network.chainId,
@@ -205,6 +206,7 @@ function OnNetwork({
     providers,
     verifiers: knownVerifiers(network),
     verificationKeys: knownKeys(network),
+    testKeys,
     // The page shows the statement, and whoever reads it decides.
     statement: "anything",
     // `getHeadline` adds the comparison as the reader types, without verifying the proof again.
@@ -216,7 +218,7 @@ function OnNetwork({
         : undefined,
   };
   const query = useQuery({
-    queryKey: ["check", key, part, providers, terms.days, accepts.challenge],
+    queryKey: ["check", key, part, providers, terms.days, accepts.challenge, testKeys],
     enabled: trusted.isLoaded,
     retry: false,
     staleTime: Number.POSITIVE_INFINITY,
@@ -246,6 +248,11 @@ function OnNetwork({
         <Wait>Checking the receipt against {network.name}</Wait>
       ) : (
         checked && <Verdict checked={checked} whose={whose} onRetry={() => void query.refetch()} />
+      )}
+      {checked?.facts.refusal === "RECEIPT_TEST_KEYS" && !testKeys && (
+        <div className="row">
+          <Button onPress={() => setTestKeys(true)}>Accept test keys for this check</Button>
+        </div>
       )}
       {checked && receipt && (
         <>

@@ -13,6 +13,7 @@ export function getHeadline({ facts, statement }: Pick<JudgedReceipt, "facts" | 
   const judged = judgeReceipt(withPerson(facts, whose), statement);
   switch (judged.verdict) {
     case "accepted":
+      if ("keyRisk" in facts) return { ...judged, tone: "warn", advice: "Don't base a real decision on it." };
       // Green says yes at a glance.
       return { ...judged, tone: judged.isYes ? "good" : "info", advice: "Check that this is the question you meant." };
     case "untrusted":
@@ -25,6 +26,8 @@ export function getHeadline({ facts, statement }: Pick<JudgedReceipt, "facts" | 
     case "unknown":
       return { ...judged, tone: "warn", advice: "Try again, or check the network in Settings." };
     case "refused":
+      if (facts.refusal === "RECEIPT_TEST_KEYS")
+        return { ...judged, tone: "bad", advice: "Don't base a real decision on it." };
       return facts.refusal === undefined
         ? { ...judged, tone: "bad", advice: "It's about someone else, or the ID details have a typo." }
         : { ...judged, tone: "bad", advice: "Ask for a new one." };

@@ -76,7 +76,7 @@ function Own(): ReactNode {
 function Row({ question: { record, view } }: { readonly question: OwnQuestion }): ReactNode {
   const now = useChainTime();
   const { title, tone } = stageBadges[view.stage];
-  const answer = useAnswer(view).data?.answer;
+  const { answer, keyRisk } = useAnswer(view).data ?? {};
   return (
     <li>
       <div className="row-apart">
@@ -93,6 +93,7 @@ function Row({ question: { record, view } }: { readonly question: OwnQuestion })
         {view.price === undefined ? undefined : <Amount value={view.price} token={record.offer.token} />}
         <Relative at={Math.floor(view.createdAt / 1000)} now={now} />
         <Deadline at={view.deadline} />
+        {keyRisk && <Badge tone="warn">Might be forged</Badge>}
       </div>
     </li>
   );

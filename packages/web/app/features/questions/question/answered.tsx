@@ -1,3 +1,4 @@
+import { describeKeyRisk } from "@quorate/receipt-check/verdict";
 import type { ReactNode } from "react";
 import type { OwnQuestion } from "../../../connection/asker.ts";
 import { AddressName } from "../../../connection/index.ts";
@@ -21,6 +22,11 @@ export function Answered({ record, view, statement }: OwnQuestion & { readonly s
             <span className={data.answer ? styles.yes : styles.no}>{word}</span>
             {rest}
           </p>
+          {data.keyRisk && (
+            <Note tone="warn">
+              <p>{describeKeyRisk(data.keyRisk)}</p>
+            </Note>
+          )}
           {data.isProven ? (
             <p>
               Proven from the records of <AddressName address={view.provider} />
