@@ -9,6 +9,7 @@ import { readManifest, root } from "../../../scripts/lib/workspace.ts";
 import { readExample, readMarketArguments, readTutorial } from "../support/examples.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { createUser } from "../support/user.ts";
+import { runCeremony } from "./ceremony.ts";
 import { deployMarket, manageAccounts, orderJob, runBatches, runJobInSteps, writePrograms } from "./scenarios.ts";
 import { openTerminal, readHistory, type Terminal } from "./terminal.ts";
 
@@ -73,6 +74,7 @@ test("the installed package on the oldest supported Node", { concurrency: 4 }, a
   await Promise.all([
     t.test("runs the jobs of the tutorial and the README", () => followJobGuides(terminal)),
     t.test("runs the queries of the README and the tutorial", () => followQueryGuides(terminal)),
+    t.test("makes keys in a ceremony of three, and deploys them", () => runCeremony(user, market)),
     t.test("runs a job step by step", () => runJobInSteps(openTerminal(user, "steps"), market)),
     t.test("runs a batch and a recurring job", () => runBatches(openTerminal(user, "batches"), market)),
     t.test("follows a contract's order", () => orderJob(openTerminal(user, "orders"), market)),

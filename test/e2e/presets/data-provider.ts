@@ -1,7 +1,11 @@
 // Adds a query market to the chain, and a data provider with one record.
+
+import assert from "node:assert/strict";
 import { poseidon2Artifact, queryMarketArtifact, sealedAnswerVerifierArtifact } from "@quorate/abi/artifacts";
 import { keccak256 } from "viem";
-import { deploy, newAddress } from "../support/holders.ts";
+import { buildCreationCode } from "../../../packages/cli/src/ceremony/verifier-code.ts";
+import { chooseKeys } from "../../../packages/cli/src/network/ceremony.ts";
+import { deploy } from "../support/holders.ts";
 import type { Chain } from "./chain.ts";
 import { type Member, runJson } from "./member.ts";
 
@@ -19,15 +23,24 @@ export async function startDataProvider(chain: Chain, operator: Member, people: 
   const poseidon = await deploy(client, poseidon2Artifact, []);
   const market = await deploy(client, queryMarketArtifact, [300, 604_800, poseidon.address]);
 
-  // A trusted setup would take too long, so the development verifier's code stands in for its result.
-  const verifier = { address: newAddress(), bytecode: sealedAnswerVerifierArtifact.deployedBytecode };
-  await chain.anvil.test.setCode(verifier);
-  const join = `network add test --query-market ${market.address} --verifier sealed-answer=${keccak256(verifier.bytecode)}`;
-  await Promise.all([operator, ...people].map((member) => member.run(join)));
+  // The test verifier refuses a mainnet's ID, so there its code is deployed without that guard.
+  const { abi, deployedBytecode } = sealedAnswerVerifierArtifact;
+  const testKeys = await chooseKeys(chain.id, undefined);
+  const bytecode = testKeys?.verifiers[0]?.bytecode ?? buildCreationCode(deployedBytecode);
+  const verifier = await deploy(client, { abi, bytecode }, []);
+
+  const network = {
+    ...JSON.parse(operator.read("test.network.json")),
+    queryMarket: market.address,
+    verifiers: { "sealed-answer": [keccak256(deployedBytecode)] },
+    verifierAddresses: { "sealed-answer": verifier.address },
+  };
+  operator.write("queries.network.json", JSON.stringify(network));
+  const joining = [operator, ...people].map((member) => member.run("network add test --file queries.network.json"));
+  for (const { log } of await Promise.all(joining)) assert.match(log, /Test keys: answers can be forged/);
 
   operator.write("payroll.json", JSON.stringify(DEFINITION));
-  const options = `--name Harbor --verifier sealed-answer=${verifier.address} --port 0 --yes`;
-  const { settings } = await runJson(operator, `data-provider setup payroll.json ${options}`);
+  const { settings } = await runJson(operator, "data-provider setup payroll.json --name Harbor --port 0 --yes");
   operator.write(settings, JSON.stringify({ ...JSON.parse(operator.read(settings)), publish: { everyS: 0 } }));
 
   operator.write("payroll.csv", "employee,income\nE-1,950\n");

@@ -1,9 +1,10 @@
-// A person replaces their key twice, and recovers on another device.
+// A person replaces their key twice, recovers on another device, and consents to a query there.
 import assert from "node:assert/strict";
 import { until } from "@quorate/testkit";
 import { startDataProvider } from "./data-provider.ts";
 import type { Market } from "./market.ts";
 import { runJson, TIMEOUT_MS } from "./member.ts";
+import { askWithTestKeys } from "./test-keys.ts";
 
 const ID_DOCUMENT = "--name Ada --birth-date 1990-05-17 --document X123456";
 
@@ -35,4 +36,6 @@ export async function replaceAndRecoverKey({
   };
   const record = await until(findPublished, { timeoutMs: TIMEOUT_MS, everyMs: 10_000 });
   assert.deepEqual(record.values, { income: "950 EUR" });
+
+  await askWithTestKeys(laptop, desktop, { url, provider: employer.address, idDocument: ID_DOCUMENT });
 }
