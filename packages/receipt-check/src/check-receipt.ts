@@ -51,6 +51,8 @@ export type AcceptedReceipts = {
    * in.
    */
   readonly verificationKeys?: VerificationKeys | Readonly<Record<string, object>> | undefined;
+  /** Accepts test keys beyond a local chain, although anyone can forge their proofs. Default: false. */
+  readonly testKeys?: boolean | undefined;
 };
 
 /** Options of {@link checkReceipt}. */

@@ -131,6 +131,9 @@ export function queryCommand(command: Command): void {
         if (options.challenge !== undefined) proofs.checkChallengeDestination(options.challenge);
         const asker = sdk.getAsker(await getQueryClient(context, { signs: options.challenge !== undefined }));
         const receipt = await asker.receipt(queryId);
+        const keyRisk = proofs.findKeyRisk(receipt, sdk.getTrustedProofs(context.network().network).verificationKeys);
+        if (keyRisk !== undefined) context.output.warn(proofs.describeKeyRisk(keyRisk));
+
         const signature =
           options.challenge === undefined
             ? undefined
@@ -165,6 +168,7 @@ export function queryCommand(command: Command): void {
     .option("--signature <hex>", "the asker's signature")
     .option("--market <address>", "market you trust (default: your network's)")
     .option("--rpc <url...>", "JSON-RPC URLs of its chain (default: your network's)")
+    .option("--accept-test-keys", "accept a testnet's test keys, although anyone can forge their proofs")
     .option("--offline", "check only the proof, not that the answer was recorded on chain")
     .action(action(verify));
 }
@@ -309,6 +313,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
         },
       }),
     );
+    if (result.keyWarning !== undefined) output.warn(result.keyWarning);
     if (!result.isProven)
       output.warn(
         "The proof of this answer wasn't verified. The data provider and a node together could have changed it.",

@@ -3,6 +3,7 @@ import { isAddressEqual } from "viem";
 import { listNetworkTokens, readToken } from "../chain/token.ts";
 import { type Context, createContext } from "../framework/context.ts";
 import type { Network } from "../state/config.ts";
+import { describeKeys } from "./ceremony.ts";
 import { describeUnconfirmed, verifyBytecode } from "./verify.ts";
 
 /**
@@ -25,6 +26,7 @@ export async function checkNetworkFile(
     output.warn("You rely on the nodes that the file names. Choose your own with --rpc.");
   for (const address of listNetworkTokens(network))
     output.step(`token ${(await readToken(context, address)).symbol} at ${address}`);
+  for (const line of await describeKeys(network)) output.warn(line);
   if (network.relays.length > 0) output.step(`relays: ${network.relays.join(", ")}`);
   else output.warn(`The file names no relays, and jobs need one. Add it: quorate network add ${name} --relay URL`);
   const earlier = Object.hasOwn(config.networks, name) ? (config.networks[name]?.foundingProviders ?? []) : undefined;
