@@ -93,7 +93,7 @@ async function fetchPinned(
     const url = `${server.replace(/\/$/, "")}/keys/${name}`;
     const timeout = AbortSignal.timeout(limits.timeoutMs);
     try {
-      const bytes = await download(url, limits.bytes, AbortSignal.any([signal, timeout]));
+      const bytes = await download(url, limits.bytes, AbortSignal.any([signal, timeout]), "error");
       if (bytes !== undefined && sha256(bytes) === hash) return bytes;
       if (bytes !== undefined) problems.push(`${url} has the wrong hash.`);
     } catch (error) {
