@@ -27,6 +27,7 @@ const pages: readonly (readonly [path: string, page: ComponentType])[] = [
   ["/questions/:id", lazy(() => import("./features/questions/question-page.tsx"))],
   ["/ask/:card?", lazy(() => import("./features/questions/ask-page.tsx"))],
   ["/consent/:request?", lazy(() => import("./features/questions/consent-page.tsx"))],
+  ["/answer/:secret", lazy(() => import("./features/questions/answer-page.tsx"))],
   ["/prove/:wish", lazy(() => import("./features/questions/prove-page.tsx"))],
   ["/records", lazy(() => import("./features/questions/records-page.tsx"))],
   ["/help/:page?/:heading?", lazy(() => import("./features/help/help-page.tsx"))],

@@ -36,7 +36,12 @@ export async function fetchInvitation(relays: RelayClient, secret: string, optio
   for await (const json of listHandovers(relays, secret, options)) {
     if (toLinkSecret(json) === secret) return parseInvitation(json, secret);
   }
-  throw new FatalError("HANDOVER_NOT_FOUND", "This link has expired, or it's for another network. Ask for a new one.");
+  throw linkExpired();
+}
+
+/** Relays delete an invitation at its deadline. */
+export function linkExpired(): FatalError {
+  return new FatalError("HANDOVER_NOT_FOUND", "This link has expired, or it's for another network. Ask for a new one.");
 }
 
 function parseInvitation(json: unknown, secret: string): Invitation {

@@ -1,11 +1,20 @@
 // The person's message. Only the asker can read it, so a forwarded link doesn't reveal their key or their decision.
-import { type MarketDomain, openSealed, readJson, sealAad, sealTo, utf8 } from "@quorate/core";
+import {
+  type MarketDomain,
+  openSealed,
+  readJson,
+  sealAad,
+  sealTo,
+  systemClock,
+  unixSeconds,
+  utf8,
+} from "@quorate/core";
 import { isPublicKey } from "@quorate/proofs";
 import { type CallOptions, handOver, type RelayClient, type SubjectKey } from "@quorate/wire";
 import { bytesToHex, type Hex, hexToBytes, keccak256, zeroAddress } from "viem";
 import * as z from "zod";
 import { bigSchema } from "../queries/schemas.ts";
-import type { Invitation } from "./invitation.ts";
+import { type Invitation, linkExpired } from "./invitation.ts";
 
 /** A refusal, which never has a reason, or a consent with what the asker needs to compute its query. */
 export type Reply =
@@ -32,7 +41,7 @@ function getSchema(): z.ZodType<Reply, unknown> {
   return z.union([z.literal("declined"), consented]);
 }
 
-/** @throws `RELAY_PUBLISH_FAILED` */
+/** @throws FatalError `HANDOVER_NOT_FOUND` after the deadline; `RELAY_PUBLISH_FAILED` */
 export async function sendReply(
   relays: RelayClient,
   invitation: Invitation,
@@ -40,6 +49,8 @@ export async function sendReply(
   options?: CallOptions,
 ): Promise<void> {
   const { secret, replyKey, deadline } = invitation;
+  if (unixSeconds(systemClock) >= deadline) throw linkExpired();
+
   const plaintext = utf8(JSON.stringify(z.encode(getSchema(), reply)).padEnd(REPLY_LENGTH));
   const sealed = await sealTo({
     recipient: replyKey,

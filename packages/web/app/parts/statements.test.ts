@@ -41,13 +41,13 @@ test("spells out a scorecard's rules, factors and points", () => {
   const base = { kind: "scorecard", scorecard, asOf } as const;
   const first: Clause = { coefficients: { pay: "-0.360", constructor: "1.0" }, atLeast: "-1000", weight: 1 };
   const second: Clause = { coefficients: { pay: "1" }, atLeast: "7", weight: 1 };
-  const [a, b] = ["(− 0.36 × pay (EUR) + constructor is at least −1,000)", "(pay (EUR) is at least 7)"];
-  assertSays({ ...base, clauses: [second], cutoff: 1 }, `file meets ${b}`);
-  assertSays({ ...base, clauses: [first, second], cutoff: 2 }, `file meets ${a} as well as ${b}`);
-  assertSays({ ...base, clauses: [first, second], cutoff: 1 }, `file meets at least 1 of ${a}, ${b}`);
+  const [a, b] = ["− 0.36 × pay (EUR) + constructor is at least −1,000", "pay is at least 7 EUR"];
+  assertSays({ ...base, clauses: [second], cutoff: 1 }, b);
+  assertSays({ ...base, clauses: [first, second], cutoff: 2 }, `${a} and ${b}`);
+  assertSays({ ...base, clauses: [first, second], cutoff: 1 }, `file meets at least 1 of (${a}), (${b})`);
   assertSays(
     { ...base, clauses: [{ ...first, weight: 3 }, second], cutoff: 2 },
-    `file scores at least 2 points, with 3 points if ${a}, 1 point if ${b}`,
+    `file scores at least 2 points, with 3 points if (${a}), 1 point if (${b})`,
   );
 });
 

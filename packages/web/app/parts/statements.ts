@@ -14,6 +14,7 @@ import {
   formatDecimal as toPlainDecimal,
   VALUE_LIMIT,
 } from "@quorate/proofs";
+import { toPlainClause } from "@quorate/receipt-check/internal";
 import { count, formatDay, formatDecimal, formatInteger } from "../lib/format.ts";
 
 /** The build translates the values. */
@@ -89,16 +90,28 @@ function formatRelation(
 
 function formatScorecard({ scorecard, clauses, cutoff }: ScorecardStatement): string {
   const name = translateLabel(scorecard.name);
-  const rules = clauses.map((clause) => `(${formatClause(clause, scorecard.fields)})`);
+  const conditions = clauses.map((clause) => formatClause(clause, scorecard.fields));
+  const rules = conditions.map((condition) => `(${condition})`);
   if (clauses.some(({ weight }) => weight !== 1)) {
     const points = clauses.map(({ weight }, n) => `${count(weight, "point")} if ${rules[n]}`).join(", ");
     return `${name} scores at least ${count(cutoff, "point")}, with ${points}`;
   }
-  if (cutoff === rules.length) return `${name} meets ${rules.reduce((all, next) => `${all} as well as ${next}`)}`;
+  if (cutoff === rules.length) return conditions.reduce((all, next) => `${all} and ${next}`);
   return `${name} meets at least ${formatInteger(cutoff)} of ${rules.join(", ")}`;
 }
 
-function formatClause({ coefficients, atLeast }: Clause, fields: readonly AttributeDefinition[]): string {
+function formatClause(clause: Clause, fields: readonly AttributeDefinition[]): string {
+  const plain = toPlainClause(clause, fields);
+  if (plain === undefined) return formatSum(clause, fields);
+
+  const { field, relation, percentOf } = plain;
+  const name = translateLabel(field.name);
+  const limit = formatDecimal(plain.limit);
+  const value = percentOf ? `${limit}% of ${translateLabel(percentOf.name)}` : `${limit} ${field.unit}`.trim();
+  return relation === "at-least" ? `${name} is at least ${value}` : `${name} is at most ${value}`;
+}
+
+function formatSum({ coefficients, atLeast }: Clause, fields: readonly AttributeDefinition[]): string {
   const terms = fields.flatMap(({ name, unit }) => {
     const factor = formatPlain(Object.hasOwn(coefficients, name) ? (coefficients[name] ?? "0") : "0");
     if (factor === "0") return [];

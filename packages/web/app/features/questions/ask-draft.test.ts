@@ -84,10 +84,7 @@ describe("a draft", () => {
   test("has a valid example for every scorecard", () => {
     const clauses = createExampleClauses(scorecard.scorecard);
     const { words } = of({ clauses, cutoff: String(clauses.length) }, scorecard);
-    assert.equal(
-      words,
-      `credit meets (0.36 × income (EUR) − debt (EUR) is at least 0) as well as (score is at least 700) as of ${today}`,
-    );
+    assert.equal(words, `debt is at most 36% of income and score is at least 700 as of ${today}`);
     for (const count of [1, 2]) {
       const smaller = { ...scorecard.scorecard, fields: scorecard.scorecard.fields.slice(0, count) };
       const example = createExampleClauses(smaller);

@@ -19,6 +19,7 @@ export function Unlock({
   wallet,
   actions,
   canEnroll = false,
+  prefersKey = false,
   children,
 }: {
   readonly domain: SubjectDomain;
@@ -35,13 +36,15 @@ export function Unlock({
   readonly actions?: ReactNode;
   /** Whether the children take a code, so that a new recovery key is of use. */
   readonly canEnroll?: boolean;
+  /** Starts with the recovery key unless a wallet is connected, for visitors who probably have none. */
+  readonly prefersKey?: boolean;
   readonly children: (subject: SubjectClient) => ReactNode;
 }): ReactNode {
   const { account } = useSession();
   const person = useSubject(domain, dataset);
   const { subject, recoveryKey, isLoaded, unlock } = person;
   const canDerive = useCanSign() && account?.signsPrivately === true;
-  const [wantsForm, setWantsForm] = useState(false);
+  const [wantsForm, setWantsForm] = useState<boolean>();
   const unlocking = useMutation({ mutationFn: (key: string | undefined) => unlock(key) });
   if (subject !== undefined) return children(subject);
 
@@ -49,7 +52,8 @@ export function Unlock({
   const needsKey = isLoaded && !hasKey && account?.signsPrivately === false;
   const isBusy = !isLoaded || unlocking.isPending;
   const isSigning = unlocking.isPending && unlocking.variables === undefined;
-  if (needsKey || wantsForm) {
+  const startsWithForm = prefersKey && isLoaded && !hasKey && account === undefined;
+  if (needsKey || (wantsForm ?? startsWithForm)) {
     return (
       <Card title={title}>
         <div className="stack">
@@ -60,7 +64,7 @@ export function Unlock({
                 actions
               ) : (
                 <Button kind="quiet" onPress={() => setWantsForm(false)}>
-                  Back
+                  {startsWithForm ? "Use my wallet instead" : "Back"}
                 </Button>
               )}
             </RecoveryForm>

@@ -34,10 +34,16 @@ export function Given({
       return true;
     },
   });
+  const backLink = back && (
+    <ButtonLink kind="primary" href={returnWithConsent(back, file)}>
+      Go back to {new URL(back).host}
+    </ButtonLink>
+  );
   if ((question !== undefined && back === undefined) || sent.data === true) {
     return (
       <Note tone="good">
-        <p>They have your consent. You can close this page.</p>
+        {back === undefined ? <p>They have your consent. You can close this page.</p> : <p>They have your consent.</p>}
+        {backLink}
         {question && <a href={routes.question(file.query)}>Back to the question</a>}
       </Note>
     );
@@ -56,11 +62,7 @@ export function Given({
         )}
         <p>{back === undefined ? "Send it to whoever asked you." : "Go back with it, and you're done."}</p>
         <div className="row">
-          {back === undefined ? undefined : (
-            <ButtonLink kind="primary" href={returnWithConsent(back, file)}>
-              Go back to {new URL(back).host}
-            </ButtonLink>
-          )}
+          {backLink}
           <CopyTextButton
             kind={back === undefined ? "primary" : "secondary"}
             text={text}
