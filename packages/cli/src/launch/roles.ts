@@ -1,10 +1,11 @@
 // Sets up a member of a joined market as a requester, a provider or a data provider.
+
 import { existsSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import { zeroAddress } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { findKey, listKeyNames } from "../account/key-files.ts";
-import { findDataProviderSettings } from "../data-provider/settings.ts";
+import { dataProviderFolder, findDataProviderSettings } from "../data-provider/settings.ts";
 import { findEntry, isMemberName, type Role } from "../directory/directory.ts";
 import { confirmFounders } from "../directory/founders.ts";
 import { parseOrigin } from "../directory/link.ts";
@@ -16,8 +17,9 @@ import { getDefaultOptions, withoutResult } from "../framework/subcommand.ts";
 import { requireYes } from "../job/panel.ts";
 import { fetchKeyFiles } from "../network/key-files.ts";
 import { requirePart } from "../parts.ts";
-import { hasProvider, readProvider, readRunning } from "../provider/settings.ts";
+import { hasProvider, providerFolder, readProvider } from "../provider/settings.ts";
 import { ask, createAccountKey } from "../server/guided-setup.ts";
+import { findAgent } from "../server/running.ts";
 import { isLocal } from "../state/config.ts";
 import { fillWallet, hasTestMoney, waitForGas } from "./test-money.ts";
 
@@ -126,7 +128,7 @@ async function joinAsProvider(joined: Context, options: RoleOptions): Promise<vo
 
   const { setup } = await import("../provider/setup.ts");
   const { price, coinRate, deposit, yes } = options;
-  const starts = options.start && readRunning(context.home) === undefined;
+  const starts = options.start && (await findAgent(providerFolder(context.home))) === undefined;
   await setup(starts ? withoutResult(context) : context, omitUndefined({ name, price, coinRate, deposit, yes }));
   if (!starts) return;
 
@@ -160,13 +162,14 @@ async function joinAsDataProvider(joined: Context, options: RoleOptions): Promis
     ...getDefaultOptions<Parameters<typeof setup>[2]>(setupCommands, "setup"),
     ...omitUndefined({ name, price, coinRate, deposit, port, yes }),
   };
-  await setup(options.start ? withoutResult(context) : context, options.dataProvider, settings);
+  const starts = options.start && (await findAgent(dataProviderFolder(context.home))) === undefined;
+  await setup(starts ? withoutResult(context) : context, options.dataProvider, settings);
 
   if (records !== undefined) {
     const { importRecords } = await import("../data-provider/import.ts");
     await importRecords(withoutResult(context, "as steps"), records, omitUndefined({ yes }));
   }
-  if (!options.start) return;
+  if (!starts) return;
 
   showHowToKeepRunning(context, "data-provider");
   await (await import("../commands/data-provider.ts")).start(reloadContext(context));

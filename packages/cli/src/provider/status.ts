@@ -9,11 +9,12 @@ import { chooseToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { formatDuration } from "../input/units.ts";
 import { readHealth } from "../server/read-health.ts";
+import { findAgent } from "../server/running.ts";
 import { readWorkers } from "../server/workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 import { readKeeperStatus } from "./keeper-status.ts";
 import { describeRefusals, readRefusals } from "./refusals.ts";
-import { policyFile, readProvider, readRunning } from "./settings.ts";
+import { policyFile, providerFolder, readProvider } from "./settings.ts";
 
 /** How long to wait for an RPC endpoint before showing only local data. */
 const TIMEOUT_MS = 10_000;
@@ -36,7 +37,7 @@ export async function status(context: Context, options: { token?: string }): Pro
   const { home, output } = context;
   const { provider, agentKey } = readProvider(home);
   const agent = readKeyAddress(home, agentKey);
-  const running = readRunning(home);
+  const running = await findAgent(providerFolder(home));
   const [chain, health, refusals, { estimateDailyGasCost, listKnownJobs, policySchema, readPendingCalls }] =
     await Promise.all([
       withRpcTimeout(readOnChain(context, provider, agent, options.token)),
@@ -53,11 +54,12 @@ export async function status(context: Context, options: { token?: string }): Pro
   const open = jobs.filter(({ isOpen, isSettled }) => isOpen && !isSettled);
   const locked =
     chain !== undefined && chain.account.locked > 0n ? chain.token.format(chain.account.locked) : undefined;
+  const place = running?.pid === undefined ? "in a container" : `as process ${running.pid}`;
   const stands =
     running === undefined
       ? "isn't running" +
         `${open.length > 0 && locked !== undefined ? `: start it now, or ${locked} of bonds can be lost: quorate provider start` : ""}`
-      : `running as process ${running.pid}, ${health ?? "not taking jobs yet"}`;
+      : `running ${place}, ${health ?? "not taking jobs yet"}`;
   const { token, ...facts } = chain ?? {};
   const policy = await loadPolicyFile(policyFile(home), policySchema).catch(() => undefined);
   const gasForDay =

@@ -11,7 +11,7 @@ import { type Context, createContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { confirm, requireYes } from "../job/panel.ts";
 import { emptyAgentKeys, type Holdings, listBondsOnHold, planWithdrawals, withdrawDeposits } from "./return-funds.ts";
-import { findProcess, stopProcess } from "./running.ts";
+import { findAgent, stopProcess } from "./running.ts";
 
 export type LeaveOptions = { readonly yes?: boolean; readonly wait: boolean };
 
@@ -54,7 +54,7 @@ export async function leave(typed: Context, server: LeavingServer, options: Leav
 
   const work = await awaitWork(context, server, options);
   // A running agent's offers and quotes are promises, which the deposit has to cover.
-  const isWorking = work.length > 0 && findProcess(folder) !== undefined;
+  const isWorking = work.length > 0 && (await findAgent(folder)) !== undefined;
   const lines = isWorking || hasSafe ? [] : await withdrawDeposits(context, server);
 
   // Read after the withdrawal, when no more bonds can be locked.
@@ -73,7 +73,7 @@ export async function leave(typed: Context, server: LeavingServer, options: Leav
     ...open.map((each) => `Still open: ${describeWork(each)}.`),
     ...onHold.map(({ token, amount, until }) => `On hold: ${token.format(amount)}${formatUntil(until)}.`),
   );
-  if (needsAgent && findProcess(folder) === undefined)
+  if (needsAgent && (await findAgent(folder)) === undefined)
     lines.push(`The agent keeps its gas. Start it now, so that it can finish: ${typed.next(`${role} start`)}`);
   if (!isDone) lines.push(`Afterward, collect the rest: ${typed.next(`${role} leave`)}`);
 
@@ -116,7 +116,7 @@ async function awaitWork(
   const announced = new Set<string>();
   for (;;) {
     const work = await server.listWork();
-    if (!wait || work.length === 0 || findProcess(server.folder) === undefined) return work;
+    if (!wait || work.length === 0 || (await findAgent(server.folder)) === undefined) return work;
 
     for (const text of work.map(describeWork)) {
       if (!announced.has(text)) output.step(`waiting for ${text}`);

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { RetryableError } from "@quorate/core";
 import * as z from "zod";
@@ -20,6 +20,21 @@ function runFile(folder: string): string {
   return join(folder, "run.json");
 }
 
+/** Has the health port of an agent in a container. */
+function containerFile(folder: string): string {
+  return join(folder, "data", "container-port");
+}
+
+/** The agent that runs for a server's folder, as a process or in a container. */
+export async function findAgent(folder: string): Promise<Partial<RunningAgent> | undefined> {
+  const running = findProcess(folder);
+  if (running !== undefined || !existsSync(containerFile(folder))) return running;
+
+  const healthUrl = `http://127.0.0.1:${Number(readFileSync(containerFile(folder), "utf8"))}`;
+  const response = await fetch(`${healthUrl}/health`, { signal: AbortSignal.timeout(10_000) }).catch(() => undefined);
+  return response?.ok ? { healthUrl } : undefined;
+}
+
 /** Records this process as the running agent, with its health URL once that is known. */
 export function recordProcess(folder: string, healthUrl?: string): void {
   const record = { pid: process.pid, startedAt: readStartTime(process.pid), healthUrl };
@@ -28,6 +43,7 @@ export function recordProcess(folder: string, healthUrl?: string): void {
   } catch (error) {
     // A container's settings are read-only, and its process IDs mean nothing outside.
     if ((error as NodeJS.ErrnoException).code !== "EROFS") throw error;
+    if (healthUrl !== undefined) safeWriteFile(containerFile(folder), new URL(healthUrl).port);
   }
 }
 
@@ -99,6 +115,9 @@ export async function stopProcess({ output, signal }: Context, folder: string): 
 /** `provider stop` and `data-provider stop` */
 export async function stop(context: Context, folder: string): Promise<void> {
   const pid = await stopProcess(context, folder);
+  if (pid === undefined && (await findAgent(folder)) !== undefined)
+    throw new RetryableError("AGENT_NOT_STOPPED", "The agent runs in a container. Stop it with docker compose stop.");
+
   if (pid === undefined) context.output.result({ stopped: false }, ["No agent is running in this state folder."]);
   else context.output.result({ stopped: true, pid }, [`The agent (process ${pid}) has ended.`]);
 }
