@@ -1,3 +1,4 @@
+import { TEST_CHAINS } from "@quorate/chain";
 import { type MarketClient, withdraw } from "@quorate/sdk";
 import { type ReactNode, useState } from "react";
 import type { Address, Hex } from "viem";
@@ -11,16 +12,24 @@ import { Button, Choices, Dialog, ErrorNote, Hash, Note, TextField, Wait } from 
 
 type Props = { readonly token: Address; readonly account: ConnectedAccount };
 
-/** Buttons that move money between the wallet and the markets, and the faucet of a local chain. */
+/** Buttons that move money between the wallet and the markets, and the faucet of a test chain. */
 export function Transfers({ token, account }: Props): ReactNode {
-  const { isLocal, publicClient } = useSession();
-  const { decimals, isConfigured } = useToken(token);
+  const { isLocal, network, publicClient, jobs } = useSession();
+  const { symbol, decimals, isConfigured } = useToken(token);
   const [action, setAction] = useState<"deposit" | "withdraw">();
   const { isBusy, error, run } = useTask();
-  const fund = () => run(() => fundFromFaucet(publicClient, account.address, token, decimals));
+
+  // The token of `quorate launch`, which anyone can mint.
+  const isMintable = symbol === "TEST" && TEST_CHAINS.includes(network.chainId);
+  const mint = async (): Promise<void> => {
+    const { mintTestTokens } = await import("../../connection/funding.ts");
+    await mintTestTokens(jobs, { token, account: account.address, amount: 5_000n * 10n ** BigInt(decimals) });
+  };
+  const fund = () => run(isLocal ? () => fundFromFaucet(publicClient, account.address, token, decimals) : mint);
+
   return (
     <div className="row">
-      {isLocal && isConfigured ? (
+      {(isLocal || isMintable) && isConfigured ? (
         <Button kind="quiet" isSmall isDisabled={isBusy} onPress={() => void fund()}>
           Get test dollars
         </Button>
