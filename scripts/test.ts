@@ -4,12 +4,12 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, statfsSync } 
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "./lib/check.ts";
+import { condaPackages, ensureCondaPackage } from "./test/conda.ts";
 import { debianPackages, ensureDebianPackages, isCi } from "./test/debian.ts";
 import { waitForIdleCore } from "./test/idle.ts";
 import { killAll } from "./test/run-program.ts";
 import { runStep, type StepResult } from "./test/run-step.ts";
 import { addPrerequisites, findSteps, schedule, takeShard } from "./test/schedule.ts";
-import { ensureSeaweedfs } from "./test/seaweedfs.ts";
 import { listSteps, type Step } from "./test/steps.ts";
 
 const USAGE = `usage: npm test -- [options]            the quick tier
@@ -150,7 +150,10 @@ async function main(): Promise<number> {
   }
   if (chosen.some(({ tier }) => tier === "full")) {
     const mayInstall = options.install || isCi;
-    const missing = [ensureDebianPackages(debianPackages, mayInstall), ensureSeaweedfs(mayInstall)]
+    const missing = [
+      ensureDebianPackages(debianPackages, mayInstall),
+      ...condaPackages.map((name) => ensureCondaPackage(name, mayInstall)),
+    ]
       .filter((message) => message !== undefined)
       .join("\n");
     if (missing !== "") console.error(`${missing}\nOr add --install: npm run test:full -- --install`);

@@ -42,6 +42,35 @@ jobs:
           echo 'export default () => 40 + 2;' >sum.js
           quorate job preview sum.js | grep -x 42
 
+  images:
+    name: Docker images
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "20"
+          cache: npm
+      - run: npm run build -- quorate --deb
+      - name: Build the Debian image
+        run: docker build --tag quorate-debian --file packaging/Dockerfile dist
+      - name: Build the image of quorate compose
+        run: |
+          npm install --global ./dist/quorate-[0-9]*.tgz
+          package="$(npm root --global)/quorate"
+          version=$(node_modules/.bin/node -p process.versions.node)
+          docker build --tag quorate-npm --build-arg NODE_VERSION="$version" --file "$package/packaging/npm.Dockerfile" "$package"
+      - name: Run a program in each
+        shell: bash
+        run: |
+          echo 'print(6 * 7)' >answer.py
+          for image in quorate-debian quorate-npm; do
+            docker run --rm --network none --cap-drop ALL --volume "$PWD/answer.py:/answer.py:ro" "$image" job preview /answer.py | grep -x 42
+          done
+
   full:
     name: npm run test:full (${{ matrix.shard }}/4)
     strategy:
@@ -60,7 +89,7 @@ jobs:
           persist-credentials: false
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # The tier uses it to install SeaweedFS, an S3 server, from conda-forge.
+      # The tier uses it to install SeaweedFS, Caddy and Compose from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

@@ -1,9 +1,9 @@
 // Checks the system programs that a benchmark or chaos test needs, before it starts.
 import { findChromium } from "../lib/chromium.ts";
+import { type CondaPackage, condaPackages, ensureCondaPackage } from "./conda.ts";
 import { debianPackages, ensureDebianPackages, isCi } from "./debian.ts";
-import { ensureSeaweedfs } from "./seaweedfs.ts";
 
-type Requirement = "bubblewrap" | "chromium-headless-shell" | "postgresql" | "seaweedfs";
+type Requirement = "bubblewrap" | "chromium-headless-shell" | "postgresql" | CondaPackage;
 
 /** Exits with the commands that install what's missing. When `CI` is set it runs them, as `test:full` does. */
 export function requirePrograms(...required: readonly Requirement[]): void {
@@ -11,7 +11,8 @@ export function requirePrograms(...required: readonly Requirement[]): void {
   if (hasChromium()) names.delete("chromium-headless-shell");
 
   const packages = debianPackages.filter(({ name }) => names.has(name));
-  const messages = [ensureDebianPackages(packages, isCi), names.has("seaweedfs") ? ensureSeaweedfs(isCi) : undefined];
+  const others = condaPackages.filter((name) => names.has(name));
+  const messages = [ensureDebianPackages(packages, isCi), ...others.map((name) => ensureCondaPackage(name, isCi))];
   const missing = messages.filter((message) => message !== undefined);
   if (missing.length === 0) return;
 

@@ -7,12 +7,12 @@ import { delimiter, dirname, join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { repositoryFiles } from "../lib/files.ts";
 import { runUnlessCached } from "./cache.ts";
+import { ensureCondaPackage, findCondaProgram } from "./conda.ts";
 import { ensureDebianPackages, type Machine } from "./debian.ts";
 import { evaluateReport, parseReport } from "./report.ts";
 import { runProgram } from "./run-program.ts";
 import { runStep, type StepResult } from "./run-step.ts";
 import { addPrerequisites, type Concurrency, findSteps, schedule, takeShard } from "./schedule.ts";
-import { ensureSeaweedfs, findWeed } from "./seaweedfs.ts";
 import { type Command, listSteps, type Step, type Work } from "./steps.ts";
 
 let folder = "";
@@ -409,15 +409,18 @@ describe("Debian packages", () => {
     const prefix = join(folder, "seaweedfs");
     const fail = (): boolean => assert.fail("nothing is run");
     const command = `micromamba create -y -p ${prefix} -c conda-forge seaweedfs`;
-    assert.equal(ensureSeaweedfs(true, machine(["weed", "micromamba"], false, fail), prefix), undefined);
-    assert.ok(ensureSeaweedfs(true, machine([], true, fail), prefix)?.endsWith(command));
-    assert.ok(ensureSeaweedfs(false, machine(["micromamba"], true, fail), prefix)?.endsWith(command));
+    assert.equal(
+      ensureCondaPackage("seaweedfs", true, machine(["weed", "micromamba"], false, fail), prefix),
+      undefined,
+    );
+    assert.ok(ensureCondaPackage("seaweedfs", true, machine([], true, fail), prefix)?.endsWith(command));
+    assert.ok(ensureCondaPackage("seaweedfs", false, machine(["micromamba"], true, fail), prefix)?.endsWith(command));
     const here = machine(["micromamba"], false, () => {
       mkdirSync(join(prefix, "bin"), { recursive: true });
       writeFileSync(join(prefix, "bin", "weed"), "");
       return true;
     });
-    assert.equal(ensureSeaweedfs(true, here, prefix), undefined);
-    assert.deepEqual([here.ran, findWeed(here, prefix)], [[command], join(prefix, "bin", "weed")]);
+    assert.equal(ensureCondaPackage("seaweedfs", true, here, prefix), undefined);
+    assert.deepEqual([here.ran, findCondaProgram("seaweedfs", here, prefix)], [[command], join(prefix, "bin", "weed")]);
   });
 });

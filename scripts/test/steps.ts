@@ -43,6 +43,7 @@ type Folder = Partial<Pick<Step, "tier" | "after">> & { readonly isolation?: "pr
  */
 const FOLDERS: Readonly<Record<string, Folder>> = {
   "e2e smoke": { tier: "quick" },
+  "e2e launch": { after: ["packed"] },
   "e2e presets": { after: ["packed"] },
   "e2e acceptance": { after: ["packed"] },
   "e2e start": { after: ["packed"], isolation: "process" },

@@ -1,6 +1,5 @@
 // A stand-in for a public chain: its ID, block time and stablecoin, behind endpoints with free plans' limits.
 import assert from "node:assert/strict";
-import type { TestContext } from "node:test";
 import { type ChainProfile, type KnownToken, tokensOf } from "@quorate/chain";
 import { type LimitedNode, postJson, startLimitedNode } from "@quorate/testkit";
 import { type Address, createWalletClient, http, numberToHex, parseEther, parseGwei } from "viem";
@@ -8,6 +7,9 @@ import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { plans } from "../../../bench/chaos/nodes/plans.ts";
 import { type Anvil, localChain, startAnvil } from "../../integration/chain/anvil.ts";
 import { fund, placeTokens } from "../../integration/chain/held-tokens.ts";
+
+/** A test, or anything else that cleans up at its end. */
+export type Scope = { after(cleanup: () => unknown): void };
 
 export type Chain = {
   readonly id: number;
@@ -20,7 +22,7 @@ export type Chain = {
 };
 
 /** Starts a chain on which these accounts have gas and tokens. It ends with the test. */
-export async function startChain(t: TestContext, preset: ChainProfile, accounts: readonly Address[]): Promise<Chain> {
+export async function startChain(t: Scope, preset: ChainProfile, accounts: readonly Address[]): Promise<Chain> {
   // The `finalized` tag lags by two epochs.
   const epoch = Math.ceil(preset.depth / 2);
   const anvil = await startAnvil("--chain-id", String(preset.chainId), "--slots-in-an-epoch", String(epoch));

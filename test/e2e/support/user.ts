@@ -1,12 +1,14 @@
 // A user's machine: the packed package, installed by npm outside the checkout and run by the oldest supported Node.
 // QUORATE_TEST_PACKAGE names another tarball, and QUORATE_TEST_VERBOSE=1 prints all commands and their output.
+
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, type StdioOptions, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, isAbsolute, join, resolve, sep } from "node:path";
 import { createInterface } from "node:readline";
+import { stripVTControlCharacters } from "node:util";
 import { until } from "@quorate/testkit";
 import { root } from "../../../scripts/lib/workspace.ts";
 import { getNpm, getOldestNode, run } from "../../integration/pack/install.ts";
@@ -24,6 +26,8 @@ export type RunOptions = {
   readonly cwd?: string;
   /** How long to wait for the end, or in `waitFor`. Defaults to ten minutes. */
   readonly timeoutMs?: number;
+  /** Gets the output's unfinished last line, and returns what to type if that's a prompt. */
+  readonly answer?: (line: string) => string | undefined;
 };
 
 /** A command that has ended. `log` has both streams, and `code` is null after a fatal signal. */
@@ -43,6 +47,8 @@ export type Running = {
   waitFor(pattern: RegExp): Promise<RegExpExecArray>;
   /** Presses Ctrl-C, and kills the command if that doesn't end it. */
   stop(): Promise<Finished>;
+  /** Sends SIGKILL. */
+  kill(): Promise<Finished>;
 };
 
 export type User = {
@@ -56,6 +62,8 @@ export type User = {
   shell(script: string, options?: RunOptions): Promise<Finished>;
   /** Starts `quorate` in the background. */
   start(args: readonly string[], options?: RunOptions): Running;
+  /** Starts a shell line in the background. With `answer`, it runs in a terminal, which takes util-linux's `script`. */
+  open(line: string, options?: RunOptions): Running;
   /** Stops all commands, and deletes the user's files. */
   stop(): Promise<void>;
 };
@@ -83,6 +91,10 @@ export async function createUser(): Promise<User> {
     quorate: (args, options) => finish(start("quorate", args, options), options),
     shell: (script, options) => finish(start("bash", ["-e", "-c", script], options), options),
     start: (args, options) => start("quorate", args, options),
+    open(line, options) {
+      if (options?.answer === undefined) return start("bash", ["-c", `exec ${line}`], options);
+      return start("script", ["-qefc", `stty cols 1000; exec ${line}`, "/dev/null"], options);
+    },
     async stop() {
       await Promise.all(commands.map((command) => command.stop()));
       rmSync(home, { recursive: true, force: true });
@@ -123,9 +135,15 @@ async function finish(command: Running, { timeoutMs = TIMEOUT_MS }: RunOptions =
   return finished ?? assert.fail(`The command didn't end within ${timeoutMs} ms:\n${(await command.stop()).log}`);
 }
 
-function launch(program: string, args: readonly string[], { cwd, env, timeoutMs = TIMEOUT_MS }: RunOptions): Running {
+function launch(
+  program: string,
+  args: readonly string[],
+  { cwd, env, answer, timeoutMs = TIMEOUT_MS }: RunOptions,
+): Running {
   // A process group of its own lets a signal reach all of a script's commands, as in a terminal.
-  const child = spawn(program, args, { cwd, env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+  const stdio: StdioOptions = [answer === undefined ? "ignore" : "pipe", "pipe", "pipe"];
+  const child = spawn(program, args, { cwd, env, detached: true, stdio }) as ChildProcessWithoutNullStreams;
+  if (answer !== undefined) answerPrompts(child, answer);
   const title = [program, ...args].join(" ");
   trace(child.pid, `$ ${title}`);
 
@@ -168,12 +186,31 @@ function launch(program: string, args: readonly string[], { cwd, env, timeoutMs 
       await until(() => hasEnded || pattern.test(output.log), { timeoutMs }).catch(() => {});
       return pattern.exec(output.log) ?? assert.fail(`${title} didn't print ${pattern}:\n${output.log}`);
     },
+    kill() {
+      signalGroup("SIGKILL");
+      return finished;
+    },
     stop() {
       signalGroup("SIGINT");
       const timer = setTimeout(() => signalGroup("SIGKILL"), STOP_TIMEOUT_MS);
       return finished.finally(() => clearTimeout(timer));
     },
   };
+}
+
+function answerPrompts(
+  { stdin, stdout }: ChildProcessWithoutNullStreams,
+  answer: Required<RunOptions>["answer"],
+): void {
+  let line = "";
+  stdout.on("data", (text) => {
+    line = `${line}${text}`.split("\n").at(-1) ?? "";
+    const reply = answer(stripVTControlCharacters(line));
+    if (reply === undefined) return;
+
+    line = "";
+    stdin.write(`${reply}\r`);
+  });
 }
 
 function trace(pid: number | undefined, line: string): void {

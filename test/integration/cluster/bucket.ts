@@ -5,7 +5,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { findFreePort, until } from "@quorate/testkit";
 import { AwsClient } from "aws4fetch";
-import { ensureSeaweedfs, findWeed } from "../../../scripts/test/seaweedfs.ts";
+import { getCondaProgram } from "../../../scripts/test/conda.ts";
 
 // No test may ask a cloud's metadata service for credentials.
 process.env.AWS_EC2_METADATA_DISABLED = "true";
@@ -49,8 +49,7 @@ export type TestBucket = AsyncDisposable & {
 
 /** Starts an S3 server with one bucket. */
 export async function startBucket(directory: string): Promise<TestBucket> {
-  const weed = findWeed();
-  if (weed === undefined) throw new Error(ensureSeaweedfs(false));
+  const weed = getCondaProgram("seaweedfs");
   mkdirSync(directory, { recursive: true });
   const identities = Object.entries(USERS).map(([name, actions]) => ({
     name,
