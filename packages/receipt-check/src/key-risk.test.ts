@@ -1,9 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Hex } from "viem";
+import { checkReceipt } from "./check-receipt.ts";
 import type { VerificationPoints } from "./internal/verification-key.ts";
 import { findKeyRisk } from "./key-risk.ts";
-import { mockVerificationKey } from "./mock/proofs.ts";
+import { mockProof, mockVerificationKey } from "./mock/proofs.ts";
+import { mockQueryMarket } from "./mock/query-market.ts";
+import { cipherOf } from "./query.ts";
+import { parseReceipt, queryOfReceipt, receiptToJson } from "./receipt.ts";
 import { developmentVerifiers, parseVerificationKey } from "./verifiers.ts";
 import { verificationKeyOf } from "./verify.ts";
 
@@ -40,4 +44,20 @@ test("omitting the contributors or the key never makes keys look safe", () => {
 test("a local chain reports an unsafe ceremony, but not its usual test keys", () => {
   assert.equal(getRisk(testKey, 31_337), undefined);
   assert.equal(getRisk({ contributors: ["Fennel"] }, 31_337), "one-contributor");
+});
+
+test("a checker refuses a testnet's receipt with test keys unless told to, and then warns first", async () => {
+  const market = mockQueryMarket();
+  const attribute = { name: "age", unit: "", scale: 0, signed: false, description: "Age" };
+  const statement = { kind: "attribute", attribute, relation: "at-least", value: "18" } as const;
+  const moved = { ...parseReceipt(market.receipt({ statement })), chainId: 11_155_420 };
+
+  const query = queryOfReceipt(moved);
+  const cipher = cipherOf(true, moved.k, query);
+  const receipt = receiptToJson({ ...moved, cipher, proof: mockProof([cipher, moved.nullifier, moved.root, query]) });
+  const accepts = { ...market.accepts, chainId: moved.chainId };
+
+  assert.deepEqual((await checkReceipt(receipt, { accepts })).facts, { refusal: "RECEIPT_TEST_KEYS" });
+  const { sentence } = await checkReceipt(receipt, { accepts: { ...accepts, testKeys: true } });
+  assert.match(sentence, /^Test keys: answers can be forged by anyone\. The proof is valid/);
 });
