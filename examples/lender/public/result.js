@@ -1,0 +1,41 @@
+const RETRY_MS = 5_000;
+const TEXTS = {
+  yes: ["Approved", "We verified the proof. Below, your browser checks it too."],
+  no: ["Not approved", "Your income is below our limit. Below, your browser checks the proof."],
+  pending: ["Waiting for your consent", "We can't ask until you agree."],
+  declined: ["You declined", "We didn't ask your payroll provider."],
+  expired: ["Your application expired", "Please apply again."],
+  unanswered: ["We got no answer", "That isn't a no. Ask your payroll provider whether your record is current."],
+};
+
+const heading = document.querySelector("h1");
+const detail = document.querySelector("#detail");
+const next = document.querySelector("#next");
+
+async function load() {
+  const response = await fetch("/decision", { method: "POST" }).catch(() => undefined);
+  if (response?.ok) return show(await response.json());
+
+  if (response?.status === 404) {
+    heading.textContent = "No application found";
+    detail.textContent = await response.text();
+    return;
+  }
+
+  // The server may be restarting, or a proxy gave up on a slow chain.
+  detail.textContent = "This is taking longer than usual. We keep trying.";
+  setTimeout(load, RETRY_MS);
+}
+
+function show({ status, url, receipt, accepts, rpc }) {
+  [heading.textContent, detail.textContent] = TEXTS[status];
+  next.hidden = false;
+  if (status === "pending") Object.assign(next, { href: url, textContent: "Review our question" });
+  if (receipt === undefined) return;
+
+  const proof = document.createElement("quorate-receipt");
+  Object.assign(proof, { options: { accepts, rpc }, receipt });
+  detail.after(proof);
+}
+
+await load();

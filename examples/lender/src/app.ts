@@ -1,0 +1,59 @@
+import { fileURLToPath } from "node:url";
+import express, { type ErrorRequestHandler, type Express } from "express";
+import { type Checks, isQuorateError } from "quorate/sdk/node";
+
+export type Settings = {
+  /** This site's public URL. */
+  readonly origin: string;
+  /** The data provider that you trust. The local market has a default. */
+  readonly providerUrl?: string | undefined;
+  /** RPC endpoints for the applicant's browser, so without API keys. */
+  readonly rpc: readonly string[];
+};
+
+const PAGES = fileURLToPath(new URL("../public", import.meta.url));
+const VERIFIER = fileURLToPath(import.meta.resolve("quorate/packages/receipt-check/quorate-receipt.js"));
+
+export function createApp(quorate: Checks, { origin, providerUrl, rpc }: Settings): Express {
+  const app = express();
+  app.use(express.static(PAGES, { extensions: ["html"] }));
+  app.get("/quorate-receipt.js", (_request, response) => response.sendFile(VERIFIER, { dotfiles: "allow" }));
+
+  app.post("/apply", express.urlencoded(), async (request, response) => {
+    // A real lender takes these from an ID that it has verified.
+    const { name, birthDate, documentNumber } = request.body ?? {};
+
+    const check = await quorate.startCheck({
+      statement: { attribute: "annual income", atLeast: "100000 USD" },
+      papers: { name, birthDate, documentNumber },
+      providerUrl,
+      maxPrice: "25",
+      askerName: "Harbor Loans",
+      returnUrl: `${origin}/result`,
+    });
+
+    // The ID stays out of the return URL, so that a forwarded link doesn't lead to the answer.
+    response.cookie("check", check.id, { httpOnly: true, sameSite: "lax", secure: origin.startsWith("https:") });
+    response.redirect(303, check.url);
+  });
+
+  app.post("/decision", async (request, response) => {
+    const id = request.headers.cookie?.match(/(?:^|; )check=([\w-]+)/)?.[1] ?? "";
+
+    // Pays once, however often it's called, and verifies the proof.
+    const result = await quorate.finishCheck(id, { wait: false });
+    response.json({ ...result, approved: result.status === "yes", rpc });
+  });
+
+  return app.use(handleError);
+}
+
+const handleError: ErrorRequestHandler = (error, _request, response, _next) => {
+  response.type("text");
+  if (isQuorateError(error, "PAPERS_INVALID")) return response.status(400).send(error.message);
+  if (isQuorateError(error, "CHECK_UNKNOWN"))
+    return response.status(404).send("Open this page in the browser where you applied.");
+
+  console.error(error);
+  return response.status(503).send("We can't check your income right now.");
+};
