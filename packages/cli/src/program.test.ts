@@ -66,7 +66,7 @@ test("has these commands, and the reference lists them all", () => {
       "explain",
       "would-take",
     ].map((name) => `provider ${name}`),
-    ...["ask", "status", "answer", "receipt", "verify"].map((name) => `query ${name}`),
+    ...["check", "ask", "status", "answer", "receipt", "verify"].map((name) => `query ${name}`),
     ...["key", "card", "enroll", "recover", "recovery-keys", "record", "consent", "audit"].map(
       (name) => `subject ${name}`,
     ),

@@ -44,16 +44,15 @@ async function followJobGuides({ run, read }: Terminal): Promise<void> {
 }
 
 async function followQueryGuides({ run }: Terminal): Promise<void> {
-  const readme = readExample("question");
-  assert.match(await run(readme), VERIFIED_ANSWER);
+  assert.match(await run(readExample("question")), /^True: annual income is at least 100.*\nThe proof is verified/m);
 
-  // The tutorial tells the README's readers to skip this line.
-  const [enroll] = /^quorate subject enroll .*\n/m.exec(readme) ?? assert.fail(readme);
+  const tutorial = readTutorial("first-query");
+  const [enroll] = /^quorate subject enroll .*\n/m.exec(tutorial) ?? assert.fail(tutorial);
   const more = 'quorate query status\nquorate subject audit\nquorate subject key "$(visitor provider)"';
-  assert.match(await run(readTutorial("first-query").replace(enroll, "") + more), VERIFIED_ANSWER);
+  assert.match(await run(tutorial + more), VERIFIED_ANSWER);
 
   // The only code is used, so the data provider doesn't take a new key.
-  const replace = `${readme.slice(0, readme.indexOf(enroll))}! ${enroll.trim()} --new-key 2>&1`;
+  const replace = `${tutorial.slice(0, tutorial.indexOf(enroll))}! ${enroll.trim()} --new-key 2>&1`;
   assert.match(await run(replace), /^CANNOT_ANSWER/m);
   const home = "--home .quorate/devnet/requester --passphrase-file .quorate/devnet/requester/passphrase";
   const { pending } = JSON.parse(await run(`quorate subject recovery-keys ${home} --json`));

@@ -55,10 +55,7 @@ describe("the README's examples", { concurrency: true }, () => {
     for (const name of names) assert.ok(entrants.includes(name), name);
   });
 
-  test("an income question is answered with a proof, and its receipt verifies", async () => {
-    assert.match(
-      await run(readExample("question")),
-      /^(True|False): annual income is at least 100.*^\1\nThe receipt is good/ms,
-    );
+  test("an income question is answered with a verified proof", async () => {
+    assert.match(await run(readExample("question")), /^True: annual income is at least 100.*\nThe proof is verified/);
   });
 });

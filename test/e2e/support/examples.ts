@@ -10,7 +10,7 @@ function readShellBlocks(page: string): readonly string[] {
 /** The README's commands for a first job or question, after those that select the requester's account. */
 export function readExample(name: "job" | "question"): string {
   const blocks = readShellBlocks("README.md");
-  return ["export QUORATE_HOME", name === "job" ? "quorate job run" : "quorate query ask"]
+  return ["export QUORATE_HOME", name === "job" ? "quorate job run" : "quorate query check"]
     .map((marker) => blocks.find((code) => code.includes(marker)) ?? assert.fail(`README.md doesn't show ${marker}`))
     .join("");
 }

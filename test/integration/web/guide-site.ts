@@ -7,7 +7,7 @@ import { root } from "../../../scripts/lib/workspace.ts";
 export type GuideSite = { readonly url: string; stop(): Promise<void> };
 
 /**
- * Runs the guide's `site.mjs` exactly as printed.
+ * Runs the guide's `site.mjs` on this checkout's packages.
  *
  * @param settings - The `site.json` that the local market writes.
  * @throws Error with its output if it exits.
@@ -19,7 +19,7 @@ export async function startGuideSite(settings: string, port: number): Promise<Gu
   // Below the repository, so that it finds its packages.
   mkdirSync(join(root, ".cache"), { recursive: true });
   const folder = mkdtempSync(join(root, ".cache", "site-"));
-  writeFileSync(join(folder, "site.mjs"), sample);
+  writeFileSync(join(folder, "site.mjs"), sample.replaceAll('"quorate/', '"@quorate/'));
   const child = spawn(process.execPath, [join(folder, "site.mjs"), settings, String(port)]);
   const ended = new Promise<void>((resolve) => child.once("close", () => resolve()));
   const stop = async (): Promise<void> => {

@@ -16,7 +16,7 @@ let folder = "";
 function writeSample(name: string): void {
   const [, sample] = guide.split(`<!-- example: ${name} -->\n`)[1]?.match(/^```\w+\n([\s\S]*?)\n```$/m) ?? [];
   assert.ok(sample !== undefined, `the guide has a sample ${name}`);
-  writeFileSync(join(folder, name), sample);
+  writeFileSync(join(folder, name), sample.replaceAll('"quorate/', '"@quorate/'));
 }
 
 /** Both elements with properties, events and a style of their own. */
