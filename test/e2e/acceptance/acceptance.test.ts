@@ -1,4 +1,5 @@
 // The installed package on the oldest supported Node: the README, the tutorials, and every requester command.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import { readExample, readMarketArguments, readTutorial } from "../support/examp
 import { freePorts } from "../support/free-ports.ts";
 import { createUser } from "../support/user.ts";
 import { runCeremony } from "./ceremony.ts";
+import { launchAndJoin } from "./launch.ts";
 import { deployMarket, manageAccounts, orderJob, runBatches, runJobInSteps, writePrograms } from "./scenarios.ts";
 import { openTerminal, readHistory, type Terminal } from "./terminal.ts";
 
@@ -78,6 +80,9 @@ test("the installed package on the oldest supported Node", { concurrency: 4 }, a
     t.test("runs a batch and a recurring job", () => runBatches(openTerminal(user, "batches"), market)),
     t.test("follows a contract's order", () => orderJob(openTerminal(user, "orders"), market)),
     t.test("deploys a market and starts its relay", () => deployMarket(openTerminal(user, "deploy"), market)),
+    t.test("launches a market, and joins it", () =>
+      launchAndJoin(openTerminal(user, "host"), openTerminal(user, "member"), market.rpc[0]),
+    ),
     t.test("builds and publishes programs", () => writePrograms(openTerminal(user, "programs"), market)),
     t.test("manages keys, funds and trust", () => manageAccounts(openTerminal(user, "accounts"), market)),
   ]);

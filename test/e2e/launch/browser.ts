@@ -19,7 +19,7 @@ async function withPage<T>(name: string, story: (page: Page) => Promise<T>): Pro
   try {
     return await story(page);
   } catch (cause) {
-    throw new Error(`${page.url()} shows:\n${await page.locator("body").innerText()}`, { cause });
+    throw new Error(`${page.url()} shows:\n${await page.locator("body").ariaSnapshot()}`, { cause });
   } finally {
     const folder = process.env.QUORATE_SCREENSHOTS;
     if (folder) await page.screenshot({ path: join(folder, `launch-${name}.png`), fullPage: true });

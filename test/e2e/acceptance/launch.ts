@@ -1,0 +1,49 @@
+// Launching and joining from scripts. test/e2e/launch plays the guide at a terminal.
+import assert from "node:assert/strict";
+import { testAddress } from "@quorate/testkit";
+import { freePorts } from "../support/free-ports.ts";
+import type { Terminal } from "./terminal.ts";
+
+export async function launchAndJoin(host: Terminal, member: Terminal, rpc: string): Promise<void> {
+  const url = `http://127.0.0.1:${await freePorts(1)}`;
+  const launch = `launch own --rpc ${rpc} --url ${url} --yes`;
+  const interrupted = host.start(launch.split(" "));
+  const [, token] = await interrupted.waitFor(/deployed the test token at (0x\w{40})[\s\S]*deploying the job market/);
+  await interrupted.kill();
+
+  const { link, ...network } = JSON.parse(await host.run(`quorate ${launch} --json`));
+  assert.equal(network.token, token);
+  assert.equal(JSON.parse(await host.run("quorate launch own --json")).link, link);
+  assert.match(await host.run("quorate compose"), /compose\.yaml, with server/);
+  await host.start(["serve"]).waitFor(/Members join with/);
+
+  const get = (path: string): Promise<Response> => fetch(`${url}${path}`);
+  assert.match(await (await get("/network.json")).text(), new RegExp(network.queryMarket));
+  assert.equal((await (await get("/keys/sealed-answer.zkey")).text()).slice(0, 4), "zkey");
+  assert.equal((await get("/keys/deployer.json")).status, 404);
+
+  const otherLink = `${url}/join/${"0".repeat(40)}`;
+  assert.match(await member.run(`quorate join ${otherLink} --rpc ${rpc} 2>&1`, 2), /another deployment/);
+  assert.match(await member.run(`quorate join ${link} --rpc ${rpc} 2>&1`), /answers can be forged.*minted/s);
+  await changeFounders(host, member);
+}
+
+/** A member's trust changes only when they confirm a list, and their own decisions stand. */
+async function changeFounders(host: Terminal, member: Terminal): Promise<void> {
+  const [kept, removed, denied] = [testAddress(1), testAddress(2), testAddress(3)];
+  const listAllowed = (): string[] =>
+    JSON.parse(member.read("state/trust.json")).allow.map(({ organization }: { organization: string }) => organization);
+
+  await member.run(`quorate trust deny ${denied}`);
+  assert.match(await member.run(`quorate network admit Kept=${kept} --yes 2>&1`, 2), /USAGE_WRONG_KEY/);
+  await host.run(`quorate network admit Kept=${kept} Removed=${removed} Denied=${denied} --yes`);
+  assert.match(await member.run("quorate network check --job --yes 2>&1", 3), /\(Kept\): No relay lists it/);
+  assert.deepEqual(listAllowed(), []);
+
+  await member.run("quorate trust founders");
+  assert.deepEqual(listAllowed(), ["Kept", "Removed"]);
+
+  await host.run(`quorate network admit --remove ${removed} --yes`);
+  await member.run("quorate trust founders");
+  assert.deepEqual(listAllowed(), ["Kept"]);
+}
