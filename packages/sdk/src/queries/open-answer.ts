@@ -55,7 +55,6 @@ export async function openAnswer(
   const keyRisk = findKeyRisk({ chainId: context.client.chainId, circuit, verifierCodeHash }, context.verificationKeys);
   if (keyRisk === undefined) return opened;
 
-  context.logger.warn("query.forgeable", { queryId, keyRisk });
   return { ...opened, keyRisk, keyWarning: describeKeyRisk(keyRisk) };
 }
 
