@@ -80,9 +80,11 @@ async function ask(
 ): Promise<string> {
   // readline echoes input to its output stream, so give it one that discards everything.
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
+  // This turns off the terminal's own echo, so it comes before the prompt.
+  const lines = createInterface({ input, output: silent, terminal: true });
   output.write(prompt);
   try {
-    return await readAnswer(createInterface({ input, output: silent, terminal: true }), "", signal);
+    return await readAnswer(lines, "", signal);
   } finally {
     output.write("\n");
   }
