@@ -61,7 +61,6 @@ async function addMarket(
   requireOneMarket(typed, name);
 
   output.step(`market ${file.market} on ${getChainName(file)}, launched by ${deployment.launcher}`);
-  for (const line of await describeKeys(file)) output.step(line);
   if (saved !== undefined) await confirmChange(reloadContext(typed, { network: name }), deployment, options);
 
   const question = `Your own RPC URLs for ${getChainName(file)}, ideally two or three`;
@@ -87,6 +86,6 @@ async function confirmChange(context: Context, deployment: Deployment, options: 
   const change = `This link replaces the contracts, tokens and verification keys of your network "${name}".`;
   if (options.yes !== true && !canAsk(context))
     throw new FatalError("USAGE_CONFIRM", `${change} Add --yes to confirm.`);
-  context.output.warn(change);
+  for (const line of [change, ...(await describeKeys(parseNetworkFile(deployment.network)))]) context.output.warn(line);
   await confirm(context, "Do you trust whoever sent it?", "Nothing was changed.", options);
 }
