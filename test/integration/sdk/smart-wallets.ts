@@ -10,8 +10,10 @@ import {
   encodeFunctionData,
   encodePacked,
   type Hex,
+  hashTypedData,
   http,
   parseEther,
+  serializeErc6492Signature,
   size,
   toHex,
   type WalletClient,
@@ -42,12 +44,16 @@ const SAFE = "@safe-global/safe-smart-account/build/artifacts/contracts";
 const ERC_4337 = "@account-abstraction/contracts/artifacts";
 const DELEGATE_CALL = 1;
 
-/** Deploys a Safe that needs both of its owners. */
-export async function createSafe(chain: Chain): Promise<SmartWallet> {
+/**
+ * Creates a Safe that needs both of its owners, and signs messages on chain. With `isNew`, only its first transaction
+ * deploys it, and it signs by ERC-6492.
+ */
+export async function createSafe(chain: Chain, { isNew = false } = {}): Promise<SmartWallet> {
   const { deploy, read, write } = connectExecutor(chain);
   const singleton = await deploy(`${SAFE}/SafeL2.sol/SafeL2.json`);
   const factory = await deploy(`${SAFE}/proxies/SafeProxyFactory.sol/SafeProxyFactory.json`);
   const multiSend = await deploy(`${SAFE}/libraries/MultiSendCallOnly.sol/MultiSendCallOnly.json`);
+  const handler = await deploy(`${SAFE}/handler/CompatibilityFallbackHandler.sol/CompatibilityFallbackHandler.json`);
 
   // A Safe takes signatures in the order of their addresses.
   const owners = [chain.account(6), chain.account(7)].sort((a, b) => Number(BigInt(a.address) - BigInt(b.address)));
@@ -56,29 +62,52 @@ export async function createSafe(chain: Chain): Promise<SmartWallet> {
     2,
     zeroAddress,
     "0x",
-    zeroAddress,
+    handler.address,
     zeroAddress,
     0,
     zeroAddress,
   ];
   const creation = [singleton.address, encode(singleton, "setup", settings), 0];
   const safe = { abi: singleton.abi, address: await read(factory, "createProxyWithNonce", creation) };
-  await write(factory, "createProxyWithNonce", creation);
+  const create = async (): Promise<unknown> =>
+    (await chain.public.getCode(safe)) ?? (await write(factory, "createProxyWithNonce", creation));
+  if (!isNew) await create();
 
-  return await createWallet(chain, safe.address, { atomicBatch: { supported: true } }, async (calls) => {
+  const signAll = async (hash: Hex): Promise<Hex> =>
+    concat(await Promise.all(owners.map((owner) => owner.sign({ hash }))));
+
+  const delegate = async (library: Contract, functionName: string, argument: Hex): Promise<Hex> => {
+    await create();
+    const data = encode(library, functionName, [argument]);
+    const transaction = [library.address, 0, data, DELEGATE_CALL, 0, 0, 0, zeroAddress, zeroAddress];
+    const hash = await read(safe, "getTransactionHash", [...transaction, await read(safe, "nonce", [])]);
+    return await write(safe, "execTransaction", [...transaction, await signAll(hash)]);
+  };
+
+  const sign = async (message: Hex): Promise<Hex> => {
+    if (!isNew) {
+      await delegate(await deploy(`${SAFE}/libraries/SignMessageLib.sol/SignMessageLib.json`), "signMessage", message);
+      return "0x";
+    }
+
+    const domain = { chainId: chain.domain.chainId, verifyingContract: safe.address };
+    const types = { SafeMessage: [{ name: "message", type: "bytes" }] };
+    const signature = await signAll(hashTypedData({ domain, types, primaryType: "SafeMessage", message: { message } }));
+    const data = encode(factory, "createProxyWithNonce", creation);
+    return serializeErc6492Signature({ address: factory.address, data, signature });
+  };
+
+  const execute = (calls: readonly Call[]): Promise<Hex> => {
     const packed = calls.map(({ to, data = "0x", value = "0x0" }) =>
       encodePacked(
         ["uint8", "address", "uint256", "uint256", "bytes"],
         [0, to, BigInt(value), BigInt(size(data)), data],
       ),
     );
-    const data = encode(multiSend, "multiSend", [concat(packed)]);
-    const transaction = [multiSend.address, 0, data, DELEGATE_CALL, 0, 0, 0, zeroAddress, zeroAddress];
+    return delegate(multiSend, "multiSend", concat(packed));
+  };
 
-    const hash = await read(safe, "getTransactionHash", [...transaction, await read(safe, "nonce", [])]);
-    const signatures = await Promise.all(owners.map((owner) => owner.sign({ hash })));
-    return await write(safe, "execTransaction", [...transaction, concat(signatures)]);
-  });
+  return await createWallet(chain, safe.address, { atomicBatch: { supported: true } }, execute, sign);
 }
 
 /** Creates an ERC-4337 account, which its first operation deploys. */
@@ -115,6 +144,7 @@ async function createWallet(
   address: Address,
   capabilities: object,
   execute: (calls: readonly Call[]) => Promise<Hex>,
+  sign?: (digest: Hex) => Promise<Hex>,
 ): Promise<SmartWallet> {
   await chain.mint(address, 1_000_000_000n);
   await chain.test.setBalance({ address, value: parseEther("10") });
@@ -134,8 +164,9 @@ async function createWallet(
     const receipt = await chain.public.request({ method: "eth_getTransactionReceipt", params: [outcome] });
     return { id, status: 200, receipts: [receipt] };
   };
-  const request = async ({ method, params }: { method: string; params: [never] }): Promise<unknown> => {
+  const request = async ({ method, params }: { method: string; params: [never, string] }): Promise<unknown> => {
     if (method === "wallet_getCapabilities") return { [toHex(chain.domain.chainId)]: capabilities };
+    if (method === "eth_signTypedData_v4" && sign) return await sign(hashTypedData(JSON.parse(params[1])));
     if (method === "wallet_sendCalls") return await propose(params[0]);
     if (method === "wallet_getCallsStatus") return await getStatus(params[0]);
     return await chain.public.request({ method, params } as never);

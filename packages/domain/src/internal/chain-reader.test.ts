@@ -23,6 +23,11 @@ function fakeEndpoint(parts: { code?: Hex; isValid?: boolean; fails?: boolean })
       if (parts.fails === true) throw new Error("down");
       return parts.code;
     },
+    request: async () => {
+      if (parts.fails === true) throw new Error("down");
+      if (parts.isValid !== true) throw new Error("execution reverted");
+      return "0x1626ba7e".padEnd(66, "0");
+    },
     verifyHash: async () => {
       asked.push("verify");
       if (parts.fails === true) throw new Error("down");
@@ -52,6 +57,7 @@ describe("an asker's signature", () => {
       const { client } = fakeEndpoint(parts);
       assert.equal(await createChainReader([client], testDomain).isSigned(asker, digest, signature), expected);
       assert.equal(await createChainReader([client], testDomain).isSigned(asker, digest, "0x1234"), expected);
+      assert.equal(await createChainReader([client], testDomain).isSigned(asker, digest, "0x"), expected);
     }
   });
 

@@ -1,10 +1,21 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { type RawLog, withTimeout } from "@quorate/chain";
+import { type RawLog, revertData, withTimeout } from "@quorate/chain";
 import type { Address, Hex, MarketDomain } from "@quorate/core";
 import { recoverSigner } from "@quorate/core";
 import { decodeQueryMarketLog, type QueryMarketEvent } from "@quorate/sdk";
 import { encodeState } from "@quorate/service";
-import { isAddressEqual, keccak256, type PublicClient, zeroAddress } from "viem";
+import {
+  encodeFunctionData,
+  isAddressEqual,
+  isErc6492Signature,
+  keccak256,
+  type PublicClient,
+  parseAbi,
+  zeroAddress,
+} from "viem";
+
+/** What `isValidSignature` returns for a valid signature. */
+const ERC1271_VALID = "0x1626ba7e".padEnd(66, "0");
 
 /** A dataset's on-chain registration. */
 export type ChainDataset = {
@@ -152,9 +163,13 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
     isSigned: async (account, digest, signature) => {
       const signer = await recoverSigner(digest, signature);
       if (signer !== undefined && isAddressEqual(signer, account)) return true;
-      // Only contracts need an RPC call. This keeps untrusted callers from triggering one.
+
+      // A new smart account has no code yet, and its signature says how to deploy it (ERC-6492).
       const code = await readMajority((client) => client.getCode({ address: account }));
-      if (code === undefined || code === "0x") return false;
+      const isContract = (code !== undefined && code !== "0x") || isErc6492Signature(signature);
+      if (!isContract) return false;
+
+      if (signature === "0x") return readMajority((client) => isApprovedOnChain(client, account, digest));
       return readMajority((client) => client.verifyHash({ address: account, hash: digest, signature }));
     },
     gasBalance: (account) => readConfirmedBalance((client) => client.getBalance({ address: account })),
@@ -163,6 +178,19 @@ export function createChainReader(clients: readonly PublicClient[], domain: Mark
       return prices[Math.floor(prices.length / 2)] as bigint;
     },
   };
+}
+
+/** Whether a contract accepts an empty signature, as a Safe does after signing on chain. viem refuses to ask. */
+async function isApprovedOnChain(client: PublicClient, account: Address, digest: Hex): Promise<boolean> {
+  const abi = parseAbi(["function isValidSignature(bytes32, bytes) view returns (bytes4)"]);
+  const data = encodeFunctionData({ abi, args: [digest, "0x"] });
+  try {
+    const result = await client.request({ method: "eth_call", params: [{ to: account, data }, "latest"] });
+    return result === ERC1271_VALID;
+  } catch (error) {
+    if (revertData(error) !== undefined) return false;
+    throw error;
+  }
 }
 
 function ascending(a: bigint, b: bigint): number {

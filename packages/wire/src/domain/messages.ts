@@ -9,6 +9,7 @@ import {
 } from "@quorate/core";
 import * as z from "zod";
 import {
+  accountSignature,
   address,
   anySignature,
   base64,
@@ -139,7 +140,7 @@ export type QuestionMessage = {
   readonly asker: Address;
   /** The encrypted question in base64, as `sealQuestion` creates it. */
   readonly sealed: string;
-  /** The asker's ECDSA or ERC-1271 signature of the EIP-712 `SealedQuestion`. */
+  /** The asker's ECDSA, ERC-1271 or ERC-6492 signature of the EIP-712 `SealedQuestion`. */
   readonly signature: Hex;
 };
 
@@ -149,7 +150,7 @@ export const questionMessageSchema: z.ZodType<QuestionMessage, unknown> = z.stri
   dataset: bytes32,
   asker: address,
   sealed: base64(MAX_SEALED_QUESTION_BYTES),
-  signature: anySignature,
+  signature: accountSignature,
 });
 
 /** A quote with the signature of the provider or its agent. */

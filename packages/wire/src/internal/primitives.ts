@@ -32,6 +32,9 @@ export const ecdsaSignature: z.ZodType<Hex, string> = hexBytes(65, 65);
 /** Signature of an offer: ECDSA, or whatever an ERC-1271 account takes, up to 4 KiB. */
 export const anySignature: z.ZodType<Hex, string> = hexBytes(65, 4096);
 
+/** Like {@link anySignature}, or empty, as from a Safe that has approved the message on chain. */
+export const accountSignature: z.ZodType<Hex, string> = hexBytes(0, 4096);
+
 function decimal(bits: number): z.ZodType<bigint, string> {
   const max = (1n << BigInt(bits)) - 1n;
   return z.codec(

@@ -1,0 +1,215 @@
+// Checks on the local market: real relays, data providers and proofs.
+import assert from "node:assert/strict";
+import { after, before, describe, type TestContext, test } from "node:test";
+import { systemClock } from "@quorate/core";
+import { consentRequestToJson, developmentVerifiers, personOf } from "@quorate/proofs";
+import { checkReceipt } from "@quorate/receipt-check";
+import {
+  type CheckClient,
+  completeRequest,
+  fetchInvitation,
+  finishCheck,
+  getTestSecret,
+  sendAgreement,
+  sendReply,
+  startCheck,
+  type TestPersonName,
+} from "@quorate/sdk/internal/checks";
+import { type ConnectOptions, connect, type StartCheckParameters } from "@quorate/sdk/node";
+import { createSubject, memorySubjectStore, toConsentFile } from "@quorate/sdk/queries";
+import { mockChecks, testPeople } from "@quorate/sdk/testing";
+import { assertCode } from "@quorate/testkit";
+import { handOver, handoverSecret, listHandovers } from "@quorate/wire";
+import { createTestClient, erc20Abi, http, numberToHex } from "viem";
+import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { type Chain, temporaryFolder } from "../../integration/sdk/fixture.ts";
+import { createSafe } from "../../integration/sdk/smart-wallets.ts";
+import { connectToMarket, startWebMarket, type WebMarket } from "../web/support/local-market.ts";
+
+const PRICE = 250_000n;
+const question = {
+  statement: { attribute: "annual income", atLeast: "100000 USD" },
+  papers: testPeople.above,
+  maxPrice: "1",
+} satisfies StartCheckParameters;
+
+let market: WebMarket & Partial<AsyncDisposable>;
+
+/** A lender with its own account. Each `open` is a restart. */
+async function createLender(t: TestContext, given?: ConnectOptions["wallet"]) {
+  const wallet = given ?? privateKeyToAccount(generatePrivateKey());
+  const home = await temporaryFolder(t);
+  const open = () => connect({ network: `${market.folder}/network.json`, wallet, home, onWarning: () => {} });
+  const quorate = await open();
+  await market.fund(quorate.address, 10);
+
+  const getBalance = () =>
+    market.client.readContract({
+      address: market.token,
+      abi: erc20Abi,
+      functionName: "balanceOf",
+      args: [quorate.address],
+    });
+  const funded = await getBalance();
+  return { quorate, open, getSpent: async () => funded - (await getBalance()) };
+}
+
+/** A lender whose store and clock the test controls. */
+async function createClient(t: TestContext) {
+  const { quorate, getSpent } = await createLender(t);
+  const texts = new Map<string, string>();
+  const client: CheckClient = {
+    ...quorate.queries,
+    network: quorate.network,
+    relays: market.relays,
+    sending: quorate.queries.sending ?? assert.fail(),
+    checkStore: { get: async (key) => texts.get(key), put: async (key, text) => void texts.set(key, text) },
+  };
+  return { client, getSpent };
+}
+
+const openLink = (url: string) => fetchInvitation(market.relays, url.slice(url.lastIndexOf("/") + 1));
+
+/** Consents validly about oneself, whoever the link names. */
+async function agreeAs(url: string, name: TestPersonName): Promise<void> {
+  const invitation = await openLink(url);
+  const { chainId, provider, providerUrl = "" } = invitation.request;
+  const client = { public: market.client, chainId, market: invitation.request.market };
+  const own = { secret: getTestSecret(name), store: memorySubjectStore(), verifiers: developmentVerifiers };
+  const subject = createSubject({ client, provider, providerUrl, ...own });
+  await subject.enrol({});
+
+  const request = { ...(await completeRequest(client, subject, invitation)), person: personOf(testPeople[name]) };
+  const consent = toConsentFile(await subject.consent(request, await subject.review(request)));
+  await sendAgreement(market.relays, subject, { invitation, request, consent });
+}
+
+describe("a check", { timeout: 900_000 }, () => {
+  before(async () => {
+    const running = process.env.QUORATE_WEB_MARKET;
+    market = running ? connectToMarket(running) : await startWebMarket();
+  });
+  after(() => market?.[Symbol.asyncDispose]?.());
+
+  test("pays once across restarts and concurrent calls, and its result is JSON that verifies", async (t) => {
+    const { quorate, open, getSpent } = await createLender(t);
+    const other = await open();
+    const parameters = { ...question, id: "application 7" };
+    const [check, same] = await Promise.all([quorate.startCheck(parameters), other.startCheck(parameters)]);
+    assert.deepEqual(same, check);
+    await assertCode(other.startCheck({ ...parameters, papers: testPeople.below }), "CHECK_CHANGED");
+
+    const both = Promise.all([quorate.finishCheck(check.id), other.finishCheck(check.id)]);
+    await agreeAs(check.url, "above");
+    const [result, concurrent] = await both;
+    await sendReply(market.relays, await openLink(check.url), "declined");
+
+    assert.equal(result.status, "yes");
+    assert.deepEqual([concurrent, await (await open()).finishCheck(check.id)], [result, result]);
+    assert.equal(await getSpent(), PRICE);
+
+    const { receipt, accepts } = JSON.parse(JSON.stringify(result));
+    assert.equal((await checkReceipt(receipt, { accepts, rpc: [market.rpc] })).isYes, true);
+  });
+
+  for (const [named, answerAs, status] of [
+    ["below", "below", "no"],
+    ["expired", "expired", "unanswered"],
+    ["declines", "declines", "declined"],
+    ["below", "above", "unanswered"],
+  ] as const) {
+    test(`about "${named}" that "${answerAs}" opens ends as ${status}, in the mock too`, async (t) => {
+      const { quorate, getSpent } = await createLender(t);
+      for (const checks of [quorate, mockChecks()]) {
+        const { id } = await checks.startCheck({ ...question, papers: testPeople[named], answerAs });
+        assert.equal((await checks.finishCheck(id)).status, status);
+        assert.equal((await checks.finishCheck(id)).status, status);
+      }
+      assert.equal(await getSpent(), status === "no" ? PRICE : 0n);
+    });
+  }
+
+  test("ignores a friend's valid consent and junk, and hides replies from others who have the link", async (t) => {
+    const { quorate } = await createLender(t);
+    const { id, url, deadline } = await quorate.startCheck({ ...question, papers: testPeople.below });
+    const invitation = await openLink(url);
+    await agreeAs(url, "above");
+    await handOver(market.relays, invitation.secret, { json: null, expiry: deadline });
+    assert.equal((await quorate.finishCheck(id, { wait: false })).status, "pending");
+
+    await sendReply(market.relays, invitation, "declined");
+    const messages = await Array.fromAsync(listHandovers(market.relays, invitation.secret), (json) =>
+      JSON.stringify(json),
+    );
+    const [consent, refusal] = messages.filter((text) => /^{"reply":"0x[0-9a-f]+"}$/.test(text));
+    assert.ok(consent && consent.length === refusal?.length);
+    assert.equal((await quorate.finishCheck(id)).status, "declined");
+  });
+
+  test("has a link that opens no other invitation, and none with an unsafe return URL", async (t) => {
+    const { quorate } = await createLender(t);
+    const { url, deadline: expiry } = await quorate.startCheck(question);
+    const { secret: _, ...invitation } = await openLink(url);
+    const json = { ...invitation, request: consentRequestToJson(invitation.request), returnUrl: "javascript:void 0" };
+
+    for (const [seed, code] of [
+      [url, "HANDOVER_NOT_FOUND"],
+      [JSON.stringify(json), "RETURN_ADDRESS_INVALID"],
+    ] as const) {
+      const secret = handoverSecret(Buffer.from(seed));
+      await handOver(market.relays, secret, { json, expiry });
+      await assertCode(fetchInvitation(market.relays, secret), code);
+    }
+  });
+
+  test("starts no payment after its deadline, but finishes one that has begun", async (t) => {
+    const { client, getSpent } = await createClient(t);
+    const late = { ...client, clock: { ...systemClock, now: () => Date.now() + 601_000 } };
+    const { id } = await startCheck(client, { ...question, answerAs: "above", expiresInS: 600 });
+    const stopAt = (step: string): Promise<void> => {
+      const onEvent = ({ type }: { type: string }): void => assert.notEqual(type, step, "stopped");
+      return assert.rejects(finishCheck(client, id, {}, { onEvent }), /stopped/);
+    };
+
+    assert.equal((await finishCheck(late, id)).status, "expired");
+    await stopAt("quoted");
+    assert.equal((await finishCheck(late, id)).status, "expired");
+    assert.equal(await getSpent(), 0n);
+
+    await stopAt("asked");
+    assert.equal((await finishCheck(late, id)).status, "yes");
+    assert.equal(await getSpent(), PRICE);
+  });
+
+  test("links to the relay that serves the web app, if the network names none", async (t) => {
+    const { client } = await createClient(t);
+    const unnamed = { ...client, network: { ...client.network, app: undefined } };
+    await assertCode(startCheck(unnamed, question), "APP_NOT_FOUND");
+
+    const relays = { ...market.relays, urls: [...market.relays.urls, market.url] };
+    const { url } = await startCheck({ ...unnamed, relays }, question);
+    assert.equal(new URL(url).origin, new URL(market.url).origin);
+  });
+
+  for (const isNew of [true, false]) {
+    test(`is asked by a Safe that ${isNew ? "isn't deployed yet" : "signs on chain"}`, async (t) => {
+      const account = (index: number) => privateKeyToAccount(numberToHex(index, { size: 32 }));
+      await market.fund(account(8).address, 1);
+      const node = createTestClient({ mode: "hardhat", transport: http(market.rpc) });
+      const chain = {
+        account,
+        public: market.client,
+        test: node,
+        rpcUrl: market.rpc,
+        domain: market.network,
+        mint() {},
+      };
+      const { wallet } = await createSafe(chain as unknown as Chain, { isNew });
+
+      const { quorate, getSpent } = await createLender(t, wallet);
+      const { id } = await quorate.startCheck({ ...question, answerAs: "above" });
+      assert.equal((await quorate.finishCheck(id)).status, "yes");
+      assert.equal(await getSpent(), PRICE);
+    });
+  }
+});
