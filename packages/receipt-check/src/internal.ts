@@ -2,5 +2,5 @@
 export { ceilDivide } from "./internal/divide.ts";
 export { address, decimalBelow, fieldElement, hash32, parseWith, unixTime } from "./internal/json.ts";
 export { type PlainClause, toPlainClause } from "./internal/plain-clause.ts";
-export { resolveExpected } from "./internal/resolve-expected.ts";
+export { isByName, resolveExpected } from "./internal/resolve-expected.ts";
 export { refusalWords, signalWords } from "./words.ts";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { generateSubjectSecret, parseConsentRequest } from "@quorate/proofs";
+import { toDenseLinkPart } from "@quorate/core";
+import { generateSubjectSecret, parseConsentRequest, toJson } from "@quorate/proofs";
 import { getAccount } from "@quorate/sdk";
 import {
   type ConsentFile,
@@ -80,6 +81,21 @@ describe("runQuery", { timeout: 300_000 }, () => {
     statement: { attribute: "yearly income", atLeast },
     papers,
     maxPrice: "2",
+  });
+
+  test("takes a card as the web app's link or as JSON text", async () => {
+    const subject = await enroll();
+    const parameters = await getParameters(subject);
+    const json = toJson(parameters.card);
+
+    for (const card of [`https://app.example/#/ask/${toDenseLinkPart(json)}\n`, JSON.stringify(json)]) {
+      const { consentRequest } = await requestConsent(createClient(), { ...parameters, card });
+      assert.deepEqual(consentRequest.subjectKey, subject.publicKey);
+    }
+    await assertCode(
+      requestConsent(createClient(), { ...parameters, card: "https://app.example/" }),
+      "SUBJECT_CARD_INVALID",
+    );
   });
 
   async function getConsent(client: QueryClient, atLeast?: number): Promise<{ queryId: Hex; consent: ConsentFile }> {

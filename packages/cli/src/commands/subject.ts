@@ -6,8 +6,8 @@ import { numberToHex } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
-import { readJsonFile } from "../input/json-file.ts";
 import { parseAddress, parseDuration } from "../input/units.ts";
+import { openConsentSource } from "../query/consent-source.ts";
 import { enroll, recover } from "../query/enroll.ts";
 import { loadDataset, loadQueries } from "../query/queries.ts";
 import { readRecoveryKeys } from "../query/recovery-keys.ts";
@@ -136,7 +136,9 @@ export function subjectCommand(command: Command): void {
     );
 
   withDataProviderOptions(command.command("consent <request>"))
-    .description("review what a query would reveal about you, and consent or decline")
+    .description(
+      "review what a query would reveal about you, and consent or decline. Takes a file, or the link of a check",
+    )
     .option("--valid <duration>", "how long your consent is valid (default: as long as the query)")
     .option("--out <file>", "file for the consent (default: standard output)")
     .option("-y, --yes", "agree without being asked again")
@@ -210,16 +212,17 @@ async function printRecoveryKeys(context: Context, options: DataProviderOptions)
 
 async function consent(
   context: Context,
-  file: string,
+  fileOrLink: string,
   options: DataProviderOptions & { valid?: string; out?: string; yes?: boolean },
 ): Promise<void> {
   const { output } = context;
-  const { proofs, sdk } = await loadQueries();
-  const request = readJsonFile(file, "consent request", proofs.parseConsentRequest);
+  const { sdk } = await loadQueries();
+  const source = await openConsentSource(context, fileOrLink);
   const unconfirmed = new FatalError("USAGE_CONFIRM", "You can't take back a consent. Add --yes to confirm.");
   if (options.yes !== true && output.json) throw unconfirmed;
-  const domain = await resolveDataProvider(context, { ...options, provider: options.provider ?? request.provider });
-  const subject = await getSubjectClient(context, { ...domain, dataset: request.dataset });
+  const domain = await resolveDataProvider(context, { ...options, provider: options.provider ?? source.provider });
+  const subject = await getSubjectClient(context, { ...domain, dataset: source.dataset });
+  const request = await source.getRequest(subject);
   const review = await subject.review(request);
   if (!output.json) for (const line of describeReview(review)) output.step(line);
   for (const warning of review.warnings) output.warn(warning.text);
@@ -236,13 +239,15 @@ async function consent(
   const given = await context.sending(() => subject.consent(request, review, { notAfter }));
   const json = sdk.toConsentFile(given);
   if (options.out !== undefined) safeWriteFile(options.out, `${JSON.stringify(json, null, 2)}\n`);
+  await source.send?.(subject, request, json);
+
   const { words, warnings, answer: truth } = review;
-  output.result(
-    { ...json, file: options.out, answer: truth, words, warnings },
+  const byHand =
     options.out === undefined
-      ? [JSON.stringify(json, null, 2)]
-      : [`Your consent is in ${options.out}. Give it to whoever is asking. They can't read it.`],
-  );
+      ? JSON.stringify(json, null, 2)
+      : `Your consent is in ${options.out}. Give it to whoever is asking. They can't read it.`;
+  const line = source.send === undefined ? byHand : "Your consent was sent to the asker. They can't read it.";
+  output.result({ ...json, file: options.out, answer: truth, words, warnings }, [line]);
 }
 
 function describeReview({ words }: ConsentReview): string[] {

@@ -1,6 +1,6 @@
 import { quorumRead } from "@quorate/chain";
 import { type Address, FatalError, type Hex, RetryableError } from "@quorate/core";
-import type { Receipt } from "@quorate/proofs";
+import type { Receipt, Statement } from "@quorate/proofs";
 import { numberToHex } from "viem";
 import { connect } from "../chain/rpc-clients.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
@@ -50,7 +50,10 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     providers: options.provider.map((text) => parseAddress(text, "--provider")),
     ...sdk.getTrustedProofs({ ...network, verifiers }),
     testKeys: options.acceptTestKeys,
-    statement: options.expect === undefined ? undefined : expectedStatement(options.expect, receipt, proofs),
+    statement:
+      options.expect === undefined
+        ? undefined
+        : await expectedStatement(options.expect, receipt, options.provider, proofs),
     person: papers === undefined ? undefined : proofs.personLike(papers, receipt.person),
     maxAge: parseDuration(options.maxAge, "--max-age"),
     challenge:
@@ -134,11 +137,13 @@ function resolveTrustedMarket(
 }
 
 /** Reads a statement, or a request or receipt that contains one. Its date is ignored, so the file doesn't need one. */
-function expectedStatement(
+async function expectedStatement(
   file: string,
   shown: Receipt,
+  providers: readonly string[],
   proofs: typeof import("@quorate/proofs"),
-): ReturnType<typeof proofs.parseStatement> {
+): Promise<Statement> {
+  const { isByName, resolveExpected } = await import("@quorate/receipt-check/internal");
   return readJsonFile(file, "statement", (json) => {
     if (typeof json !== "object" || json === null) return proofs.parseStatement(json);
     if ("proof" in json && proofs.parseReceipt(json).nullifier === shown.nullifier) {
@@ -149,6 +154,9 @@ function expectedStatement(
       );
     }
     const { statement = json } = json as { readonly statement?: object };
+    const isComparison = isByName(statement) && !("kind" in statement);
+    if (isComparison) return resolveExpected(statement, shown.statement, providers);
+
     const expected: Readonly<Record<string, unknown>> = { ...statement, asOf: 0 };
     if (typeof (expected.attribute ?? expected.scorecard) !== "string") return proofs.parseStatement(expected);
     throw new FatalError(

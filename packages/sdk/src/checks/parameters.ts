@@ -46,7 +46,8 @@ export function validateFinish(options: FinishCheckOptions): void {
 /** Hashes what must not change under one ID. The deadline is left out, because a retry may count it down. */
 export function hashParameters(parameters: StartCheckParameters): Hex {
   const { statement, papers, providerUrl, dataset, token, maxPrice, returnUrl, askerName } = parameters;
-  const fixed = { statement, person: personOf(papers), providerUrl, dataset, token, maxPrice, returnUrl, askerName };
+  const limit = typeof maxPrice === "bigint" ? { baseUnits: maxPrice } : maxPrice;
+  const fixed = { statement, person: personOf(papers), providerUrl, dataset, token, limit, returnUrl, askerName };
   const isNumber = (value: unknown): boolean => typeof value === "bigint" || typeof value === "number";
   const text = JSON.stringify(fixed, (_, value) => (isNumber(value) ? `${value}` : value));
   return sha256(stringToBytes(canonicalJson(JSON.parse(text))));
