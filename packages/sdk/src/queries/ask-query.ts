@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, QuestionStatus, quoteDigest } from "@quorate/core";
+import { FatalError, isQuorateError, QuestionStatus, quoteDigest, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import { encodeAsk } from "../actions/ask.ts";
 import { encodeExpire } from "../actions/expire.ts";
@@ -8,7 +8,6 @@ import type { Funding } from "../internal/pay-and-send.ts";
 import { resolvePending } from "../internal/resolve-pending.ts";
 import { type JournaledSender, withProgress } from "../internal/send-journal.ts";
 import { type AskerContext, requireQuery } from "./context.ts";
-import { quoteExpired } from "./quote-query.ts";
 import type { QueryPurpose, QueryRecord } from "./record.ts";
 
 /** Options of calls that send a transaction. */
@@ -149,6 +148,14 @@ export function requireQuote(record: QueryRecord): NonNullable<QueryRecord["quot
   throw new FatalError(
     "QUOTE_MISSING",
     `There's no price for query ${record.queryId} yet. Get one with the person's consent first.`,
+  );
+}
+
+/** The error for an expired quote. */
+export function quoteExpired(): RetryableError {
+  return new RetryableError(
+    "QUOTE_EXPIRED",
+    "The price expired before you paid. You haven't paid. Ask again, with a new consent.",
   );
 }
 

@@ -24,8 +24,7 @@ import { findAnswer } from "./find-answer.ts";
 import { type QueryView, viewQuery, type WaitForQueryOptions, waitForQuery } from "./follow-query.ts";
 import type { ConsentFile } from "./handover.ts";
 import { type OpenAnswerOptions, type OpenedAnswer, openAnswer } from "./open-answer.ts";
-import { buildConsentRequest, type PreparedQuery, type PrepareQueryParameters, prepareQuery } from "./prepare-query.ts";
-import { quoteQuery } from "./quote-query.ts";
+import type { PreparedQuery, PrepareQueryParameters } from "./prepare-query.ts";
 import type { QueryRecord } from "./record.ts";
 import { makeShortLink, receiveConsent, type ShortLinkParameters } from "./short-link.ts";
 import type { QueryStore } from "./store.ts";
@@ -83,19 +82,23 @@ export type Asker = {
   list(): Promise<readonly QueryRecord[]>;
 };
 
+// Pages that only show a question don't load these.
+const loadPrepare = () => import("./prepare-query.ts");
+const loadQuote = () => import("./quote-query.ts");
+
 /** Creates an asker. It's stateless: everything is either in the store or on chain. */
 export function createAsker(options: AskerOptions): Asker {
   const context = createAskerContext(options);
   return {
-    prepare: (parameters) => prepareQuery(context, parameters),
-    consentRequest: async (queryId) => buildConsentRequest(await requireQuery(context, queryId)),
+    prepare: async (parameters) => (await loadPrepare()).prepareQuery(context, parameters),
+    consentRequest: async (queryId) => (await loadPrepare()).buildConsentRequest(await requireQuery(context, queryId)),
     async shortLink(queryId, parameters) {
       const record = await requireQuery(context, queryId);
-      return makeShortLink(record, await buildConsentRequest(record), parameters);
+      return makeShortLink(record, (await loadPrepare()).buildConsentRequest(record), parameters);
     },
     consent: async (queryId, parameters) => receiveConsent(await requireQuery(context, queryId), parameters),
     quote: (queryId, consent, call = {}) =>
-      exclusively(context, queryId, () => quoteQuery(context, queryId, consent, call.signal)),
+      exclusively(context, queryId, async () => (await loadQuote()).quoteQuery(context, queryId, consent, call.signal)),
     ask: (queryId, call) => exclusively(context, queryId, () => askQuery(context, queryId, call)),
     wait: (queryId, call) => waitForQuery(context, queryId, call),
     answer: (queryId, call) => openAnswer(context, queryId, call),

@@ -14,6 +14,7 @@ import type { SigningWallet } from "../client.ts";
 import { getBlockHead } from "../internal/head.ts";
 import { requireAccount } from "../internal/send-call.ts";
 import { verifySigner } from "../internal/verify-signer.ts";
+import { quoteExpired } from "./ask-query.ts";
 import { type AskerContext, addToQuery, requireQuery } from "./context.ts";
 import { findQuote } from "./find-quote.ts";
 import type { QueryRecord } from "./record.ts";
@@ -198,14 +199,6 @@ async function validateQuote(
       { details: { fields: "signature" } },
     );
   }
-}
-
-/** The error for an expired quote. */
-export function quoteExpired(): RetryableError {
-  return new RetryableError(
-    "QUOTE_EXPIRED",
-    "The price expired before you paid. You haven't paid. Ask again, with a new consent.",
-  );
 }
 
 function keyExpired(cause?: unknown): RetryableError {

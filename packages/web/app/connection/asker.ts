@@ -1,25 +1,10 @@
-import { type KnownVerifiers, parseVerificationKeys, type VerificationKeys } from "@quorate/proofs";
 import { type Asker, getAsker, type QueryClient, type QueryRecord, type QueryView } from "@quorate/sdk/queries";
 import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
-import type { NetworkConfig } from "../../src/config.ts";
 import { onChange } from "../data/db.ts";
 import { queryStore } from "../data/query-stores.ts";
 import { spending, useEachBlock } from "../market/index.ts";
 import { useSession } from "./session-provider.tsx";
-
-/** Code hashes of the verifiers whose word is taken on a network, by circuit. */
-export function knownVerifiers(network: Pick<NetworkConfig, "verifiers">): KnownVerifiers {
-  return {
-    "sealed-answer": network.verifiers?.["sealed-answer"] ?? [],
-    scorecard: network.verifiers?.scorecard ?? [],
-  };
-}
-
-/** Published keys that proofs are held against on a network. */
-export function knownKeys(network: Pick<NetworkConfig, "verificationKeys">): VerificationKeys {
-  return parseVerificationKeys(network.verificationKeys);
-}
 
 /** The client of this browser's questions; undefined where the network has no query market. Without a wallet it only reads. */
 export function useQueryClient(): QueryClient | undefined {

@@ -4,8 +4,8 @@ import { useMemo } from "react";
 import { hexToBytes } from "viem";
 import type { DemoPerson } from "../../src/config.ts";
 import { subjectStore } from "../data/query-stores.ts";
-import { knownVerifiers } from "./asker.ts";
 import { useSession } from "./session-provider.tsx";
+import { knownVerifiers } from "./verifiers.ts";
 
 /** Somebody who doesn't exist, with the client that answers in their place. */
 export type Demo = {

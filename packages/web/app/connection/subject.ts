@@ -6,9 +6,9 @@ import { type Address, type Hex, isAddressEqual } from "viem";
 import { subjectStore } from "../data/query-stores.ts";
 import type { RecoverySlot, StoredRecoveryKeys } from "../data/recovery-keys.ts";
 import { useSetting } from "../data/settings.ts";
-import { knownVerifiers } from "./asker.ts";
 import { useDomains } from "./names.tsx";
 import { useSession } from "./session-provider.tsx";
+import { knownVerifiers } from "./verifiers.ts";
 
 /** Secrets of subjects that were unlocked on this page, by account and provider; they end with it. */
 const secrets = new Map<string, Uint8Array>();

@@ -2,7 +2,7 @@ import { type ConsentRequest, consentRequestToJson, queryOfQuestion } from "@quo
 import { type ConsentFile, receiveRequest } from "@quorate/sdk/queries";
 import { isHandoverSecret } from "@quorate/wire";
 import { useQuery } from "@tanstack/react-query";
-import { type ReactNode, useMemo, useState } from "react";
+import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { isAddressEqual, numberToHex } from "viem";
 import { useParams } from "wouter";
 import { useDemo } from "../../connection/demo.ts";
@@ -13,7 +13,6 @@ import { toLinkPart } from "../../lib/share.ts";
 import { formatStatement } from "../../parts/statements.ts";
 import { routes } from "../../routes.ts";
 import { Button, ButtonLink, ErrorNote, Note, Page, Wait } from "../../ui/index.ts";
-import { Given } from "./consent/given.tsx";
 import { Paste } from "./consent/paste.tsx";
 import { Question } from "./consent/question.tsx";
 import { readRequest } from "./consent/read-request.ts";
@@ -24,6 +23,8 @@ import { AsDemoPerson } from "./demo/as-demo-person.tsx";
 import { NoQueryMarket } from "./parts.tsx";
 import { Unlock } from "./unlock.tsx";
 import { useReturnAddress } from "./use-return-address.ts";
+
+const Given = lazy(() => import("./consent/given.tsx"));
 
 /** How long relays may take to show what a link stands for. */
 const FETCH_TIMEOUT_MS = 15_000;
@@ -117,7 +118,9 @@ function Request({
       {!isHere ? (
         <Refusal code="CONSENT_REFUSED_MARKET" />
       ) : given.value !== undefined ? (
-        <Given file={given.value} back={back} secret={secret} />
+        <Suspense>
+          <Given file={given.value} back={back} secret={secret} />
+        </Suspense>
       ) : hasDeclined ? (
         <Note tone="good">
           <p>

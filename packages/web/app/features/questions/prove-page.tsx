@@ -1,15 +1,16 @@
 import { FatalError, fromLinkPart } from "@quorate/core";
 import { getChallengeAddress } from "@quorate/proofs";
 import { parseReceiptWish, type ReceiptWish } from "@quorate/sdk/queries";
-import { type ReactNode, useMemo } from "react";
+import { lazy, type ReactNode, Suspense, useMemo } from "react";
 import { useParams } from "wouter";
 import { useSession } from "../../connection/index.ts";
 import { formatStatement } from "../../parts/statements.ts";
 import { routes } from "../../routes.ts";
 import { ButtonLink, ErrorNote, Facts, Note, Page } from "../../ui/index.ts";
 import { NoQueryMarket, QuestionText } from "./parts.tsx";
-import { AboutMyself } from "./prove/about-myself.tsx";
 import { useReturnAddress } from "./use-return-address.ts";
+
+const AboutMyself = lazy(() => import("./prove/about-myself.tsx"));
 
 /** A site wants to know something about the visitor, who asks about themselves and takes the receipt there. */
 export default function ProvePage(): ReactNode {
@@ -82,7 +83,9 @@ function Wished({ wish, back }: { readonly wish: ReceiptWish; readonly back: str
           </p>
         </Note>
       )}
-      <AboutMyself statement={statement} returning={{ back, challenge: wish.challenge }} />
+      <Suspense>
+        <AboutMyself statement={statement} returning={{ back, challenge: wish.challenge }} />
+      </Suspense>
       <p className="soft small">
         Are your records somewhere else, or not linked to your wallet yet? Start at{" "}
         <a href={routes.records}>My records</a>, then open the site's link again.

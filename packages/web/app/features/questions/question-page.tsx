@@ -1,5 +1,5 @@
 import type { ConsentFile } from "@quorate/sdk/queries";
-import { type ReactNode, useEffect } from "react";
+import { lazy, type ReactNode, Suspense, useEffect } from "react";
 import { type Hex, isHex } from "viem";
 import { useParams } from "wouter";
 import { type OwnQuestion, useOwnQuestion } from "../../connection/asker.ts";
@@ -13,11 +13,12 @@ import { consentSetting } from "./consent-file.ts";
 import { NoQueryMarket, QuestionText, UnknownProvider } from "./parts.tsx";
 import { About } from "./question/about.tsx";
 import { Answered } from "./question/answered.tsx";
-import { Consent } from "./question/consent.tsx";
 import { Pay } from "./question/pay.tsx";
 import { Proving } from "./question/proving.tsx";
 import { Overdue, Unanswered } from "./question/refund.tsx";
 import { questionSteps } from "./words.ts";
+
+const Consent = lazy(() => import("./question/consent.tsx"));
 
 /** One question of the visitor: from the request for consent to the receipt. */
 export default function QuestionPage(): ReactNode {
@@ -120,7 +121,13 @@ function Stage({
     case "sent":
     case "quoted":
     case "asking":
-      return stage === "prepared" && !consent ? <Consent {...question} /> : <Pay {...question} consent={consent} />;
+      return stage === "prepared" && !consent ? (
+        <Suspense>
+          <Consent {...question} />
+        </Suspense>
+      ) : (
+        <Pay {...question} consent={consent} />
+      );
     case "pending":
       return <Proving {...question} />;
     case "overdue":

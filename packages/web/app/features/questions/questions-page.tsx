@@ -1,6 +1,5 @@
 import type { ReactNode } from "react";
 import { type OwnQuestion, useOwnQuestions } from "../../connection/asker.ts";
-import { useDemo } from "../../connection/demo.ts";
 import { AddressName, Amount, useSession } from "../../connection/index.ts";
 import { formatInteger } from "../../lib/format.ts";
 import { useChainTime } from "../../market/index.ts";
@@ -14,8 +13,8 @@ import { stageBadges } from "./words.ts";
 
 /** The visitor's questions. */
 export default function QuestionsPage(): ReactNode {
-  const { network } = useSession();
-  const demo = useDemo();
+  const { network, isLocal } = useSession();
+  const demo = isLocal ? network.demo : undefined;
   return (
     <Page
       width="narrow"
@@ -42,11 +41,11 @@ export default function QuestionsPage(): ReactNode {
             <Card title="Try it on your own">
               <div className="stack">
                 <p>
-                  {demo.person.name} is a made-up person with a payroll record. Ask whether they earn at least{" "}
+                  {demo.name} is a made-up person with a payroll record. Ask whether they earn at least{" "}
                   {formatInteger(100_000)} USD, then switch sides and decide for them. It costs only test dollars.
                 </p>
                 <div className="row">
-                  <ButtonLink href={routes.askDemo}>Ask about {demo.person.name}</ButtonLink>
+                  <ButtonLink href={routes.askDemo}>Ask about {demo.name}</ButtonLink>
                 </div>
               </div>
             </Card>

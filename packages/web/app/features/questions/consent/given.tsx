@@ -10,7 +10,7 @@ import { CopyTextButton } from "../../../ui/copy-text-button.tsx";
 import { Button, ButtonLink, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 
 /** The consent, and how it reaches the asker. */
-export function Given({
+export default function Given({
   file,
   back,
   secret,

@@ -15,7 +15,7 @@ import { Unlock } from "../unlock.tsx";
 import { useDataset } from "../use-dataset.ts";
 
 /** A question that somebody asks about themselves: by the provider that has their records, with the key of their wallet. */
-export function AboutMyself({
+export default function AboutMyself({
   statement,
   returning,
 }: {

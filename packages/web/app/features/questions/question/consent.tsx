@@ -20,7 +20,7 @@ import { Deadline, TextOrFile } from "../parts.tsx";
 import { ShortLink, useConsentByRelay } from "./short-link.tsx";
 
 /** Hands the request to the person, and stores the consent that comes back. */
-export function Consent({ record, view }: OwnQuestion): ReactNode {
+export default function Consent({ record, view }: OwnQuestion): ReactNode {
   const { queryId } = record;
   const asker = useAsker();
   const hasRelays = useSession().network.relays.length > 0;
