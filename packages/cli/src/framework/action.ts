@@ -33,12 +33,12 @@ function getWatchedStreams(command: Command): readonly NodeJS.WriteStream[] {
   return fstatSync(1).ino === fstatSync(2).ino ? [stdout, stderr] : [stdout];
 }
 
-/** The commands that start jobs, and so need the market's current servers and founders. */
-const STARTS_JOBS: readonly string[] = ["job run", "job request", "job map", "job repeat"];
+/** The commands that start work, and so need the market's current servers and founders. */
+const STARTS_WORK: readonly string[] = ["job run", "job request", "job map", "job repeat", "query check"];
 
 async function withMarketNews(context: Context, command: Command): Promise<Context> {
-  const startsJobs = STARTS_JOBS.includes(`${command.parent?.name()} ${command.name()}`);
-  if (!startsJobs || !existsSync(join(context.home, "markets"))) return context;
+  const startsWork = STARTS_WORK.includes(`${command.parent?.name()} ${command.name()}`);
+  if (!startsWork || !existsSync(join(context.home, "markets"))) return context;
 
   const { refreshMarket } = await import("../directory/founders.ts");
   return await refreshMarket(context, command.opts().yes !== true);

@@ -37,6 +37,7 @@ export function describeFraming({ panel, requesters }: Policy, network: Founders
   return (
     `Your provider is open to framing, because it works with any stranger. ${rival} can outvote it with fake ` +
     "providers: that job's bond is then on hold for up to 180 days, and a repeat burns it. " +
-    `${remedy} under panel.known in the policy, and set panel.unknown to "no-veto".`
+    `${remedy} under panel.known in the policy, and set panel.unknown to "no-veto". ` +
+    "In a market that you joined by its link, confirming the founders does both."
   );
 }

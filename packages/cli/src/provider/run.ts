@@ -26,7 +26,11 @@ export async function start(context: Context, options: { readonly isolation?: st
   const account = await context.account(agentKey);
 
   let isAnnounced = false;
+  let { health } = readProvider(home);
   const announce = (healthUrl: string | undefined): void => {
+    // The status page keeps its address when the agent restarts.
+    if (healthUrl !== undefined) health = { ...health, port: Number(new URL(healthUrl).port || 80) };
+
     const line = `Ready for jobs${healthUrl === undefined ? "" : `, status page at ${healthUrl}`}. Press Ctrl-C to stop.`;
     if (isAnnounced) output.step(line);
     else output.result({ ready: true, pid: process.pid, healthUrl }, [line]);
@@ -37,7 +41,7 @@ export async function start(context: Context, options: { readonly isolation?: st
   try {
     const { runAgent } = await loadAgent();
     await runWithMarket(context, async (current, onReady) => {
-      const { agentKey: _, ...config } = { ...agentConfig(current), ...options };
+      const { agentKey: _, ...config } = { ...agentConfig(current), health, ...options };
       await runAgent(config, current.signal, {
         account,
         logger: createLogger({ level: "info", stream: process.stderr }),
