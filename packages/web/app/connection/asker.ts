@@ -1,19 +1,11 @@
-import { type Asker, getAsker, type QueryClient, type QueryRecord, type QueryView } from "@quorate/sdk/queries";
+import { type Asker, getAsker, type QueryRecord, type QueryView } from "@quorate/sdk/queries";
 import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import { onChange } from "../data/db.ts";
 import { queryStore } from "../data/query-stores.ts";
-import { spending, useEachBlock } from "../market/index.ts";
+import { useEachBlock } from "../market/index.ts";
+import { useQueryClient } from "./query-client.ts";
 import { useSession } from "./session-provider.tsx";
-
-/** The client of this browser's questions; undefined where the network has no query market. Without a wallet it only reads. */
-export function useQueryClient(): QueryClient | undefined {
-  const { questions, network } = useSession();
-  return useMemo(
-    () => questions && { client: questions, network, queryStore, sending: (send, queryId) => spending(queryId, send) },
-    [questions, network],
-  );
-}
 
 /** The single steps of {@link useQueryClient}. */
 export function useAsker(): Asker | undefined {

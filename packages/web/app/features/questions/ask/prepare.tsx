@@ -9,7 +9,7 @@ import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import { isAddressEqual } from "viem";
 import { navigate } from "wouter/use-hash-location";
-import { useQueryClient } from "../../../connection/asker.ts";
+import { useQueryClient } from "../../../connection/query-client.ts";
 import { findPapersProblem } from "../../../parts/papers-fields.tsx";
 import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { type AskDraft, type DraftedStatement, parseDraft } from "../ask-draft.ts";

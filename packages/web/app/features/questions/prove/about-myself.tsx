@@ -3,8 +3,8 @@ import { findOffer, type PreparedQuery, type QueryClient, type SubjectClient } f
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { navigate } from "wouter/use-hash-location";
-import { useQueryClient } from "../../../connection/asker.ts";
 import { useNames } from "../../../connection/index.ts";
+import { useQueryClient } from "../../../connection/query-client.ts";
 import { type SubjectDomain, useSubjectDomains } from "../../../connection/subject.ts";
 import { writeSetting } from "../../../data/settings.ts";
 import { Button, ButtonLink, Card, ErrorNote, Note, Select, Wait } from "../../../ui/index.ts";

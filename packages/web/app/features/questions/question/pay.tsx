@@ -1,8 +1,9 @@
 import type { ConsentFile, QueryClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useRef, useState } from "react";
-import { type OwnQuestion, useQueryClient } from "../../../connection/asker.ts";
+import type { OwnQuestion } from "../../../connection/asker.ts";
 import { Amount, useBalances } from "../../../connection/index.ts";
+import { useQueryClient } from "../../../connection/query-client.ts";
 import { explain } from "../../../lib/explain.ts";
 import { SlowTransaction } from "../../../parts/slow-transaction.tsx";
 import { Button, Card, Checkbox, ErrorNote, Note, Wait } from "../../../ui/index.ts";
