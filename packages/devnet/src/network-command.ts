@@ -14,6 +14,7 @@ export function buildNetworkCommand(
     readonly relays: readonly { readonly url: string }[];
   },
   queryMarket: Address | undefined,
+  app?: string,
 ): string {
   const options = {
     rpc,
@@ -22,6 +23,7 @@ export function buildNetworkCommand(
     ...(queryMarket === undefined ? {} : { "query-market": queryMarket }),
     ...(deployment.jobOrders === undefined ? {} : { "job-orders": deployment.jobOrders }),
     token: deployment.token,
+    ...(app === undefined ? {} : { app }),
     confirmations: 1,
     "founding-provider": foundingProviders.map(({ name, provider }) => shellWord(`${name}=${provider}`)).join(" "),
     relay: relays.map(({ url }) => url).join(" "),

@@ -140,7 +140,7 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
         `  try next     ${command} --home ${shellWord(market.requester.home)} --passphrase-file ` +
           `${shellWord(join(market.requester.home, "passphrase"))} account show`,
       );
-      narrator.say(`  your own key ${command} ${buildNetworkCommand(market, services?.site.market)}`);
+      narrator.say(`  your own key ${command} ${buildNetworkCommand(market, services?.site.market, web?.url)}`);
       await waitForShutdown(
         () => [...market.casualties(), ...(services?.casualties() ?? []), ...(web?.casualties() ?? [])],
         signal,

@@ -45,6 +45,7 @@ export type NetworkOptions = {
   readonly token?: string;
   readonly foundingProvider?: readonly string[];
   readonly relay?: readonly string[];
+  readonly app?: string;
   readonly beaconRelay?: readonly string[];
   readonly fromBlock?: string;
   readonly confirmations?: string;
@@ -140,6 +141,7 @@ export async function describeNetwork(
 ): Promise<Network> {
   parseNetworkName(name);
   requireUrls(options.relay, "--relay");
+  if (options.app !== undefined) requireUrls([options.app], "--app");
   requireUrls(options.beaconRelay, "--beacon-relay");
   const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
   const known: Partial<Network> | undefined =
@@ -186,6 +188,7 @@ export async function describeNetwork(
     ...(options.token === undefined ? {} : parseTokens(options.token, chainId, known)),
     relays: options.relay,
     foundingProviders: options.foundingProvider && parseFounders(options.foundingProvider),
+    app: options.app,
     beaconRelays: options.beaconRelay,
     fromBlock:
       parseOptionalInteger(options.fromBlock, "--from-block") ??
