@@ -77,6 +77,7 @@ export async function buildWebConfig(
   const read = await Promise.all(listNetworkTokens(network).map((address) => readToken(context, address)));
   const tokens = read.map(({ address, symbol, decimals }) => ({ address, symbol, decimals }));
   const {
+    app: _app,
     token: _token,
     deployments: _deployments,
     jobOrdersDeployment: _jobOrdersDeployment,
