@@ -55,7 +55,7 @@ describe("the bundle for relying parties", () => {
 
   test("has a separate message for each refusal code", () => {
     const catalog = readFileSync(new URL("../../../docs/reference/errors.md", import.meta.url), "utf8");
-    const codes = new Set(catalog.match(/RECEIPT_[A-Z]+/g));
+    const codes = new Set(catalog.match(/RECEIPT_[A-Z_]+/g));
     assert.ok(codes.size > 15);
     for (const code of codes) assert.ok(refusalCodes.includes(code), `${code} has no words`);
     assert.equal(new Set(refusalCodes.map((code) => refusalWords(code).title)).size, refusalCodes.length);
