@@ -1,5 +1,4 @@
 import { FatalError, isQuorateError } from "@quorate/core";
-import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
 import { numberToHex } from "viem";
 import { getDataAccess, loadDataProvider } from "../data-provider/access.ts";
@@ -7,16 +6,15 @@ import { earnings } from "../data-provider/earnings.ts";
 import { importCommand } from "../data-provider/import.ts";
 import { leaveQueryMarket } from "../data-provider/leave.ts";
 import { mappingCommand } from "../data-provider/mapping.ts";
+import { start } from "../data-provider/run.ts";
 import { buildDataProviderConfig, dataProviderFolder, readDataProviderSettings } from "../data-provider/settings.ts";
 import { setupCommands } from "../data-provider/setup.ts";
 import { action } from "../framework/action.ts";
-import type { Context } from "../framework/context.ts";
 import { parseDay, parseDuration } from "../input/units.ts";
 import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../query/statement-options.ts";
 import { type InstallOptions, install, installCommand } from "../server/install-service.ts";
 import { leaveCommand } from "../server/leave.ts";
-import { warnUnlessReady } from "../server/read-health.ts";
-import { clearProcess, findProcess, recordProcess, stop } from "../server/running.ts";
+import { stop } from "../server/running.ts";
 
 type RegisterOptions = IdentityOptions & {
   readonly codeLife: string;
@@ -187,31 +185,4 @@ export function dataProviderCommand(command: Command): void {
         );
       }),
     );
-}
-
-export async function start(context: Context): Promise<void> {
-  const { output, signal } = context;
-  const { agentKey } = readDataProviderSettings(context.home);
-  const { runDomain } = await loadDataProvider();
-  const config = buildDataProviderConfig(context);
-  const account = await context.account(agentKey);
-
-  // A second agent fails at the lock, and must leave the first one's record alone.
-  const folder = dataProviderFolder(context.home);
-  if (findProcess(folder) === undefined) recordProcess(folder);
-
-  await runDomain(config, signal, {
-    account,
-    readConfig: () => buildDataProviderConfig(context),
-    logger: createLogger({ level: "info", stream: process.stderr }),
-    onStandby: () => output.step("standing by: another agent leads, and this one takes over if it stops"),
-    onReady: ({ url, healthUrl }) => {
-      recordProcess(folder, healthUrl);
-      output.result({ ready: true, pid: process.pid, url, healthUrl }, [
-        `Answering at ${url}${healthUrl === undefined ? "" : `, health at ${healthUrl}/health`}. Press Ctrl-C to stop.`,
-      ]);
-      if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "questions");
-    },
-  }).finally(() => clearProcess(folder));
-  output.step("stopped. Open questions are waiting: start it again before their deadlines");
 }

@@ -122,6 +122,8 @@ async function joinAsRequester(context: Context, options: RoleOptions): Promise<
 }
 
 async function joinAsProvider(joined: Context, options: RoleOptions): Promise<void> {
+  requirePart("node");
+
   const name = await chooseName(joined, options);
   await announce(joined, { roles: ["provider"], name });
   const context = await prepareAccount(joined);
@@ -137,6 +139,8 @@ async function joinAsProvider(joined: Context, options: RoleOptions): Promise<vo
 }
 
 async function joinAsDataProvider(joined: Context, options: RoleOptions): Promise<void> {
+  requirePart("sqlite");
+
   const { queryMarket, relays } = joined.network().network;
   if (queryMarket === undefined)
     throw new FatalError(
@@ -172,7 +176,7 @@ async function joinAsDataProvider(joined: Context, options: RoleOptions): Promis
   if (!starts) return;
 
   showHowToKeepRunning(context, "data-provider");
-  await (await import("../commands/data-provider.ts")).start(reloadContext(context));
+  await (await import("../data-provider/run.ts")).start(reloadContext(context));
 }
 
 async function chooseName(context: Context, options: RoleOptions): Promise<string> {

@@ -13,7 +13,7 @@ import { matchesBuild } from "../network/verify.ts";
 const TEST_TOKEN = { name: "Quorate test token", symbol: "TEST", decimals: 6 } as const;
 
 /** A wallet is filled up once it has less than a tenth of this many tokens. */
-const WALLET_TOKENS = 10_000n;
+const WALLET_TOKENS = 5_000n;
 
 /** Covers a provider's setup and its agent's gas balance, with room for rising fees. */
 export const MEMBER_GAS = 30_000_000n;

@@ -16,8 +16,8 @@ import { policyFile } from "./settings.ts";
 export type TypedTerms = { readonly price?: string; readonly maxBond?: string; readonly coinRate?: string | undefined };
 
 /** A job's limits cost the base price again for this much time, and for this much memory. */
-const SECONDS_PER_PRICE = 500n;
-const MEBIBYTES_PER_PRICE = 10_000n;
+const SECONDS_PER_PRICE = 500;
+const MEBIBYTES_PER_PRICE = 10_000;
 
 /** A provider's default amounts, as text. On a testnet, one faucet payment covers the deposit. */
 export function getProviderDefaults(chainId: number, token: Token): ReturnType<typeof getDefaultAmounts> {
@@ -35,8 +35,8 @@ export function createDefaultTerms(chainId: number, token: Token, typed: TypedTe
 
   const isFlat = isLocalChain(chainId) && coinRate === undefined;
   const limits = {
-    perSecond: String(price / SECONDS_PER_PRICE),
-    perMebibyteMemory: String(price / MEBIBYTES_PER_PRICE),
+    perSecond: String(price / BigInt(SECONDS_PER_PRICE)),
+    perMebibyteMemory: String(price / BigInt(MEBIBYTES_PER_PRICE)),
   };
   return {
     prices: { base: String(price), ...(isFlat ? {} : limits) },
