@@ -51,7 +51,7 @@ export async function admit(context: Context, named: readonly string[], options:
     await confirmLists(context, isExplicit, options);
     const roster = await signStatement(directory.deployment, await context.messageSigner(), lists, directory.roster);
     await addStatements(context, { roster, entries: [] });
-    await adoptFounders(context, lists.founders);
+    adoptFounders(context, lists.founders);
   } else {
     output.step("nobody new has joined");
   }

@@ -1,5 +1,6 @@
 import { FatalError } from "@quorate/core";
-import { parseNetworkFile } from "@quorate/sdk";
+import { developmentVerifiers } from "@quorate/receipt-check/questions";
+import { type NetworkFile, parseNetworkFile } from "@quorate/sdk";
 import { isAddressEqual } from "viem";
 import type { Deployment } from "../directory/directory.ts";
 import { getFingerprint, parseLink } from "../directory/link.ts";
@@ -12,6 +13,7 @@ import { canAsk, getChainName } from "../network/plan.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 import { ask } from "../server/guided-setup.ts";
 import { checkRoleOptions, type RoleOptions, requireOneMarket, takeRole } from "./roles.ts";
+import { hasTestMoney } from "./test-money.ts";
 
 export type JoinOptions = RoleOptions & Pick<NetworkOptions, "rpc" | "agreement">;
 
@@ -59,6 +61,7 @@ async function addMarket(
       `Your network "${name}" is another market. Name this one with --network NAME.`,
     );
   requireOneMarket(typed, name);
+  refuseTestKeys(file);
 
   output.step(`market ${file.market} on ${getChainName(file)}, launched by ${deployment.launcher}`);
   if (saved !== undefined) await confirmChange(reloadContext(typed, { network: name }), deployment, options);
@@ -70,6 +73,18 @@ async function addMarket(
 
   const isDefault = reloadContext(typed).config.network === name;
   return reloadContext(typed, isDefault ? {} : { network: name });
+}
+
+/** The test verifiers' constructor refuses other chains, but anyone can deploy their code with another constructor. */
+function refuseTestKeys({ chainId, verifiers = {} }: NetworkFile): void {
+  const testHashes = Object.values(developmentVerifiers).flat();
+  const hashes = Object.values(verifiers).flat();
+  if (hasTestMoney(chainId) || !hashes.some((hash) => testHashes.includes(hash))) return;
+
+  throw new FatalError(
+    "USAGE_NETWORK",
+    `This market accepts test keys, so anyone can forge its answers, and chain ${chainId} is no testnet. Nothing was changed.`,
+  );
 }
 
 /** Anyone can make a link that names a known market together with their own verifiers. */
