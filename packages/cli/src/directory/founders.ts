@@ -7,6 +7,7 @@ import { isAddressEqual } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { allowFounders, listUndecidedFounders } from "../network/trust-founders.ts";
+import { updateKnown } from "../provider/known-providers.ts";
 import { hasProvider } from "../provider/settings.ts";
 import { writeConfig } from "../state/config.ts";
 import { readTrust, writeTrust } from "../state/trust-file.ts";
@@ -49,7 +50,7 @@ export async function confirmFounders(context: Context, mayAsk = true): Promise<
 
   const question = "Trust them to vote honestly, and to read the programs and data of your jobs? [y/N] ";
   const answer = await askTerminal({ input: process.stdin, output: process.stderr }, question, signal);
-  if (isAffirmative(answer)) await adoptFounders(context, proposed);
+  if (isAffirmative(answer)) adoptFounders(context, proposed);
   else updateMembership(context, { declined: sequence });
 }
 
@@ -76,7 +77,7 @@ export async function trustFounders(context: Context): Promise<void> {
   const added = listUndecidedFounders(home, founders);
   for (const { provider, name } of listDropped(context, founders))
     context.output.step(`no longer ${provider}  ${name}`);
-  if (hasDirectory) await adoptFounders(context, founders);
+  if (hasDirectory) adoptFounders(context, founders);
   else allowFounders(home, added);
 
   const lines = added.map(({ provider, name }) => `Allowed ${provider} (${name}).`);
@@ -87,10 +88,10 @@ export async function trustFounders(context: Context): Promise<void> {
 }
 
 /** Replaces the confirmed founders in the trust list, the provider's policy and the network. */
-export async function adoptFounders(stale: Context, founders: readonly FoundingProvider[]): Promise<void> {
+export function adoptFounders(stale: Context, founders: readonly FoundingProvider[]): void {
   const { home } = stale;
   const dropped = listDropped(stale, founders);
-  if (hasProvider(home)) await (await import("../provider/known-providers.ts")).updateKnown(home, founders, dropped);
+  if (hasProvider(home)) updateKnown(home, founders, dropped);
 
   const context = reloadContext(stale);
   const { name, network: before } = context.network();

@@ -1,22 +1,32 @@
 import { readFileSync } from "node:fs";
-import { type Address, decodeText } from "@quorate/core";
+import { type Address, addressSetting, decodeText } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
 import { parsePolicy, setJsonValue } from "@quorate/service";
 import { isAddressEqual } from "viem";
+import * as z from "zod";
 import { safeWriteFile } from "../state/atomic-write.ts";
-import { loadAgent } from "./agent-config.ts";
 import { getFirstPanelPolicy } from "./panel.ts";
 import { policyFile, readProvider } from "./settings.ts";
 
+/** The agent's own schema would need a Node with SQLite. */
+const panelSchema = z.object({
+  panel: z
+    .object({
+      known: z.array(z.object({ organization: z.string(), providers: z.array(addressSetting) })).default([]),
+      deny: z.array(addressSetting).default([]),
+    })
+    .prefault({}),
+});
+
 /** Adds confirmed founders to the policy's `panel.known`, and removes former ones. The operator's own entries stay. */
-export async function updateKnown(
+export function updateKnown(
   home: string,
   founders: readonly FoundingProvider[],
   dropped: readonly FoundingProvider[],
-): Promise<void> {
+): void {
   const file = policyFile(home);
   const text = decodeText(readFileSync(file));
-  const { panel } = parsePolicy(text, file, (await loadAgent()).policySchema);
+  const { panel } = parsePolicy(text, file, panelSchema);
 
   const listed = panel.known.flatMap(({ organization: name, providers }) =>
     providers.map((provider) => ({ provider, name })),
@@ -28,9 +38,9 @@ export async function updateKnown(
 
   const next = getFirstPanelPolicy({ foundingProviders: [...kept, ...added] }, readProvider(home).provider);
   // Accepting strangers is only a choice for an operator who knew someone.
-  const unknown = listed.length === 0 && next.known.length > 0 ? next.unknown : panel.unknown;
+  const isFirst = listed.length === 0 && next.known.length > 0;
   const withKnown = setJsonValue(text, ["panel", "known"], next.known);
-  safeWriteFile(file, setJsonValue(withKnown, ["panel", "unknown"], unknown));
+  safeWriteFile(file, isFirst ? setJsonValue(withKnown, ["panel", "unknown"], next.unknown) : withKnown);
 }
 
 function includes(list: readonly { readonly provider: Address }[], account: Address): boolean {
