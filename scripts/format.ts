@@ -9,7 +9,7 @@ const USAGE = `usage: npm run format -- [path…]
 Formats TypeScript, JavaScript and JSON with Biome, Solidity with Prettier.`;
 
 const { positionals: paths } = readOptions(USAGE, {});
-const solidity = (paths.length > 0 ? paths : ["contracts", "test"]).map((path) =>
+const solidity = (paths.length > 0 ? paths : ["contracts", "examples", "test"]).map((path) =>
   path.endsWith(".sol") ? path : `${path}/**/*.sol`,
 );
 for (const [program, ...args] of [

@@ -19,6 +19,9 @@ const EXTERNAL = /^(hardhat|@nomicfoundation|pg-cloudflare|pg-native|supports-co
 /** The interpreters, which come with the web app, their build scripts, and the stamp of the web app's build. */
 const EXCLUDED = /[\\/](runtimes[\\/][\w-]+[\\/](build|.*\.br)|\.built-from)$/;
 
+/** What running a template in place leaves behind, keys included. */
+const LEFTOVERS = /[\\/](node_modules|\.quorate|\.env)$/;
+
 const SANDBOX_CHILDREN = {
   "node/child": "packages/sandbox/src/node/child.ts",
   "testing/batch-child": "packages/sandbox/src/testing/batch-child.ts",
@@ -52,7 +55,7 @@ const threads: Plugin = {
  */
 export async function buildCommand(target: string): Promise<void> {
   const { files = [], devDependencies: _, scripts: __, workspaces: ___, ...manifest } = readManifest(root);
-  const filter = (path: string): boolean => !EXCLUDED.test(path.slice(root.length));
+  const filter = (path: string): boolean => ![EXCLUDED, LEFTOVERS].some((each) => each.test(path.slice(root.length)));
   for (const file of [...files, "README.md", "LICENSE"])
     cpSync(join(root, file), join(target, file), { recursive: true, filter });
   // npm warns of scripts that it doesn't run.

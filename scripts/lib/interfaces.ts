@@ -24,11 +24,15 @@ export function readInterfaces(at: string = root, more: readonly string[] = []):
   return sources;
 }
 
-/** Every source of the package: the interfaces, the base for consumers and the mocks. */
+/** Every source of the package: the interfaces, the base for consumers, the mocks and the examples. */
 export function collectInterfaces(at: string = root): ReadonlyMap<string, string> {
   const read = (...path: readonly string[]): string => readFileSync(join(at, ...path), "utf8");
   const sources = new Map(readInterfaces(at, ["OrderConsumer.sol"]));
-  for (const file of ["MockJobMarket.sol", "MockJobOrders.sol"]) {
+  for (const file of listFiles(join(at, "contracts/examples"))) {
+    const example = read("contracts/examples", file);
+    sources.set(`examples/${file}`, file.endsWith(".sol") ? loosenPragma(example) : example);
+  }
+  for (const file of listFiles(join(at, "test/contracts/harness")).filter((name) => name.startsWith("Mock"))) {
     const mock = read("test/contracts/harness", file).replaceAll('"../../../contracts/', '"../');
     sources.set(`testing/${file}`, loosenPragma(mock));
   }

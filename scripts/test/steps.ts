@@ -159,10 +159,13 @@ export function listSteps(): readonly Step[] {
       tier: "check",
       work: commands(
         tool("Biome finds nothing", "biome ci --diagnostic-level=info --colors=off --max-diagnostics=100 ."),
-        tool("solhint finds nothing", "solhint --disc --max-warnings 0 {contracts,test/contracts}/**/*.sol", SOLIDITY),
+        tool("solhint finds nothing", "solhint --disc --max-warnings 0 {contracts,examples,test/contracts}/**/*.sol", [
+          ...SOLIDITY,
+          "examples/",
+        ]),
         tool(
           "Solidity is formatted",
-          "prettier --check --cache --cache-strategy=content --log-level=warn {contracts,test}/**/*.sol",
+          "prettier --check --cache --cache-strategy=content --log-level=warn {contracts,examples,test}/**/*.sol",
         ),
       ),
     },
@@ -172,7 +175,7 @@ export function listSteps(): readonly Step[] {
       after: ["compile"],
       work: commands(
         typeCheck("TypeScript accepts the packages", "."),
-        typeCheck("TypeScript accepts scripts, tests and benchmarks", "test"),
+        typeCheck("TypeScript accepts scripts, tests, benchmarks and examples", "test"),
         typeCheck("TypeScript accepts the setup", "scripts"),
       ),
     },

@@ -19,7 +19,7 @@ function getCacheFolder() {
 }
 
 /** On Windows `npm` is a batch file, which needs a shell, so this runs npm's script with Node instead. */
-function findNpm() {
+export function findNpm() {
   const { npm_execpath: caller = "", PATH = "" } = process.env;
   const folders = process.platform === "win32" ? [...PATH.split(delimiter), dirname(process.execPath)] : [];
   const script = [

@@ -109,6 +109,7 @@ test("has these commands, and the reference lists them all", () => {
     "relay install",
     ...["start", "install", "use", "list"].map((name) => `worker ${name}`),
     "migrate",
+    "create",
     "devnet start",
     "devnet fund",
     "check",

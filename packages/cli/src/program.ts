@@ -93,6 +93,7 @@ const groups: Readonly<Record<string, Group>> = {
     async () => (await import("./commands/migrate.ts")).migrateCommand,
     "sqlite",
   ],
+  create: ["start a project from a template", async () => (await import("./commands/create.ts")).createCommand],
   devnet: [
     "run a local Hardhat market with test tokens",
     async () => (await import("./commands/devnet.ts")).devnetCommand,

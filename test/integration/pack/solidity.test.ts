@@ -110,6 +110,7 @@ describe("interfaces from npm", () => {
       "LICENSE",
       "OrderConsumer.sol",
       "README.md",
+      "examples",
       "interfaces",
       "package.json",
       "testing",

@@ -1,0 +1,70 @@
+import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdir, rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import express, { type ErrorRequestHandler, type Express } from "express";
+import { type Connection, encodeCertificate, isQuorateError, type JobRequest } from "quorate/sdk/node";
+import type { Hex } from "viem";
+
+/** What this service needs from a connection. */
+export type Jobs = Pick<Connection, "certify"> & {
+  runJob(request: JobRequest): Promise<{ readonly jobId: Hex; readonly text: string }>;
+};
+
+export type Settings = {
+  /** Where certificates are published. */
+  readonly folder: string;
+  /** The most that one provider may charge, in whole tokens. */
+  readonly maxPrice: string;
+};
+
+export function createApp(quorate: Jobs, { folder, maxPrice }: Settings): Express {
+  async function publishCertificate(jobId: Hex): Promise<void> {
+    const file = join(folder, `${jobId}.json`);
+    if (existsSync(file)) return;
+
+    // It shows the program and its result, but not the data.
+    const certificate = await quorate.certify(jobId, { shows: "program" });
+
+    // With a rename, a crash can't leave half a file.
+    const draft = join(folder, `.${randomUUID()}`);
+    await mkdir(folder, { recursive: true });
+    await writeFile(draft, encodeCertificate(certificate));
+    await rename(draft, file);
+  }
+
+  const app = express();
+  app.use("/certificates", express.static(folder));
+
+  app.post("/reports", express.raw({ type: "text/csv", limit: "1mb" }), async (request, response) => {
+    const key = request.get("Idempotency-Key") ?? "";
+    if (!/^[\w-]{1,64}$/.test(key))
+      return response.status(400).json({ error: "Send an Idempotency-Key of up to 64 letters, digits and dashes." });
+    if (!request.body?.length) return response.status(400).json({ error: "Send a table as text/csv." });
+
+    // Calls with one ID share one job and one payment, even after a restart.
+    const { jobId, text } = await quorate.runJob({
+      id: `report-${key}`,
+      program: "totals",
+      files: { "table.csv": request.body },
+      maxPrice,
+    });
+
+    await publishCertificate(jobId);
+    return response.json({ jobId, result: text, certificate: `/certificates/${jobId}.json` });
+  });
+
+  return app.use(handleError);
+}
+
+const handleError: ErrorRequestHandler = (error, _request, response, _next) => {
+  if (isQuorateError(error, "RUN_ID_REUSED"))
+    return response.status(409).json({ error: "This key belongs to another table or price." });
+  if (isQuorateError(error, "TABLE_UNREADABLE") || isQuorateError(error, "PREVIEW_FAILED"))
+    return response.status(422).json({ error: error.message });
+  // Express marks the errors that a client caused, such as a body that's too large.
+  if (error.expose) return response.status(error.status).json({ error: error.message });
+
+  console.error(error);
+  return response.status(503).json({ error: "The job didn't finish. It's safe to retry with the same key." });
+};

@@ -1,0 +1,13 @@
+import { Argument, type Command } from "commander";
+import { lazyAction } from "../framework/action.ts";
+
+const TEMPLATES = ["lender", "backend", "consumer"];
+
+/** `quorate create`: starts a project from a template. */
+export function createCommand(command: Command): void {
+  const about = "a site that checks incomes, a service that runs jobs, or a contract that orders them";
+  command
+    .addArgument(new Argument("<template>", about).choices(TEMPLATES))
+    .argument("<folder>", "a new or empty folder")
+    .action(lazyAction(async () => (await import("../create/create-project.ts")).createProject));
+}
