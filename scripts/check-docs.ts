@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type ts from "typescript";
 import { slugify } from "./docs/markdown.ts";
+import { findStaleQuotes } from "./docs/quotes.ts";
 import { checkMain } from "./lib/check.ts";
 import { isTestFile, repositoryFiles } from "./lib/files.ts";
 import { exportsOf, loadProgram, publicEntries } from "./lib/program.ts";
@@ -94,14 +95,16 @@ export function findUndocumented(program: ts.Program, files: readonly string[]):
   });
 }
 
-/** Reports undocumented exports, broken links and forbidden text. */
+/** Reports undocumented exports, broken links, stale quotes and forbidden text. */
 export function checkDocs(): readonly string[] {
   const entries = publicEntries().map(({ file }) => file);
   const files = repositoryFiles().filter((file) => TEXT.test(file) && !UNCHECKED.test(file));
+  const pages = files.filter((file) => file.endsWith(".md"));
   return [
     ...findUndocumented(loadProgram(entries), entries),
     ...files.flatMap((file) => findForbidden(file, readFileSync(join(root, file), "utf8"))),
-    ...files.filter((file) => file.endsWith(".md")).flatMap((file) => findDeadLinks(file, root)),
+    ...pages.flatMap((file) => findDeadLinks(file, root)),
+    ...pages.flatMap((file) => findStaleQuotes(file, readFileSync(join(root, file), "utf8"), root)),
     ...files
       .filter((file) => /^packages\/.*\.tsx?$/.test(file) && !isTestFile(file))
       .flatMap((file) => findDeadDocsPaths(file, root)),
