@@ -24,6 +24,7 @@ test(`a market of three providers on ${preset.title}`, { concurrency: true }, as
     "employer",
     "laptop",
     "desktop",
+    "lender",
     "newcomer",
     "backend",
   ] as const;

@@ -1,9 +1,8 @@
 // A person replaces their key twice, recovers on another device, and consents to a query there.
 import assert from "node:assert/strict";
-import { until } from "@quorate/testkit";
 import { startDataProvider } from "./data-provider.ts";
 import type { Market } from "./market.ts";
-import { runJson, TIMEOUT_MS } from "./member.ts";
+import { runJson } from "./member.ts";
 import { askWithTestKeys } from "./test-keys.ts";
 
 const ID_DOCUMENT = "--name Ada --birth-date 1990-05-17 --document X123456";
@@ -11,14 +10,20 @@ const ID_DOCUMENT = "--name Ada --birth-date 1990-05-17 --document X123456";
 export async function replaceAndRecoverKey({
   chain,
   requesters,
-}: Market<"employer" | "laptop" | "desktop">): Promise<void> {
-  const { employer, laptop, desktop } = requesters;
-  const url = await startDataProvider(chain, employer, [laptop, desktop]);
+}: Market<"employer" | "laptop" | "desktop" | "lender">): Promise<void> {
+  const { employer, laptop, desktop, lender } = requesters;
+  const url = await startDataProvider(chain, employer, [laptop, desktop, lender]);
   const provider = `--provider ${employer.address} --url ${url}`;
   const enroll = async (options: string) => {
     const { code } = await runJson(employer, `data-provider register E-1 ${ID_DOCUMENT}`);
     return runJson(laptop, `subject enroll ${code} ${ID_DOCUMENT} ${options}`);
   };
+
+  // The link exists before anyone has enrolled, so the dataset has no root yet. Nobody opens its web app.
+  const question = `--url ${url} --attribute income --at-least 900 ${ID_DOCUMENT} --app http://localhost`;
+  const waiting = lender.start(`query check loan ${question} --yes`);
+  const [link] = await waiting.waitFor(/http:\S+#\/answer\/\S{22}/);
+  await waiting.kill();
 
   await enroll(provider);
   const exposed = await enroll("--new-key");
@@ -30,12 +35,14 @@ export async function replaceAndRecoverKey({
   const recovered = await runJson(desktop, `subject recover ${provider}`, recoveryKey);
   assert.equal(recovered.subjectId, subjectId);
 
-  const findPublished = async () => {
-    const { records } = await runJson(desktop, "subject record");
-    return records.find(({ state }: { state: string }) => state === "published");
-  };
-  const record = await until(findPublished, { timeoutMs: TIMEOUT_MS, everyMs: 10_000 });
-  assert.deepEqual(record.values, { income: "950 EUR" });
+  // This waits until the record is published.
+  await desktop.run(`subject consent ${link} --yes`);
+  const { records } = await runJson(desktop, "subject record");
+  assert.deepEqual([records[0].state, records[0].values], ["published", { income: "950 EUR" }]);
 
-  await askWithTestKeys(laptop, desktop, { url, provider: employer.address, idDocument: ID_DOCUMENT });
+  const [{ status, keyRisk, accepts }] = await Promise.all([
+    runJson(lender, "query check loan --yes"),
+    askWithTestKeys(laptop, desktop, { url, provider: employer.address, idDocument: ID_DOCUMENT }),
+  ]);
+  assert.deepEqual([status, keyRisk, accepts.testKeys], ["yes", "test-keys", true]);
 }
