@@ -9,6 +9,7 @@ import {IJobMarket} from "../../../contracts/interfaces/IJobMarket.sol";
 import {IQueryMarket} from "../../../contracts/interfaces/IQueryMarket.sol";
 import {JobStatus, OUTCOME_OK, Request, Terms} from "../../../contracts/types/Job.sol";
 import {QuestionStatus, Quote} from "../../../contracts/types/Question.sol";
+import {MockCallbacks} from "./MockCallbacks.sol";
 
 /// @title A job market for tests
 /// @notice Says of jobs what a test wants it to say, without providers, money or time. It has the views that contracts act on, as
@@ -60,11 +61,12 @@ contract MockJobMarket {
     /// @param callbackGas that the request names: the contract gets exactly this
     function callBack(bytes32 jobId, IJobCallback callback, uint32 callbackGas) external {
         Job memory job = _jobs[jobId];
-        try callback.onJobSettled{gas: callbackGas}(jobId, job.status, job.outcome, bytes27(job.resultHash)) {} catch (
-            bytes memory reason
-        ) {
-            revert CallbackReverted(jobId, reason);
-        }
+        bytes memory data = abi.encodeCall(
+            callback.onJobSettled,
+            (jobId, job.status, job.outcome, bytes27(job.resultHash))
+        );
+        (bool success, bytes memory reason) = MockCallbacks.callBack(address(callback), callbackGas, data);
+        if (!success || address(callback).code.length == 0) revert CallbackReverted(jobId, reason);
     }
 
     /// @notice See {IJobMarket-verifyResult}.

@@ -5,6 +5,7 @@ import {IJobOrders} from "../../../contracts/interfaces/IJobOrders.sol";
 import {IOrderConsumer} from "../../../contracts/interfaces/IOrderConsumer.sol";
 import {FailureReason, MAX_ORDER_BYTES, Order, OrderTerms} from "../../../contracts/types/Order.sol";
 import {OrderTermsLib} from "../../../contracts/types/OrderTermsLib.sol";
+import {MockCallbacks} from "./MockCallbacks.sol";
 
 /// @title `JobOrders` for tests
 /// @notice Takes orders and ends them as a test says, without keepers, providers or time. Pass a consumer
@@ -97,8 +98,7 @@ contract MockJobOrders {
         address consumer = placed.consumer;
         if (consumer == address(0)) revert OrderNotOpen(orderId);
         delete placed.consumer;
-        // solhint-disable-next-line avoid-low-level-calls
-        (bool success, bytes memory reason) = consumer.call{gas: placed.callbackGas}(data);
+        (bool success, bytes memory reason) = MockCallbacks.callBack(consumer, placed.callbackGas, data);
         if (!success) revert CallbackReverted(orderId, reason);
     }
 

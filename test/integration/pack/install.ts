@@ -39,9 +39,9 @@ export function install(folder: string, ...packages: readonly string[]): void {
 }
 
 /** The folder of a package from the registry, which is kept in `.cache`. Several test files may ask for it at once. */
-function installTool(name: string, version: string): string {
+export function installTool(name: string, version: string): string {
   const tools = join(root, ".cache", "tools");
-  const place = join(tools, `${name}-${version}`);
+  const place = join(tools, `${name.replace("/", "-")}-${version}`);
   if (!existsSync(place)) {
     mkdirSync(tools, { recursive: true });
     const draft = mkdtempSync(`${place}.`);
