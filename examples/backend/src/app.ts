@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import express, { type ErrorRequestHandler, type Express } from "express";
-import { type Connection, encodeCertificate, isQuorateError, type JobRequest } from "quorate/sdk/node";
+import { type Connection, encodeCertificate, isQuorateError, type JobRequest } from "quorate/sdk";
 import type { Hex } from "viem";
 
 /** What this service needs from a connection. */

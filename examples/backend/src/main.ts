@@ -1,4 +1,4 @@
-import { connect } from "quorate/sdk/node";
+import { connect } from "quorate/sdk";
 import { testWallet } from "quorate/sdk/testing";
 import type { Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { FatalError, jobIdOf } from "quorate/core";
-import { checkCertificate, parseCertificate } from "quorate/sdk/node";
+import { checkCertificate, parseCertificate } from "quorate/sdk";
 import { mockJobMarket } from "quorate/sdk/testing";
 import { createApp, type Jobs } from "../src/app.ts";
 
