@@ -12,6 +12,7 @@ import { freePorts } from "../support/free-ports.ts";
 import { createUser } from "../support/user.ts";
 import { runCeremony } from "./ceremony.ts";
 import { launchAndJoin } from "./launch.ts";
+import { runBackend, runConsumer, runLender } from "./projects.ts";
 import { deployMarket, manageAccounts, orderJob, runBatches, runJobInSteps, writePrograms } from "./scenarios.ts";
 import { openTerminal, readHistory, type Terminal } from "./terminal.ts";
 
@@ -73,9 +74,12 @@ test("the installed package on the oldest supported Node", { concurrency: 4 }, a
 
   // Scenarios mostly wait for blocks, so they run side by side.
   await Promise.all([
+    t.test("creates the consumer, for Hardhat and Foundry", () => runConsumer(user, market.rpc[0])),
     t.test("runs the jobs of the tutorial and the README", () => followJobGuides(terminal)),
     t.test("runs the queries of the README and the tutorial", () => followQueryGuides(terminal)),
     t.test("makes keys in a ceremony of three, and deploys them", () => runCeremony(user, market)),
+    t.test("creates the lender's site, where the guides' imports resolve", () => runLender(user)),
+    t.test("creates the backend", () => runBackend(user)),
     t.test("runs a job step by step", () => runJobInSteps(openTerminal(user, "steps"), market)),
     t.test("runs a batch and a recurring job", () => runBatches(openTerminal(user, "batches"), market)),
     t.test("follows a contract's order", () => orderJob(openTerminal(user, "orders"), market)),

@@ -1,0 +1,121 @@
+// The projects of `quorate create`: installed, tested and run.
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { testPeople } from "@quorate/sdk/testing";
+import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
+import { getForge } from "../support/foundry.ts";
+import { freePorts } from "../support/free-ports.ts";
+import type { Running, User } from "../support/user.ts";
+import { checkGuideImports } from "./guide-imports.ts";
+import { openTerminal } from "./terminal.ts";
+
+const LOCAL_HOME = "--home .quorate/devnet/requester";
+
+type Project = {
+  run(script: string): Promise<string>;
+  /** Runs `npm start` until the server listens. */
+  serve(): Promise<Running & { readonly url: string }>;
+};
+
+async function createProject(user: User, template: string, variables: Record<string, string> = {}): Promise<Project> {
+  const terminal = openTerminal(user, "my projects");
+  await terminal.run(`quorate create ${template} ${template}`);
+
+  const cwd = join(user.folder, "my projects", template);
+  const env = { QUORATE_HOME: join(cwd, "..", "state"), ...variables };
+  async function run(script: string): Promise<string> {
+    const { code, stdout, log } = await user.shell(script, { cwd, env });
+    assert.equal(code, 0, `${script}\n${log}`);
+    return stdout;
+  }
+
+  // As if the local market had been started here.
+  await run("ln -s ../../.quorate");
+  await run("grep -x /.quorate .gitignore");
+  await run("npm install --no-audit");
+  assert.match(await run("npm test"), /pass [1-9]|[1-9] passing/);
+
+  return {
+    run,
+    async serve() {
+      const port = await freePorts(1);
+      const server = user.open("npm start", { cwd, env: { ...env, PORT: `${port}` } });
+      await server.waitFor(/ is at http/);
+      return { ...server, url: `http://127.0.0.1:${port}` };
+    },
+  };
+}
+
+export async function runLender(user: User): Promise<void> {
+  const { run, serve } = await createProject(user, "lender");
+  const { url, stop } = await serve();
+  assert.match(await (await fetch(`${url}/quorate-receipt.js`)).text(), /customElements/);
+
+  const form = new URLSearchParams(testPeople.above);
+  const applied = await fetch(`${url}/apply`, { method: "POST", body: form, redirect: "manual" });
+  assert.equal(applied.status, 303);
+  const cookie = applied.headers.get("set-cookie")?.split(";")[0] ?? "";
+
+  // Repeating the site's call lets the test person reply. lender.spec.ts does it in a browser.
+  const check = {
+    id: cookie.replace("check=", ""),
+    statement: { attribute: "annual income", atLeast: "100000 USD" },
+    papers: testPeople.above,
+    maxPrice: "25",
+    askerName: "Harbor Loans",
+    returnUrl: `${url.replace("127.0.0.1", "localhost")}/result`,
+    answerAs: "above",
+  };
+  await run(`node --input-type=module --eval '
+    import { connect } from "quorate/sdk/node";
+    import { testWallet } from "quorate/sdk/testing";
+    const quorate = await connect({ network: "local", wallet: testWallet() });
+    await quorate.startCheck(${JSON.stringify(check)});'`);
+
+  const decision = await (await fetch(`${url}/decision`, { method: "POST", headers: { cookie } })).text();
+  assert.match(decision, /"approved":true/, (await stop()).log + decision);
+
+  await checkGuideImports(run);
+}
+
+export async function runBackend(user: User): Promise<void> {
+  const { run, serve } = await createProject(user, "backend");
+  const table = await run("cat hours.csv");
+
+  let server = await serve();
+  async function post(key: string, body: string, status: number) {
+    const headers = { "Idempotency-Key": key, "Content-Type": "text/csv" };
+    const response = await fetch(`${server.url}/reports`, { method: "POST", headers, body });
+    assert.equal(response.status, status, server.log());
+    return response.json();
+  }
+
+  const report = await post("may", table, 200);
+  assert.match(report.result, /13\.75/);
+  const verdict = await run(`npx quorate ${LOCAL_HOME} check ${server.url}${report.certificate} --program totals`);
+  assert.match(verdict, /^Accepted by/);
+
+  await server.kill();
+  server = await serve();
+  assert.deepEqual(await post("may", table, 200), report);
+  await post("may", `${table}Cem,1\n`, 409);
+  await post("june", "group,amount\nAda,many\n", 422);
+  await server.stop();
+}
+
+export async function runConsumer(user: User, rpc: string): Promise<void> {
+  const forge = getForge();
+  // Foundry doesn't share the nonce lock of the other projects' wallet.
+  const key = generatePrivateKey();
+  const { run } = await createProject(user, "consumer", { ...forge.env, FORGE: forge.path, PRIVATE_KEY: key });
+  await run(`quorate ${LOCAL_HOME} devnet fund ${privateKeyToAddress(key)} --amount 5000`);
+
+  const printed = await run("npm start");
+  assert.match(printed, /^There are 664579 primes below 10000000\.$/m);
+
+  assert.match(await run('"$FORGE" test'), /3 passed; 0 failed/);
+  await run(`"$FORGE" script script/Deploy.s.sol --broadcast --rpc-url ${rpc} --private-key ${key}`);
+  const { address } = JSON.parse(await run("cat deployment.json"));
+  assert.doesNotMatch(printed, new RegExp(address, "i"));
+  assert.match(await run("npm run order -- 100"), /^There are 25 primes below 100\.$/m);
+}
