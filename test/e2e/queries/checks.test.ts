@@ -138,9 +138,8 @@ describe("a check", { timeout: 900_000 }, () => {
     assert.equal((await quorate.finishCheck(id, { wait: false })).status, "pending");
 
     await sendReply(market.relays, invitation, "declined");
-    const messages = await Array.fromAsync(listHandovers(market.relays, invitation.secret), (json) =>
-      JSON.stringify(json),
-    );
+    const messages: string[] = [];
+    for await (const json of listHandovers(market.relays, invitation.secret)) messages.push(JSON.stringify(json));
     const [consent, refusal] = messages.filter((text) => /^{"reply":"0x[0-9a-f]+"}$/.test(text));
     assert.ok(consent && consent.length === refusal?.length);
     assert.equal((await quorate.finishCheck(id)).status, "declined");

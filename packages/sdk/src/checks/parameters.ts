@@ -28,7 +28,11 @@ const startSchema = z.strictObject({
 const callSchema = z.strictObject({ signal: z.instanceof(AbortSignal).optional() });
 const finishSchema = callSchema.extend({ wait: z.boolean().optional() });
 
-/** @throws FatalError `INVALID_OPTIONS`, `PAPERS_INVALID`, `RETURN_ADDRESS_INVALID` */
+/**
+ * Validates the arguments of `startCheck`.
+ *
+ * @throws FatalError `INVALID_OPTIONS`, `PAPERS_INVALID`, `RETURN_ADDRESS_INVALID`
+ */
 export function validateStart(parameters: StartCheckParameters, options: object): void {
   checkOptions("startCheck", startSchema, parameters, { second: callSchema });
   checkOptions("startCheck", callSchema, options, { first: startSchema });
@@ -38,7 +42,11 @@ export function validateStart(parameters: StartCheckParameters, options: object)
   if (returnUrl !== undefined) checkReturnAddress(returnUrl, askerName);
 }
 
-/** @throws FatalError `INVALID_OPTIONS` */
+/**
+ * Validates the options of `finishCheck`.
+ *
+ * @throws FatalError `INVALID_OPTIONS`
+ */
 export function validateFinish(options: FinishCheckOptions): void {
   checkOptions("finishCheck", finishSchema, options);
 }

@@ -48,7 +48,11 @@ export function toCheckKey({ network }: CheckClient, id: string): Hex {
   return sha256(stringToBytes(`check/${network.chainId}/${network.queryMarket?.toLowerCase()}/${id}`));
 }
 
-/** @throws FatalError `KEY_STORE_DAMAGED` */
+/**
+ * Loads a check, or returns undefined if the ID is new.
+ *
+ * @throws FatalError `KEY_STORE_DAMAGED`
+ */
 export async function loadCheck(client: CheckClient, id: string): Promise<CheckRecord | undefined> {
   const text = await client.checkStore.get(toCheckKey(client, id));
   return text === undefined ? undefined : decodeWith(getSchema(), text, "check");

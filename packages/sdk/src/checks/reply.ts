@@ -41,7 +41,11 @@ function getSchema(): z.ZodType<Reply, unknown> {
   return z.union([z.literal("declined"), consented]);
 }
 
-/** @throws FatalError `HANDOVER_NOT_FOUND` after the deadline; `RELAY_PUBLISH_FAILED` */
+/**
+ * Publishes a reply on the topic of its link.
+ *
+ * @throws FatalError `HANDOVER_NOT_FOUND` after the deadline; `RELAY_PUBLISH_FAILED`
+ */
 export async function sendReply(
   relays: RelayClient,
   invitation: Invitation,

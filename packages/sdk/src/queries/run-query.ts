@@ -186,7 +186,11 @@ async function requireKey(client: QueryClient, queryId: Hex, { withoutKey }: Run
   if (record !== undefined) requireVerificationKey(client, record.offer, queryId);
 }
 
-/** @throws FatalError `VERIFICATION_KEY_MISSING` */
+/**
+ * Refuses an offer whose proofs couldn't be verified.
+ *
+ * @throws FatalError `VERIFICATION_KEY_MISSING`
+ */
 export function requireVerificationKey(client: QueryClient, offer: DomainOffer, queryId?: Hex): void {
   const { circuit, verifier, verifierCodeHash } = offer;
   const { verificationKeys } = getTrustedProofs(client.network);
