@@ -16,7 +16,7 @@ export async function checkNetworkFile(
   { config, home, output, signal }: Pick<Context, "config" | "home" | "output" | "signal">,
   name: string,
   network: Network,
-  options: { readonly rpc?: readonly string[]; readonly fromBlock?: string; readonly content?: object },
+  options: { readonly rpc?: readonly string[]; readonly fromBlock?: string },
 ): Promise<Network> {
   const context = createContext({ home, json: output.json }, output, signal, { name, network });
   const doubt = describeUnconfirmed(network, await verifyBytecode(context, network));
@@ -26,8 +26,7 @@ export async function checkNetworkFile(
     output.warn("You rely on the nodes that the file names. Choose your own with --rpc.");
   for (const address of listNetworkTokens(network))
     output.step(`token ${(await readToken(context, address)).symbol} at ${address}`);
-  // `quorate join` has already described the keys of a file that it downloaded.
-  if (options.content === undefined) for (const line of await describeKeys(network)) output.warn(line);
+  for (const line of await describeKeys(network)) output.warn(line);
   if (network.relays.length > 0) output.step(`relays: ${network.relays.join(", ")}`);
   else output.warn(`The file names no relays, and jobs need one. Add it: quorate network add ${name} --relay URL`);
   const earlier = Object.hasOwn(config.networks, name) ? (config.networks[name]?.foundingProviders ?? []) : undefined;
