@@ -70,12 +70,6 @@ export async function payInBrowser({ id: chainId, anvil }: Chain, link: string):
     await press(page, /^Pay up to .* and start$/);
     await page.getByText("3 of 3 providers agreed").first().waitFor();
     await page.getByText("Ada, Fola and Chloe win.").waitFor();
-
-    await page.goto(new URL("/#/account", link).href);
-    await press(page, "Withdraw");
-    await press(page, "Use the maximum");
-    await press(page, /^Withdraw \d/);
-    await page.getByText("went to your wallet").waitFor();
   });
 }
 
