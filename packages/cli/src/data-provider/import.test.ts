@@ -37,7 +37,13 @@ async function createDataProviderFixture(t: TestContext) {
     stdout: { write: (text: unknown) => (printed.shown += text) },
     stderr: { write: (text: unknown) => (printed.logged += text) },
   });
-  const context = { home, output, signal: t.signal, account: async () => account } as unknown as Context;
+  const context = {
+    home,
+    output,
+    signal: t.signal,
+    account: async () => account,
+    next: (words: string) => `quorate ${words}`,
+  } as unknown as Context;
   const file = join(home, "export");
   const take = async (options: object = {}): Promise<string> => {
     printed.shown = "";
@@ -118,8 +124,8 @@ test("proposes a mapping and saves it once confirmed, so the next import takes o
   await assert.rejects(take({ dryRun: true }), /repeat with --attribute income/);
   assert.match(await take({ attribute: "income", yes: true }), /1 added/);
   writeFileSync(file, "id,income,Termination Date\n00018,6,\n00017,5,2026-06-30\n");
-  assert.match(await take(), /ignores the column "Termination Date", which has a last day in these lines: 3\./);
-  assert.doesNotMatch(await take({ attribute: "income", yes: true, from: "2026-01-01" }), /ignores|Next:/);
+  await assert.rejects(take(), /line 3: COLUMN_UNCLEAR: .*--last-day 'Termination Date'/);
+  assert.doesNotMatch(await take({ attribute: "income", yes: true, from: "2026-01-01" }), /Check line|Next:/);
 });
 
 test("mapping writes a file that import accepts, also for a US payroll", async (t) => {
@@ -212,4 +218,53 @@ test("rejects a possible totals row in a script, and asks about it every time in
   lines.push("2", "y");
   assert.match(await take(), /Rows: 3\./);
   assert.match(printed.logged, /line 4 counted as you said/);
+});
+
+const STAFF = "id,Stan,Okres,income\nE1,pracuje,rok,48000\nE2,odszedł,rok,90000\nE3,pracuje,miesiąc,3000\n";
+
+test("--yes settles no column, and the options that do are saved", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  writeFileSync(file, STAFF);
+  await assert.rejects(take({ yes: true }), /"Stan".*--times-for .*quorate data-provider import \S*export/s);
+  await assert.rejects(take({ yes: true, former: ["Stan"] }), /Write COLUMN=VALUE/);
+
+  const said = { current: ["Stan=pracuje"], former: ["Stan=odszedł"], timesFor: ["Okres=rok:1", "Okres=miesiąc:12"] };
+  assert.match(await take({ yes: true, ...said }), /2 added.*have left, so they get no record: 3\./s);
+  assert.match(await take({ yes: true }), /2 unchanged/);
+
+  writeFileSync(file, `${STAFF}E4,urlop,rok,50000\n`);
+  await assert.rejects(take({ yes: true }), /line 5: COLUMN_UNCLEAR: .*doesn't list/);
+  assert.match(await take({ yes: true, current: ["Stan=urlop"] }), /1 added, 2 unchanged/);
+  assert.doesNotMatch(printed.logged, /odszedł/);
+});
+
+test("asks once in a terminal what a column means", async (t) => {
+  const { file, printed, take } = await createDataProviderFixture(t);
+  const lines = createFakeTerminal(t);
+  writeFileSync(file, STAFF);
+  lines.push("1", "1", "2", "2", "1", "12", "y");
+  assert.match(await take(), /2 added/);
+  assert.match(printed.logged, /from 36000 to 90000/);
+
+  lines.push("y");
+  assert.match(await take(), /2 unchanged/);
+  assert.deepEqual(lines, []);
+});
+
+test("a mapping without columns only warns, and settling the doubt ends the stored records", async (t) => {
+  const { home, file, take } = await createDataProviderFixture(t);
+  const options = { mapping: join(home, "columns.jsonc"), yes: true, correct: true };
+  const record = {
+    attribute: "income",
+    value: { column: "income" },
+    validFrom: "2025-01-01",
+    validUntil: "2098-12-31",
+    budget: 5,
+  };
+  writeFileSync(options.mapping, JSON.stringify({ version: 1, subject: { column: "id" }, records: [record] }));
+  writeFileSync(file, "id,Sortie,income\nE1,0000-00-00,50\nE2,2023-04-30,60\n");
+
+  assert.match(await take(options), /2 added.*Check line 3\. .*--last-day Sortie/s);
+  assert.match(await take({ ...options, lastDay: ["Sortie"] }), /0 added, 1 unchanged\. Earlier records replaced: 1/);
+  assert.match(await take(options), /0 added, 1 unchanged\. Earlier records replaced: 0/);
 });

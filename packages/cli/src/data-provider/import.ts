@@ -1,7 +1,8 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { FatalError, isQuorateError } from "@quorate/core";
+import { isDeepStrictEqual } from "node:util";
+import { FatalError, isQuorateError, shellWord } from "@quorate/core";
 import type { ImportInspection, ImportMapping, ImportReport, StateSummary } from "@quorate/domain";
 import { setJsonMembers } from "@quorate/service";
 import { type Answers, describeReport, withAnswer } from "@quorate/tables";
@@ -15,17 +16,13 @@ import { createAsk } from "../input/table-prompts.ts";
 import { confirm } from "../job/panel.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
+import { addRoles, askRole, describeDoubt, type RoleOptions, withRoleOptions } from "./column-roles.ts";
 import { EXPIRY_WARNING_MS, PROPOSAL_OPTIONS, type ProposalOptions, propose, withProposalOptions } from "./mapping.ts";
-import {
-  type FormatChoices,
-  parseFormatChoices,
-  resolveSource,
-  type SourceOptions,
-  withSourceOptions,
-} from "./records-source.ts";
+import { parseFormatChoices, resolveSource, type SourceOptions, withSourceOptions } from "./records-source.ts";
 import { dataProviderFolder } from "./settings.ts";
 
 type ImportOptions = SourceOptions &
+  RoleOptions &
   ProposalOptions & {
     readonly mapping?: string;
     readonly dataset?: string;
@@ -40,6 +37,7 @@ type ImportOptions = SourceOptions &
 
 /** Rows between progress updates. */
 const PROGRESS_ROWS = 10_000;
+const SOURCE_ERRORS: readonly string[] = ["IMPORT_REFUSED", "MAPPING_INVALID", "SOURCE_UNREADABLE", "USAGE_FORMAT"];
 
 export function importCommand(command: Command): void {
   const take = command
@@ -47,7 +45,7 @@ export function importCommand(command: Command): void {
     .description("preview records, then import all of them or none")
     .option("--mapping <file>", "which columns become which records (default: the saved one, or a new proposal)")
     .option("--attribute <name>", "propose a new mapping for this attribute");
-  withSourceOptions(withProposalOptions(take))
+  withSourceOptions(withRoleOptions(withProposalOptions(take)))
     .option("--timestamps <reading>", "what dates with a time zone mean: days, days-exclusive or exact")
     .option("--time-zone <name>", "time zone of days that the export converted to UTC, such as Europe/Berlin")
     .option("--dataset <id>", "dataset by ID or name, if there are several")
@@ -69,6 +67,21 @@ export function importCommand(command: Command): void {
 
 /** Previews a source, then stores its records. */
 export async function importRecords(context: Context, path: string, options: ImportOptions): Promise<void> {
+  try {
+    await previewAndStore(context, path, options);
+  } catch (error) {
+    // Other commands import records too, and don't have the options that these errors name.
+    const isAboutSource = isQuorateError(error) && SOURCE_ERRORS.includes(error.code);
+    if (isAboutSource && error.message.includes(" --")) {
+      // A database URL may contain a password.
+      const source = path.includes("://") ? "URL" : shellWord(path);
+      error.message += `\nThese options go with: ${context.next(`data-provider import ${source}`)}`;
+    }
+    throw error;
+  }
+}
+
+async function previewAndStore(context: Context, path: string, options: ImportOptions): Promise<void> {
   const { output, signal } = context;
   // Read as text, because a mapping may have comments.
   const own = options.mapping === undefined ? undefined : readTextFile(options.mapping, "mapping");
@@ -112,7 +125,8 @@ export async function importRecords(context: Context, path: string, options: Imp
     const attribute = options.attribute ?? getOnlyAttribute(definition);
     if (isAsking) await resolveAmbiguities(async () => ({ doubts: await domain.readDoubts(source) }));
     const said = Object.fromEntries(Object.entries(answers).map(([name, value]) => [name, String(value)]));
-    const proposed = await propose(context, path, { ...options, ...said, attribute });
+    const byPeriod = options.timesFor === undefined ? {} : { times: "1" };
+    const proposed = await propose(context, path, { ...options, ...byPeriod, ...said, attribute });
     for (const line of describeMapping(proposed)) output.step(line);
     if (!isAsking && options.yes !== true && options.dryRun !== true)
       throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Check the columns above, then add --yes to confirm.");
@@ -122,7 +136,8 @@ export async function importRecords(context: Context, path: string, options: Imp
     text = own ?? readTextFile(file, "mapping");
   }
   const written = domain.parseImportMapping(text);
-  const mapping = (): ImportMapping => ({ ...written, ...answers }) as ImportMapping;
+  let columns = addRoles(written.columns, options);
+  const mapping = (): ImportMapping => ({ ...written, ...answers, columns }) as ImportMapping;
   for (const end of new Set(written.records.map(({ validUntil }) => validUntil)))
     if (typeof end === "string" && Date.parse(end) < Date.now() + EXPIRY_WARNING_MS)
       output.warn(
@@ -149,6 +164,12 @@ export async function importRecords(context: Context, path: string, options: Imp
     const preview = await resolveAmbiguities(() =>
       domain.inspectRecords({ source, mapping: mapping(), definition }, signal),
     ).catch(advise);
+    const [doubt] = preview.columnDoubts ?? [];
+    if (isAsking && doubt !== undefined) {
+      columns = addRoles(columns, await askRole(context, doubt));
+      return await summarize();
+    }
+
     if (preview.read !== undefined) {
       // A database URL may contain a password.
       const name = source.format === "postgres" ? "query" : path;
@@ -195,7 +216,9 @@ export async function importRecords(context: Context, path: string, options: Imp
   // Signal handlers only run between turns of the event loop.
   await setImmediate();
   if (signal.aborted) output.warn("It was too late to stop. All rows are stored.");
-  const learned = Object.entries(answers).filter(([name, value]) => written[name as keyof FormatChoices] !== value);
+  const learned = Object.entries({ ...answers, columns }).filter(
+    ([name, value]) => !isDeepStrictEqual(written[name as keyof ImportMapping], value),
+  );
   if (isProposed || learned.length > 0) saveMapping(context, file, text, Object.fromEntries(learned));
   output.result(report, [
     describeCounts(report),
@@ -295,7 +318,15 @@ function describeCounts(report: {
 }
 
 /** The parsed format and the first few records, for the operator's terminal only. */
-function describe({ table, doubts, leftOut, rows, people, values }: ImportInspection): readonly string[] {
+function describe({
+  table,
+  doubts,
+  columnDoubts = [],
+  leftOut,
+  rows,
+  people,
+  values,
+}: ImportInspection): readonly string[] {
   const lines: string[] = [];
   if (table !== undefined) {
     const { known, evidence, decimal, dates } = table;
@@ -343,7 +374,7 @@ function describe({ table, doubts, leftOut, rows, people, values }: ImportInspec
     lines.push(
       `${doubt.question} ${doubt.option === "timeZone" ? "Name it with --time-zone." : listAnswerOptions(doubt)}`,
     );
-  return lines;
+  return [...lines, ...columnDoubts.map(describeDoubt)];
 }
 
 /** Asks for the time zone of an export's dates. */
@@ -361,7 +392,7 @@ async function askTimeZone(
 }
 
 /** Saves the mapping and the file's format for the next import. The records are stored even if this fails. */
-function saveMapping({ output }: Context, file: string, text: string, answers: FormatChoices): void {
+function saveMapping({ output }: Context, file: string, text: string, answers: object): void {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) return;
   const names = Object.keys(answers).join(", ");
   const what = names === "" ? "the mapping" : `the mapping with your choice of ${names}`;

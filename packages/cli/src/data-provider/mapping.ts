@@ -74,7 +74,7 @@ export async function propose(
     validUntil: options.until === undefined ? `${lastYear}-12-31` : parseDay(options.until, "--until"),
   });
   output.step(`recognized the column names (preset: ${preset})`);
-  return { ...parseFormatChoices(options), ...mapping } as ImportMapping;
+  return { ...parseFormatChoices(options), ...mapping, columns: {} } as ImportMapping;
 }
 
 function parseTimes(typed: string): number {

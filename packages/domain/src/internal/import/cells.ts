@@ -5,7 +5,8 @@ import type { FromValue, ImportMapping } from "./mapping.ts";
 import type { Row } from "./row.ts";
 import { parseTimestamp, resolveTimestamp, type Timestamp, type TimestampSettings, toLocal } from "./timestamps.ts";
 
-const DAY_S = 86_400;
+/** Seconds in a day. */
+export const DAY_S = 86_400;
 /** A long number that a spreadsheet has truncated, such as `1.23457E+11`. */
 const TRUNCATED_NUMBER = /^\d([.,]\d+)?E\+?\d+$/i;
 const LIKE_THOUSANDS = /^\D*[1-9]\d{0,2}([.,])\d{3}\D*$/;
@@ -28,6 +29,22 @@ export function readText(row: Row, column: string): string | undefined {
   if (flaw !== undefined) throw rowError("CELL_UNRELIABLE", `In the column "${column}", ${flaw}.`);
   const text = row.values.get(column)?.trim();
   return text === "" ? undefined : text;
+}
+
+/** Whether a cell is a database's placeholder for no date, such as `0000-00-00`. */
+export function isEmptyDate(text: string): boolean {
+  return /^(?:[-–]|0000[-./]?00[-./]?00|00[-./]00[-./]0000)(?:[ T][0:.]+Z?)?$/.test(text.trim());
+}
+
+/** Reads a date's text. Returns undefined if it's empty or a placeholder. */
+export function readDateText(row: Row, column: string): string | undefined {
+  const text = readText(row, column);
+  return text === undefined || isEmptyDate(text) ? undefined : text;
+}
+
+/** The first second of the current day in UTC. */
+export function getToday(): number {
+  return Math.floor(Date.now() / 1_000 / DAY_S) * DAY_S;
 }
 
 /** Reads an identifier, and rejects it with `code` if a spreadsheet truncated it, which could merge two people. */
@@ -141,7 +158,7 @@ export function readDates(text: string, known: DateOrder | undefined): readonly 
  * @throws FatalError `PAPERS_INVALID`
  */
 export function readBirthDateCell(row: Row, column: string, said: Pick<ImportMapping, "dates" | "timeZone">): string {
-  const text = readText(row, column) ?? "";
+  const text = readDateText(row, column) ?? "";
   const [day, other] = readDates(text, row.notation?.dates.get(column) ?? said.dates).map((date) =>
     toBirthDay(date, said.timeZone),
   );
@@ -179,7 +196,8 @@ export function readTimestamp(row: Row, column: string, order: DateOrder | undef
   return other === undefined ? parseTimestamp(date) : undefined;
 }
 
-function listMoments(text: string, order: DateOrder | undefined): readonly string[] {
+/** Like {@link readDates}, but also for Unix seconds. */
+export function listMoments(text: string, order: DateOrder | undefined): readonly string[] {
   return isUnixTime(text) ? [new Date(Number(text) * 1_000).toISOString().replace(".000", "")] : readDates(text, order);
 }
 

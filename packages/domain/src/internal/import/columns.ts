@@ -75,7 +75,7 @@ export function createColumnCheck(
 }
 
 /** Lists the columns that a mapping names. */
-export function listMappedColumns({ subject, papers, records }: ImportMapping): NamedColumns {
+export function listMappedColumns({ subject, papers, records, columns = {} }: ImportMapping): NamedColumns {
   const named = (items: readonly unknown[]): readonly string[] =>
     items.flatMap((item) => {
       if (typeof item !== "object" || item === null) return [];
@@ -88,6 +88,9 @@ export function listMappedColumns({ subject, papers, records }: ImportMapping): 
         ...Object.values(papers ?? {}),
         ...records.flatMap(({ validFrom, validUntil, budget }) => [validFrom, validUntil, budget]),
         ...records.map((record) => ("unit" in record ? record.unit : undefined)),
+        ...Object.entries(columns).map(([column, role]) =>
+          role === "ignore" || role === "confirmed" ? undefined : { column },
+        ),
       ]),
     ),
     values: new Set(

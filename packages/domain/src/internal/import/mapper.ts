@@ -1,4 +1,4 @@
-import { FatalError, isQuorateError, isSameUnit } from "@quorate/core";
+import { FatalError, isQuorateError, isSameUnit, shellWord } from "@quorate/core";
 import {
   type AttributeDefinition,
   checkRecord,
@@ -11,7 +11,18 @@ import {
   type ScorecardDefinition,
 } from "@quorate/proofs";
 import { type RecordBody, toStoredBody } from "../records.ts";
-import { parseMoment, readBirthDateCell, readIdentifier, readInteger, readText, readValue, rowError } from "./cells.ts";
+import {
+  getToday,
+  parseMoment,
+  readBirthDateCell,
+  readDateText,
+  readIdentifier,
+  readInteger,
+  readText,
+  readValue,
+  rowError,
+} from "./cells.ts";
+import { createRoleReader, type RowFacts } from "./column-roles.ts";
 import type { FromColumn, FromColumns, ImportMapping, RecordMapping } from "./mapping.ts";
 import { assertSameMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
@@ -22,6 +33,8 @@ export type MappedRow = {
   readonly reference: string;
   readonly papers: IdentityDocument | undefined;
   readonly records: readonly RecordBody[];
+  /** If the person has a last day, the second at which their earlier records end too. */
+  readonly leftAt?: number | undefined;
 };
 
 /** A rule that a row violates. The message contains none of the row's values. */
@@ -35,13 +48,26 @@ export type RowMapper = (row: Row) => MappedRow | { readonly problems: readonly 
  *
  * @throws FatalError `MAPPING_INVALID` if it doesn't match the dataset's definition.
  */
-export function createRowMapper(mapping: ImportMapping, definition: DatasetDefinition): RowMapper {
+export function createRowMapper(
+  mapping: ImportMapping,
+  definition: DatasetDefinition,
+  today: number = getToday(),
+): RowMapper {
   const builders = mapping.records.map((record) =>
     "attribute" in record
       ? createAttributeBuilder(record, definition, mapping)
       : createScorecardBuilder(record, definition, mapping),
   );
   assertSameMeasures(mapping, definition);
+
+  const periods = Object.values(mapping.columns ?? {}).filter((role) => typeof role === "object" && role.times);
+  const isOneAttribute = mapping.records.length === 1 && mapping.records.every((record) => "attribute" in record);
+  if (periods.length > (isOneAttribute ? 1 : 0))
+    throw invalid(
+      "multipliers by pay period need one column of periods and one attribute; import the others separately",
+    );
+
+  const readFacts = createRoleReader(mapping, today);
   return (row) => {
     const problems: RowProblem[] = [];
     const attempt = <T>(work: () => T): T | undefined => {
@@ -56,13 +82,14 @@ export function createRowMapper(mapping: ImportMapping, definition: DatasetDefin
     const reference = attempt(() => getReference(row, mapping.subject));
     const { papers: columns } = mapping;
     const papers = columns === undefined ? undefined : attempt(() => readIdentity(row, columns, mapping));
-    const records = builders.flatMap((make) => attempt(() => make(row)) ?? []);
+    const facts = attempt(() => readFacts(row));
+    const records = facts === undefined ? [] : builders.flatMap((make) => attempt(() => make(facts)) ?? []);
     if (problems.length > 0 || reference === undefined) return { problems };
-    return { line: row.line, reference, papers, records };
+    return { line: row.line, reference, papers, records, leftAt: facts?.leftAt };
   };
 }
 
-type RecordBuilder = (row: Row) => RecordBody | undefined;
+type RecordBuilder = (facts: RowFacts) => RecordBody | undefined;
 /** The specified number and date formats. */
 type Notation = Pick<ImportMapping, "decimal" | "dates" | "timestamps" | "timeZone">;
 type Of<K extends string> = Extract<ImportMapping["records"][number], Record<K, unknown>>;
@@ -91,7 +118,8 @@ function createAttributeBuilder(
     const text = readText(row, unit.column) ?? "";
     return candidates.find((attribute) => (text === "" ? attribute.unit === "" : isSameUnit(text, attribute.unit)));
   };
-  return (row) => {
+  return (facts) => {
+    const { row, times = mapping.value.times } = facts;
     // An empty value produces no record.
     if (readText(row, mapping.value.column) === undefined) return undefined;
     const attribute = attributeIn(row);
@@ -100,8 +128,9 @@ function createAttributeBuilder(
         "VALUE_INVALID",
         `The column "${(unit as FromColumn).column}" names a unit in which the dataset has no "${mapping.attribute}".`,
       );
-    const value = readValue(row, mapping.value, attribute, said.decimal) as bigint;
-    return toRecordBody({ kind: "attribute", attribute, value, ...readMeta(row, mapping, said) });
+    const value = readValue(row, { column: mapping.value.column, times }, attribute, said.decimal) as bigint;
+    const meta = readMeta(facts, mapping, said);
+    return meta && toRecordBody({ kind: "attribute", attribute, value, ...meta });
   };
 }
 
@@ -115,7 +144,8 @@ function createScorecardBuilder(
   if (scorecard === undefined || candidates.length !== 1)
     throw invalid(`the dataset "${definition.name}" has ${candidates.length} scorecards "${mapping.scorecard}"`);
   checkFields(mapping, scorecard);
-  return (row) => {
+  return (facts) => {
+    const { row } = facts;
     const columns = scorecard.fields.map((field) => mapping.values[field.name] ?? { column: "" });
     if (columns.every(({ column }) => readText(row, column) === undefined)) return undefined;
     const values = scorecard.fields.map((field, n) => {
@@ -124,7 +154,8 @@ function createScorecardBuilder(
       throw rowError("VALUE_MISSING", `The field "${field.name}" of "${scorecard.name}" is empty, others are not.`);
     });
     const padded = [...values, ...Array.from({ length: SCORECARD_FIELDS - values.length }, () => 0n)];
-    return toRecordBody({ kind: "scorecard", scorecard, values: padded, ...readMeta(row, mapping, said) });
+    const meta = readMeta(facts, mapping, said);
+    return meta && toRecordBody({ kind: "scorecard", scorecard, values: padded, ...meta });
   };
 }
 
@@ -170,19 +201,27 @@ function readIdentity(row: Row, papers: NonNullable<ImportMapping["papers"]>, sa
   return found;
 }
 
+/** Returns undefined if the person left before the record would begin, or on an unknown day. */
 function readMeta(
-  row: Row,
+  { row, rehiredAt = 0, leftAt = Number.POSITIVE_INFINITY, isUndated }: RowFacts,
   mapping: RecordMapping,
   said: Notation,
-): { validFrom: number; validUntil: number; budget: number } {
-  const validFrom = readTime(row, mapping.validFrom, "validFrom", said);
-  const validUntil = readTime(row, mapping.validUntil, "validUntil", said);
-  if (validUntil < validFrom) throw rowError("VALIDITY_EMPTY", "The record ends before it begins.");
-  return { validFrom, validUntil, budget: readBudget(row, mapping.budget) };
+): { validFrom: number; validUntil: number; budget: number } | undefined {
+  const validFrom = Math.max(readTime(row, mapping.validFrom, "validFrom", said), rehiredAt);
+  const end = readTime(row, mapping.validUntil, "validUntil", said);
+  if (isUndated === true && end > leftAt) return undefined;
+  if (leftAt < validFrom && typeof mapping.validFrom === "string") return undefined;
+
+  const validUntil = Math.min(end, leftAt);
+  if (validUntil >= validFrom) return { validFrom, validUntil, budget: readBudget(row, mapping.budget) };
+
+  const start = typeof mapping.validFrom === "string" ? undefined : mapping.validFrom.column;
+  const advice = start === undefined ? "" : ` If they were rehired, add --rehire-date ${shellWord(start)}.`;
+  throw rowError("VALIDITY_EMPTY", `The record ends before it begins.${leftAt < validFrom ? advice : ""}`);
 }
 
 function readTime(row: Row, from: FromColumn | string, which: "validFrom" | "validUntil", said: Notation): number {
-  const text = typeof from === "string" ? from : readText(row, from.column);
+  const text = typeof from === "string" ? from : readDateText(row, from.column);
   // No end date means still employed.
   if (text === undefined && which === "validUntil") return NO_END;
   const where = typeof from === "string" ? which : `column "${from.column}" (${which})`;

@@ -9,10 +9,7 @@ export type FromColumns = { readonly columns: readonly string[] };
 
 /** Takes a number from a column. */
 export type FromValue = FromColumn & {
-  /**
-   * How often it counts: 12 for a month's pay that becomes a year's, 1000 for thousands, 0.01 for cents, 1 for what is
-   * right as it is though the column's name says otherwise.
-   */
+  /** A multiplier: 12 for a month's pay that becomes a year's, 1000 for thousands, 0.01 for cents. */
   readonly times?: number | undefined;
 };
 
@@ -25,6 +22,21 @@ export type RecordMapping = {
   /** Answers that a record may give. */
   readonly budget: FromColumn | number;
 };
+
+/** What a column means. `confirmed` is for a column of amounts that are right, whatever its name says. */
+export type ColumnRole =
+  | "last-day"
+  | "rehire-date"
+  | "ignore"
+  | "confirmed"
+  | {
+      /** Statuses of people who are still there. */
+      readonly current?: readonly string[] | undefined;
+      /** Statuses of people who have left. */
+      readonly former?: readonly string[] | undefined;
+      /** Multipliers by pay period, which replace the value's own. */
+      readonly times?: Readonly<Record<string, number>> | undefined;
+    };
 
 /** Which columns become which records. */
 export type ImportMapping = {
@@ -53,6 +65,11 @@ export type ImportMapping = {
   readonly header?: number | undefined;
   /** Path of the list with the people, in JSON that has several. */
   readonly list?: string | undefined;
+  /**
+   * What further columns mean. If it's present, even empty, a column that could make records wrong stops the import
+   * until it's listed. Otherwise, it gets a warning.
+   */
+  readonly columns?: Readonly<Record<string, ColumnRole>> | undefined;
   /** Column with the number by which the provider knows the subject. */
   readonly subject: FromColumn;
   /** Columns with the papers that the provider checked. */
@@ -79,7 +96,14 @@ export type ImportMapping = {
 };
 
 const fromColumn = z.strictObject({ column: z.string().min(1).max(200) });
-const fromValue = fromColumn.extend({ times: z.number().min(0.000_001).max(1_000_000).optional() });
+const times = z.number().min(0.000_001).max(1_000_000);
+const fromValue = fromColumn.extend({ times: times.optional() });
+const labels = z.array(z.string()).optional();
+const role = z.union([
+  z.enum(["last-day", "rehire-date", "ignore", "confirmed"]),
+  z.strictObject({ current: labels, former: labels }),
+  z.strictObject({ times: z.record(z.string(), times) }),
+]);
 const fromColumns = z.strictObject({ columns: z.array(z.string().min(1).max(200)).min(1).max(5) });
 const date = z.string().min(1).max(40);
 const meta = {
@@ -100,6 +124,7 @@ export const importMappingSchema: z.ZodType<ImportMapping, unknown> = z.strictOb
   sheet: z.string().min(1).max(200).optional(),
   header: z.int().min(0).max(10_000).optional(),
   list: z.string().min(1).max(200).optional(),
+  columns: z.record(z.string().min(1).max(200), role).optional(),
   subject: fromColumn,
   papers: z
     .strictObject({ name: z.union([fromColumn, fromColumns]), birthDate: fromColumn, documentNumber: fromColumn })

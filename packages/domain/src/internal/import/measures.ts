@@ -1,7 +1,7 @@
-import { FatalError, isSameUnit } from "@quorate/core";
+import { FatalError, isSameUnit, shellWord } from "@quorate/core";
 import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs";
 import { isCurrency } from "@quorate/tables";
-import type { ImportMapping } from "./mapping.ts";
+import type { FromValue, ImportMapping } from "./mapping.ts";
 
 /**
  * Words in column names that indicate a unit or period, in common languages. A word that matched isn't matched again.
@@ -71,49 +71,99 @@ const TIMES: Readonly<Record<string, number>> = {
   cents: 0.01,
 };
 
+/** The plausible range of payments a year. Some countries pay a 13th and a 14th month. */
+const PER_YEAR: Readonly<Record<string, readonly [number, number]>> = {
+  year: [1, 1],
+  month: [12, 15],
+  "half a month": [24, 24],
+  "two weeks": [26, 27],
+  week: [48, 53],
+  day: [200, 366],
+  hour: [1_000, 2_600],
+  "a pay period": [12, 53],
+};
+
+/** Whether a multiplier turns amounts for `period` into amounts for one of the `meant` periods. */
+export function fitsPeriod(period: string, meant: readonly string[], times: number | undefined): boolean {
+  if (times === undefined) return meant.includes(period);
+
+  const [least, most] = PER_YEAR[period] ?? [1, 1];
+  return meant.some((target) => {
+    const [low, high] = PER_YEAR[target] ?? [1, 1];
+    return times >= least / high && times <= most / low;
+  });
+}
+
+type Amounts = FromValue & { readonly attribute: AttributeDefinition; readonly hasOwnUnit: boolean };
+
+/** Pairs the value columns that nobody has confirmed with their attributes. */
+function listAmounts(
+  { records, columns }: ImportMapping,
+  { attributes, scorecards }: DatasetDefinition,
+): readonly Amounts[] {
+  const amounts = records.flatMap((record): readonly Amounts[] => {
+    if ("attribute" in record)
+      return attributes
+        .filter(({ name }) => name === record.attribute)
+        .map((attribute) => ({
+          ...record.value,
+          attribute,
+          hasOwnUnit: (record.unit ?? attribute.unit) !== attribute.unit,
+        }));
+
+    return scorecards
+      .filter(({ name }) => name === record.scorecard)
+      .flatMap(({ fields }) => fields)
+      .flatMap((attribute) => {
+        const value = record.values[attribute.name];
+        return value === undefined ? [] : [{ ...value, attribute, hasOwnUnit: false }];
+      });
+  });
+  return amounts.filter(({ column }) => columns?.[column] !== "confirmed");
+}
+
 /**
- * Rejects a column that measures something other than its attribute, such as monthly pay, net pay or thousands. A
- * mapping with an explicit `times` passes.
+ * Rejects a column that measures something other than its attribute, such as monthly pay, net pay or thousands.
+ * {@link findMultiplierMismatches} checks the columns that have a multiplier.
  *
  * @param titles Text above and below the table.
  * @throws FatalError `MAPPING_INVALID`
  */
 export function assertSameMeasures(
-  { records }: ImportMapping,
-  { attributes, scorecards }: DatasetDefinition,
+  mapping: ImportMapping,
+  definition: DatasetDefinition,
   titles: readonly string[] = [],
 ): void {
-  for (const record of records) {
-    const pairs =
-      "attribute" in record
-        ? attributes
-            .filter(({ name }) => name === record.attribute)
-            .map((attribute) => ({ ...record.value, attribute }))
-        : scorecards
-            .filter(({ name }) => name === record.scorecard)
-            .flatMap(({ fields }) => fields)
-            .flatMap((attribute) => {
-              const value = record.values[attribute.name];
-              return value === undefined ? [] : [{ ...value, attribute }];
-            });
-    for (const { column, times, attribute } of pairs) {
-      const isUnitKnown =
-        times === 1 || ("unit" in record && record.unit !== undefined && record.unit !== attribute.unit);
-      const other =
-        (isUnitKnown ? undefined : findCurrencyMismatch(column, titles, attribute)) ??
-        (times === undefined ? findMeasureMismatch(column, titles, attribute) : undefined);
-      if (other === undefined) continue;
-      const { why, factor } = other;
-      const write = (count: number): string => `"value": { "column": "${column}", "times": ${count} }`;
-      const advice =
-        factor === undefined
-          ? `Name another column. If its numbers are right as they are, say so: ${write(1)}`
-          : `Say in the mapping how often each number counts: ${write(factor)}, or 1 if they're right as they are`;
-      throw new FatalError("MAPPING_INVALID", `The mapping does not fit: the column "${column}" ${why}. ${advice}.`, {
-        docsPath: "operate/data-provider.md#import",
-      });
-    }
+  for (const { column, times, attribute, hasOwnUnit } of listAmounts(mapping, definition)) {
+    const other =
+      (times === 1 || hasOwnUnit ? undefined : findCurrencyMismatch(column, titles, attribute)) ??
+      (times === undefined ? findMeasureMismatch(column, titles, attribute) : undefined);
+    if (other === undefined) continue;
+
+    const { why, factor } = other;
+    const fix =
+      factor === undefined
+        ? "Name another column"
+        : `Set a multiplier in the mapping: "value": { "column": "${column}", "times": ${factor} }`;
+    const advice = `${fix}. If its numbers are right, add --confirm-amounts ${shellWord(column)}`;
+    throw new FatalError("MAPPING_INVALID", `The mapping does not fit: the column "${column}" ${why}. ${advice}.`, {
+      docsPath: "operate/data-provider.md#import",
+    });
   }
+}
+
+/** Finds columns that still measure something other than their attribute once they're multiplied. */
+export function findMultiplierMismatches(
+  mapping: ImportMapping,
+  definition: DatasetDefinition,
+  titles: readonly string[],
+): readonly { readonly column: string; readonly why: string }[] {
+  return listAmounts(mapping, definition).flatMap(({ column, times, attribute, hasOwnUnit }) => {
+    if (times === undefined) return [];
+    const currency = hasOwnUnit ? undefined : findCurrencyMismatch(column, titles, attribute);
+    const other = currency ?? findMeasureMismatch(column, titles, attribute, times);
+    return other === undefined ? [] : { column, why: other.why };
+  });
 }
 
 /** Describes a column's mismatch as the end of a sentence, with the multiplier if it's known. */
@@ -121,17 +171,31 @@ function findMeasureMismatch(
   column: string,
   titles: readonly string[],
   { name, unit, description }: AttributeDefinition,
+  times?: number,
 ): { readonly why: string; readonly factor: number | undefined } | undefined {
   const [own, meant] = [detectMeasures(column), detectMeasures(`${name} ${unit} ${description}`)];
   const differs = (aspect: Aspect): boolean =>
     own[aspect].length > 0 && meant[aspect].length > 0 && !own[aspect].some((one) => meant[aspect].includes(one));
   if (differs("pay")) return { why: `is ${own.pay[0]}, and "${name}" ${meant.pay[0]}`, factor: undefined };
+
+  const [multiple] = [...own.multiple, ...titles.flatMap((title) => detectMeasures(title.replace(COUNT, "")).multiple)];
+  if (times !== undefined) {
+    const scale = multiple === undefined ? 1 : (TIMES[multiple] ?? 1) / (TIMES[meant.multiple[0] ?? ""] ?? 1);
+    const count = Number((times / scale).toPrecision(12));
+    const hasPeriods = own.period.length > 0 && meant.period.length > 0;
+    const periods = hasPeriods ? own.period : ["year", "month", "two weeks", "week"];
+    const fits = periods.some((period) => fitsPeriod(period, hasPeriods ? meant.period : ["year"], count));
+    if (fits || (!hasPeriods && scale === 1)) return undefined;
+
+    const what = scale === 1 ? `for ${article(own.period)}` : `in ${multiple}`;
+    return { why: `is ${what}, so multiplying it by ${times} doesn't give "${name}"`, factor: undefined };
+  }
+
   if (differs("period"))
     return {
       why: `is for ${article(own.period)}, and "${name}" for ${article(meant.period)}`,
       factor: meant.period.includes("year") ? TIMES[own.period[0] ?? ""] : undefined,
     };
-  const [multiple] = [...own.multiple, ...titles.flatMap((title) => detectMeasures(title.replace(COUNT, "")).multiple)];
   if (multiple === undefined || meant.multiple.includes(multiple)) return undefined;
   return { why: `is in ${multiple}`, factor: TIMES[multiple] };
 }

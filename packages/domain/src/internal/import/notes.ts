@@ -3,15 +3,13 @@ import { readNumber } from "./cells.ts";
 import { listMappedColumns } from "./columns.ts";
 import type { MappedRow } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
-import { detectPeriod, listPeriods } from "./measures.ts";
-import { isHireDate, isLastDay } from "./presets.ts";
+import { detectPeriod, fitsPeriod, listPeriods } from "./measures.ts";
+import { isHireDate } from "./presets.ts";
 import type { Row } from "./row.ts";
 
 const MAX_LISTED = 10;
 /** An amount whose thousands separator was mistaken for a delimiter. */
 const SPLIT = /^\d{1,3},\d{3}(\.\d+)?$/;
-/** Each JSON object may add new columns. */
-const MAX_COLUMNS = 1_000;
 
 /** Lists the first few lines or references, and how many more there are. */
 export function listFirst(items: readonly (number | string)[]): string {
@@ -43,14 +41,13 @@ export function createNotes(
           'Set "validFrom" in the mapping to the day that the values are from.',
       );
   const [empty, swallowing, hidden]: [number[], number[], number[]] = [[], [], []];
-  const { needed, values } = listMappedColumns(mapping);
+  const former: number[] = [];
+  const { values } = listMappedColumns(mapping);
   /** Length of the shortest value so far in the last column. */
   let shortest: number | undefined;
   /** Lines where the value and the next cell look like one number, and whether that cell is always numeric. */
   const split = { lines: [] as number[], isUsual: true };
   const sums = new Map<string, number>();
-  /** Per column, the lines with an unmapped end date. Undefined for unrelated columns. */
-  const leavers = new Map<string, number[] | undefined>();
   let totals: readonly Row[] = [];
   const amountIn = (row: Row, column: string): number =>
     row.flaws?.has(column) ? 0 : Number(readNumber(row, column, mapping.decimal)?.readings[0] ?? 0);
@@ -60,9 +57,13 @@ export function createNotes(
       if (found.length > 0) for (const column of values) sums.set(column, 0);
       const period = detectPeriod(remarks.join(" "));
       for (const record of mapping.records) {
-        if (period === undefined || !("value" in record) || record.value.times !== undefined) continue;
+        if (period === undefined || !("value" in record)) continue;
         const meant = attributes.filter(({ name }) => name === record.attribute).flatMap(listPeriods);
-        if (meant.length > 0 && !meant.includes(period) && detectPeriod(record.value.column) === undefined)
+        if (
+          meant.length > 0 &&
+          !fitsPeriod(period, meant, record.value.times) &&
+          detectPeriod(record.value.column) === undefined
+        )
           notes.push(
             `A title or remark names another period (${period}) than "${record.attribute}" has (${meant[0]}). ` +
               "Check the amounts.",
@@ -70,7 +71,7 @@ export function createNotes(
       }
     },
     see(row, mapped) {
-      if (mapped?.records.length === 0) empty.push(row.line);
+      if (mapped?.records.length === 0) (mapped.leftAt === undefined ? empty : former).push(row.line);
       if (mapped !== undefined && row.hidden?.some((column) => values.has(column))) hidden.push(row.line);
       const last = row.columns.at(-1) ?? "";
       const length = values.has(last) ? row.values.get(last)?.length : undefined;
@@ -88,11 +89,8 @@ export function createNotes(
         else split.isUsual &&= /^\d/.test(next);
       }
       for (const [column, sum] of sums) sums.set(column, sum + amountIn(row, column));
-      for (const [column, text] of row.values) {
+      for (const text of row.values.values()) {
         if (text.includes("\n") && text.split(/[,;\t|]/).length >= row.columns.length) swallowing.push(row.line);
-        if (!leavers.has(column) && leavers.size < MAX_COLUMNS)
-          leavers.set(column, !needed.has(column) && isLastDay(column) ? [] : undefined);
-        if (mapped !== undefined && text.trim() !== "") leavers.get(column)?.push(row.line);
       }
     },
     end() {
@@ -105,13 +103,8 @@ export function createNotes(
             `The column "${column}" doesn't add up to the total in line ${totals.at(-1)?.line}. Rows may be missing.`,
           );
       }
-      for (const [column, lines = []] of leavers)
-        if (lines.length > 0)
-          notes.push(
-            `The mapping ignores the column "${column}", which has a last day in these lines: ` +
-              `${listFirst(lines)}. To end their records on that day, write "validUntil": { "column": ` +
-              `"${column}" } in the mapping.`,
-          );
+      if (former.length > 0)
+        notes.push(`The people in these lines have left, so they get no record: ${listFirst(former)}.`);
       if (split.lines.length > 0 && !split.isUsual)
         notes.push(
           `A comma may have split an amount into two columns in these lines: ${listFirst(split.lines)}. ` +

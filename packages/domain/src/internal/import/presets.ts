@@ -125,11 +125,16 @@ export function isHireDate(column: string): boolean {
   return JOINED.some((name) => isSameColumn(name, getBaseName(column)));
 }
 
+/** Whether a known system uses a column's name for one of these parts. */
+export function isKnownAs(column: string, parts: readonly (keyof Names)[]): boolean {
+  const known = Object.values(presets).flatMap((names) => parts.flatMap((part) => names[part]));
+  return known.some((name) => isSameColumn(name, column));
+}
+
 /** Whether two column names mean the same in known systems, such as `born` and `Geburtsdatum`. */
 export function isSynonym(one: string, other: string): boolean {
-  const isFor = (part: keyof Names, column: string): boolean =>
-    Object.values(presets).some((names) => names[part].some((name) => isSameColumn(name, column)));
-  return (Object.keys(presets.spreadsheet) as (keyof Names)[]).some((part) => isFor(part, other) && isFor(part, one));
+  const parts = Object.keys(presets.spreadsheet) as (keyof Names)[];
+  return parts.some((part) => isKnownAs(other, [part]) && isKnownAs(one, [part]));
 }
 
 /** Maximum number of names in a message. */

@@ -1,9 +1,12 @@
 import { FatalError } from "@quorate/core";
 import { type AttributeDefinition, type DatasetDefinition, formatDecimal } from "@quorate/proofs";
 import type { Doubt, LeftOut, OpenTable } from "@quorate/tables";
-import { multiply, readDates, readNumber, readTimestamp, toBirthDay } from "./cells.ts";
+import { getToday, multiply, readDates, readNumber, readTimestamp, toBirthDay } from "./cells.ts";
+import { type ColumnDoubt, createColumnDoubts } from "./column-doubts.ts";
+import { findMultiplier, listColumnsAs } from "./column-roles.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";
 import { openJson, scanJson } from "./json.ts";
+import { createRowMapper } from "./mapper.ts";
 import type { FromValue, ImportMapping } from "./mapping.ts";
 import { assertSameMeasures } from "./measures.ts";
 import type { Row } from "./row.ts";
@@ -38,7 +41,11 @@ export type ImportPreview = {
 };
 
 /** An {@link ImportPreview} that also reports ambiguous lines, hidden rows and timestamps. */
-export type ImportInspection = Omit<ImportPreview, "doubts"> & { readonly doubts: readonly ImportDoubt[] };
+export type ImportInspection = Omit<ImportPreview, "doubts"> & {
+  readonly doubts: readonly ImportDoubt[];
+  /** Columns that would stop the import. Needs the definition, and a mapping with `columns`. */
+  readonly columnDoubts?: readonly ColumnDoubt[] | undefined;
+};
 
 type PreviewInput = {
   readonly source: ImportSource;
@@ -126,8 +133,12 @@ export async function inspectRecords(
   const source = withFormatHints(input.source, mapping);
   const named = listMappedColumns(mapping);
   const sums = listValueColumns(mapping, definition).map((value) => ({ ...value, sum: createSum() }));
-  const refuseMeasures = (titles?: readonly string[]): void => {
+  const isChecked = definition !== undefined && mapping.columns !== undefined;
+  const mapRow = isChecked ? createRowMapper(mapping, definition) : undefined;
+  const columnDoubts = isChecked ? createColumnDoubts(mapping, definition, getToday()) : undefined;
+  const refuseMeasures = (titles: readonly string[] = []): void => {
     if (definition !== undefined) assertSameMeasures(mapping, definition, titles);
+    columnDoubts?.seeTitles(titles);
   };
   const people: Readonly<Record<string, string>>[] = [];
   const timestamps = createTimestampCheck(mapping);
@@ -138,16 +149,20 @@ export async function inspectRecords(
     rows += 1;
     report.see(row);
     timestamps.see(row);
+    const mapped = mapRow?.(row);
+    if (mapped !== undefined && "records" in mapped) columnDoubts?.see(row, mapped);
     if (people.length < MAX_PEOPLE) people.push(previewPerson(row, mapping));
     for (const { column, times, sum } of sums) {
       const found =
         row.nested?.has(column) || row.flaws?.has(column) ? undefined : readNumber(row, column, mapping.decimal);
-      if (found !== undefined) sum.add(found.readings.map((reading) => multiply(reading, times)));
+      if (found !== undefined)
+        sum.add(found.readings.map((reading) => multiply(reading, findMultiplier(mapping, row) ?? times)));
     }
   };
   const result = (rest: Pick<ImportInspection, "table" | "doubts" | "read" | "leftOut">): ImportInspection => ({
     ...rest,
     doubts: [...rest.doubts, timestamps.doubt() ?? []].flat(),
+    columnDoubts: columnDoubts?.end().blocking,
     rows,
     people,
     values: sums.map(({ sum, ...value }) => ({ ...value, ...sum.end() })),
@@ -223,16 +238,18 @@ function listValueColumns(
 /** A row's mapped cells, with numbers and dates as parsed and the rest unchanged. */
 function previewPerson(row: Row, mapping: ImportMapping): Readonly<Record<string, string>> {
   const { needed, values } = listMappedColumns(mapping);
+  const lastDays = listColumnsAs(mapping, "last-day");
   const dates = [
+    ...[...lastDays, ...listColumnsAs(mapping, "rehire-date")].map((column) => ({ column })),
     mapping.papers?.birthDate,
     ...mapping.records.flatMap(({ validFrom, validUntil }) => [validFrom, validUntil]),
   ];
   const cellOf = (column: string): string => {
     const text = row.values.get(column)?.trim() ?? "";
     if (text === "" || row.flaws?.has(column)) return text;
-    const isEnd = mapping.records.some(
-      ({ validUntil }) => typeof validUntil === "object" && validUntil.column === column,
-    );
+    const isEnd =
+      lastDays.includes(column) ||
+      mapping.records.some(({ validUntil }) => typeof validUntil === "object" && validUntil.column === column);
     const isBirth = column === mapping.papers?.birthDate.column;
     const isDate = dates.some((from) => typeof from === "object" && from.column === column);
     const isDay = isDate && !isBirth && mapping.timestamps !== undefined && mapping.timestamps !== "exact";

@@ -4,9 +4,12 @@ import { FatalError, isQuorateError } from "@quorate/core";
 import { attributeOf, type DatasetDefinition, type IdentityField, SIGN_SHIFT, VALUE_LIMIT } from "@quorate/proofs";
 import type { LeftOut } from "@quorate/tables";
 import { type Dataset, readDatasets } from "../context.ts";
-import { computeLeaf, type RecordBody, type Records, type StoredRecord } from "../records.ts";
+import { computeLeaf, type RecordBody, type Records, type StoredRecord, toRecordData } from "../records.ts";
 import type { State } from "../state.ts";
 import type { StoredSubject, Subjects } from "../subjects.ts";
+import { getToday } from "./cells.ts";
+import { createColumnDoubts, toProblem } from "./column-doubts.ts";
+import { listColumnsAs } from "./column-roles.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";
 import { collectGarbage } from "./garbage.ts";
 import { createKnownPeople, describeLookalike } from "./known-people.ts";
@@ -142,10 +145,15 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   const source = withFormatHints(input.source, mapping);
   const { db, vault } = state;
   const insert = db.prepare("INSERT INTO staged (line, body) VALUES (?, ?)");
-  const mapRow = createRowMapper(mapping, dataset.definition);
+  const today = getToday();
+  const mapRow = createRowMapper(mapping, dataset.definition, today);
+  const doubts = createColumnDoubts(mapping, dataset.definition, today);
   const named = listMappedColumns(mapping);
   const columns = createColumnCheck(named, source.format);
-  const unmapped = createUnmappedCheck(dataset.definition, mapping, new Set([...named.needed, ...named.values]));
+  const unmapped = createUnmappedCheck(
+    dataset.definition,
+    new Set([...named.needed, ...named.values, ...listColumnsAs(mapping, "ignore")]),
+  );
   const timestamps = createTimestampCheck(mapping);
   const problems: RowProblem[] = [];
   let total = 0;
@@ -165,6 +173,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     },
     onAsides: (remarks, totals) => {
       assertSameMeasures(mapping, dataset.definition, remarks);
+      doubts.seeTitles(remarks);
       noted.seeAsides(remarks, totals);
     },
     onLeftOut: (lines) => void leftOut.push(...lines),
@@ -206,6 +215,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
         continue;
       }
       noted.see(row, mapped);
+      doubts.see(row, mapped);
       const subject = people.enrolled > 0 ? subjects.byReference(mapped.reference) : undefined;
       const { subjectId, nk } = subject?.keys ?? {};
       chunk.push({ ...mapped, leaves: computeLeaves(input, subject, mapped.records), subjectId, nk });
@@ -216,7 +226,10 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     await flush();
     store();
     columns.end();
-    const ofColumns = [unmapped.problem(), timestamps.problem()].filter((problem) => problem !== undefined);
+    const { blocking, warnings } = doubts.end();
+    const ofColumns = [unmapped.problem(), timestamps.problem(), ...blocking.map(toProblem)].filter(
+      (problem) => problem !== undefined,
+    );
     total += ofColumns.length;
     problems.unshift(...ofColumns);
     if (total > 0) throw new ImportError(problems, total);
@@ -225,7 +238,7 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     const isLong = size > SMALL_IMPORT_RECORDS || (isAnybodyNew && people.subjects > SMALL_IMPORT_PEOPLE);
     const report = isLong && maintenance !== undefined ? await maintenance.during(finish, signal) : finish();
     leftOut.sort((a, b) => a.line - b.line);
-    const notes = [...noted.end(), ...(report.notes ?? [])];
+    const notes = [...warnings, ...noted.end(), ...(report.notes ?? [])];
     return { ...report, ...(leftOut.length === 0 ? {} : { leftOut }), ...(notes.length === 0 ? {} : { notes }) };
   } finally {
     db.exec(`DELETE FROM staged; PRAGMA cache_size = ${cacheSize}`);
@@ -269,6 +282,7 @@ function commitStaged(
     dataset,
     subjects,
     records,
+    mapping,
     mode = "add",
     onProgress,
     addUp,
@@ -295,6 +309,7 @@ function commitStaged(
   const isPresent = new Uint8Array(named.lastPerson + 1);
   /** People whose rows were summed although their dates differ. */
   const staggered = new Set<string>();
+  const leavers: { line: number; id: number; leftAt: number }[] = [];
   let lastEnd = 0;
   let taken = 0;
   for (let chunk = 1; taken < rows; chunk += 1) {
@@ -311,6 +326,8 @@ function commitStaged(
     if (chunk % CHUNKS_PER_GC === 0) collectGarbage();
     onProgress?.("taken", taken);
   }
+  // Last, because another row may list a leaver's other contract.
+  for (const leaver of leavers) endRecords(leaver);
   if (problems.length > 0) throw new ImportError(problems.slice(0, MAX_PROBLEMS), problems.length);
   const absent = findAbsent();
   const note =
@@ -339,7 +356,24 @@ function commitStaged(
     return found.filter((reference) => !unwanted.has(reference));
   }
 
-  function takeRow({ reference, papers, records: bodies, leaves, subjectId, nk }: Staged): void {
+  /** Ends a leaver's records from earlier imports, which the new ones may not overlap. */
+  function endRecords({ line, id, leftAt }: (typeof leavers)[number]): void {
+    for (const record of records.of(id, dataset.id)) {
+      const isListed = record.id > named.lastRecord || named.records.has(record.id);
+      if (isListed || record.leaf === 0n || record.body.validUntil <= leftAt) continue;
+      if (!isMapped(mapping, dataset.definition, record.body)) continue;
+
+      if (mode === "add") {
+        const message = "This person has a record that outlasts their last day. Repeat with --correct to end it.";
+        problems.push({ line, rule: "VALIDITY_OVERLAPS", message });
+        return;
+      }
+      records.end(dataset, subjects.byId(id), record, leftAt);
+      report.corrected += 1;
+    }
+  }
+
+  function takeRow({ line, leftAt, reference, papers, records: bodies, leaves, subjectId, nk }: Staged): void {
     const before = mode === "correct" && papers !== undefined ? subjects.byReference(reference) : undefined;
     const isCorrection = before !== undefined && before.id <= named.lastPerson && isPresent[before.id] === 0;
     const { subject, hasNewPapers, isCutOff, changes, ...found } = subjects.upsert(reference, papers, {
@@ -360,6 +394,7 @@ function commitStaged(
     bodies.forEach((body, n) => {
       takeRecord(subject, body, isSameKey ? leaves[n] : undefined);
     });
+    if (leftAt !== undefined && !found.isNew) leavers.push({ line, id: subject.id, leftAt });
   }
 
   function takeRecord(subject: StoredSubject, body: RecordBody, leaf: bigint | undefined): void {
@@ -417,6 +452,14 @@ function commitStaged(
       { docsPath: "operate/data-provider.md#import" },
     );
   }
+}
+
+/** Whether a mapping imports a record's attribute or scorecard. */
+function isMapped({ records }: ImportMapping, definition: DatasetDefinition, body: RecordBody): boolean {
+  const data = toRecordData(definition, body);
+  if (data.kind === "attribute")
+    return records.some((one) => "attribute" in one && one.attribute === data.attribute.name);
+  return records.some((one) => "scorecard" in one && one.scorecard === data.scorecard.name);
 }
 
 function readLastIds(db: State["db"]): { readonly lastPerson: number; readonly lastRecord: number } {

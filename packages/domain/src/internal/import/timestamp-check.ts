@@ -1,5 +1,6 @@
 import type { TableDoubt } from "@quorate/tables";
 import { readTimestamp } from "./cells.ts";
+import { listColumnsAs } from "./column-roles.ts";
 import type { RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import type { Row } from "./row.ts";
@@ -52,6 +53,7 @@ export function createTimestampCheck(mapping: ImportMapping): {
   // End dates come first, since they have the most readings.
   const tallies = (isDecided ? [] : (["validUntil", "validFrom"] as const)).flatMap((which) => {
     const columns = records.flatMap(({ [which]: from }) => (typeof from === "string" ? [] : from.column));
+    columns.push(...listColumnsAs(mapping, which === "validUntil" ? "last-day" : "rehire-date"));
     return [...new Set(columns)].map((column): Tally => ({ column, isEnd: which === "validUntil", balance: 0 }));
   });
   const doubt = (): ImportDoubt | undefined => {

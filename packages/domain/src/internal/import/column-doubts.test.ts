@@ -1,0 +1,113 @@
+import assert from "node:assert/strict";
+import { it } from "node:test";
+import { type DatasetDefinition, decodeValue } from "@quorate/proofs";
+import { seededRandom } from "@quorate/testkit";
+import { createColumnDoubts } from "./column-doubts.ts";
+import { createRowMapper } from "./mapper.ts";
+import type { ImportMapping } from "./mapping.ts";
+import { proposeMapping } from "./presets.ts";
+import { toRow } from "./row.ts";
+
+const TODAY = Date.UTC(2026, 5, 15) / 1_000;
+const income = { name: "income", unit: "EUR", scale: 2, signed: false, description: "Gross yearly income" };
+const definition: DatasetDefinition = { version: 1, name: "pay", history: false, attributes: [income], scorecards: [] };
+
+/** Returns a table's doubts, or else today's incomes. Its rows are separated by `|`. */
+function read(table: string, columns: ImportMapping["columns"] = {}, times?: number): string {
+  const [names = [], ...rows] = table.split("|").map((line) => line.split(","));
+  const proposal = proposeMapping(names, {
+    attribute: "income",
+    validFrom: "2026-01-01",
+    validUntil: "2026-12-31",
+    times,
+  });
+  const mapping = { ...proposal.mapping, columns };
+  const mapRow = createRowMapper(mapping, definition, TODAY);
+  const doubts = createColumnDoubts(mapping, definition, TODAY);
+
+  const incomes = rows.flatMap((cells, n) => {
+    const row = toRow(n + 2, Object.fromEntries(names.map((name, at) => [name, cells[at] || null])));
+    const mapped = mapRow(row);
+    assert.ok("records" in mapped);
+    doubts.see(row, mapped);
+    const current = mapped.records.filter(({ validFrom, validUntil }) => validFrom <= TODAY && TODAY <= validUntil);
+    return current.map(({ values }) => `${mapped.reference} ${decodeValue(values[0] ?? 0n, income)}`);
+  });
+  const questions = doubts.end().blocking.map(({ kind, column }) => `${column}: ${kind}?`);
+  return questions.join() || incomes.join();
+}
+
+it("asks about last days, even if everybody has one or the year is short", () => {
+  assert.equal(read("id,income,In,Out|A,50,2019-02-01,2024-03-31|B,60,2021-02-01,2025-03-31"), "Out: last-day?");
+  assert.equal(read("id,income,Out|A,50,|B,60,3/31/25"), "Out: last-day?");
+});
+
+it("takes 0000-00-00 as empty, and a rehire as a new start", () => {
+  const table = "id,income,Exit Date,Back|A,50,2021-03-31,2024-02-01|B,60,0000-00-00,|C,70,2025-03-31,2022-02-01";
+  assert.equal(read(table), "Back: rehire-date?");
+  assert.equal(read(table, { Back: "rehire-date" }), "A 50,B 60");
+});
+
+it("doesn't ask about birth dates, hire dates, report dates, names or departments", () => {
+  const rows = ["Ventes", "Achats", "Atelier", "Ventes", "Atelier"].map(
+    (team, n) => `E${n},50,198${n}-03-14,202${n}-02-01,2026-06-01,${"Na".repeat(n + 1)},${team}`,
+  );
+  assert.doesNotMatch(read(`id,income,Naissance,Embauche,Extrait,Nom,Service|${rows.join("|")}`), /\?/);
+});
+
+it("doesn't ask about groups that people leave alike, but about a leaver without a last day", () => {
+  const rows = Array.from(
+    { length: 30 },
+    (_, n) => `E${n},50,${n % 2 ? "Nord" : "Sud"},${n < 6 ? "2025-03-31" : ""},${n < 7 ? "parti" : "actif"}`,
+  );
+  assert.equal(read(`id,income,Site,Exit Date,État|${rows.join("|")}`), "État: status?");
+});
+
+it("no single multiplier settles mixed pay periods", () => {
+  const table = "id,Salary,Per|A,3000,Month|B,45000,Year|C,20.5,Hour";
+  for (const times of [1, 12]) assert.equal(read(table, {}, times), "Per: period?");
+  assert.equal(read("id,Salary,Per|A,3000,月|B,45000,年|C,20.5,時", {}, 12), "Per: period?");
+  assert.equal(read(table, { Per: { times: { month: 12, year: 1, hour: 2_000 } } }, 12), "A 36000,B 45000,C 41000");
+});
+
+it("checks a multiplier against the cells and the column's name", () => {
+  assert.equal(read("id,Salary,Per|A,3000,Month", {}, 12), "A 36000");
+  assert.equal(read("id,Salary,Per|A,3000,Year", {}, 12), "Per: period?");
+  assert.equal(read("id,Annual Salary|A,3000", {}, 12), "Annual Salary: amounts?");
+  assert.equal(read("id,Salary USD|A,3000", {}, 1), "Salary USD: amounts?");
+  assert.equal(read("id,Monatsbrutto|A,3000", {}, 14), "A 42000");
+  assert.equal(read("id,Monatsbrutto|A,3000", {}, 1), "Monatsbrutto: amounts?");
+  assert.equal(read("id,Monatsbrutto|A,3000", { Monatsbrutto: "confirmed" }, 1), "A 3000");
+});
+
+it("no former employee gets a current income, whatever the column is called", (t) => {
+  const seed = 57;
+  const { pick, integer } = seededRandom(seed);
+  const statuses = [
+    ["Active", "Left"],
+    ["在职", "离职"],
+    ["1", "0"],
+    ["", "x"],
+    ["true", "false"],
+  ];
+  let leavers = 0;
+
+  for (let run = 0; run < 80; run += 1) {
+    const name = Array.from({ length: integer(2, 9) }, () => pick([..."kqzéжд離職"])).join("");
+    const dates = [
+      pick(["", "-", "0000-00-00", "9999-12-31"]),
+      pick(["2024-05-31", "31.03.2026", "05/31/2009", "20250131"]),
+    ];
+    const [stays = "", left = ""] = pick([dates, pick(statuses)]);
+    const people = [...Array.from({ length: integer(0, 12) }, () => pick([true, false])), true, false];
+    const rows = people.map((hasLeft, n) => `E${n},2005-02-01,${hasLeft ? left : stays},50`);
+    const table = `id,Hire Date,${name},income|${rows.join("|")}`;
+    const isDate = /\d{4}/.test(left);
+    assert.equal(read(table), `${name}: ${isDate ? "last-day" : "status"}?`);
+
+    const current = people.flatMap((hasLeft, n) => (hasLeft ? [] : `E${n} 50`));
+    assert.equal(read(table, { [name]: isDate ? "last-day" : { current: [stays], former: [left] } }), current.join());
+    leavers += people.length - current.length;
+  }
+  t.diagnostic(`seed ${seed}: none of ${leavers} former employees has a current income`);
+});

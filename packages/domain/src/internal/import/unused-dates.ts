@@ -1,0 +1,108 @@
+import { DAY_S, isEmptyDate, listMoments } from "./cells.ts";
+import type { ColumnDoubt, ColumnEvidence } from "./column-doubts.ts";
+import type { ImportMapping } from "./mapping.ts";
+import { isHireDate, isKnownAs, isLastDay } from "./presets.ts";
+import type { Row } from "./row.ts";
+
+/** Nobody on a payroll is younger. */
+const WORKING_AGE_S = 14 * 365 * DAY_S;
+/** Hire dates are rarely further ahead. */
+const NOTICE_S = 90 * DAY_S;
+/** Dates outside this range stand for "none". */
+const [EARLIEST, LATEST] = [Date.UTC(1901, 0) / 1_000, Date.UTC(2099, 0) / 1_000];
+/** A column that starts with this many other cells isn't parsed any further. */
+const MAX_OTHERS = 100;
+
+type Tally = {
+  dates: number;
+  /** Distinct cells that have digits but aren't dates. */
+  readonly others: Set<string>;
+  earliest: number;
+  latest: number;
+  /** The columns that had an earlier date in every row. */
+  follows?: readonly string[];
+  /** The first line whose current record outlasts the date. */
+  outlasted?: number;
+  /** The first line whose record ended before the date. */
+  resumed?: number;
+};
+
+/** Finds unused columns whose dates could end a record, or resume one. */
+export function createDateEvidence(
+  mapping: ImportMapping,
+  isUnused: (column: string) => boolean,
+  today: number,
+): ColumnEvidence {
+  const starts = mapping.records.flatMap(({ validFrom }) => (typeof validFrom === "string" ? [] : validFrom.column));
+  const tallies = new Map<string, Tally>();
+  let rows = 0;
+
+  const isLikeBirths = (column: string): boolean => {
+    const { latest, dates, follows = [] } = tallies.get(column) as Tally;
+    const isOfEmployment = [column, ...follows].some((one) => starts.includes(one));
+    return !isOfEmployment && latest < today - WORKING_AGE_S && dates * 2 > rows;
+  };
+
+  function judge(column: string, tally: Tally): ColumnDoubt | undefined {
+    const { dates, others, earliest, latest, follows = [], outlasted, resumed } = tally;
+    const doubt = (kind: ColumnDoubt["kind"], line: number | undefined, why: string): ColumnDoubt | undefined =>
+      line === undefined ? undefined : { kind, column, line, why, labels: [] };
+    const lastDay = doubt("last-day", outlasted, "has dates that could be last days");
+    if (isLastDay(column)) return lastDay;
+
+    const isReportDate = rows > 1 && dates === rows && earliest === latest;
+    const isExplained = isHireDate(column) || isKnownAs(column, ["born", "from"]) || isLikeBirths(column);
+    if (dates < others.size || isReportDate || isExplained) return undefined;
+
+    // Everybody has a birth date and a hire date, but only some have a last day, which comes after both.
+    const couldEnd = dates < rows || latest > today + NOTICE_S || follows.some((other) => !isLikeBirths(other));
+    if (!couldEnd) return undefined;
+    return doubt("rehire-date", resumed, "has a date after a last day, as if somebody was rehired") ?? lastDay;
+  }
+
+  return {
+    see(row, validUntil) {
+      rows += 1;
+      const days = new Map<string, number>();
+      for (const [column, text] of row.values) {
+        if (!(isUnused(column) || starts.includes(column)) || !/\d/.test(text) || isEmptyDate(text)) continue;
+        const tally = tallies.get(column) ?? { dates: 0, others: new Set(), earliest: LATEST, latest: EARLIEST };
+        tallies.set(column, tally);
+        if (tally.dates < MAX_OTHERS && tally.others.size >= MAX_OTHERS) continue;
+
+        const day = estimateDay(row, column, today);
+        if (Number.isNaN(day) && tally.others.size < MAX_OTHERS) tally.others.add(text);
+        if (day > EARLIEST && day < LATEST && day !== 0) days.set(column, day);
+      }
+
+      for (const [column, day] of days) {
+        const tally = tallies.get(column) as Tally;
+        tally.dates += 1;
+        tally.earliest = Math.min(tally.earliest, day);
+        tally.latest = Math.max(tally.latest, day);
+        tally.follows = (tally.follows ?? [...days.keys()]).filter((other) => (days.get(other) ?? day) < day);
+        if (validUntil >= today && day + DAY_S <= validUntil) tally.outlasted ??= row.line;
+        if (validUntil < today && day > validUntil && day <= today) tally.resumed ??= row.line;
+      }
+    },
+    doubts: () => [...tallies].flatMap(([column, tally]) => (isUnused(column) ? (judge(column, tally) ?? []) : [])),
+  };
+}
+
+/** Reads a date in Unix seconds, even one that's too ambiguous to store. Returns NaN for anything else. */
+function estimateDay(row: Row, column: string, today: number): number {
+  const text = row.values.get(column)?.trim() ?? "";
+  // Phone and account numbers look like Unix seconds.
+  if (/^\d{9,}$/.test(text) && !/^1\d{7}00$/.test(text)) return Number.NaN;
+
+  const pivot = (new Date(today * 1_000).getUTCFullYear() % 100) + 10;
+  const complete = text
+    .replace(
+      /(?<=^\d{1,2}[-./ ](?:\d{1,2}|\p{L}{3,})[-./ ])\d\d$/u,
+      (year) => `${Number(year) > pivot ? 19 : 20}${year}`,
+    )
+    .replace(/^(\d{4})[-/](\d\d)$/, "$1-$2-01")
+    .replace(/^(\d\d)[./](\d{4})$/, "$2-$1-01");
+  const [date] = listMoments(complete, row.notation?.dates.get(column));
+  return date === undefined ? Number.NaN : Date.parse(date.slice(0, 10)) / 1_000;
+}
