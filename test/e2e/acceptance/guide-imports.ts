@@ -7,7 +7,7 @@ const GUIDES = ["README.md", "docs/{start,use,integrate,operate}/*.md", "example
 /** An import in code, with its names if it has any. */
 const IN_CODE = /(?:import \{([^}]*)\} from |from |import[ (])"(@?quorate\/[^"]+)"/g;
 /** A module in prose, with the name that's said to come from it. */
-const IN_PROSE = /(?:`([a-z]\w+)(?:\([^`]*\))?` (?:from|in) )?`(@?quorate\/[\w/.-]+)`/g;
+const IN_PROSE = /(?:`([a-z]\w+)(?:\([^`]*\))?` (?:from|in) )?`(@?quorate\/[\w/.-]*\w)`/g;
 /** A line may name a scoped package if it says that this isn't part of `quorate`. */
 const SEPARATE = /^.*\bseparate\b.*$/gm;
 
