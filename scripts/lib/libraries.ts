@@ -22,7 +22,7 @@ export const SDK_LIBRARIES: readonly string[] = [
 export const ALL_LIBRARIES: readonly string[] = [...SDK_LIBRARIES, "proofs", "runtimes"];
 
 /** What is under the GPL in the SDK's libraries, or imports GPL code. A package without `proofs` leaves it out. */
-const GPL_ENTRIES = ["./abi/artifacts", "./sdk/queries"];
+const GPL_ENTRIES = ["./abi/artifacts", "./sdk/internal/checks", "./sdk/queries"];
 const GPL_FILE = /^dist\/(gpl-)?artifacts\.|^LICENSE\.GPL/;
 /**
  * The user's own viem is a peer. Only the prover's process uses the others, and that is bundled with the command line.

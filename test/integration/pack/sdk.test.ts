@@ -51,7 +51,9 @@ for (const { file, libraries, maxMegabytes } of [
       })),
     )
     .filter(
-      ({ specifier }) => file !== "slim" || !["quorate/abi/artifacts", "quorate/sdk/queries"].includes(specifier),
+      ({ specifier }) =>
+        file !== "slim" ||
+        !["quorate/abi/artifacts", "quorate/sdk/internal/checks", "quorate/sdk/queries"].includes(specifier),
     );
 
   describe(`one install of the packed file "${file}"`, () => {

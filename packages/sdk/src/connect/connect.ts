@@ -91,11 +91,20 @@ function createCheckCalls(context: ConnectionContext, queries: LockingClient): C
   };
 
   // Programs that only run jobs never load the proof library, which is under the GPL.
-  const load = () => import("../checks/index.ts");
+  const load = () => import("../checks/index.ts").catch(explainMissingProofs);
   return {
     startCheck: async (parameters, options) => (await load()).startCheck(client, parameters, options),
     finishCheck: async (id, options) => (await load()).finishCheck(client, id, options),
   };
+}
+
+function explainMissingProofs(cause: NodeJS.ErrnoException): never {
+  if (cause.code !== "ERR_MODULE_NOT_FOUND") throw cause;
+  throw new FatalError(
+    "QUERIES_NOT_INSTALLED",
+    "Checks need the proof library, which is under the GPL. Install the full package quorate, or @quorate/proofs.",
+    { cause },
+  );
 }
 
 function openQueryClient({ client, network, folder, encryption, runStore, logger }: ConnectionContext): LockingClient {
