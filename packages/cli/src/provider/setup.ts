@@ -24,7 +24,7 @@ import { findMemoryProblem } from "./memory.ts";
 import { describeFraming } from "./panel.ts";
 import { createSignedProfile, getProfileUpdate } from "./profile.ts";
 import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "./settings.ts";
-import { addToken, getProviderDefaults, reportCoinRate, writeAmount } from "./tokens.ts";
+import { addToken, getChangedPrices, getProviderDefaults, reportCoinRate, writeAmount } from "./tokens.ts";
 
 export type SetupOptions = GuidedOptions & {
   readonly name?: string;
@@ -84,7 +84,8 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const coinRate =
     isNew || options.coinRate === undefined ? terms.coinRate : token.parse(options.coinRate, "--coin-rate");
   const base = options.price === undefined ? terms.prices.base : token.parse(options.price, "--price");
-  const newTerms = { ...terms, prices: { ...terms.prices, base } };
+  const prices = getChangedPrices(terms.prices, base);
+  const newTerms = { ...terms, prices: { ...terms.prices, ...prices } };
   const repriced = { ...policy, tokens: { ...policy.tokens, [token.address.toLowerCase()]: newTerms } };
   const words = await getProfileUpdate(settings.profile, options.name, repriced);
   if (words !== undefined) {
@@ -94,7 +95,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   }
   // After the profile, because a running agent publishes both as soon as the price changes.
   if (base !== terms.prices.base) {
-    writeAmount(home, token.address, ["prices", "base"], base);
+    for (const [name, amount] of Object.entries(prices)) writeAmount(home, token.address, ["prices", name], amount);
     output.step(`your price is now ${token.format(base)}. Offers that are already out keep theirs`);
   }
   if (coinRate !== undefined && coinRate !== terms.coinRate) writeAmount(home, token.address, ["coinRate"], coinRate);

@@ -16,8 +16,9 @@ import { policyFile } from "./settings.ts";
 export type TypedTerms = { readonly price?: string; readonly maxBond?: string; readonly coinRate?: string | undefined };
 
 /** A job's limits cost the base price again for this much time, and for this much memory. */
-const SECONDS_PER_PRICE = 500;
-const MEBIBYTES_PER_PRICE = 10_000;
+const UNITS_PER_PRICE = { perSecond: 500, perMebibyteMemory: 10_000 } as const;
+
+type LimitPrices = Readonly<Record<keyof typeof UNITS_PER_PRICE, bigint>>;
 
 /** A provider's default amounts, as text. On a testnet, one faucet payment covers the deposit. */
 export function getProviderDefaults(chainId: number, token: Token): ReturnType<typeof getDefaultAmounts> {
@@ -34,15 +35,28 @@ export function createDefaultTerms(chainId: number, token: Token, typed: TypedTe
     typed.coinRate === undefined ? getDefaultCoinRate(chainId, token) : token.parse(typed.coinRate, "--coin-rate");
 
   const isFlat = isLocalChain(chainId) && coinRate === undefined;
-  const limits = {
-    perSecond: String(price / BigInt(SECONDS_PER_PRICE)),
-    perMebibyteMemory: String(price / BigInt(MEBIBYTES_PER_PRICE)),
-  };
+  const { perSecond, perMebibyteMemory } = getLimitPrices(price);
+  const limits = { perSecond: String(perSecond), perMebibyteMemory: String(perMebibyteMemory) };
   return {
     prices: { base: String(price), ...(isFlat ? {} : limits) },
     coinRate: coinRate?.toString(),
     bond: { least: "0", most: String(maxBond) },
   };
+}
+
+function getLimitPrices(base: bigint): LimitPrices {
+  const { perSecond, perMebibyteMemory } = UNITS_PER_PRICE;
+  return { perSecond: base / BigInt(perSecond), perMebibyteMemory: base / BigInt(perMebibyteMemory) };
+}
+
+/** The prices that change with a new base price. Those of the limits follow it, unless the operator chose their own. */
+export function getChangedPrices(
+  before: LimitPrices & { readonly base: bigint },
+  base: bigint,
+): Readonly<Record<string, bigint>> {
+  const usual = getLimitPrices(before.base);
+  const isUsual = before.perSecond === usual.perSecond && before.perMebibyteMemory === usual.perMebibyteMemory;
+  return isUsual && usual.perSecond > 0n ? { base, ...getLimitPrices(base) } : { base };
 }
 
 /** Says whether a token's price covers gas. A rate of zero is the operator's choice to ignore it. */

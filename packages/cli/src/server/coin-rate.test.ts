@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { tokensOf } from "@quorate/chain";
 import { testAddress } from "@quorate/testkit";
 import { createToken } from "../chain/token.ts";
-import { createDefaultTerms } from "../provider/tokens.ts";
+import { createDefaultTerms, getChangedPrices } from "../provider/tokens.ts";
 import { getDefaultCoinRate } from "./coin-rate.ts";
 import { getNetEarnings } from "./net-earnings.ts";
 
@@ -25,6 +25,15 @@ test("a testnet's default terms are small, cover gas and grow with the limits", 
     coinRate: "100000000",
     bond: { least: "0", most: "5000000" },
   });
+});
+
+test("a new price scales the default prices of limits, and leaves an operator's own", () => {
+  const usual = { base: 100_000n, perSecond: 200n, perMebibyteMemory: 10n };
+  const base = 2_000_000n;
+
+  assert.deepEqual(getChangedPrices(usual, base), { base, perSecond: 4_000n, perMebibyteMemory: 200n });
+  assert.deepEqual(getChangedPrices({ ...usual, perSecond: 7n }, base), { base });
+  assert.deepEqual(getChangedPrices({ base: 0n, perSecond: 0n, perMebibyteMemory: 0n }, base), { base });
 });
 
 test("net earnings count gas once, also in a week without income", () => {
