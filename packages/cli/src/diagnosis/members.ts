@@ -108,7 +108,7 @@ async function checkProvider(context: Context, listing: Listing | undefined): Pr
   const { provider, body } = listing.profile;
   const [agent = provider] = body.agents;
   const [reader, token] = await Promise.all([context.reader(), chooseToken(context, undefined)]);
-  const [{ free }, { validUntil }, wei, gasPrice, { timestamp }] = await Promise.all([
+  const [{ free }, { validUntil, maxBondPerSeat }, wei, gasPrice, { timestamp }] = await Promise.all([
     getAccount(reader, { token: token.address, account: provider }),
     getAuthorization(reader, { token: token.address, provider, agent }),
     reader.public.getBalance({ address: agent }),
@@ -117,8 +117,17 @@ async function checkProvider(context: Context, listing: Listing | undefined): Pr
   ]);
 
   if (!isAddressEqual(agent, provider) && validUntil <= timestamp) return warn("Its agent's key isn't authorized.");
-  if (free === 0n) return warn(`It has no ${token.symbol} free for bonds.`, "deposit AMOUNT");
   if (wei < JOB_GAS * gasPrice) return warn("Its agent lacks the gas for a job.");
+
+  const terms = listing.terms?.tokens[token.address.toLowerCase() as Address];
+  if (terms === undefined) return warn(`It publishes no price in ${token.symbol}.`, "status");
+
+  // The default bond is the maximum price, which leaves room above the providers' own.
+  const bond = 2n * terms.prices.base;
+  const needed = `a default job's bond is up to about ${token.format(bond)}`;
+  const isLimited = terms.bond.most < bond || (!isAddressEqual(agent, provider) && maxBondPerSeat < bond);
+  if (free < bond) return warn(`It has ${token.format(free)} free, and ${needed}.`, "deposit AMOUNT");
+  if (isLimited) return warn(`Its highest bond is too low: ${needed}.`, "setup --max-bond AMOUNT");
   return { status: "ok", text: `seen recently, with an authorized key, gas, and ${token.format(free)} for bonds` };
 }
 
