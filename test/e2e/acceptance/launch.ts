@@ -13,7 +13,6 @@ export async function launchAndJoin(host: Terminal, member: Terminal, rpc: strin
 
   const { link, ...network } = JSON.parse(await host.run(`quorate ${launch} --json`));
   assert.equal(network.token, token);
-  assert.equal(JSON.parse(await host.run("quorate launch own --json")).link, link);
   assert.match(await host.run("quorate compose"), /compose\.yaml, with server/);
   await host.start(["serve"]).waitFor(/Members join with/);
 
@@ -26,6 +25,12 @@ export async function launchAndJoin(host: Terminal, member: Terminal, rpc: strin
   assert.match(await member.run(`quorate join ${otherLink} --rpc ${rpc} 2>&1`, 2), /another deployment/);
   assert.match(await member.run(`quorate join ${link} --rpc ${rpc} 2>&1`), /answers can be forged.*minted/s);
   await changeFounders(host, member);
+
+  await host.run(`quorate join ${link}`);
+  assert.equal(JSON.parse(await host.run("quorate launch own --json")).link, link);
+  const moved = `https://localhost:${await freePorts(1)}`;
+  assert.match(await host.run(`quorate launch own --url ${moved} 2>&1`), /The link has changed/);
+  assert.ok(host.read("quorate-own/Caddyfile").includes(moved));
 }
 
 /** A member's trust changes only when they confirm a list, and their own decisions stand. */
@@ -44,6 +49,7 @@ async function changeFounders(host: Terminal, member: Terminal): Promise<void> {
   assert.deepEqual(listAllowed(), ["Kept", "Removed"]);
 
   await host.run(`quorate network admit --remove ${removed} --yes`);
+  assert.match(await member.run("quorate trust founders 2>&1", 2), /no longer.*Removed.*haven't seen this list/s);
   await member.run("quorate trust founders");
   assert.deepEqual(listAllowed(), ["Kept"]);
 }

@@ -61,6 +61,10 @@ async function outliveFirstServer({ firstServer, getParty, addParty, secondLink 
   assert.match(report, /relay https:\/\/localhost:\d+: It doesn't answer/);
   assert.match(report, /data provider \S+: answers/);
   assert.match(report, /Test keys: answers can be forged/);
+  assert.match(await newcomer.run("! quorate launch base --rpc $RPC 2>&1"), /Give this one its own, with --home/);
+
+  await getParty("Borealis").run("quorate account withdraw 10.3");
+  assert.match(await newcomer.run("! quorate network check 2>&1"), /\(Borealis\): It has 0\.\d+ TEST free/);
 }
 
 test("launches a market as the guide says", async (t) => {

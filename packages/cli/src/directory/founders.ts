@@ -5,6 +5,7 @@ import { FatalError } from "@quorate/core";
 import type { FoundingProvider } from "@quorate/sdk";
 import { isAddressEqual } from "viem";
 import { askTerminal, isAffirmative } from "../account/passphrase.ts";
+import { listNetworkTokens } from "../chain/token.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { allowFounders, listUndecidedFounders } from "../network/trust-founders.ts";
 import { updateKnown } from "../provider/known-providers.ts";
@@ -40,9 +41,7 @@ export async function confirmFounders(context: Context, mayAsk = true): Promise<
   const sequence = readDirectory(context).roster?.sequence;
   if (proposed === undefined || sequence === readMembership(context).declined) return;
 
-  output.step("The launcher names these founding providers. Anyone can choose a name, so check the addresses:");
-  for (const { provider, name } of proposed) output.step(`  ${provider}  ${name}`);
-  for (const { provider, name } of listDropped(context, proposed)) output.step(`  no longer ${provider}  ${name}`);
+  showFounders(context, proposed);
   if (!mayAsk || !process.stdin.isTTY || output.json) {
     output.warn(`You haven't confirmed this list. To confirm it: ${context.next("trust founders")}`);
     return;
@@ -54,10 +53,18 @@ export async function confirmFounders(context: Context, mayAsk = true): Promise<
   else updateMembership(context, { declined: sequence });
 }
 
+function showFounders(context: Context, proposed: readonly FoundingProvider[]): void {
+  const { output } = context;
+  output.step("The launcher names these founding providers. Anyone can choose a name, so check the addresses:");
+  for (const { provider, name } of proposed) output.step(`  ${provider}  ${name}`);
+  for (const { provider, name } of listDropped(context, proposed)) output.step(`  no longer ${provider}  ${name}`);
+  updateMembership(context, { shown: readDirectory(context).roster?.sequence });
+}
+
 /**
  * `trust founders`
  *
- * @throws FatalError `USAGE_TRUST` if the network names none.
+ * @throws FatalError `USAGE_TRUST` if the network names none, or the user hasn't seen its list.
  */
 export async function trustFounders(context: Context): Promise<void> {
   const { home } = context;
@@ -72,6 +79,11 @@ export async function trustFounders(context: Context): Promise<void> {
       "USAGE_TRUST",
       `Network "${name}" names no founding providers. Choose each one yourself: ${context.next("trust allow ADDRESS")}`,
     );
+  }
+
+  if (proposed !== undefined && readDirectory(context).roster?.sequence !== readMembership(context).shown) {
+    showFounders(context, proposed);
+    throw new FatalError("USAGE_TRUST", "You haven't seen this list before. To confirm it, run this command again.");
   }
 
   const added = listUndecidedFounders(home, founders);
@@ -91,7 +103,8 @@ export async function trustFounders(context: Context): Promise<void> {
 export function adoptFounders(stale: Context, founders: readonly FoundingProvider[]): void {
   const { home } = stale;
   const dropped = listDropped(stale, founders);
-  if (hasProvider(home)) updateKnown(home, founders, dropped);
+  const tokens = listNetworkTokens(stale.network().network);
+  if (hasProvider(home)) updateKnown(home, tokens, founders, dropped);
 
   const context = reloadContext(stale);
   const { name, network: before } = context.network();

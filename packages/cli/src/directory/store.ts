@@ -21,6 +21,10 @@ export type Membership = {
   readonly account?: Address | undefined;
   /** The sequence of a roster that the user declined. */
   readonly declined?: number | undefined;
+  /** The sequence of the last roster that the user was shown. */
+  readonly shown?: number | undefined;
+  /** Accounts that this launcher took off the roster. */
+  readonly removed?: readonly Address[] | undefined;
 };
 
 const membershipSchema: z.ZodType<Membership, unknown> = z.object({
@@ -37,6 +41,8 @@ const membershipSchema: z.ZodType<Membership, unknown> = z.object({
   dataProviderUrl: z.string().optional(),
   account: addressSetting.optional(),
   declined: z.int().optional(),
+  shown: z.int().optional(),
+  removed: z.array(addressSetting).optional(),
 });
 
 export function getMarketFolder({ home, network }: Place): string {

@@ -13,7 +13,7 @@ import {
   signStatement,
 } from "../directory/directory.ts";
 import { adoptFounders } from "../directory/founders.ts";
-import { readDirectory } from "../directory/store.ts";
+import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
 import { addStatements, syncDirectory } from "../directory/sync.ts";
 import type { Context } from "../framework/context.ts";
 import { parseAddress, roundUp } from "../input/units.ts";
@@ -42,7 +42,10 @@ export async function admit(context: Context, named: readonly string[], options:
   const directory = readDirectory(context);
   const removed = (options.remove ?? []).map((text) => parseAddress(text, "--remove"));
   const isExplicit = named.length + removed.length > 0;
-  const candidates = isExplicit ? named.map((text) => parseCandidate(directory, text)) : listCandidates(directory);
+  const { removed: former = [] } = readMembership(context);
+  const candidates = isExplicit
+    ? named.map((text) => parseCandidate(directory, text, options))
+    : listCandidates(directory, former);
   for (const candidate of candidates) output.step(describeCandidate(candidate));
   for (const account of removed) output.step(`${account}  is removed`);
 
@@ -52,6 +55,7 @@ export async function admit(context: Context, named: readonly string[], options:
     const roster = await signStatement(directory.deployment, await context.messageSigner(), lists, directory.roster);
     await addStatements(context, { roster, entries: [] });
     adoptFounders(context, lists.founders);
+    updateMembership(context, { removed: [...former, ...removed].filter((each) => !lists.members.includes(each)) });
   } else {
     output.step("nobody new has joined");
   }
@@ -66,24 +70,32 @@ export async function admit(context: Context, named: readonly string[], options:
   ]);
 }
 
-/** Strangers, and members who have become providers. */
-function listCandidates(directory: Directory): readonly Candidate[] {
+/** Strangers, and members who have become providers. Whoever was removed has to be named. */
+function listCandidates(directory: Directory, removed: readonly Address[]): readonly Candidate[] {
   const strangers = listStrangers(directory);
   const isFounder = (account: Address): boolean =>
     directory.roster?.founders.some(({ provider }) => isAddressEqual(provider, account)) === true;
-  return directory.entries.filter(
+  const wanted = directory.entries.filter(({ signer }) => !removed.includes(getAddress(signer)));
+  return wanted.filter(
     (entry) => strangers.includes(entry) || (entry.roles.includes("provider") && !isFounder(entry.signer)),
   );
 }
 
-function parseCandidate(directory: Directory, text: string): Candidate {
+function parseCandidate(directory: Directory, text: string, { yes }: AdmitOptions): Candidate {
   if (text.includes("=")) {
     const [{ provider, name }] = parseFounders([text]) as [FoundingProvider];
     return { ...findEntry(directory, provider), signer: provider, name, roles: ["provider"], isNamed: true };
   }
 
   const signer = parseAddress(text, "The member");
-  return findEntry(directory, signer) ?? { signer, roles: [] };
+  const entry = findEntry(directory, signer) ?? { signer, roles: [] };
+  // An account can change its own role at any time, and nobody would see it.
+  if (yes === true && entry.roles.some((role) => role === "provider"))
+    throw new FatalError(
+      "USAGE_CONFIRM",
+      `${signer} is a provider, so it would be a founder. With --yes, name it as "NAME=${signer}".`,
+    );
+  return entry;
 }
 
 /** Anyone can choose any name, so it comes last, where it can't pass for another column. */
@@ -130,7 +142,7 @@ async function confirmLists(context: Context, isExplicit: boolean, { yes }: Admi
   if (!canAsk(context))
     throw new FatalError(
       "USAGE_CONFIRM",
-      `Anyone can join, so name whom you admit: ${context.next("network admit ADDRESS… --yes")}`,
+      `Anyone can join, so name whom you admit: ${context.next("network admit NAME=PROVIDER… OTHER… --yes")}`,
     );
 
   const gas = hasTestMoney(context.network().network.chainId) ? ", and send test gas to those who have none" : "";

@@ -12,7 +12,8 @@ import { describeKeys } from "../network/ceremony.ts";
 import { canAsk, getChainName } from "../network/plan.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 import { ask } from "../server/guided-setup.ts";
-import { checkRoleOptions, type RoleOptions, requireOneMarket, takeRole } from "./roles.ts";
+import { requireOwnStateFolder } from "./own-folder.ts";
+import { checkRoleOptions, type RoleOptions, takeRole } from "./roles.ts";
 import { hasTestMoney } from "./test-money.ts";
 
 export type JoinOptions = RoleOptions & Pick<NetworkOptions, "rpc" | "agreement">;
@@ -60,7 +61,7 @@ async function addMarket(
       "USAGE_NETWORK",
       `Your network "${name}" is another market. Name this one with --network NAME.`,
     );
-  requireOneMarket(typed, name);
+  requireOwnStateFolder(typed, name);
   refuseTestKeys(file);
 
   output.step(`market ${file.market} on ${getChainName(file)}, launched by ${deployment.launcher}`);

@@ -1,7 +1,9 @@
 import { existsSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import { formatGasMoney } from "@quorate/chain";
 import { FatalError, isLoopbackUrl, shellWord } from "@quorate/core";
 import { isAddressEqual } from "viem";
+import { listNetworkTokens } from "../chain/token.ts";
 import { type Deployment, signStatement } from "../directory/directory.ts";
 import { formatLink, parseOrigin } from "../directory/link.ts";
 import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
@@ -15,6 +17,7 @@ import { type DeployOptions, getChainName, makePlan } from "../network/plan.ts";
 import { parseNetworkName } from "../network/settings.ts";
 import { ask } from "../server/guided-setup.ts";
 import { describeComposeUp, getComposeFolder, writeCompose } from "./compose.ts";
+import { requireOwnStateFolder } from "./own-folder.ts";
 import { choosePublicRpc } from "./public-rpc.ts";
 import { DEFAULT_SERVER, setUpServer } from "./serve.ts";
 import { getTestTokenCode, hasTestMoney, MEMBER_GAS, waitForGas } from "./test-money.ts";
@@ -29,6 +32,7 @@ const USUAL_MEMBERS = 5n;
 /** `quorate launch`: deploys a market and prepares its first server. A rerun does whatever is missing. */
 export async function launch(typed: Context, named: string, options: LaunchOptions): Promise<void> {
   const name = parseNetworkName(named);
+  requireOwnStateFolder(typed, name);
   const existing = Object.hasOwn(typed.config.networks, name) ? reloadContext(typed, { network: name }) : undefined;
   const saved = existing && readMembership(existing);
   if (existing !== undefined) requireLauncher(existing);
@@ -49,13 +53,24 @@ export async function launch(typed: Context, named: string, options: LaunchOptio
   await deployMarket(typed, { ...plan, ceremony }, { yes: options.yes, onShortfall });
 
   const context = reloadContext(typed, { network: name });
+  const former = findDirectory(context)?.deployment;
   const deployment = await createDirectory(context);
   await setUpServer(context, { url, publicRpc });
+
+  const link = formatLink(url, deployment);
+  const isChanged = former !== undefined && formatLink(saved?.server ?? url, former) !== link;
+  if (isChanged)
+    context.output.warn("The link has changed. Restart your server, and have members join again with the new one.");
+
   const compose = getComposeFolder(context);
-  if (!existsSync(compose)) await writeCompose(context, compose);
+  const hasSameEndpoints = isDeepStrictEqual(
+    [existing?.network().network.rpc, saved?.web?.publicRpc],
+    [plan.draft.rpc, publicRpc],
+  );
+  const isOutdated = isChanged || (former !== undefined && !hasSameEndpoints);
+  if (isOutdated || !existsSync(compose)) await writeCompose(context, compose);
 
   const { network } = context.network();
-  const link = formatLink(url, deployment);
   if (isLoopbackUrl(url))
     context.output.warn("Only this machine can reach your server. Choose another URL with --url.");
   context.output.result({ name, link, compose, ...buildNetworkFile(network, publicRpc) }, [
@@ -63,7 +78,7 @@ export async function launch(typed: Context, named: string, options: LaunchOptio
     ...(network.queryMarket === undefined
       ? ["It takes jobs. For queries, hold a quorate ceremony, and run this command again with --ceremony FOLDER."]
       : ["It takes jobs and queries.", ...(await describeKeys(network))]),
-    `1. Start your server: ${describeComposeUp(compose)}`,
+    `1. Start your server: ${describeComposeUp(compose)}${isOutdated ? " --force-recreate" : ""}`,
     `   Or without Docker: ${context.next("serve")}`,
     `2. Members join with: quorate join ${shellWord(link)}`,
     `3. Name the founders among them: ${context.next("network admit")}`,
@@ -99,7 +114,8 @@ async function askForGas(context: Context, shortfall: bigint): Promise<void> {
 async function createDirectory(context: Context): Promise<Deployment> {
   const { name, network } = context.network();
   const { foundingProviders: founders = [] } = network;
-  const pinned = buildNetworkFile({ ...network, relays: [], foundingProviders: undefined }, undefined);
+  const tokens = listNetworkTokens(network);
+  const pinned = buildNetworkFile({ ...network, tokens, relays: [], foundingProviders: undefined }, undefined);
   const deployment = { name, launcher: context.address(), network: JSON.parse(JSON.stringify(pinned)) };
 
   const known = findDirectory(context);

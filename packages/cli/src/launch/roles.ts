@@ -63,17 +63,6 @@ export function checkRoleOptions(options: RoleOptions): void {
   if (role !== "requester") requirePart(role === "provider" ? "node" : "sqlite");
 }
 
-/** An agent's journal, policy and deposit belong to one market. */
-export function requireOneMarket({ home, config }: Context, name: string): void {
-  const isNewMarket = !Object.hasOwn(config.networks, name);
-  const hasAgent = hasProvider(home) || findDataProviderSettings(home) !== undefined;
-  if (isNewMarket && hasAgent)
-    throw new FatalError(
-      "USAGE_NETWORK",
-      `The agent in ${home} works in another market. Join this one with --home FOLDER.`,
-    );
-}
-
 export async function takeRole(typed: Context, options: RoleOptions): Promise<void> {
   const role = getRole(options);
   const context = await chooseAccount(typed, role);

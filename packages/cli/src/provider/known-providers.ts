@@ -10,6 +10,7 @@ import { policyFile, readProvider } from "./settings.ts";
 
 /** The agent's own schema would need a Node with SQLite. */
 const panelSchema = z.object({
+  tokens: z.record(z.string(), z.unknown()),
   panel: z
     .object({
       known: z.array(z.object({ organization: z.string(), providers: z.array(addressSetting) })).default([]),
@@ -21,12 +22,17 @@ const panelSchema = z.object({
 /** Adds confirmed founders to the policy's `panel.known`, and removes former ones. The operator's own entries stay. */
 export function updateKnown(
   home: string,
+  marketTokens: readonly Address[],
   founders: readonly FoundingProvider[],
   dropped: readonly FoundingProvider[],
 ): void {
   const file = policyFile(home);
   const text = decodeText(readFileSync(file));
-  const { panel } = parsePolicy(text, file, panelSchema);
+  const { tokens, panel } = parsePolicy(text, file, panelSchema);
+
+  // The provider may work in another network of this state folder.
+  const takes = (token: Address): boolean => Object.keys(tokens).some((own) => isAddressEqual(own as Address, token));
+  if (!marketTokens.some(takes)) return;
 
   const listed = panel.known.flatMap(({ organization: name, providers }) =>
     providers.map((provider) => ({ provider, name })),
