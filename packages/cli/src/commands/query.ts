@@ -41,7 +41,7 @@ export function queryCommand(command: Command): void {
     .description(
       "show a link for the person, wait for their consent, and print the verified answer. An ID resumes a check",
     )
-    .option("--url <url>", "the data provider's URL (default: the local market's, or a joined market's only one)")
+    .option("--url <url>", "the data provider's URL (default: the local market's)")
     .option("--dataset <id>", "dataset, if the provider has several")
     .option("--token <token>", "symbol or address of the token to pay in (default: the network's)")
     .option("--max-price <amount>", "maximum price")

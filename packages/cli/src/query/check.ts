@@ -89,27 +89,7 @@ async function parseQuestion(context: Context, options: QuestionOptions): Promis
     token: token?.address,
     maxPrice: token && maxPrice !== null ? token.parse(maxPrice, "--max-price") : null,
   };
-  const providerUrl = url ?? (await findOnlyDataProvider(context));
-  return { statement, papers, providerUrl, dataset, ...price, askerName, app, expiresInS, answerAs: testPerson };
-}
-
-/** The data provider of a joined market, if its founder has admitted exactly one. */
-async function findOnlyDataProvider(context: Context): Promise<string | undefined> {
-  const { findDirectory, readDirectory } = await import("../directory/store.ts");
-  if (findDirectory(context) === undefined) return undefined;
-
-  const { syncDirectory } = await import("../directory/sync.ts");
-  const { listUrls } = await import("../directory/directory.ts");
-  await syncDirectory(context);
-
-  const urls = listUrls(readDirectory(context), "dataProviderUrl", context.network().network.relays);
-  if (urls.length > 1) {
-    throw new FatalError("USAGE_QUERY", `Choose the data provider that you trust with --url: ${urls.join(" or ")}`);
-  }
-
-  const [url] = urls;
-  if (url !== undefined) context.output.step(`asking the market's only data provider, ${url}`);
-  return url;
+  return { statement, papers, providerUrl: url, dataset, ...price, askerName, app, expiresInS, answerAs: testPerson };
 }
 
 async function getCheckClient(context: Context): Promise<CheckClient> {
