@@ -24,6 +24,8 @@ export const ALL_LIBRARIES: readonly string[] = [...SDK_LIBRARIES, "proofs", "ru
 /** What is under the GPL in the SDK's libraries, or imports GPL code. A package without `proofs` leaves it out. */
 const GPL_ENTRIES = ["./abi/artifacts", "./sdk/internal/checks", "./sdk/queries"];
 const GPL_FILE = /^dist\/(gpl-)?artifacts\.|^LICENSE\.GPL/;
+/** `connect` imports the checks on demand. Without `proofs`, a bundler couldn't resolve what they import. */
+const NO_CHECKS = 'throw Object.assign(new Error("@quorate/proofs is missing"), { code: "ERR_MODULE_NOT_FOUND" });\n';
 /**
  * The user's own viem is a peer. Only the prover's process uses the others, and that is bundled with the command line.
  */
@@ -66,6 +68,7 @@ export async function addLibraries(
       cpSync(join(source, file), join(folder, file), { recursive: true });
     await addLicenseAndScript(name, folder);
   }
+  if (!hasGpl) writeFileSync(join(target, "packages", "sdk", "dist", "checks", "index.js"), NO_CHECKS);
   copyDependencies(target, names);
   writeFiles(join(target, "contracts"), collectInterfaces());
   const manifest = readManifest(target);

@@ -159,6 +159,19 @@ for (const { file, libraries, maxMegabytes } of [
       assert.deepEqual(outside, []);
     });
 
+    it("bundles connect for Node", async () => {
+      const stdin = { contents: 'export { connect } from "quorate/sdk/node";', resolveDir: project };
+      const { errors } = await build({
+        stdin,
+        bundle: true,
+        write: false,
+        format: "esm",
+        platform: "node",
+        logLevel: "silent",
+      });
+      assert.deepEqual(errors, []);
+    });
+
     it("has scripts that define the HTML elements on a page without a bundler", () => {
       const defined: string[] = [];
       const customElements = { get: () => undefined, define: (name: string) => defined.push(name) };
