@@ -27,14 +27,14 @@ async function load() {
   setTimeout(load, RETRY_MS);
 }
 
-function show({ status, url, receipt, accepts, rpc }) {
+function show({ status, url, receipt, accepts, rpc, testKeys = false }) {
   [heading.textContent, detail.textContent] = TEXTS[status];
   next.hidden = false;
   if (status === "pending") Object.assign(next, { href: url, textContent: "Review our question" });
   if (receipt === undefined) return;
 
   const proof = document.createElement("quorate-receipt");
-  Object.assign(proof, { options: { accepts, rpc }, receipt });
+  Object.assign(proof, { options: { accepts: { ...accepts, testKeys }, rpc }, receipt });
   detail.after(proof);
 }
 

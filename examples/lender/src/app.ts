@@ -9,12 +9,14 @@ export type Settings = {
   readonly providerUrl?: string | undefined;
   /** RPC endpoints for the applicant's browser, so without API keys. */
   readonly rpc: readonly string[];
+  /** Lets the browser accept a testnet's keys, with which anyone can forge a proof. */
+  readonly testKeys?: boolean;
 };
 
 const PAGES = fileURLToPath(new URL("../public", import.meta.url));
 const VERIFIER = fileURLToPath(import.meta.resolve("quorate/packages/receipt-check/quorate-receipt.js"));
 
-export function createApp(quorate: Checks, { origin, providerUrl, rpc }: Settings): Express {
+export function createApp(quorate: Checks, { origin, providerUrl, rpc, testKeys }: Settings): Express {
   const app = express();
   app.use(express.static(PAGES, { extensions: ["html"] }));
   app.get("/quorate-receipt.js", (_request, response) => response.sendFile(VERIFIER, { dotfiles: "allow" }));
@@ -42,7 +44,7 @@ export function createApp(quorate: Checks, { origin, providerUrl, rpc }: Setting
 
     // Pays once, however often it's called, and verifies the proof.
     const result = await quorate.finishCheck(id, { wait: false });
-    response.json({ ...result, approved: result.status === "yes", rpc });
+    response.json({ ...result, approved: result.status === "yes", rpc, testKeys });
   });
 
   return app.use(handleError);

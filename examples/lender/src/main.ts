@@ -4,7 +4,7 @@ import type { Hex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { createApp } from "./app.ts";
 
-const { NETWORK = "local", PRIVATE_KEY, PROVIDER_URL, PUBLIC_RPC, PORT = "3000" } = process.env;
+const { NETWORK = "local", PRIVATE_KEY, PROVIDER_URL, PUBLIC_RPC, TEST_KEYS, PORT = "3000" } = process.env;
 const { ORIGIN = `http://localhost:${PORT}` } = process.env;
 if (NETWORK !== "local" && !(PRIVATE_KEY && PROVIDER_URL && PUBLIC_RPC)) {
   throw new Error("Outside the local market, set PRIVATE_KEY, PROVIDER_URL and PUBLIC_RPC.");
@@ -14,7 +14,7 @@ const wallet = PRIVATE_KEY ? privateKeyToAccount(PRIVATE_KEY as Hex) : testWalle
 const quorate = await connect({ network: NETWORK, wallet });
 const rpc = PUBLIC_RPC?.split(",") ?? quorate.network.rpc;
 
-const app = createApp(quorate, { origin: ORIGIN, providerUrl: PROVIDER_URL, rpc });
+const app = createApp(quorate, { origin: ORIGIN, providerUrl: PROVIDER_URL, rpc, testKeys: TEST_KEYS === "1" });
 app.listen(Number(PORT), "127.0.0.1", (error) => {
   if (error) throw error;
   console.log(`The lender's site is at ${ORIGIN}`);

@@ -44,5 +44,5 @@ export async function replaceAndRecoverKey({
     runJson(lender, "query check loan --yes"),
     askWithTestKeys(laptop, desktop, { url, provider: employer.address, idDocument: ID_DOCUMENT }),
   ]);
-  assert.deepEqual([status, keyRisk, accepts.testKeys], ["yes", "test-keys", true]);
+  assert.deepEqual([status, keyRisk, accepts.testKeys], ["yes", "test-keys", undefined]);
 }

@@ -51,7 +51,7 @@ export async function finishCheck(
       ...check,
       status: answer ? "yes" : "no",
       receipt: receiptToJson(receipt) as JsonObject,
-      accepts: { ...toAccepts(client, receipt), ...(keyRisk === "test-keys" && { testKeys: true }) },
+      accepts: toAccepts(client, receipt),
       ...(keyRisk && { keyRisk, keyWarning }),
     };
   } catch (error) {

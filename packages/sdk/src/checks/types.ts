@@ -68,8 +68,6 @@ export type CheckAccepts = {
   readonly verificationKeys: Readonly<Record<string, object>>;
   readonly statement: ExpectedStatement;
   readonly person: `${bigint}`;
-  /** Set if your network uses test keys. The verdict then says that the proof can be forged. */
-  readonly testKeys?: true;
 };
 
 /**
