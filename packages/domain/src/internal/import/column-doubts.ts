@@ -1,5 +1,6 @@
 import { shellWord } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
+import type { ColumnDoubt } from "./column-evidence.ts";
 import { listMappedColumns } from "./columns.ts";
 import type { MappedRow, RowProblem } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
@@ -8,22 +9,7 @@ import type { Row } from "./row.ts";
 import { createDateEvidence } from "./unused-dates.ts";
 import { createLabelEvidence } from "./unused-labels.ts";
 
-/** A column that could make records wrong. An entry in the mapping's `columns` settles it. */
-export type ColumnDoubt = {
-  readonly kind: "last-day" | "rehire-date" | "status" | "period" | "amounts";
-  readonly column: string;
-  /** A line that shows it. */
-  readonly line: number;
-  /** The rest of a sentence about the column, without values. */
-  readonly why: string;
-  /** The distinct cells to decide on. They're personal data, so don't log them. */
-  readonly labels: readonly string[];
-  /** It stops even a mapping without `columns`. */
-  readonly isCertain?: boolean;
-};
-
-/** Collects one kind of evidence from rows, given when their records end. */
-export type ColumnEvidence = { see(row: Row, validUntil: number): void; doubts(): readonly ColumnDoubt[] };
+export type { ColumnDoubt };
 
 /** Finds the columns that a mapping leaves in doubt. `today` is the first second of the day. */
 export function createColumnDoubts(

@@ -1,5 +1,5 @@
 import { DAY_S, isEmptyDate, listMoments } from "./cells.ts";
-import type { ColumnDoubt, ColumnEvidence } from "./column-doubts.ts";
+import type { ColumnDoubt, ColumnEvidence } from "./column-evidence.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { isHireDate, isKnownAs, isLastDay } from "./presets.ts";
 import type { Row } from "./row.ts";

@@ -1,7 +1,7 @@
 import type { DatasetDefinition } from "@quorate/proofs";
 import { isCurrency } from "@quorate/tables";
 import { isEmptyDate, readNumber } from "./cells.ts";
-import type { ColumnDoubt, ColumnEvidence } from "./column-doubts.ts";
+import type { ColumnDoubt, ColumnEvidence } from "./column-evidence.ts";
 import { listLabels, listLastDays, toLabel } from "./column-roles.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { detectPeriod, fitsPeriod, listPeriods } from "./measures.ts";
