@@ -39,6 +39,6 @@ export type ErrorDetailsByCode = {
   TRANSACTION_REJECTED: { readonly hash?: Hex } | undefined;
   TRANSACTION_REPLACED: { readonly hash?: Hex; readonly replacement?: Hex } | undefined;
   TRANSACTION_REVERTED: { readonly hash?: Hex } | undefined;
-  VERIFICATION_KEY_MISSING: OfQuery & { readonly verifier: Hex };
+  VERIFICATION_KEY_MISSING: Partial<OfQuery> & { readonly verifier: Hex };
   WRONG_CHAIN: { readonly found?: number; readonly required?: number } | undefined;
 };
