@@ -67,6 +67,11 @@ async function outliveFirstServer({ firstServer, getParty, addParty, secondLink 
   assert.match(await newcomer.run("! quorate network check 2>&1"), /\(Borealis\): It has 0\.\d+ TEST free/);
 }
 
+async function rotateKey({ getParty }: Launched): Promise<void> {
+  const rotate = "quorate provider init --force --name Aurora --agent-key agent-2; quorate provider setup --yes";
+  assert.match(await getParty("Aurora").run(rotate), /still runs with its former key/);
+}
+
 test("launches a market as the guide says", async (t) => {
   const { prompts, ...figures } = await playGuide(t, async (market) => {
     await t.test("the founders know each other, whenever they joined", () => checkFounders(market));
@@ -81,6 +86,7 @@ test("launches a market as the guide says", async (t) => {
       runPythonOnStaticHost(market.chain, market.getParty("Lender")),
     );
     await t.test("jobs and joining go on after the first server is killed", () => outliveFirstServer(market));
+    await t.test("a rotation asks for a restart", () => rotateKey(market));
   });
 
   t.diagnostic(`${prompts} prompts`);

@@ -17,7 +17,7 @@ export async function earnings(context: Context, { csv }: { readonly csv?: strin
 
   const hasFees = weeks.some(({ tokens }) => tokens.some(({ settlementFees }) => settlementFees > 0n));
   const advice = [
-    "Settlement fees are income, and go to the balance of the key that settled. To collect them, stop the agent and run:",
+    "Settlement fees are income, and go to the balance of the key that settled. To collect any that are left, stop the agent and run:",
     ...(await listAgentKeys(home)).map((key) => `  quorate account withdraw all --account ${key} --to ${provider}`),
   ];
 

@@ -93,7 +93,7 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   if (!listKeyNames(home).includes(agentKey)) {
     if (options.force === true) {
       output.warn(
-        "The previous agent can sign for you until its authorization expires. To revoke it: " +
+        "Unless you've revoked it, the previous agent can sign for you until its authorization expires. To revoke it: " +
           "quorate provider agent list, then quorate provider agent revoke ADDRESS",
       );
     }

@@ -51,7 +51,7 @@ export async function start(context: Context, options: { readonly isolation?: st
           output.step("standing by: another agent leads, and this one takes over if it stops");
         },
         onReady: (agent, { healthUrl }) => {
-          recordRunning(home, healthUrl);
+          recordRunning(home, healthUrl, agentKey);
           announce(healthUrl);
           onReady(agent);
           if (healthUrl !== undefined) void warnUnlessReady(current, healthUrl, "jobs");

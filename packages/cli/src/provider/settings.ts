@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Address, addressSetting, FatalError } from "@quorate/core";
 import * as z from "zod";
 import { parseFile } from "../input/json-file.ts";
-import { clearProcess, findProcess, type RunningAgent, recordProcess } from "../server/running.ts";
+import { clearProcess, findProcess, type RunningAgent, recordProcess, runsWithOtherKey } from "../server/running.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 
 export function providerFolder(home: string): string {
@@ -86,8 +86,8 @@ export function writeProvider(home: string, settings: ProviderSettings): void {
 }
 
 /** Records this process as the provider's agent, with its health URL once that is known. */
-export function recordRunning(home: string, healthUrl?: string): void {
-  recordProcess(providerFolder(home), healthUrl);
+export function recordRunning(home: string, healthUrl?: string, agentKey?: string): void {
+  recordProcess(providerFolder(home), healthUrl, agentKey);
 }
 
 export function clearRunning(home: string): void {
@@ -97,4 +97,10 @@ export function clearRunning(home: string): void {
 /** The provider's running agent, if any. */
 export function readRunning(home: string): RunningAgent | undefined {
   return findProcess(providerFolder(home));
+}
+
+/** An agent unlocks its key when it starts, so a rotation doesn't reach it. */
+export function findRotationWarning(home: string): string | undefined {
+  if (!runsWithOtherKey(providerFolder(home), readProvider(home).agentKey)) return undefined;
+  return "Your agent still runs with its former key. Restart it, or it takes no jobs once that key is revoked.";
 }

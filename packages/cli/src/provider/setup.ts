@@ -14,6 +14,7 @@ import { getRelayClient } from "../network/relay-client.ts";
 import { askCoinRate } from "../server/coin-rate.ts";
 import { fundServer, getGasTarget, parseTarget, type TargetBalance } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions } from "../server/guided-setup.ts";
+import { findAgent } from "../server/running.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
 import { dataFolder, loadAgent } from "./agent-config.ts";
 import { readInheritedLimits } from "./agent-keys.ts";
@@ -23,7 +24,14 @@ import { describeWeakIsolation } from "./isolation-advice.ts";
 import { findMemoryProblem } from "./memory.ts";
 import { describeFraming } from "./panel.ts";
 import { createSignedProfile, getProfileUpdate } from "./profile.ts";
-import { hasProvider, policyFile, readProvider, readRunning, writeProvider } from "./settings.ts";
+import {
+  findRotationWarning,
+  hasProvider,
+  policyFile,
+  providerFolder,
+  readProvider,
+  writeProvider,
+} from "./settings.ts";
 import { addToken, getChangedPrices, getProviderDefaults, reportCoinRate, writeAmount } from "./tokens.ts";
 
 export type SetupOptions = GuidedOptions & {
@@ -159,15 +167,15 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     return await writeSafeFile(context, provider, "provider setup", safeSteps, { result, next });
   }
   requireNoProblem("Your provider can't take jobs yet", problems);
-  const isRunning = readRunning(home) !== undefined;
+  const isRunning = (await findAgent(providerFolder(home))) !== undefined;
+  const state = findRotationWarning(home) ?? "It's running. Prices apply now, and other settings at its next start.";
   output.result({ provider, agent, policy: policyFile(home), running: isRunning }, [
     `Your provider ${provider} can take jobs.`,
     `It takes up to ${token.format(max)} of bond for a job. Change what it takes, and for how much: ` +
       `${policyFile(home)}`,
     ...(isExposed ? [] : [framing]),
     isRunning
-      ? "It's running. Prices apply now, and other settings at its next start. To see how it's doing: " +
-        `${typed.next("provider status")}`
+      ? `${state} To see how it's doing: ${typed.next("provider status")}`
       : `Next: ${typed.next("provider start")}, or ${typed.next("provider install")} to keep it running`,
   ]);
 }

@@ -14,7 +14,7 @@ import { readWorkers } from "../server/workers-file.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "./agent-config.ts";
 import { readKeeperStatus } from "./keeper-status.ts";
 import { describeRefusals, readRefusals } from "./refusals.ts";
-import { policyFile, providerFolder, readProvider } from "./settings.ts";
+import { findRotationWarning, policyFile, providerFolder, readProvider } from "./settings.ts";
 
 /** How long to wait for an RPC endpoint before showing only local data. */
 const TIMEOUT_MS = 10_000;
@@ -46,6 +46,9 @@ export async function status(context: Context, options: { token?: string }): Pro
       loadAgent(),
     ]);
   await warnOfOldCopy(context);
+  const rotation = findRotationWarning(home);
+  if (rotation !== undefined) output.warn(rotation);
+
   const hasJournal = existsSync(join(dataFolder(home), "agent.db"));
   const jobs = hasJournal ? listKnownJobs(dataFolder(home)) : [];
   const { waiting, gasOfDay: dailyGas } = hasJournal

@@ -14,6 +14,7 @@ const runningSchema = z.object({
   pid: z.int().positive(),
   startedAt: z.string().optional(),
   healthUrl: z.string().optional(),
+  agentKey: z.string().optional(),
 });
 
 function runFile(folder: string): string {
@@ -36,8 +37,8 @@ export async function findAgent(folder: string): Promise<Partial<RunningAgent> |
 }
 
 /** Records this process as the running agent, with its health URL once that is known. */
-export function recordProcess(folder: string, healthUrl?: string): void {
-  const record = { pid: process.pid, startedAt: readStartTime(process.pid), healthUrl };
+export function recordProcess(folder: string, healthUrl?: string, agentKey?: string): void {
+  const record = { pid: process.pid, startedAt: readStartTime(process.pid), healthUrl, agentKey };
   try {
     safeWriteFile(runFile(folder), `${JSON.stringify(record)}\n`);
   } catch (error) {
@@ -71,6 +72,12 @@ export function findProcess(folder: string): RunningAgent | undefined {
     if ((error as NodeJS.ErrnoException).code !== "EPERM") return undefined;
   }
   return readStartTime(pid) === startedAt ? { pid, healthUrl } : undefined;
+}
+
+/** Whether the running agent was started with another key. */
+export function runsWithOtherKey(folder: string, agentKey: string): boolean {
+  if (findProcess(folder) === undefined) return false;
+  return (runningSchema.parse(parseFile(runFile(folder))).agentKey ?? agentKey) !== agentKey;
 }
 
 /** A process's start time in the system's own format. Undefined if unavailable, and then the PID has to do. */
