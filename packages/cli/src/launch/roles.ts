@@ -1,13 +1,14 @@
 // Sets up a member of a joined market as a requester, a provider or a data provider.
 
 import { existsSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
 import { zeroAddress } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { findKey, listKeyNames } from "../account/key-files.ts";
 import { dataProviderFolder, findDataProviderSettings } from "../data-provider/settings.ts";
 import { findEntry, isMemberName, type Role } from "../directory/directory.ts";
-import { confirmFounders } from "../directory/founders.ts";
+import { adoptFounders, confirmFounders } from "../directory/founders.ts";
 import { parseOrigin } from "../directory/link.ts";
 import { readDirectory, readMembership, updateMembership } from "../directory/store.ts";
 import { syncDirectory, updateEntry } from "../directory/sync.ts";
@@ -121,6 +122,13 @@ async function joinAsProvider(joined: Context, options: RoleOptions): Promise<vo
   const { price, coinRate, deposit, yes } = options;
   const starts = options.start && (await findAgent(providerFolder(context.home))) === undefined;
   await setup(starts ? withoutResult(context) : context, omitUndefined({ name, price, coinRate, deposit, yes }));
+
+  // Another command may have confirmed the founders just before there was a policy to put them in.
+  const { foundingProviders: confirmed = [] } = reloadContext(context).network().network;
+  if (!isDeepStrictEqual(confirmed, context.network().network.foundingProviders ?? [])) {
+    adoptFounders(context, confirmed);
+    context.output.step("your policy now knows the founders that you confirmed meanwhile");
+  }
   if (!starts) return;
 
   showHowToKeepRunning(context, "provider");
