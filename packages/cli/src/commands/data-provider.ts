@@ -9,6 +9,7 @@ import { mappingCommand } from "../data-provider/mapping.ts";
 import { start } from "../data-provider/run.ts";
 import { buildDataProviderConfig, dataProviderFolder, readDataProviderSettings } from "../data-provider/settings.ts";
 import { setupCommands } from "../data-provider/setup.ts";
+import { hasJoined, readMembership } from "../directory/store.ts";
 import { action } from "../framework/action.ts";
 import { parseDay, parseDuration } from "../input/units.ts";
 import { type IdentityOptions, parseIdentityDocument, withIdentityOptions } from "../query/statement-options.ts";
@@ -48,6 +49,7 @@ export function dataProviderCommand(command: Command): void {
         });
         const { provider, listen } = readDataProviderSettings(context.home);
         const { host = "127.0.0.1", port = 7_500 } = (listen ?? {}) as { host?: string; port?: number };
+        const url = hasJoined(context.home) ? readMembership(context).dataProviderUrl : undefined;
         const local = host === "127.0.0.1" && port !== 0 ? ` On this computer, that's http://${host}:${port}.` : "";
         context.output.result({ reference, code, expiry, person, isNew, isEnrolled }, [
           ...(isEnrolled && options.correct === true
@@ -58,8 +60,9 @@ export function dataProviderCommand(command: Command): void {
             : []),
           ...(isNew ? [`No record names "${reference}" yet. Check it if there should be some.`] : []),
           `Code ${code}, good until ${new Date(expiry * 1_000).toISOString()}.`,
-          `Give it to this person only: quorate subject enroll ${code} --provider ${provider} --url URL`,
-          `URL is where they reach your server.${local}`,
+          "Give it to this person only. They enter it behind an asker's link, or run:",
+          `quorate subject enroll ${code} --provider ${provider} --url ${url ?? "URL"}`,
+          ...(url === undefined ? [`URL is where they reach your server.${local}`] : []),
         ]);
       }),
     );

@@ -60,7 +60,7 @@ export function devnetCommand(command: Command): void {
           throw new FatalError(
             "USAGE_NETWORK",
             `Network "${name}" is chain ${network.chainId}, which has no test money. ` +
-              "Choose a local market with --network.",
+              "Choose a local market with --network. On a launched testnet, quorate join mints tokens.",
           );
         }
         const token = await chooseToken(context, options.token);

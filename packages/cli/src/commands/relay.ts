@@ -1,9 +1,8 @@
-import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { untilAborted } from "@quorate/core";
 import { createLogger } from "@quorate/service";
 import type { Command } from "commander";
-import { readMembership } from "../directory/store.ts";
+import { hasJoined, readMembership } from "../directory/store.ts";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -55,7 +54,7 @@ export async function runRelay(
   // Imported lazily, because other commands need no HTTP server.
   const { parseRelayConfig, startRelay } = await import("@quorate/relay");
   const settings = readRelaySettings(home, options.config);
-  const hasSite = existsSync(join(home, "markets")) && readMembership(context).server !== undefined;
+  const hasSite = hasJoined(home) && readMembership(context).server !== undefined;
   if (settings.markets === undefined) {
     const { network } = context.network();
     settings.markets = [{ chainId: network.chainId, market: network.market }];

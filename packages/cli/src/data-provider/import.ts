@@ -61,7 +61,7 @@ export function importCommand(command: Command): void {
     .option("--leave-out <reference...>", "store the others, and leave these people as they are")
     .option("--add-up", "add up a person's rows for the same period, as for two employment contracts")
     .option("--dry-run", "show what would be stored, and store nothing")
-    .option("--yes", "store without asking first")
+    .option("-y, --yes", "store without asking first")
     .action(action(importRecords));
 }
 

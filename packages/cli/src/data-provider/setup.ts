@@ -13,6 +13,7 @@ import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
 import { fundServer, getGasTarget, isRevoked, parseTarget } from "../server/funding.ts";
 import { ask, beginSetup, type GuidedOptions, withGuidedOptions } from "../server/guided-setup.ts";
+import { findAgent } from "../server/running.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
 import { loadDataProvider } from "./access.ts";
 import { createDataProvider, getSavedDefinitionPath, readDefinition } from "./create.ts";
@@ -20,6 +21,7 @@ import { getNeededCircuits } from "./offers.ts";
 import {
   buildDataProviderConfig,
   dataProviderDataFolder,
+  dataProviderFolder,
   findDataProviderSettings,
   type OfferSettings,
   readDataProviderSettings,
@@ -143,11 +145,15 @@ export async function setup(typed: Context, named: string | undefined, options: 
   }
   const transactions = await sendAll(context, transactionsToSend);
   requireNoProblem("Your data provider can't answer yet", problems);
-  output.result({ ...files, transactions }, [
-    `${name} (${provider}) can answer questions about dataset ${dataset}, once it has records.`,
-    `Prices apply now, and its other settings from its next start: ${files.settings}`,
+
+  const isRunning = (await findAgent(dataProviderFolder(home))) !== undefined;
+  const next =
     `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider register REFERENCE")} ` +
-      `for each person, then ${typed.next("data-provider start")}`,
+    `for each person, then ${typed.next("data-provider start")}`;
+  output.result({ ...files, transactions }, [
+    `${name} (${provider}) can answer questions about dataset ${dataset}${isRunning ? "" : ", once it has records"}.`,
+    `Prices apply now, and its other settings from its next start: ${files.settings}`,
+    ...(isRunning ? [] : [next]),
   ]);
 }
 

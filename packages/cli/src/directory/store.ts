@@ -45,6 +45,11 @@ const membershipSchema: z.ZodType<Membership, unknown> = z.object({
   removed: z.array(addressSetting).optional(),
 });
 
+/** Whether a state folder has launched or joined any market. Unlike the rest, this needs no selected network. */
+export function hasJoined(home: string): boolean {
+  return existsSync(join(home, "markets"));
+}
+
 export function getMarketFolder({ home, network }: Place): string {
   return join(home, "markets", network().name);
 }
