@@ -42,6 +42,53 @@ it("asks about last days, even if everybody has one or the year is short", () =>
   assert.equal(read("id,income,Out|A,50,|B,60,3/31/25"), "Out: last-day?");
 });
 
+/** A table with one more column, and a person for each of its cells. */
+function withColumn(name: string, cells: readonly string[]): string {
+  return `id,income,${name}|${cells.map((cell, n) => `E${n},50,${cell}`).join("|")}`;
+}
+
+it("asks about last days however they were saved", () => {
+  const typed = ["March 2025", "3/2025", "2025年3月31日", "gone 31.03.2025"];
+  const exported = ["45747", "3/31/25 0:00", "31032025", "1743379200000", "/Date(1743379200000)/"];
+  for (const day of [...typed, ...exported])
+    assert.equal(read(withColumn("Out", ["", "", day])), "Out: last-day?", day);
+
+  assert.equal(read(withColumn("Date Left", ["2025-03-31", "2025-03-31"])), "Date Left: last-day?");
+});
+
+it("doesn't take postal codes or amounts for a spreadsheet's dates", () => {
+  assert.equal(read(withColumn("PLZ", ["45127", "44135"])), "E0 50,E1 50");
+  assert.equal(read(withColumn("Bonus", ["45000", "", "1200"])), "E0 50,E1 50,E2 50");
+});
+
+it("asks about a status that is numeric, detailed, evenly spread or the same for all", () => {
+  const statuses = {
+    Status: ["10", "10", "30"],
+    STAT2: ["3", "3", "2"],
+    Active: ["1.0", "1.0", "0.0"],
+    "Term Reason": ["", "", ..."abcdefghijklmn"],
+    Employment: ["Active", "Terminated", "Retired", "On leave"],
+    State: ["Terminated", "Terminated"],
+  };
+  for (const [name, cells] of Object.entries(statuses)) assert.equal(read(withColumn(name, cells)), `${name}: status?`);
+});
+
+it("a column in which everybody is current doesn't settle the real status", () => {
+  const table = withColumn("Type,État", ["FT,actif", "PT,actif", "FT,parti"]);
+  assert.equal(read(table, { Type: { current: ["FT", "PT"] } }), "État: status?");
+});
+
+it("asks about pay periods that are codes", () => {
+  assert.equal(read(withColumn("Frequency", ["W", "B", "M"]), {}, 26), "Frequency: period?");
+  assert.equal(read(withColumn("Frequency", ["52", "26", "12"]), {}, 26), "Frequency: period?");
+  assert.equal(read("id,Annual Salary,Frequency|A,50,52|B,60,26"), "A 50,B 60");
+});
+
+it("a rehire doesn't bring back an earlier salary", () => {
+  const rows = "A,90,2019-01-01,2021-03-31,2024-02-01|A,50,2024-02-01,,2024-02-01";
+  assert.equal(read(`id,income,Effective From,Effective To,Back|${rows}`, { Back: "rehire-date" }), "A 50");
+});
+
 it("takes 0000-00-00 as empty, and a rehire as a new start", () => {
   const table = "id,income,Exit Date,Back|A,50,2021-03-31,2024-02-01|B,60,0000-00-00,|C,70,2025-03-31,2022-02-01";
   assert.equal(read(table), "Back: rehire-date?");

@@ -3,6 +3,9 @@ import type { ColumnRole, ImportMapping } from "./mapping.ts";
 import { isLastDay } from "./presets.ts";
 import type { Row } from "./row.ts";
 
+/** Headings for the end of a value rather than of employment. A rehire doesn't bring an old salary back. */
+const VALUE_END = /effective|valid|period|gültig|endda/i;
+
 /** What the columns with a role say about a row. Times are Unix seconds. */
 export type RowFacts = {
   /** The row without any last day that a rehire has superseded. */
@@ -54,7 +57,7 @@ export function findMultiplier({ columns = {} }: ImportMapping, row: Row): numbe
 export function createRoleReader(mapping: ImportMapping, today: number): (row: Row) => RowFacts {
   if (mapping.columns === undefined) return (row) => ({ row });
 
-  const ends = listEnds(mapping);
+  const ends = listEnds(mapping).filter((column) => !VALUE_END.test(column));
   const lastDays = listLastDays(mapping);
   const rehires = listColumnsAs(mapping, "rehire-date");
   const labeled = Object.entries(mapping.columns).flatMap(([column, role]) =>

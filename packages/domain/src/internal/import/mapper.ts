@@ -207,8 +207,10 @@ function readMeta(
   mapping: RecordMapping,
   said: Notation,
 ): { validFrom: number; validUntil: number; budget: number } | undefined {
-  const validFrom = Math.max(readTime(row, mapping.validFrom, "validFrom", said), rehiredAt);
+  const first = readTime(row, mapping.validFrom, "validFrom", said);
   const end = readTime(row, mapping.validUntil, "validUntil", said);
+  const isBeforeRehire = end < rehiredAt && typeof mapping.validUntil !== "string";
+  const validFrom = isBeforeRehire ? first : Math.max(first, rehiredAt);
   if (isUndated === true && end > leftAt) return undefined;
   if (leftAt < validFrom && typeof mapping.validFrom === "string") return undefined;
 

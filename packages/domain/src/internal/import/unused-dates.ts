@@ -1,4 +1,4 @@
-import { DAY_S, isEmptyDate, listMoments } from "./cells.ts";
+import { DAY_S, listMoments } from "./cells.ts";
 import type { ColumnDoubt, ColumnEvidence } from "./column-evidence.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { isHireDate, isKnownAs, isLastDay } from "./presets.ts";
@@ -12,9 +12,15 @@ const NOTICE_S = 90 * DAY_S;
 const [EARLIEST, LATEST] = [Date.UTC(1901, 0) / 1_000, Date.UTC(2099, 0) / 1_000];
 /** A column that starts with this many other cells isn't parsed any further. */
 const MAX_OTHERS = 100;
+/** A spreadsheet's number for January 1, 1970. */
+const EPOCH_SERIAL = 25_569;
+/** In a heading, these words outweigh cells that look like hire dates or a report's date. */
+const LEAVING = /left|leaving|terminat|separat|resign|austritt|ausgeschieden|sortie/i;
 
 type Tally = {
   dates: number;
+  /** Some dates are a spreadsheet's day numbers, which amounts and postal codes resemble. */
+  hasSerials?: boolean;
   /** Distinct cells that have digits but aren't dates. */
   readonly others: Set<string>;
   earliest: number;
@@ -49,13 +55,16 @@ export function createDateEvidence(
       line === undefined ? undefined : { kind, column, line, why, labels: [] };
     const lastDay = doubt("last-day", outlasted, "has dates that could be last days");
     if (isLastDay(column)) return lastDay;
+    if (LEAVING.test(column) && dates > others.size && lastDay !== undefined) return lastDay;
+    if (tally.hasSerials && (others.size > 0 || dates === rows)) return undefined;
 
     const isReportDate = rows > 1 && dates === rows && earliest === latest;
     const isExplained = isHireDate(column) || isKnownAs(column, ["born", "from"]) || isLikeBirths(column);
     if (dates < others.size || isReportDate || isExplained) return undefined;
 
     // Everybody has a birth date and a hire date, but only some have a last day, which comes after both.
-    const couldEnd = dates < rows || latest > today + NOTICE_S || follows.some((other) => !isLikeBirths(other));
+    const followsHire = follows.some((other) => !isLikeBirths(other) && !tallies.get(other)?.hasSerials);
+    const couldEnd = dates < rows || latest > today + NOTICE_S || followsHire;
     if (!couldEnd) return undefined;
     return doubt("rehire-date", resumed, "has a date after a last day, as if somebody was rehired") ?? lastDay;
   }
@@ -65,12 +74,15 @@ export function createDateEvidence(
       rows += 1;
       const days = new Map<string, number>();
       for (const [column, text] of row.values) {
-        if (!(isUnused(column) || starts.includes(column)) || !/\d/.test(text) || isEmptyDate(text)) continue;
+        if (!(isUnused(column) || starts.includes(column)) || !/[1-9]/.test(text)) continue;
         const tally = tallies.get(column) ?? { dates: 0, others: new Set(), earliest: LATEST, latest: EARLIEST };
         tallies.set(column, tally);
         if (tally.dates < MAX_OTHERS && tally.others.size >= MAX_OTHERS) continue;
 
-        const day = estimateDay(row, column, today);
+        const serial = readSerial(text.trim(), today);
+        if (serial !== undefined) tally.hasSerials = true;
+
+        const day = serial ?? estimateDay(row, column, today);
         if (Number.isNaN(day) && tally.others.size < MAX_OTHERS) tally.others.add(text);
         if (day > EARLIEST && day < LATEST && day !== 0) days.set(column, day);
       }
@@ -89,20 +101,39 @@ export function createDateEvidence(
   };
 }
 
+/** Reads a date that lost its format in a spreadsheet, in Unix seconds. */
+function readSerial(text: string, today: number): number | undefined {
+  // This one is December 31, 9999.
+  if (text === "2958465") return LATEST;
+  if (!/^[3-5]\d{4}(?:\.0)?$/.test(text)) return undefined;
+
+  const day = (Number(text) - EPOCH_SERIAL) * DAY_S;
+  return day < today + 5 * 365 * DAY_S ? day : undefined;
+}
+
 /** Reads a date in Unix seconds, even one that's too ambiguous to store. Returns NaN for anything else. */
 function estimateDay(row: Row, column: string, today: number): number {
-  const text = row.values.get(column)?.trim() ?? "";
+  const text = (row.values.get(column)?.trim() ?? "").replace(/^(?:\/Date\()?(1\d{9})000(?:\)\/)?$/, "$1");
   // Phone and account numbers look like Unix seconds.
   if (/^\d{9,}$/.test(text) && !/^1\d{7}00$/.test(text)) return Number.NaN;
 
+  const order = row.notation?.dates.get(column);
+  const date = listMoments(text, order)[0] ?? listMoments(completeDate(text, today), order)[0];
+  return date === undefined ? Number.NaN : Date.parse(date.slice(0, 10)) / 1_000;
+}
+
+/** Takes a date out of a remark or timestamp, and supplies a missing century or day. */
+function completeDate(text: string, today: number): string {
   const pivot = (new Date(today * 1_000).getUTCFullYear() % 100) + 10;
-  const complete = text
+  const [date = text] = /(?<=^|[\s(:])\d{1,4}([-./])(?:\d{1,2}|\p{L}{3})\1\d{1,4}(?![-./]?\d)/u.exec(text) ?? [];
+  return date
     .replace(
       /(?<=^\d{1,2}[-./ ](?:\d{1,2}|\p{L}{3,})[-./ ])\d\d$/u,
       (year) => `${Number(year) > pivot ? 19 : 20}${year}`,
     )
+    .replace(/^(\d{4})[年년] ?(\d\d?)[月월] ?(\d\d?)[日일]$/, "$3.$2.$1")
+    .replace(/^(\d\d)(\d\d)(20\d\d)$/, "$1/$2/$3")
     .replace(/^(\d{4})[-/](\d\d)$/, "$1-$2-01")
-    .replace(/^(\d\d)[./](\d{4})$/, "$2-$1-01");
-  const [date] = listMoments(complete, row.notation?.dates.get(column));
-  return date === undefined ? Number.NaN : Date.parse(date.slice(0, 10)) / 1_000;
+    .replace(/^(\d\d?)[./](\d{4})$/, "1.$1.$2")
+    .replace(/^(\p{L}{3,})\.?[- ](\d{4})$/u, "1 $1 $2");
 }

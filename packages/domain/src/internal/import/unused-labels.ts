@@ -7,14 +7,25 @@ import type { ImportMapping } from "./mapping.ts";
 import { detectPeriod, fitsPeriod, listPeriods } from "./measures.ts";
 import { isKnownAs } from "./presets.ts";
 
-/** A column with more distinct cells is neither a status nor a pay period. */
+/** A column with more distinct cells is neither a status nor a pay period, unless its words say so. */
 const MAX_LABELS = 12;
+/** Beyond this, it's free text. */
+const MAX_TRACKED_LABELS = 100;
+/** Words only add doubts, where the shape of the cells raises none. */
+const STATUS_HEADING =
+  /status|^stat\d$|^(?:is.?)?a[ck]tive?\??$|(?:term|leav|exit).*reason|reason.*leav|austrittsgrund/i;
+const FORMER_LABEL =
+  /^(?:terminated|left|leaver|former|retired|resigned|dismissed|deceased|ina[ck]tive?|ausgeschieden|ausgetreten)\b/i;
+const PERIOD_HEADING = /freq|period|basis|cycle|(?:pay|rate).?type|^per$/i;
+/** Initials, or payments a year. */
+const PERIOD_CODE = /^(?:[abdhjmqswy]|bw|sm|wk|mo|yr|hr|1|12|24|26|52)$/i;
 /** Amounts, dates, IDs and email addresses. */
 const NOT_A_LABEL = /\d{3}|\d[-.,/]\d|^\d\d$|@/;
 /** Groups whose typical amounts are this far apart may be paid for different periods. */
 const PERIOD_RATIO = 7;
 /** This many last days that match a column's labels are no coincidence. */
 const MIN_LEAVERS = 3;
+const STATUS_REASON = "sets some people apart, who may have left";
 
 /** The rows that share a label. */
 type Group = {
@@ -45,7 +56,7 @@ export function createLabelEvidence(
       meant: attributes.filter(({ name }) => name === attribute).flatMap(listPeriods),
     }));
   const hasPeriods = [...roles.values()].some(({ times }) => times !== undefined);
-  const hasStatus = [...roles.values()].some(({ times }) => times === undefined);
+  const hasStatus = [...roles.values()].some(({ former = [] }) => former.length > 0);
   const columns = new Map<string, Map<string, Group>>();
   const dismissed = new Set<string>();
   const all = createGroup("", 1);
@@ -80,6 +91,16 @@ export function createLabelEvidence(
     return { kind: "period", column, line: groups[1]?.line ?? 1, why, labels };
   }
 
+  function findCodeDoubt(column: string, groups: readonly Group[]): ColumnDoubt | undefined {
+    const codes = groups.filter(({ text }) => text !== "");
+    const isOpen = amounts.some((one) => [undefined, "a pay period"].includes(detectPeriod(one.column)));
+    const areCodes = PERIOD_HEADING.test(column) && codes.every(({ text }) => PERIOD_CODE.test(text));
+    if (hasPeriods || !isOpen || !areCodes || codes[1] === undefined) return undefined;
+
+    const why = "has codes that could be several pay periods";
+    return { kind: "period", column, line: codes[1].line, why, labels: groups.map(({ text }) => text) };
+  }
+
   return {
     see(row, validUntil) {
       const state = validUntil >= today ? "current" : "ended";
@@ -105,7 +126,7 @@ export function createLabelEvidence(
           group.paid += 1;
           group.logSum += Math.log(amount);
         }
-        if (groups.size > MAX_LABELS && !roles.has(column)) {
+        if (groups.size > MAX_TRACKED_LABELS && !roles.has(column)) {
           columns.delete(column);
           dismissed.add(column);
         }
@@ -117,9 +138,13 @@ export function createLabelEvidence(
       const hasLastDays = listLastDays(mapping).length > 0;
       const isStatusKnown = hasStatus || (hasLastDays && labeled.some(({ groups }) => matchesLastDays(groups)));
 
-      return labeled.flatMap(({ column, groups }): ColumnDoubt | [] => {
+      return found.flatMap(({ column, groups }): ColumnDoubt | [] => {
         const role = roles.get(column);
         if (role === undefined) {
+          const worded = findFormerLabel(column, groups) ?? findCodeDoubt(column, groups);
+          if (worded !== undefined) return worded;
+          if (!areLabels(groups) && !areStatusCodes(column, groups)) return [];
+
           const period = hasPeriods ? undefined : findPeriodDoubt(column, groups);
           const isUnrelated = hasLastDays && cutsAcrossLeavers(groups);
           const couldBeStatus = !isUnrelated && (!isStatusKnown || matchesLastDays(groups));
@@ -141,7 +166,21 @@ function createGroup(text: string, line: number): Group {
   return { text, line, current: 0, ended: 0, paid: 0, logSum: 0 };
 }
 
+/** Finds a label that says that someone with a current record has left. */
+function findFormerLabel(column: string, groups: readonly Group[]): ColumnDoubt | undefined {
+  const former = groups.find(({ text, current }) => current > 0 && FORMER_LABEL.test(text));
+  const labels = groups.map(({ text }) => text);
+  return former && { kind: "status", column, line: former.line, why: STATUS_REASON, labels };
+}
+
+/** Under a status's heading, numbers and long lists are labels too. Dates aren't. */
+function areStatusCodes(column: string, groups: readonly Group[]): boolean {
+  return STATUS_HEADING.test(column) && !groups.some(({ text }) => /\d{4}|\d[-./]\w+[-./]\d/.test(text));
+}
+
 function areLabels(groups: readonly Group[]): boolean {
+  if (groups.length > MAX_LABELS) return false;
+
   const texts = groups.map(({ text }) => text).filter((text) => text !== "" && !isEmptyDate(text));
   // Flags and status codes start at 0 or 1.
   const areCounts = texts.every((text) => /^[2-9]$/.test(text));
@@ -172,8 +211,8 @@ function findStatusDoubt(column: string, groups: readonly Group[]): ColumnDoubt 
   const total = current.reduce((sum, group) => sum + group.current, 0);
   const isConcentrated = first.current > total / 2 || first.current + second.current > total * 0.8;
   // A few rows have no shape to go by.
-  if (!isConcentrated && !/status/i.test(column)) return undefined;
+  if (!isConcentrated && !STATUS_HEADING.test(column)) return undefined;
 
   const labels = groups.map(({ text }) => text);
-  return { kind: "status", column, line: second.line, why: "sets some people apart, who may have left", labels };
+  return { kind: "status", column, line: second.line, why: STATUS_REASON, labels };
 }
