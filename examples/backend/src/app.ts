@@ -18,6 +18,9 @@ export type Settings = {
   readonly maxPrice: string;
 };
 
+const BAD_TABLE = ["USAGE_FILE", "USAGE_PROGRAM", "TABLE_UNREADABLE", "PREVIEW_FAILED"];
+const NO_RESULT = ["JOB_FAILED", "JOB_INCONCLUSIVE", "JOB_REPORTED", "RESULT_WRONG"];
+
 export function createApp(quorate: Jobs, { folder, maxPrice }: Settings): Express {
   async function publishCertificate(jobId: Hex): Promise<void> {
     const file = join(folder, `${jobId}.json`);
@@ -50,8 +53,14 @@ export function createApp(quorate: Jobs, { folder, maxPrice }: Settings): Expres
       maxPrice,
     });
 
-    await publishCertificate(jobId);
-    return response.json({ jobId, result: text, certificate: `/certificates/${jobId}.json` });
+    try {
+      await publishCertificate(jobId);
+      return response.json({ jobId, result: text, certificate: `/certificates/${jobId}.json` });
+    } catch (error) {
+      // The result is paid for, so don't withhold it.
+      console.error(error);
+      return response.json({ jobId, result: text, certificate: null });
+    }
   });
 
   return app.use(handleError);
@@ -60,11 +69,12 @@ export function createApp(quorate: Jobs, { folder, maxPrice }: Settings): Expres
 const handleError: ErrorRequestHandler = (error, _request, response, _next) => {
   if (isQuorateError(error, "RUN_ID_REUSED"))
     return response.status(409).json({ error: "This key belongs to another table or price." });
-  if (isQuorateError(error, "TABLE_UNREADABLE") || isQuorateError(error, "PREVIEW_FAILED"))
-    return response.status(422).json({ error: error.message });
+  if (BAD_TABLE.some((code) => isQuorateError(error, code))) return response.status(422).json({ error: error.message });
   // Express marks the errors that a client caused, such as a body that's too large.
   if (error.expose) return response.status(error.status).json({ error: error.message });
 
   console.error(error);
+  if (NO_RESULT.some((code) => isQuorateError(error, code)))
+    return response.status(424).json({ error: "The job ended without a result. A new key pays for a new job." });
   return response.status(503).json({ error: "The job didn't finish. It's safe to retry with the same key." });
 };

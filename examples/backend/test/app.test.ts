@@ -19,9 +19,11 @@ async function start(t: TestContext) {
   const certificate = parseCertificate(market.certificate(RESULT));
   const jobId = jobIdOf(certificate.request, market.accepts);
   const runJob = t.mock.fn<Jobs["runJob"]>(async () => ({ jobId, text: RESULT }));
+  const certify = t.mock.fn<Jobs["certify"]>(async () => certificate);
+  t.mock.method(console, "error", () => undefined);
 
   const folder = await mkdtemp(join(tmpdir(), "certificates-"));
-  const app = createApp({ runJob, certify: async () => certificate }, { folder, maxPrice: "1" });
+  const app = createApp({ runJob, certify }, { folder, maxPrice: "1" });
   const server = app.listen(0, "127.0.0.1");
   t.after(() => server.close());
   t.after(() => rm(folder, { recursive: true }));
@@ -30,7 +32,7 @@ async function start(t: TestContext) {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const post = (key: string, body = TABLE) =>
     fetch(`${url}/reports`, { method: "POST", headers: { "Content-Type": "text/csv", "Idempotency-Key": key }, body });
-  return { market, runJob, url, post };
+  return { market, runJob, certify, url, post };
 }
 
 test("returns the result, and publishes a certificate that anyone can check", async (t) => {
@@ -55,6 +57,25 @@ test("reports a key that was used for another table", async (t) => {
   runJob.mock.mockImplementation(() => Promise.reject(new FatalError("RUN_ID_REUSED", "The data differs.")));
 
   assert.equal((await post("may")).status, 409);
+});
+
+test("asks for a retry only if that can help", async (t) => {
+  const { runJob, post } = await start(t);
+  const statuses = { USAGE_FILE: 422, USAGE_PROGRAM: 422, JOB_INCONCLUSIVE: 424, TOO_FEW_OFFERS: 503 };
+
+  for (const [code, status] of Object.entries(statuses)) {
+    runJob.mock.mockImplementation(() => Promise.reject(new FatalError(code, "It failed.")));
+    assert.equal((await post("may")).status, status, code);
+  }
+});
+
+test("returns a paid result even if its certificate has to wait", async (t) => {
+  const { certify, post } = await start(t);
+  certify.mock.mockImplementationOnce(() => Promise.reject(new Error("The relays are down.")));
+
+  const { result, certificate } = await (await post("may")).json();
+  assert.deepEqual([result, certificate], [RESULT, null]);
+  assert.ok((await (await post("may")).json()).certificate);
 });
 
 test("runs nothing without a key or a table", async (t) => {
