@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { Address, Hex } from "viem";
 
 /** The contract's constructor arguments, and its address once it's deployed. Hardhat and Foundry share it. */
@@ -18,5 +18,9 @@ export function readDeployment(): Deployment {
 }
 
 export function writeDeployment(deployment: Deployment): void {
+  // An earlier contract may still hold funds, so keep its address.
+  const earlier = existsSync("deployment.json") ? readDeployment().address : null;
+  if (earlier !== null) copyFileSync("deployment.json", `deployment-${earlier}.json`);
+
   writeFileSync("deployment.json", `${JSON.stringify(deployment, undefined, 2)}\n`);
 }
