@@ -5,7 +5,7 @@ import { type Address, addressSetting, FatalError } from "@quorate/core";
 import * as z from "zod";
 import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
-import type { WebOptions } from "../network/file.ts";
+import type { WebOptions } from "../network/options.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { type Directory, directorySchema } from "./directory.ts";
 

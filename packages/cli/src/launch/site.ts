@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import type { RequestListener } from "node:http";
 import { createRateLimiter, createSourceResolver, limitCalls } from "@quorate/service";
 import express, { type ErrorRequestHandler, type RequestHandler } from "express";
-import { listUrls, updateSchema } from "../directory/directory.ts";
+import { updateSchema } from "../directory/directory.ts";
 import { readDirectory, readMembership } from "../directory/store.ts";
 import { addStatements, DIRECTORY_PATH, followDirectory } from "../directory/sync.ts";
 import { type Context, createContext, reloadContext } from "../framework/context.ts";
@@ -73,7 +73,6 @@ async function readFiles(context: Context): Promise<Readonly<Record<"directory" 
 
   const relays = [...new Set([...(server === undefined ? [] : [server]), ...own.relays])];
   const network = { ...own, relays, foundingProviders: directory.roster?.founders };
-  const domains = listUrls(directory, "dataProviderUrl", own.relays);
 
   // The warnings were shown when the server was set up.
   const quiet = { ...context.output, warn: () => {} };
@@ -81,7 +80,7 @@ async function readFiles(context: Context): Promise<Readonly<Record<"directory" 
     ...createContext(context.options, quiet, context.signal, { name, network }),
     reader: context.reader,
   };
-  const config = await buildWebConfig(published, web, domains);
+  const config = await buildWebConfig(published, web);
   return { directory, config, network: buildNetworkFile(network, web.publicRpc) };
 }
 

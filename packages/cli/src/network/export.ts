@@ -1,8 +1,7 @@
 import { FatalError } from "@quorate/core";
-import { listUrls } from "../directory/directory.ts";
-import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
-import { buildNetworkFile, buildWebConfig, loadWeb, requireUrls, type WebOptions } from "./file.ts";
+import { buildNetworkFile, buildWebConfig, loadWeb, requireUrls } from "./file.ts";
+import type { WebOptions } from "./options.ts";
 
 export type ExportOptions = WebOptions & { readonly web?: boolean; readonly site?: string };
 
@@ -18,10 +17,7 @@ export async function exportNetwork(context: Context, options: ExportOptions): P
     );
   }
 
-  const { network } = context.network();
-  const directory = findDirectory(context);
-  const domains = directory && listUrls(directory, "dataProviderUrl", network.relays);
-  const file = isWeb ? await buildWebConfig(context, options, domains) : buildNetworkFile(network, publicRpc);
+  const file = isWeb ? await buildWebConfig(context, options) : buildNetworkFile(context.network().network, publicRpc);
   if (site === undefined) return context.output.result(file, JSON.stringify(file, null, 2).split("\n"));
 
   const { exportSite, parseSiteConfig } = await loadWeb();

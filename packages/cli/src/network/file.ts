@@ -1,10 +1,13 @@
 import { FatalError, originSetting, projectIdSetting, urlSetting } from "@quorate/core";
 import { getSharedSettings, type NetworkFile, parseNetworkFile } from "@quorate/sdk";
 import { listNetworkTokens, readToken } from "../chain/token.ts";
+import { listUrls } from "../directory/directory.ts";
+import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import type { Network } from "../state/config.ts";
+import type { WebOptions } from "./options.ts";
 
 /**
  * Reads a network file.
@@ -21,14 +24,6 @@ export function readNetworkFile(path: string): NetworkFile {
 export function buildNetworkFile(network: Network, publicRpc: readonly string[] | undefined): object {
   return { version: 1, ...omitUndefined({ rpc: publicRpc }), ...getSharedSettings(network) };
 }
-
-/** What an operator chooses for the web app. */
-export type WebOptions = {
-  readonly publicRpc?: readonly string[] | undefined;
-  readonly walletconnectProject?: string | undefined;
-  readonly frameAncestor?: readonly string[] | undefined;
-  readonly paymaster?: string | undefined;
-};
 
 /** The most data providers that the web app's configuration can list. */
 const MAX_DOMAINS = 32;
@@ -48,11 +43,7 @@ export async function loadWeb(): Promise<typeof import("@quorate/web")> {
  *
  * @throws FatalError `USAGE_NETWORK` without a public RPC URL or a token, or for an invalid option.
  */
-export async function buildWebConfig(
-  context: Context,
-  options: WebOptions,
-  dataProviders?: readonly string[],
-): Promise<object> {
+export async function buildWebConfig(context: Context, options: WebOptions): Promise<object> {
   const { publicRpc, walletconnectProject: projectId, frameAncestor, paymaster: url } = options;
   const given = [
     ["--walletconnect-project", projectIdSetting, projectId] as const,
@@ -88,6 +79,8 @@ export async function buildWebConfig(
   } = getSharedSettings(network);
   if (url !== undefined)
     context.output.warn("Every visitor can read the paymaster's URL, including any API key in it. Cap its spending.");
+  const directory = findDirectory(context);
+  const dataProviders = directory && listUrls(directory, "dataProviderUrl", network.relays);
   const domains = omitUndefined({ domains: dataProviders?.slice(0, MAX_DOMAINS) });
   const sponsor = url === undefined ? {} : { paymaster: { url } };
   return {

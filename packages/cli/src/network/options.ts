@@ -1,6 +1,14 @@
 // Options that several commands share.
 import type { Command } from "commander";
 
+/** What an operator chooses for the web app. */
+export type WebOptions = {
+  readonly publicRpc?: readonly string[] | undefined;
+  readonly walletconnectProject?: string | undefined;
+  readonly frameAncestor?: readonly string[] | undefined;
+  readonly paymaster?: string | undefined;
+};
+
 export const PUBLIC_RPC = "JSON-RPC URLs to publish. Anyone can see and use them";
 
 export function withChainOptions(command: Command): Command {
