@@ -305,7 +305,9 @@ describe("the tiers", () => {
   it("run every test file of the repository exactly once", () => {
     const run = listSteps().flatMap(({ work }) => (work.kind === "node-test" ? work.files : []));
     const isTest = (file: string): boolean => /\.test\.[cm]?[jt]sx?$/.test(file);
-    assert.deepEqual(run.filter(isTest).sort(), repositoryFiles().filter(isTest));
+    // The acceptance test runs the templates' tests, in the projects that it creates from them.
+    const own = repositoryFiles().filter((file) => !file.startsWith("examples/"));
+    assert.deepEqual(run.filter(isTest).sort(), own.filter(isTest));
   });
 });
 
