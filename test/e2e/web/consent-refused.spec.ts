@@ -34,7 +34,7 @@ test("a question with the wrong ID details can't be agreed to, and one that is d
   const short = await hrefOf(asker.page, "Link for them");
   await subject.open(short);
   await expect(subject.page.getByRole("button", { name: "I agree" })).toBeVisible();
-  await subject.page.getByRole("button", { name: "No", exact: true }).click();
+  await subject.page.getByRole("button", { name: "Decline", exact: true }).click();
   await expect(subject.page.getByText("You said no.")).toBeVisible();
   expect(await leftFor(market, short.slice("#/consent/".length))).toStrictEqual(["request"]);
   await expect(asker.page.getByRole("button", { name: PAY })).toHaveCount(0);

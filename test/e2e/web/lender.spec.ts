@@ -73,7 +73,7 @@ test("one applicant gets a no, and another declines", async ({ visit, market }) 
   await expectScreen(page, "no", /^No: /);
 
   await apply(page, lender, testPeople.declines);
-  await press(page, "No");
+  await press(page, "Decline");
   await expectScreen(page, "decline", "Nothing was signed or sent.");
   const unaware = await page.request.post(`${lender.url}/decision`);
   expect((await unaware.json()).status).toBe("pending");

@@ -163,7 +163,7 @@ function Request({
           label="Show me"
           words="Open your record to see what the answer would be. You aren't agreeing to anything yet, and nothing is sent."
           wallet="Connect the wallet that your records are linked to."
-          actions={<Button onPress={() => setDeclined(true)}>No</Button>}
+          actions={<Button onPress={() => setDeclined(true)}>Decline</Button>}
         >
           {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}
         </Unlock>

@@ -142,7 +142,7 @@ export function Review({
             I agree
           </Button>
           <Button isDisabled={consenting.isPending} onPress={onDecline}>
-            No
+            Decline
           </Button>
           {consenting.isPending ? <Wait>Signing</Wait> : undefined}
         </div>
