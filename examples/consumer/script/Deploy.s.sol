@@ -8,6 +8,7 @@ import {Primes} from "../contracts/Primes.sol";
 interface Vm {
     function broadcast() external;
     function writeJson(string calldata value, string calldata path, string calldata key) external;
+    function isContext(uint8 context) external view returns (bool);
     function readFile(string calldata path) external view returns (string memory);
     function parseJsonAddress(string calldata json, string calldata key) external pure returns (address);
     function parseJsonAddressArray(string calldata json, string calldata key) external pure returns (address[] memory);
@@ -19,6 +20,8 @@ interface Vm {
 /// @title Deploys with Foundry
 contract Deploy {
     Vm private constant VM = Vm(address(uint160(uint256(keccak256("hevm cheat code")))));
+    /// @dev `ForgeContext.ScriptDryRun`
+    uint8 private constant DRY_RUN = 5;
 
     function run() external returns (Primes primes) {
         string memory json = VM.readFile("deployment.json");
@@ -33,6 +36,7 @@ contract Deploy {
             VM.parseJsonAddress(json, ".funder")
         );
 
+        if (VM.isContext(DRY_RUN)) return primes;
         VM.writeJson(VM.toString(address(primes)), "deployment.json", ".address");
     }
 }

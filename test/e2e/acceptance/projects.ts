@@ -115,6 +115,8 @@ export async function runConsumer(user: User, rpc: string): Promise<void> {
 
   assert.match(await run('"$FORGE" test'), /3 passed; 0 failed/);
   await run(`"$FORGE" script script/Deploy.s.sol --broadcast --rpc-url ${rpc} --private-key ${key}`);
+  // A dry run leaves the address alone, or the order below would fail.
+  await run(`"$FORGE" script script/Deploy.s.sol --rpc-url ${rpc} --private-key ${key}`);
   const { address } = JSON.parse(await run("cat deployment.json"));
   assert.doesNotMatch(printed, new RegExp(address, "i"));
   assert.match(await run("npm run order -- 100"), /^There are 25 primes below 100\.$/m);
