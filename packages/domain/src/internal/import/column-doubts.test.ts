@@ -49,7 +49,7 @@ function withColumn(name: string, cells: readonly string[]): string {
 
 it("asks about last days however they were saved", () => {
   const typed = ["March 2025", "3/2025", "2025年3月31日", "gone 31.03.2025"];
-  const exported = ["45747", "3/31/25 0:00", "31032025", "1743379200000", "/Date(1743379200000)/"];
+  const exported = ["45747", "3/31/25 0:00", "31032025", "202503", "1743379200000", "/Date(1743379200000)/"];
   for (const day of [...typed, ...exported])
     assert.equal(read(withColumn("Out", ["", "", day])), "Out: last-day?", day);
 

@@ -133,6 +133,7 @@ function completeDate(text: string, today: number): string {
     )
     .replace(/^(\d{4})[年년] ?(\d\d?)[月월] ?(\d\d?)[日일]$/, "$3.$2.$1")
     .replace(/^(\d\d)(\d\d)(20\d\d)$/, "$1/$2/$3")
+    .replace(/^(20\d\d)(0[1-9]|1[0-2])$/, "$1-$2")
     .replace(/^(\d{4})[-/](\d\d)$/, "$1-$2-01")
     .replace(/^(\d\d?)[./](\d{4})$/, "1.$1.$2")
     .replace(/^(\p{L}{3,})\.?[- ](\d{4})$/u, "1 $1 $2");
