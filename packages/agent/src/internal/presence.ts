@@ -48,6 +48,7 @@ export async function publishPresence(
   signal: AbortSignal,
 ): Promise<void> {
   const { relays, logger, signer, domain, clock } = input;
+  let misses = 0;
   while (!signal.aborted) {
     let waitMs = HEARTBEAT_MS;
     try {
@@ -55,9 +56,13 @@ export async function publishPresence(
       await relays.putProfile(await resolveProfile(input, now), { signal });
       const expiry = now + Math.ceil((3 * HEARTBEAT_MS) / 1000);
       const draft = { provider: input.config.provider, createdAt: now, expiry };
-      await relays.putPresence(await signPresence(draft, signer, domain), { signal });
+      const { failed } = await relays.putPresence(await signPresence(draft, signer, domain), { signal });
       const terms = getPublicTerms(input.policy, input.engines, input.prices.gasPrice);
       await relays.putTerms?.(await signTerms({ ...draft, terms }, signer, domain), { signal });
+
+      // A relay that was still starting shouldn't have to wait for the next heartbeat.
+      misses = failed.length === 0 ? 0 : misses + 1;
+      if (misses > 0) waitMs = Math.min(RETRY_MS * 2 ** (misses - 1), HEARTBEAT_MS);
     } catch (error) {
       if (signal.aborted) return;
       logger.warn("presence_not_shown", { error });
