@@ -56,7 +56,11 @@ export async function checkNetwork(typed: Context, options: CheckOptions): Promi
   const verdict = options.job ? "The market works" : "The market looks ready for jobs";
   output.result({ findings }, [
     warnings === 0 ? `${verdict}.` : `${verdict}, with ${warnings === 1 ? "1 warning" : `${warnings} warnings`} above.`,
-    ...(options.job ? [] : [`To pay for a small one: ${context.next("network check --job")}`]),
+    ...(options.job
+      ? []
+      : [
+          `A stopped agent stays listed for 30 minutes. To be sure, pay for a small job: ${context.next("network check --job")}`,
+        ]),
   ]);
 }
 
