@@ -42,7 +42,8 @@ type Folder = Partial<Pick<Step, "tier" | "after">> & { readonly isolation?: "pr
  * `folder/name` makes `name.test.ts` a separate step, which runs beside the rest of its folder.
  */
 const FOLDERS: Readonly<Record<string, Folder>> = {
-  "e2e smoke": { tier: "quick" },
+  // A check's link leads to the web app, which `npm start` builds too.
+  "e2e smoke": { tier: "quick", after: ["web build"] },
   "e2e launch": { after: ["packed"] },
   "e2e presets": { after: ["packed"] },
   "e2e acceptance": { after: ["packed"] },
@@ -62,7 +63,7 @@ const FOLDERS: Readonly<Record<string, Folder>> = {
   "integration sdk/run-batch": { tier: "quick" },
   "integration circuits": { after: ["keys"] },
   "e2e chaos": {},
-  "e2e queries": {},
+  "e2e queries": { after: ["web build"] },
   "integration attacks": { after: ["compile"] },
   "integration contracts": { after: ["compile"] },
   "integration queries": { after: ["compile"] },
@@ -129,7 +130,7 @@ export function listSteps(): readonly Step[] {
     { name: "compile", tier: "check", work: commands(tool("the contracts compile", "hardhat build --quiet")) },
     {
       name: "web build",
-      tier: "full",
+      tier: "quick",
       work: commands(script("no page of the web app is above its size limit", "scripts/web.ts --sizes")),
     },
     ...listBrowserSteps(),
