@@ -111,7 +111,7 @@ export async function check(
   if (isCompiled && compileVerifier === undefined) {
     throw ceremonyError(
       "An earlier version closed this ceremony, so checking its verifiers needs the Solidity compiler. " +
-        `In a clone, run: node circuits/ceremony.ts check ${shellWord(folder)}`,
+        'Check it in a clone, as the upgrade notes say under "Proving keys".',
     );
   }
 
