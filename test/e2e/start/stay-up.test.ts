@@ -1,23 +1,13 @@
 // Lifecycle of the local market, run by a CLI installed from git: its processes always exit with it.
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { promisify } from "node:util";
 import { until } from "@quorate/testkit";
-import { root } from "../../../scripts/lib/workspace.ts";
 import { readTutorial, type Tutorial } from "../support/examples.ts";
 import { freePorts } from "../support/free-ports.ts";
 import { installCommandFromGit } from "../support/installed.ts";
@@ -63,23 +53,12 @@ function listProcesses(path: string): number[] {
 
 /** Runs a tutorial on the market of these tests. Returns what it prints. */
 async function runTutorial(name: Tutorial): Promise<string> {
-  // Hardhat would download its compiler.
-  const compiler = JSON.stringify({ version: "0.8.37", path: join(root, "node_modules/solc/soljson.js") });
-  const script = readTutorial(name).replace(/solidity: "[\d.]+"/, `solidity: ${compiler}`);
+  const script = readTutorial(name);
   const env = { ...process.env, PATH: [dirname(cli), dirname(process.execPath), process.env.PATH].join(delimiter) };
   return (await promisify(execFile)("bash", ["-e", "-c", script], { cwd: folder, env, timeout: 240_000 })).stdout;
 }
 
-/** Stands in for the `npm install` of the guide to orders. */
-function createHardhatProject(): void {
-  writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
-  mkdirSync(join(folder, "node_modules", ".bin"), { recursive: true });
-  for (const name of ["hardhat", "@nomicfoundation", "ethers", ".bin/hardhat"])
-    symlinkSync(join(root, "node_modules", name), join(folder, "node_modules", name));
-  symlinkSync(join(folder, "global/lib/node_modules/quorate"), join(folder, "node_modules", "quorate"));
-}
-
-test("a killed market leaves no process behind; the next one starts clean, runs the guide to orders, refuses a second market, and ends on Ctrl-C", async () => {
+test("a killed market leaves no process behind; the next one starts clean, tries an order's program, refuses a second market, and ends on Ctrl-C", async () => {
   const killed = start("--port", String(await freePorts(6)));
   await until(() => /starting the requester/.test(killed.text()), { timeoutMs: 240_000 });
   killed.child.kill("SIGKILL");
@@ -94,8 +73,9 @@ test("a killed market leaves no process behind; the next one starts clean, runs 
   assert.match(await (await fetch(web)).text(), /<script type="module"/);
   assert.ok(listProcesses(market).length >= 8, "relays, organizations and requester are processes of their own");
 
-  createHardhatProject();
-  assert.match(await runTutorial("orders"), /^\["25"\]$.*^done 664579n$/ms);
+  // The acceptance test runs the rest of the guide, in a whole consumer project.
+  copyFileSync(join(folder, "global/lib/node_modules/quorate/examples/consumer/primes.py"), join(folder, "primes.py"));
+  assert.match(await runTutorial("orders"), /^\["25"\]$/m);
 
   const second = start("--port", String(await freePorts(6)));
   assert.equal(await second.exit, 3, second.text());
