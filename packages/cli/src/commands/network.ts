@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import type { Command } from "commander";
 import { action, lazyAction } from "../framework/action.ts";
-import { type Context, createContext } from "../framework/context.ts";
+import { type Context, reloadContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import type { ExportOptions } from "../network/export.ts";
 import { PUBLIC_RPC, withChainOptions, withWebOptions } from "../network/options.ts";
@@ -178,7 +178,7 @@ export function networkCommand(command: Command): void {
 
 /** The command's context, switched to the given network. */
 function switchNetwork(context: Context, network: string | undefined): Context {
-  return createContext({ ...context.options, ...omitUndefined({ network }) }, context.output, context.signal);
+  return reloadContext(context, omitUndefined({ network }));
 }
 
 function withChain(command: Command): Command {

@@ -9,7 +9,7 @@ import { addStatements, fetchDirectory, syncDirectory } from "../directory/sync.
 import { type Context, reloadContext } from "../framework/context.ts";
 import { confirm } from "../job/panel.ts";
 import { describeKeys } from "../network/ceremony.ts";
-import { canAsk, getChainName } from "../network/plan.ts";
+import { canAsk, getChainName, splitUrls } from "../network/plan.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";
 import { ask } from "../server/guided-setup.ts";
 import { requireOwnStateFolder } from "./own-folder.ts";
@@ -68,7 +68,7 @@ async function addMarket(
   if (saved !== undefined) await confirmChange(reloadContext(typed, { network: name }), deployment, options);
 
   const question = `Your own RPC URLs for ${getChainName(file)}, ideally two or three`;
-  const rpc = options.rpc ?? saved?.rpc ?? (await ask(typed, question, "--rpc")).split(/,?\s+|,(?=http)/);
+  const rpc = options.rpc ?? saved?.rpc ?? splitUrls(await ask(typed, question, "--rpc"));
   const relays = [...new Set([...(saved?.relays ?? []), server])];
   await addNetwork(typed, name, { file: server, content: { ...file, relays }, rpc, agreement: options.agreement });
 

@@ -68,7 +68,6 @@ export async function makePlan(
       }
     }
   }
-  const words = (text: string): string[] => text.split(/,?\s+|,(?=http)/);
   requireUrls(options.publicRpc, "--public-rpc");
   const usage = "quorate network deploy NAME --rpc URL --relay URL --yes";
   const name = await take(
@@ -84,7 +83,7 @@ export async function makePlan(
     (options.rpc ?? known?.rpc)?.join(" "),
     ["URL of a node of the chain", "--rpc"],
     async (text) => {
-      const network = await describeNetwork(context, name, { ...first, rpc: words(text) });
+      const network = await describeNetwork(context, name, { ...first, rpc: splitUrls(text) });
       await requireSupportedChain(on(network));
       return network;
     },
@@ -125,12 +124,15 @@ export async function makePlan(
     network.relays.join(" ") || undefined,
     ["URL where others will reach the relay", "--relay", relayPort && `http://127.0.0.1:${relayPort}`],
     (text) => {
-      requireUrls(words(text), "The relay");
-      return words(text);
+      requireUrls(splitUrls(text), "The relay");
+      return splitUrls(text);
     },
   );
   return { name, draft: { ...network, relays }, symbols, ceremony, testToken, relayPort };
 }
+
+/** Splits a typed list of URLs. A comma inside a URL stays. */
+export const splitUrls = (text: string): string[] => text.split(/,?\s+|,(?=http)/);
 
 /** Whether the user can be prompted. */
 export const canAsk = ({ output }: Context): boolean => process.stdin.isTTY && !output.json;
