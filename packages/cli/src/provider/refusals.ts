@@ -1,12 +1,13 @@
 import type { Refusals } from "@quorate/agent";
 import { formatDuration } from "../input/units.ts";
+import { AGENT_TIMEOUT_MS } from "../server/running.ts";
 
 const MAX_SHOWN = 5;
 
 /** Asks a running agent for its refusals. Undefined if it doesn't answer, or is from an earlier release. */
 export async function readRefusals(healthUrl: string): Promise<Refusals | undefined> {
   try {
-    const response = await fetch(`${healthUrl}/refusals`, { signal: AbortSignal.timeout(6_000) });
+    const response = await fetch(`${healthUrl}/refusals`, { signal: AbortSignal.timeout(AGENT_TIMEOUT_MS) });
     return response.ok ? ((await response.json()) as Refusals) : undefined;
   } catch {
     return undefined;

@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { formatGasMoney } from "@quorate/chain";
-import { type Address, pause, RetryableError } from "@quorate/core";
+import type { Address } from "@quorate/core";
 import { getAccount, getAgentReserve, getAuthorization, getStanding } from "@quorate/sdk";
 import { endpointName, loadPolicyFile, type WaitingCall } from "@quorate/service";
 import { readKeyAddress } from "../account/key-files.ts";
+import { withRpcTimeout } from "../chain/rpc-timeout.ts";
 import { chooseToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { formatDuration } from "../input/units.ts";
@@ -16,21 +17,7 @@ import { readKeeperStatus } from "./keeper-status.ts";
 import { describeRefusals, readRefusals } from "./refusals.ts";
 import { findRotationWarning, policyFile, providerFolder, readProvider } from "./settings.ts";
 
-/** How long to wait for an RPC endpoint before showing only local data. */
-const TIMEOUT_MS = 10_000;
-
-/** An RPC call's result, if it arrives in time. */
-export async function withRpcTimeout<T>(asked: Promise<T>): Promise<T | undefined> {
-  const waiting = new AbortController();
-  try {
-    return await Promise.race([asked, pause(TIMEOUT_MS, waiting.signal).then(() => undefined)]);
-  } catch (error) {
-    if (error instanceof RetryableError) return undefined;
-    throw error;
-  } finally {
-    waiting.abort();
-  }
-}
+const DATABASE_TIMEOUT_MS = 10_000;
 
 /** `provider status`: what this machine and the chain know about the provider. */
 export async function status(context: Context, options: { token?: string }): Promise<void> {
@@ -116,7 +103,7 @@ async function readMachines(home: string, isWaiting: boolean) {
   const database = link && databaseName(link.url);
   const reach = async (url: string): Promise<string | undefined> => {
     try {
-      await (await connectPostgres(url, { connectionTimeoutMillis: TIMEOUT_MS })).end();
+      await (await connectPostgres(url, { connectionTimeoutMillis: DATABASE_TIMEOUT_MS })).end();
       return undefined;
     } catch (error) {
       return databaseError(url, error).message;

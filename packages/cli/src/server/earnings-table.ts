@@ -1,9 +1,9 @@
 import type { Address } from "@quorate/core";
 import { writeForSpreadsheets } from "@quorate/tables";
 import { formatEther, formatUnits } from "viem";
+import { withRpcTimeout } from "../chain/rpc-timeout.ts";
 import { readToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
-import { withRpcTimeout } from "../provider/status.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { getCoinSymbol } from "./coin-rate.ts";
 import { type GasToken, getNetEarnings, type Week } from "./net-earnings.ts";

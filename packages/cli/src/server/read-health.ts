@@ -1,13 +1,13 @@
 import { pause } from "@quorate/core";
 import type { Context } from "../framework/context.ts";
+import { AGENT_TIMEOUT_MS } from "./running.ts";
 
 type Check = { readonly ok: boolean; readonly detail?: string; readonly warnings?: readonly string[] };
 
 /** Reads a running agent's health report. It starts with "ready" if all checks pass. */
 export async function readHealth(url: string): Promise<string> {
   try {
-    // Each check may take 5 s, and does if an RPC endpoint is down.
-    const response = await fetch(`${url}/ready`, { signal: AbortSignal.timeout(6_000) });
+    const response = await fetch(`${url}/ready`, { signal: AbortSignal.timeout(AGENT_TIMEOUT_MS) });
     const { checks } = (await response.json()) as { checks: Record<string, Check> };
     const lines = Object.entries(checks).flatMap(([name, { ok, detail = "failed", warnings = [] }]) => [
       ...(ok ? [] : [`${name}: ${detail}`]),

@@ -17,6 +17,9 @@ const runningSchema = z.object({
   agentKey: z.string().optional(),
 });
 
+/** How long an agent's health server may take. A check takes 5 s if an endpoint is down, and jobs can fill every core. */
+export const AGENT_TIMEOUT_MS = 30_000;
+
 function runFile(folder: string): string {
   return join(folder, "run.json");
 }
@@ -32,7 +35,9 @@ export async function findAgent(folder: string): Promise<Partial<RunningAgent> |
   if (running !== undefined || !existsSync(containerFile(folder))) return running;
 
   const healthUrl = `http://127.0.0.1:${Number(readFileSync(containerFile(folder), "utf8"))}`;
-  const response = await fetch(`${healthUrl}/health`, { signal: AbortSignal.timeout(10_000) }).catch(() => undefined);
+  const response = await fetch(`${healthUrl}/health`, { signal: AbortSignal.timeout(AGENT_TIMEOUT_MS) }).catch(
+    () => undefined,
+  );
   return response?.ok ? { healthUrl } : undefined;
 }
 
