@@ -35,8 +35,8 @@ test("accepts only real calendar dates", async () => {
 
 test("parses sizes in bytes, k, M and G", () => {
   assert.deepEqual(
-    ["1", "2k", "3M", "1G", "1.5M"].map((text) => parseSize(text, "--memory", 2 ** 32)),
-    [1, 2_048, 3_145_728, 1_073_741_824, 1_572_864],
+    ["1", "2k", "3M", "1G", "1.5M", "1.2G"].map((text) => parseSize(text, "--memory", 2 ** 32)),
+    [1, 2_048, 3_145_728, 1_073_741_824, 1_572_864, 1_288_490_188],
   );
 });
 

@@ -13,13 +13,14 @@ export function parseDuration(text: string, what: string): number {
   const refuse = (why: string): never => {
     throw new FatalError("USAGE_DURATION", `${what} can't be taken as a duration: "${text}" ${why}`);
   };
-  const seconds = parseMeasure(text, { s: 1, m: 60, h: 3_600, d: 86_400 }, refuse);
+  const { whole: seconds, isExact } = parseMeasure(text, { s: 1, m: 60, h: 3_600, d: 86_400 }, refuse) ?? {};
   if (seconds === undefined) return refuse("isn't a number with s, m, h or d. For example, write 30m.");
+  if (!isExact) return refuse("isn't a whole number of seconds. Round it.");
   return seconds > MAX_DURATION_S ? refuse("is longer than ten years. Shorten it.") : seconds;
 }
 
 /**
- * Parses a size such as `512k`, `64M` or `1.5G` into bytes. No unit means bytes.
+ * Parses a size such as `512k`, `64M` or `1.5G` into bytes, rounded down. No unit means bytes.
  *
  * @throws FatalError `USAGE_SIZE`
  */
@@ -27,18 +28,21 @@ export function parseSize(text: string, what: string, max: number): number {
   const refuse = (why: string): never => {
     throw new FatalError("USAGE_SIZE", `${what} can't be taken as a size: "${text}" ${why}`);
   };
-  const bytes = parseMeasure(text, { "": 1, k: 1024, K: 1024, M: 1024 ** 2, G: 1024 ** 3 }, refuse);
-  if (bytes === undefined) return refuse("isn't a number of bytes, or one with k, M or G. For example, write 64M.");
+  const units = { "": 1, k: 1024, K: 1024, M: 1024 ** 2, G: 1024 ** 3 };
+  const { whole: bytes, isExact } = parseMeasure(text, units, refuse) ?? {};
+  const isPartOfByte = !isExact && !/[kKMG]/.test(text);
+  if (bytes === undefined || isPartOfByte)
+    return refuse("isn't a number of bytes, or one with k, M or G. For example, write 64M.");
   if (bytes >= 1 && bytes <= max) return bytes;
   return refuse(`is not between 1 byte and ${max / 1024 ** 2}M. Choose a size in that range.`);
 }
 
-/** Parses a number with a unit into the smallest unit. Undefined for an unknown unit or a fractional result. */
+/** Parses a number with a unit into the smallest unit. Undefined for an unknown unit or a negative number. */
 function parseMeasure(
   text: string,
   units: Readonly<Record<string, number>>,
   refuse: (why: string) => never,
-): number | undefined {
+): { readonly whole: number; readonly isExact: boolean } | undefined {
   const { readings, unit } = numberReadings(text);
   const factor = Object.hasOwn(units, unit) ? units[unit] : undefined;
   if (factor === undefined || readings.length === 0) return undefined;
@@ -49,7 +53,7 @@ function parseMeasure(
   const [whole, fraction = ""] = value.split(".");
   const scale = 10n ** BigInt(fraction.length);
   const scaled = BigInt(`${whole}${fraction}`) * BigInt(factor);
-  return scaled >= 0n && scaled % scale === 0n ? Number(scaled / scale) : undefined;
+  return scaled < 0n ? undefined : { whole: Number(scaled / scale), isExact: scaled % scale === 0n };
 }
 
 /** Formats whole seconds in a form that {@link parseDuration} accepts. */
