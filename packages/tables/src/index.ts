@@ -17,6 +17,7 @@ export { type OpenText, openText } from "./internal/text.ts";
 export { LEFT_OUT_REASONS } from "./left-out.ts";
 export { inspectTable, type OpenTable, openTable } from "./open-table.ts";
 export {
+  canChooseColumn,
   expectTable,
   neededColumns,
   type PreparedTable,

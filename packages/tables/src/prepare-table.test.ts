@@ -64,6 +64,41 @@ describe("unambiguous input needs no question", () => {
       "group,amount|13.05.2026,1|2026-05-13,2|",
       "group,amount|2026-05-13,1|2026-05-13,2|",
     ],
+    "a grid of numbered designs": [
+      "stv",
+      "Time,Rank the designs [Design 1],Rank the designs [Design 2],Rank the designs [Design 3]|9:01,2,3,1|9:02,3,2,1|",
+      "1,2,3|Design 3,Design 1,Design 2|Design 3,Design 2,Design 1|",
+    ],
+    "a grid with ranks in words": ["stv", "Ada,Bela,id|2nd choice,1st choice,1|First,,2|", "1,2|Bela,Ada|Ada,|"],
+    "a grid with a skipped rank": [
+      "stv",
+      "Rank them - Ada,Rank them - Bela,Rank them - Dev|3,,1|1,2,3|",
+      "1,2,3|Dev,Ada,|Ada,Bela,Dev|",
+    ],
+    "a grid with a count": ["stv", "Count,Rank [Ada],Rank [Bela]|14,2,1|2,1,2|", "1,2,ballots|Bela,Ada,14|Ada,Bela,2|"],
+    "numbered candidates under ranks": ["stv", "Vote [1st],Vote [2nd]|2,1|2,1|", "1,2|2,1|2,1|"],
+    "ballots beside a grid of ratings": ["stv", "Choice 1,Rate [Food],Rate [Room]|Ada,1st,2nd|", "1|Ada|"],
+    "first and last names": [
+      "draw",
+      "Order,First Name,Last Name,Email|7,Ada,Lund,l@a.org|7,Ben,Lund,l@a.org|8,Dev,,d@a.org|",
+      "name|Ada Lund|Ben Lund|Dev|",
+    ],
+    "names beside departments": ["draw", "Team,Full Name,Nr|IT,Ada,1|IT,Ben,2|Sales,Dev,3|", "name|Ada|Ben|Dev|"],
+    "a word above full names": ["draw", "Student|Ada Lund|Ben Roth|", "name|Ada Lund|Ben Roth|"],
+    "numbers without a heading": ["statistics", "71|88|93|", "value|71|88|93|"],
+    "ages as the only numbers": ["statistics", "Name,Age|Ada,34|Ben,51|", "value|34|51|"],
+    "numbers beside IDs": ["statistics", "ID,Salary|17,52000|4,61000|", "value|52000|61000|"],
+    "amounts by year": ["totals", "Year,Revenue|2024,455|2025,520|", "group,amount|2024,455|2025,520|"],
+    "dollars in thousands": ["totals", 'group,amount|N,"$1,200"|S,"$3,450"|', "group,amount|N,1200|S,3450|"],
+    "euros in thousands": ["totals", "group;amount|N;1.200 €|S;980 €|", "group,amount|N,1200|S,980|"],
+    "tokens valued in dollars": ["statistics", "Token,ValueUSD|ETH,5|USDC,7|", "value|5|7|"],
+    exponents: ["statistics", "value|1.5|1e-05|-2.50E+3|1.25e+1|", "value|1.5|0.00001|-2500|12.5|"],
+    "exponents with decimal commas": ["totals", "group;amount|A;1,5E-03|B;2,5|", "group,amount|A,0.0015|B,2.5|"],
+    "a small payout with an exponent": [
+      "reward-root",
+      `account,amount|${A},1.234567890123e-05|`,
+      `account,amount|${A},0.00001234567890123|`,
+    ],
     "an open number in a column that isn't used": ["draw", "Schüler;Punkte|Mia;1.250|", "name|Mia|"],
   };
   for (const [title, [program, file, sent]] of Object.entries(cases))
@@ -87,6 +122,9 @@ describe("a file that needs no change is sent byte for byte", () => {
     "with a usual group whose amount is a sum": ["totals", "group,amount|Ada,10|Bela,25|Dev,7|Ada,42|Bela,3|"],
     "with a last person called Max": ["totals", "group,amount|Ada,10|Bela,25|Dev,7|Max,12|"],
     "with one currency, and signs beside their words": ["totals", "group,amount,in,as|Ada,5,EUR,H|Ada,-2,EUR,S|"],
+    "with codes that aren't tokens": ["totals", "group,amount,team,Contract|Ada,5,HR,Full|Ben,2,ALL,Part|"],
+    "with shares of several companies": ["totals", "group,amount,Symbol|Tech,5,AAPL|Tech,2,MSFT|"],
+    "with numbered candidates": ["stv", "ballots,1,2|4,2,1|3,1,2|"],
     "with a company called Total Energies": ["totals", "group,amount|Shell,10|Total Energies,7|BP,4|"],
   };
   for (const [title, [program, file]] of Object.entries(cases)) {
@@ -232,7 +270,52 @@ describe("a doubt names the option that decides, and that option gives the right
       "group,amount|Ada,5|",
     ],
     "numbers that aren't": ["totals", "group,shoe|Ada,38|", ["--column 'amount='"], "group,shoe|Ada,38|"],
-    "a count of ballots": ["stv", "count,1,2|4,Ada,Bela|", ["--column 'ballots=count'"], "1,2,ballots|Ada,Bela,4|"],
+    "numbers beside ballots": ["stv", "n,1,2|4,Ada,Bela|", ["--column 'ballots=n'"], "1,2,ballots|Ada,Bela,4|"],
+    "numbers that are ranks": [
+      "stv",
+      "Ada,Bela,Dev|1,2,3|3,1,2|",
+      ["--column '1=ranked 1'"],
+      "1,2,3|Ada,Bela,Dev|Bela,Dev,Ada|",
+    ],
+    "numbers that are candidates": [
+      "stv",
+      "Rank them [Position 1],Rank them [Position 2]|2,1|2,1|",
+      ["--column '1=Rank them [Position 1]'"],
+      "1,2|2,1|2,1|",
+    ],
+    "points that may be ranks": [
+      "stv",
+      "Your points [Ada],Your points [Bela]|2,1|",
+      ["--column '1=ranked 1'"],
+      "1,2|Bela,Ada|",
+    ],
+    "numbered columns of ranks": [
+      "stv",
+      "Rank design 1,Rank design 2|2,1|",
+      ["--column '1=ranked 1'"],
+      "1,2|Rank design 2,Rank design 1|",
+    ],
+    "ages beside salaries": ["statistics", "Age,Salary|31,52000|45,61000|", ["--column value=Age"], "value|31|45|"],
+    "sales of last year": [
+      "statistics",
+      "Sales last year,Costs|410,300|455,320|520,333|",
+      ["--column value=Costs"],
+      "value|300|320|333|",
+    ],
+    "a year above numbers": ["statistics", "2026|7100|8800|", ["--header 1"], "value|7100|8800|"],
+    "a guest twice, beside comments": [
+      "draw",
+      "Guest,Notes,nr|Ada,Late,5|Ben,Vegan,3|Dev,Early,9|Ada,Driver,4|",
+      ["--column name=Guest"],
+      "name|Ada|Ben|Dev|Ada|",
+    ],
+    "days that may be a chart's bars": [
+      "chart",
+      "Day,Weather,Visitors|2026-05-01,Sun,5|2026-05-02,Sun,7|",
+      ["--column name=Day"],
+      "name,amount|2026-05-01,5|2026-05-02,7|",
+    ],
+    "fuel prices": ["statistics", "who;value|A;1,659 €|B;2 €|", ["--decimal ,"], "value|01.659|2|"],
     "two columns of one name": ["draw", "name,name|Ada,Lund|", ["--column 'name=name (2)'"], "name|Lund|"],
     "ranks with odd names": [
       "stv",
@@ -314,6 +397,20 @@ it("naming the first choice doesn't drop the others", async () => {
     assert.equal(sentBy(await prepare("stv", file, { columns })), "1,2,3|Ada,Bela,Dev|");
 });
 
+it("columns are joined on request, and the report names each", async () => {
+  const file = "Vorname;Name;amount|Ada;Lund;5|Ben;Lund;7|";
+  const prepared = await prepare("chart", file, { columns: { name: "Vorname+Name" } });
+  assert.equal(sentBy(prepared), "name,amount|Ada Lund,5|Ben Lund,7|");
+  assert.match(describeReport(prepared.input?.report ?? assert.fail()), /"Vorname" read as "name", heading/);
+});
+
+it("a grid's choice of columns can be passed back", async () => {
+  const file = "Rank [Ada],Rank [Bela]|2,1|";
+  const { choice, input } = await prepare("stv", file);
+  assert.match(describeReport(input?.report ?? assert.fail()), /"Rank \[Ada\]" read as "ranks of Ada"/);
+  assert.equal(sentBy(await prepare("stv", file, { columns: choice })), "1,2|Bela,Ada|");
+});
+
 it("the setting decimal=comma decides the table, and the copy has decimal commas too", async () => {
   const prepared = await prepare("totals", "Sales||group;amount|A;1,250|B;1.250|", { settings: { decimal: "comma" } });
   assert.equal(sentBy(prepared), 'group,amount|A,"1,250"|B,1250|');
@@ -335,8 +432,14 @@ it("input that no option can fix is rejected with its cause", async () => {
     ["draw", "name|Ada|Ben|Dev|", /line 3 should be skipped, but it looks like any other row/, { skipLines: [3] }],
     ["totals", "group,amount|Ada,1|Bela;2|Dev,3|", /line 3 has 1 cell/],
     ["totals", "group,amount|Ada,5%|Bela,0.07|", /has percentages, but line 3 has none/],
-    ["stv", "Ada,Bela,Dev|1,2,3|2,1,3|", /names of the candidates in order of choice/],
-    ["stv", "Rank [Ada],Rank [Bela],id|1st,2nd,1|2nd,1st,2|", /names of the candidates in order of choice/],
+    ["stv", "Ada,Bela,Dev|10,25,70|20,15,30|", /names of the candidates in order of choice/],
+    ["stv", "Rank [Ada],Rank [Bela]|1st,2nd|1st,1st|", /line 3 gives rank 1 to two candidates/],
+    ["stv", "Rank [Ada],Rank [Bela]|1,2|2,1|1,x|", /line 4 has no rank in the column "Rank \[Bela\]"/],
+    ["stv", "Chair [Ada],Chair [Bela],Clerk [Dev],Clerk [Emi]|1st,2nd,2nd,1st|", /ranks for "Chair" and "Clerk"/],
+    ["totals", "group,amount,in|Ada,1500.5,USDC|Ada,2,ETH|", /different currencies in the column "in"/],
+    ["totals", "group,amount,TokenSymbol|Ada,5,PEPE|Ben,2,Cake|", /different currencies in the column "TokenSymbol"/],
+    ["reward-root", `token_address,account,amount|${A},${C},5|${B},${A},2|`, /different currencies/],
+    ["reward-root", `account,amount|${A},1.23457E+18|`, /line 2 has an exponent in the column "amount"/],
     ["stv", "voter,rank,candidate|Emi,1,Ada|Emi,2,Bela|", /names of the candidates in order of choice/],
     ["totals", "group,amount|Ada,$5|Bela,€7|", /lines 2 and 3 have different units/],
     ["totals", "group,amount,in|Ada,5,USD|Bela,7,EUR|", /lines 2 and 3 have different currencies in the column "in"/],
@@ -345,7 +448,7 @@ it("input that no option can fix is rejected with its cause", async () => {
     [
       "chart",
       "Vorname;Name;amount|Ada;Lund;5|Ben;Lund;7|",
-      /lines 2 and 3 have the same "Name" but differ in "Vorname"/,
+      /lines 2 and 3 have the same "Name" but differ in "Vorname"; choose the column "Vorname\+Name"/,
     ],
     ["reward-root", `account|${C}|`, /no column for "amount"/],
   ];

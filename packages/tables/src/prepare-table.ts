@@ -1,17 +1,19 @@
-import { FatalError, utf8 } from "@quorate/core";
+import { FatalError } from "@quorate/core";
 import { type ProgramColumn, type ProgramDescription, totalLineAsData } from "@quorate/programs";
 import type { Answers } from "./answers.ts";
 import { type ColumnChoice, sentColumns } from "./columns.ts";
 import { chooseColumns, wantedShape } from "./internal/choose-columns.ts";
-import { type Numbers, readsAs, splitsAlike, writeFor } from "./internal/plain-csv.ts";
-import { requireComparable } from "./internal/require-comparable.ts";
+import type { Derived } from "./internal/derived-columns.ts";
+import { joinNames, parseJoined } from "./internal/full-names.ts";
+import { readsAlike, readValues, type Values, writeCopy } from "./internal/program-values.ts";
+import { isRankedColumn, readGrid } from "./internal/ranking-grid.ts";
+import type { UsedColumn } from "./internal/require-comparable.ts";
 import { TableProblem } from "./internal/split-csv.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
-import { type Cells, interpretCells } from "./read-table.ts";
+import type { Cells } from "./read-table.ts";
 import { createReport, type TableReport } from "./report.ts";
-import { narrow, requireValues, unusable } from "./select-columns.ts";
+import { requireValues, unusable } from "./select-columns.ts";
 import type { Expected, TableDoubt } from "./types.ts";
-import { writeTable } from "./write-table.ts";
 
 /** The parts of a ready program's description that are needed to read its table. */
 export type TableProgram = Pick<ProgramDescription, "name" | "columns" | "options">;
@@ -64,83 +66,101 @@ export function expectTable({ columns }: TableProgram, settings: Readonly<Record
  * @throws FatalError `TABLE_UNREADABLE`, and `USAGE_PROGRAM` for a choice of columns that don't exist.
  */
 export function prepareTable(cells: Cells, program: TableProgram, options: PrepareOptions = {}): PreparedTable {
-  const { source } = cells;
-  const { name: file, settings = {} } = options;
+  const { source, rows } = cells;
   const early = source.doubts.length > 0 ? source.doubts : source.rowDoubts;
   if (early.length > 0) return { choice: {}, doubts: early };
-  if (cells.rows.length === 0) throw unusable(file, "it has no lines of data");
-  const needed = neededColumns(program, settings);
-  const { choice, doubt } = choose(needed, cells, program, options);
-  if (doubt !== undefined) return { choice, doubts: [doubt] };
-  // A published program that doesn't describe its columns may read others that its settings name.
-  const isDescribed = program.columns.some(({ holds }) => holds !== undefined);
-  const sent = isDescribed ? Object.entries(choice) : sentColumns(cells, choice, Object.values(settings).join("\n"));
-  const used = sent.map(([as, column]) => ({ column, as }));
-  const names = used.map(({ column }) => column);
-  requireValues(cells, names, file);
+  if (rows.length === 0) throw unusable(options.name, "it has no lines of data");
 
-  const numbers: Numbers = {
-    hasSetting: program.options.some(({ name }) => name === "decimal"),
-    mark: settings.decimal === "comma" ? "," : settings.decimal === "point" ? "." : undefined,
-  };
-  const isNumber = used.map(({ as }) => needed.some((one) => one.name === as && wantedShape(one) === "number"));
-  // Names stay as they're written, also if they look like numbers. Only days get one spelling, except on the list of a
-  // draw.
-  const isDraw = program.options.some(({ comesLater }) => comesLater !== undefined);
-  const { kinds } = interpretCells(narrow({ ...cells, rows: cells.rows.slice(0, 200) }, names), {}).understood;
-  const isRead = names.map((_, n) => isNumber[n] === true || (!isDraw && kinds[n]?.kind === "date"));
-  const read = names.filter((_, n) => isRead[n]);
-  const table = interpretCells(narrow(cells, read), { decimal: options.decimal ?? numbers.mark, dates: options.dates });
-  if (table.doubts.length > 0) return { choice, doubts: table.doubts };
-
-  const raw = narrow(cells, names).rows.map((row) => row.cells.map((cell) => cell.trim()));
-  const places = names.map((name) => read.indexOf(name));
-  const values = raw.map((row, at) => row.map((cell, n) => table.rows[at]?.[places[n] as number] ?? cell));
   try {
-    requireComparable(
-      cells,
-      names.map((column, n) => ({ column, isNumber: isNumber[n] === true })),
-    );
+    return prepareRows(cells, program, options);
   } catch (error) {
-    throw error instanceof TableProblem ? unusable(file, error.message) : error;
+    throw error instanceof TableProblem ? unusable(options.name, error.message) : error;
   }
-  const empty = cells.rows.filter((_, at) => raw[at]?.every((cell) => cell === "")).map(({ line }) => line);
-  const mayBeEmpty = expectTable(program).shape !== undefined || isNumber.every(Boolean);
-  if (empty.length > 0 && !mayBeEmpty)
-    throw unusable(file, `line ${empty[0]} has nothing in the column "${names[0]}"; fill it in, or delete the line`);
+}
 
-  // Between commas, a program takes 1.125 for a decimal if its column also has 2.5.
-  const asIs = names.map((_, n): Numbers => {
-    const hasPoints = source.known.delimiter === "," && raw.some((row) => /^-?\d+\.(\d\d?|\d{4,})$/.test(row[n] ?? ""));
-    return hasPoints && !raw.some((row) => row[n]?.includes(",")) ? { ...numbers, mark: numbers.mark ?? "." } : numbers;
-  });
-  const isSame =
-    options.alwaysCopy !== true &&
-    empty.length === 0 &&
-    hasOwnNames(cells, needed, choice) &&
-    raw.every((row, at) =>
-      row.every((cell, n) => {
-        const value = values[at]?.[n] as string;
-        return isNumber[n] ? readsAs(cell, value, asIs[n] as Numbers) : cell === value;
-      }),
-    ) &&
-    splitsAlike(cells);
-  const copy = (): Uint8Array => {
-    const rows = values.map((row) => row.map((value, n) => (isNumber[n] ? writeFor(value, numbers) : value)));
-    return utf8(writeTable([used.map(({ as }) => as), ...rows.filter((row) => row.some((cell) => cell !== ""))]));
-  };
-  const report = createReport(cells, table, used);
+/** Whether a column can be chosen: it's one of the table's, or derived from them, as `First Name+Last Name` is. */
+export function canChooseColumn({ columns }: Cells, name: string): boolean {
+  return columns.includes(name) || isRankedColumn(name) || parseJoined(columns, name) !== undefined;
+}
+
+function prepareRows(original: Cells, program: TableProgram, options: PrepareOptions): PreparedTable {
+  const { name: file, settings = {} } = options;
+  const needed = neededColumns(program, settings);
+  const derived = deriveColumns(original, needed, options.columns ?? {});
+  if (derived.doubt !== undefined) return { choice: {}, doubts: [derived.doubt] };
+
+  requireChoices(derived, needed, program, file);
+  const { choice, doubt } = chooseColumns(needed, derived.cells, derived.chosen);
+  if (doubt !== undefined) return { choice, doubts: [doubt] };
+
+  const used = listUsed(derived.cells, program, choice, settings);
+  const sources = [...derived.sources, ...used.filter(({ column }) => original.columns.includes(column))];
+  requireValues(
+    original,
+    sources.map(({ column }) => column),
+    file,
+  );
+
+  const values = readValues(derived.cells, program, used, options, settings.decimal);
+  if (values.table.doubts.length > 0) return { choice, doubts: values.table.doubts };
+
+  const empty = findEmptyLines(derived.cells, program, used, values.raw);
+  const mayBeSent = options.alwaysCopy !== true && empty.length === 0 && derived.sources.length === 0;
+  const isSame = mayBeSent && hasOwnNames(original, needed, choice) && readsAlike(original, used, values);
+  const isCopy = !isSame && used.length > 0;
+
+  const report = createReport(
+    original,
+    values.table,
+    sources.map(({ column, as }) => ({ column, as })),
+  );
   const leftOut = [...report.leftOut, ...empty.map((line) => ({ line, why: LEFT_OUT_REASONS.empty }))];
   return {
     choice,
     doubts: [],
     input: {
-      bytes: isSame || used.length === 0 ? cells.bytes : copy(),
-      isCopy: !isSame && used.length > 0,
-      settings: source.tally.keptLines.length === 0 ? {} : totalLineAsData(program as ProgramDescription),
+      bytes: isCopy ? writeCopy(used, values) : original.bytes,
+      isCopy,
+      settings: original.source.tally.keptLines.length === 0 ? {} : totalLineAsData(program as ProgramDescription),
       report: { ...report, rows: report.rows - empty.length, leftOut: leftOut.sort((a, b) => a.line - b.line) },
     },
   };
+}
+
+function deriveColumns(cells: Cells, needed: readonly ProgramColumn[], chosen: ColumnChoice): Derived {
+  const maxRank = Math.max(0, ...needed.map(({ seriesUpTo = 0 }) => seriesUpTo));
+  const grid = maxRank > 0 ? readGrid(cells, maxRank, chosen) : undefined;
+  return grid ?? joinNames(cells, needed, chosen);
+}
+
+function listUsed(
+  cells: Cells,
+  program: TableProgram,
+  choice: ColumnChoice,
+  settings: Readonly<Record<string, string>>,
+): readonly UsedColumn[] {
+  // A published program that doesn't describe its columns may read others that its settings name.
+  const isDescribed = program.columns.some(({ holds }) => holds !== undefined);
+  const sent = isDescribed ? Object.entries(choice) : sentColumns(cells, choice, Object.values(settings).join("\n"));
+
+  const numbers = neededColumns(program, settings).filter((column) => wantedShape(column) === "number");
+  return sent.map(([as, column]) => ({ column, as, isNumber: numbers.some(({ name }) => name === as) }));
+}
+
+/** @throws TableProblem unless the program allows lines with nothing in its columns. */
+function findEmptyLines(
+  { rows }: Cells,
+  program: TableProgram,
+  used: readonly UsedColumn[],
+  raw: Values["raw"],
+): readonly number[] {
+  const lines = rows.filter((_, at) => raw[at]?.every((cell) => cell === "")).map(({ line }) => line);
+  const mayBeEmpty = expectTable(program).shape !== undefined || used.every(({ isNumber }) => isNumber);
+  if (lines.length === 0 || mayBeEmpty) return lines;
+
+  throw new TableProblem(
+    `line ${lines[0]} has nothing in the column "${used[0]?.column}"; fill it in, or delete the line`,
+  );
 }
 
 /** The columns that a program reads with these settings: a tender reads those that its weights name. */
@@ -159,26 +179,24 @@ export function neededColumns(
   return [...required, ...named.map((name) => ({ name, about: "", holds: "number" as const }))];
 }
 
-function choose(
+/** @throws FatalError `USAGE_PROGRAM` if the program or the table lacks a chosen column. */
+function requireChoices(
+  { cells, chosen }: Derived,
   needed: readonly ProgramColumn[],
-  cells: Cells,
   program: TableProgram,
-  { columns: said = {}, name: file }: PrepareOptions,
-): ReturnType<typeof chooseColumns> {
-  const listed = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(", ");
-  for (const [own, column] of Object.entries(said)) {
+  file = "The table",
+): void {
+  const list = (names: readonly string[]): string => names.map((name) => `"${name}"`).join(", ");
+  for (const [own, column] of Object.entries(chosen)) {
     const wanted = findColumn([...needed, ...program.columns], own);
-    let why: string | undefined;
-    if (wanted === undefined)
-      why = `${program.name} has no column "${own}", only ${listed(needed.map(({ name }) => name))}.`;
-    else if (column === "" ? wanted.isOptional !== true : !cells.columns.includes(column))
-      why = `${file ?? "The table"} has no column "${column}", only ${listed(cells.columns)}.`;
-    if (why !== undefined) throw new FatalError("USAGE_PROGRAM", why);
-  }
-  try {
-    return chooseColumns(needed, cells, said);
-  } catch (error) {
-    throw error instanceof TableProblem ? unusable(file, error.message) : error;
+    if (wanted === undefined) {
+      const names = list(needed.map(({ name }) => name));
+      throw new FatalError("USAGE_PROGRAM", `${program.name} has no column "${own}", only ${names}.`);
+    }
+
+    const exists = column === "" ? wanted.isOptional === true : cells.columns.includes(column);
+    if (!exists)
+      throw new FatalError("USAGE_PROGRAM", `${file} has no column "${column}", only ${list(cells.columns)}.`);
   }
 }
 

@@ -1,5 +1,5 @@
 import { dateReadings } from "./dates.ts";
-import { numberIn } from "./numbers.ts";
+import { hasExponent, numberIn } from "./numbers.ts";
 
 /**
  * What a cell looks like. `address` covers accounts, email addresses and URLs, and `other` is text that reads like a
@@ -16,7 +16,7 @@ export function classifyCell(text: string): Shape {
   if (text === "") return "empty";
   if (text.length > 300) return "other";
   if (ADDRESS.test(text)) return "address";
-  if (numberIn(text) !== undefined) return "number";
+  if (numberIn(text) !== undefined || hasExponent(text)) return "number";
   if (Object.keys(dateReadings(text)).length > 0) return "date";
   const words = text.split(/\s+/);
   if (words.length > 5 || /[:!?()=*#©]|\b(19|20)\d\d\b/.test(text) || !/[\p{L}\p{N}]/u.test(text)) return "other";
@@ -35,7 +35,8 @@ const HEADING =
 const HEADING_PART =
   /^(?:e|first|second|last|full|given|family|group|gruppe|team|class|klasse|person|member|employee|student|customer|candidate|voter|donor|bidder|project|item|meter|reading|period|price|quantity|value|wert|date|datum|day|time|timestamp|year|month|city|country|street|phone|telefon|number|no|type|status|title|description|comments?|notes?|list|file|text|word|input|ballots?|votes?|count|tickets?)$/;
 
-function splitWords(text: string): readonly string[] {
+/** Splits text into lowercase words and numbers. */
+export function splitWords(text: string): readonly string[] {
   return text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 
@@ -65,6 +66,11 @@ const ORDINALS = [
 ];
 const CHOICE = /^(?:choice|preference|pref|rank|ranking|pick|vote|wahl|wunsch|präferenz|rang|choix|opción|keuze)$/;
 
+/** Whether a lowercase word means a choice on a ballot. */
+export function isChoiceWord(word: string): boolean {
+  return CHOICE.test(word);
+}
+
 /** The rank that a ballot's column stands for: 2 for `2`, `Choice 2`, `2nd preference` or `Second choice`. */
 export function parseRank(heading: string): number | undefined {
   if (/^[1-9]\d{0,2}$/.test(heading)) return Number(heading);
@@ -72,7 +78,7 @@ export function parseRank(heading: string): number | undefined {
   const ranks = words
     .map((word) => (/^\d+$/.test(word) ? Number(word) : ORDINALS.findIndex((ordinal) => ordinal.test(word)) + 1))
     .filter((rank) => rank > 0);
-  const isChoice = words.some((word) => CHOICE.test(word)) || /^\d+(?:st|nd|rd|th|\.)$/i.test(heading);
+  const isChoice = words.some(isChoiceWord) || /^\d+(?:st|nd|rd|th|\.)$/i.test(heading);
   return isChoice && ranks.length === 1 ? ranks[0] : undefined;
 }
 

@@ -17,6 +17,8 @@ type Column = {
   /** The first unambiguous cell for each decimal mark. */
   readonly marks: Partial<Record<DecimalMark, Place>>;
   readonly orders: Partial<Record<DateOrder, Place>>;
+  /** The first whole amount of money that has three digits. */
+  hundreds?: Place;
   /** The first ambiguous number. */
   twoNumbers?: Place;
   twoDays?: Place;
@@ -65,7 +67,7 @@ export function createEvidence(names: readonly string[]): {
       }
     },
     end(said) {
-      const marks = decide<DecimalMark>(columns, said.decimal, (column) => column.marks, [".", ","]);
+      const marks = decide<DecimalMark>(columns, said.decimal, getDecimalMarks, [".", ","]);
       const orders = decide<DateOrder>(columns, said.dates, getDateOrders, ["dmy", "mdy"]);
       const kinds = columns.map(getColumnKind);
       const doubts = columns.flatMap((column, n) => {
@@ -103,6 +105,7 @@ function look(column: Column, place: Place, isTyped: boolean): void {
     if (point === undefined) column.marks[","] ??= place;
     else if (comma === undefined) column.marks["."] ??= place;
     else if (point !== comma) column.twoNumbers ??= place;
+    else if (isMoney(number.unit) && /^-?\d{3}$/.test(point)) column.hundreds ??= place;
     return;
   }
   const { dmy, mdy } = dateReadings(text);
@@ -127,6 +130,20 @@ function getColumnKind({ filled, isText, numbers, dates, units }: Column): Colum
   if (dates > 0) return { kind: "date" };
   const [unit = "", ...others] = [...units].filter((one) => one !== "");
   return unit !== "" && others.length === 0 ? { kind: "number", unit } : { kind: "number" };
+}
+
+function isMoney(unit: string): boolean {
+  return unit !== "" && unit !== "%";
+}
+
+/** Without other evidence, the mark groups thousands in `$1,200`, and in `1.200 €` beside `980 €`. */
+function getDecimalMarks({ marks, twoNumbers, hundreds }: Column): Column["marks"] {
+  if (twoNumbers === undefined || Object.keys(marks).length > 0) return marks;
+
+  const { text } = twoNumbers;
+  const isGrouped = /^-?[$£¥₹]\d+,/.test(text) || (hundreds !== undefined && isMoney(numberIn(text)?.unit ?? ""));
+  if (!isGrouped) return marks;
+  return /\d,\d/.test(text) ? { ".": twoNumbers } : { ",": twoNumbers };
 }
 
 function getDateOrders({ orders, dotted }: Column): Column["orders"] {

@@ -71,7 +71,8 @@ export function findLayout(head: readonly RawRow[], { header, expected }: ReadOp
   if (header === 0) return headless();
   const found = findByWords(lines, expected) ?? findByValues(lines);
   if (found !== undefined) return withHeading(found, lines);
-  if (first.shapes.includes("address")) return headless();
+  if (first.shapes.includes("address") || isLikeOtherRows(first, lines)) return headless();
+  if (isWordAboveFullNames(first, lines)) return withHeading(first, lines);
   if (lines.length === 1 && isText(first)) return withHeading(first, lines);
   return { ...(isText(first) ? withHeading(first, lines) : headless()), doubt: headingDoubt(first, lines) };
 }
@@ -114,6 +115,7 @@ function findByWords(lines: readonly Line[], expected: Expected | undefined): Li
     if (hasRanks(row, lines, expected)) return true;
     if (!isText(row)) return false;
     if (texts.every(isExpected)) return true;
+    if (expected?.shape === "ballots" && isAboveRanks(row, lines)) return true;
     const isWorded =
       texts.some((text) => isExpected(text) || isHeadingWord(text)) ||
       (texts.length > 1 && texts.filter(isMadeOfHeadingWords).length > texts.length / 2);
@@ -134,12 +136,33 @@ function hasRanks(row: Line, lines: readonly Line[], expected: Expected | undefi
   if (others.some((text) => isValue(classifyCell(text)))) return false;
   if (expected?.shape !== "ballots" && places.some((n) => row.shapes[n] === "number")) return false;
   if (others.some((text) => isSameColumn(text, "ballots"))) return true;
+  if (isBallotOfGrid(row, lines, places)) return false;
   if (places.length === 1 && !others.every(isMadeOfHeadingWords)) return false;
   const isRanked = ({ line, texts }: Line): boolean =>
     line > row.line
       ? places.some((n) => parseRank(texts[n] ?? "") !== undefined)
       : places.every((n) => parseRank(texts[n] ?? "") !== undefined);
   return !lines.some((other) => other.key !== row.key && isRanked(other));
+}
+
+/** Whether a line names the candidates of a ranking grid. */
+function isAboveRanks(row: Line, lines: readonly Line[]): boolean {
+  const rest = below(row, lines);
+  const isCandidate = (text: string, n: number): boolean => {
+    const cells = rest.map(({ texts }) => texts[n] ?? "").filter(Boolean);
+    const isName = text.endsWith("]") || (text !== "" && parseRank(text) === undefined);
+    return isName && cells.length > 0 && cells.every((cell) => parseRank(cell) !== undefined);
+  };
+  return row.texts.filter(isCandidate).length > 1;
+}
+
+/** Whether a line of ranks has a heading above it, and no candidates below it. */
+function isBallotOfGrid(row: Line, lines: readonly Line[], places: readonly number[]): boolean {
+  const isHeading = (other: Line): boolean =>
+    other.line < row.line && other.filled > 1 && isText(other) && places.every((n) => other.texts[n]);
+  const hasCandidates = ({ texts }: Line): boolean =>
+    places.some((n) => /^\p{L}/u.test(texts[n] ?? "") && parseRank(texts[n] ?? "") === undefined);
+  return lines.some(isHeading) && !below(row, lines).some(hasCandidates);
 }
 
 /** The shape of most cells of a column, if they're values. */
@@ -175,6 +198,30 @@ function findByValues(lines: readonly Line[]): Line | undefined {
     return !(/^\p{Ll}+$/u.test(text) && row.texts.every((other, at) => at === n || /^\p{Lu}/u.test(other)));
   });
   return isAboveValues ? row : undefined;
+}
+
+/** Whether a line's only number is like those below it, and unlike a year or an index, which could be a heading. */
+function isLikeOtherRows(first: Line, lines: readonly Line[]): boolean {
+  const column = first.shapes.indexOf("number");
+  const rest = lines.slice(1);
+  if (first !== lines[0] || rest.length < 2 || column < 0 || column !== first.shapes.lastIndexOf("number"))
+    return false;
+  if (first.texts.some(isMadeOfHeadingWords) || first.isBeforeGap) return false;
+  if (!rest.every(({ shapes }) => shapes.join() === first.shapes.join())) return false;
+
+  const text = first.texts[column] as string;
+  if (/^(?:0|1|(?:19|20)\d\d)$/.test(text)) return false;
+
+  const countDigits = (number = ""): number => number.replace(/\D/g, "").length;
+  return rest.some(({ texts }) => countDigits(texts[column]) === countDigits(text));
+}
+
+/** Whether a word such as `Student`, which could also be a surname, stands above nothing but full names. */
+function isWordAboveFullNames(first: Line, lines: readonly Line[]): boolean {
+  const [text = "", ...others] = first.texts;
+  const rest = below(first, lines);
+  if (others.length > 0 || rest.length < 2 || text.includes(" ") || !isMadeOfHeadingWords(text)) return false;
+  return rest.every(({ texts, shapes }) => shapes[0] === "name" && texts[0]?.includes(" "));
 }
 
 function withHeading(heading: Line, lines: readonly Line[]): Layout {

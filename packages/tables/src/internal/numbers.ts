@@ -51,3 +51,11 @@ function isUnit(unit: string): boolean {
     /^(kr|zł|Kč|Ft)\.?$/.test(unit)
   );
 }
+
+/** A number such as `1e-05`. With one digit before it, a mark can't group thousands. */
+export const EXPONENT: RegExp = /^([+-]?)(\d)(?:[.,](\d+))?e([+-]?\d{1,2})$/i;
+
+/** Whether text is a number with a signed exponent. Without the sign, `2e5` is as likely to be a code. */
+export function hasExponent(text: string): boolean {
+  return EXPONENT.test(text) && /e[+-]/i.test(text);
+}

@@ -1,13 +1,18 @@
 import type { Cells } from "../read-table.ts";
+import { FAMILY_NAME, GIVEN_NAME } from "./full-names.ts";
 import { isCurrency, numberIn } from "./numbers.ts";
 import { TableProblem } from "./split-csv.ts";
 
-/** A column that a program reads. */
-export type UsedColumn = { readonly column: string; readonly isNumber: boolean };
+/** A column that a program reads, with the program's name for it. */
+export type UsedColumn = { readonly column: string; readonly as: string; readonly isNumber: boolean };
 
 const DITTO = /^(?:-? ?["“”„〃] ?-?|''|[Dd]itto|dito|dto\.|do\.|同上)$/;
-const GIVEN_NAME = /^(?:(?:first|given)[ _-]?name|forename|vorname|prénom|voornaam)$/i;
-const FAMILY_NAME = /^(?:(?:last|family)[ _-]?name|surname|(?:nach|familien)?name|nom|achternaam)$/i;
+/** Tokens whose symbols mark a column as one of currencies, whatever its heading. */
+const KNOWN_TOKEN = /^(?:W?ETH|W?BTC|USD[CT](?:\.e)?|DAI|EURC|BNB|MATIC)$/;
+const TOKEN_NAME = /^(?=.*\p{L})[\p{L}\d.$ -]{2,20}$/u;
+const TOKEN_HEADING = /token|currenc|währung|coin/i;
+/** These also name other things, unless their cells are addresses. */
+const CONTRACT_HEADING = /contract|asset/i;
 /** Words with which a ledger gives the sign of an amount. */
 const DIRECTIONS: readonly RegExp[] = [
   /^(?:s|h)$/i,
@@ -54,9 +59,10 @@ export function requireComparable({ columns, rows }: Cells, used: readonly UsedC
     const counterpart = FAMILY_NAME.test(column) ? GIVEN_NAME : GIVEN_NAME.test(column) ? FAMILY_NAME : undefined;
     const other = unused.find((name) => counterpart?.test(name));
     const lines = other === undefined ? undefined : findConflict(cellsOf(other), cells);
+    const joined = counterpart === GIVEN_NAME ? `${other}+${column}` : `${column}+${other}`;
     if (lines !== undefined)
       throw new TableProblem(
-        `${lines} have the same "${column}" but differ in "${other}"; put the full names into one column, or delete the column "${other}" to count them as one`,
+        `${lines} have the same "${column}" but differ in "${other}"; choose the column "${joined}" to join them, or delete the column "${other}" to count them as one`,
       );
   }
 
@@ -78,10 +84,15 @@ export function requireComparable({ columns, rows }: Cells, used: readonly UsedC
 
   if (amounts.length === 0) return;
   const hasSigns = amounts.some((column) => cellsOf(column).some((cell) => /^[-−(]|-$/.test(cell)));
+  // A list of several tokens may give each one's value in dollars.
+  const isConverted = amounts.every(
+    (column) => /USD(?![CT])|EUR(?!C)|\p{Sc}/u.test(column) || cellsOf(column).some((cell) => /\p{Sc}/u.test(cell)),
+  );
   for (const column of unused) {
     const cells = cellsOf(column);
     const isAll = (test: (cell: string) => boolean): boolean => cells.every((cell) => cell === "" || test(cell));
-    const currencies = isAll((cell) => isCurrency(cell) || /^\p{Sc}$/u.test(cell)) ? findConflict(cells) : undefined;
+    const hasUnits = isAll(isMoney) || (!isConverted && hasTokens(column, cells));
+    const currencies = hasUnits ? findConflict(cells) : undefined;
     if (currencies !== undefined)
       throw new TableProblem(
         `${currencies} have different currencies in the column "${column}"; convert the amounts to one currency, and delete that column`,
@@ -95,4 +106,21 @@ export function requireComparable({ columns, rows }: Cells, used: readonly UsedC
         `by the column "${column}", one of ${directions} is a debit and one a credit; give the amounts their signs, or delete that column to count all as positive`,
       );
   }
+}
+
+function isMoney(cell: string): boolean {
+  return isCurrency(cell) || /^\p{Sc}$/u.test(cell);
+}
+
+/** Whether a column says which token each row is about. */
+function hasTokens(heading: string, cells: readonly string[]): boolean {
+  const values = [...new Set(cells)].filter((cell) => cell !== "");
+  const isAboutTokens = TOKEN_HEADING.test(heading);
+  if (values.every((cell) => /^0x[\da-f]{40}$/i.test(cell))) return isAboutTokens || CONTRACT_HEADING.test(heading);
+
+  const names = values.filter((cell) => TOKEN_NAME.test(cell));
+  if (isAboutTokens) return names.length > values.length / 2;
+
+  const known = names.filter((cell) => KNOWN_TOKEN.test(cell));
+  return known.length > 0 && known.length + names.filter(isMoney).length >= values.length / 2;
 }

@@ -76,7 +76,7 @@ export default function ReadyProgram({
         <Columns
           needed={withNextRank(neededColumns(program, settings), choice)}
           chosen={choice}
-          all={sheet.columns}
+          all={[...new Set([...sheet.columns, ...Object.values(choice)])].filter(Boolean)}
           kept={sheet.report?.unused ?? []}
           onChange={(name, column) => change({ columns: { ...columns, [name]: column } })}
         />

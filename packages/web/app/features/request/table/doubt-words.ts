@@ -33,9 +33,14 @@ export function describeDoubt(doubt: TableDoubt): TableDoubt {
     case "column":
       return worded(
         /^\d+$/.test(column ?? "") ? `Which column is choice ${column}?` : `Which column is “${column}”?`,
-        (value, meaning) => (value === "" ? "None of them" : meaning),
+        columnWords,
       );
   }
+}
+
+function columnWords(value: string | number, meaning: string): string {
+  if (value === "ranked 1") return "Each column is a candidate, and its cells are ranks";
+  return value === "" ? "None of them" : meaning;
 }
 
 function countWords(value: string | number): string {

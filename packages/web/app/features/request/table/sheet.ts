@@ -5,6 +5,7 @@ import {
   type Answers,
   type Cells,
   type ColumnChoice,
+  canChooseColumn,
   expectTable,
   type InterpretedTable,
   interpretCells,
@@ -87,7 +88,7 @@ export async function openSheet(
       const columns = Object.fromEntries(
         Object.entries(chosen).filter(
           ([name, column]) =>
-            (column === "" || cells.columns.includes(column)) &&
+            (column === "" || canChooseColumn(cells, column)) &&
             needed.some((one) => one.name === name || Number(name) <= (one.seriesUpTo ?? 0)),
         ),
       );

@@ -1,0 +1,66 @@
+import type { ProgramColumn } from "@quorate/programs";
+import { classifyCell } from "./cell-shapes.ts";
+import {
+  type Column,
+  hasCategories,
+  hasPeriods,
+  hasQuantities,
+  hasRepeats,
+  isKey,
+  isLabel,
+  mentions,
+} from "./describe-columns.ts";
+
+/** The one item of a list, if it has no other. */
+function getOnly(columns: readonly Column[]): Column | undefined {
+  return columns.length === 1 ? columns[0] : undefined;
+}
+
+/**
+ * Finds the only column whose numbers a program could be meant to compute with.
+ *
+ * @param free The columns that aren't matched yet.
+ * @param isOnlyInput Whether the program reads no other column. Such a program doesn't add or pay, so ages fit too.
+ */
+export function findNumbers(name: string, free: readonly Column[], isOnlyInput: boolean): Column | undefined {
+  const numbers = free.filter(({ shape }) => shape === "number");
+  const only = getOnly(numbers.filter((column) => !isKey(column) || mentions(column, name)));
+  if (only === undefined) return undefined;
+  if (!isLabel(only) || mentions(only, name)) return only;
+
+  return isOnlyInput && !free.some(hasQuantities) ? only : undefined;
+}
+
+/** Finds the only column of periods. */
+export function findPeriods(free: readonly Column[]): Column | undefined {
+  return getOnly(free.filter(hasPeriods));
+}
+
+/** Finds the only column that could name a program's groups, bars, meters or other things. */
+export function findNames({ name }: ProgramColumn, free: readonly Column[]): Column | undefined {
+  // Grouping by a column without repeats would add nothing up.
+  if (name === "group") return getOnly(free.filter(({ shape }) => shape !== "number").filter(hasRepeats));
+
+  // A chart's bars may be days, but a meter or a bidder can't be one.
+  const only = name === "name" ? undefined : getOnly(free.filter((column) => !hasPeriods(column)));
+  return only?.shape === "name" ? only : undefined;
+}
+
+/** Finds the only column that could list a draw's entrants, who each appear once. */
+export function findEntrants({ name }: ProgramColumn, free: readonly Column[]): Column | undefined {
+  const texts = free.filter((column) => column.shape !== "number" && !hasPeriods(column));
+  const named = getOnly(texts.filter((column) => mentions(column, name)));
+  const entrants = named ?? texts[0];
+  if (entrants === undefined || hasRepeats(entrants) || isProse(entrants)) return undefined;
+
+  const isDetail = (other: Column): boolean => hasCategories(other) || (named !== undefined && isContact(other));
+  return texts.every((column) => column === entrants || isDetail(column)) ? entrants : undefined;
+}
+
+function isProse({ cells }: Column): boolean {
+  return cells.filter((cell) => classifyCell(cell) === "other").length > cells.length / 2;
+}
+
+function isContact({ cells }: Column): boolean {
+  return cells.every((cell) => cell.includes("@"));
+}
