@@ -77,7 +77,7 @@ test("an agent that can't pay for a job is not ready, and says what it needs", a
   const refused = await fetch(`${poor}/ready`);
   const { checks } = (await refused.json()) as { checks: { gas: { detail: string } } };
   assert.equal(refused.status, 503);
-  assert.match(checks.gas.detail, /has 0\.000000000000000005 POL, and a job needs 0\.\d+ POL$/);
+  assert.match(checks.gas.detail, /has 0\.000000000000000005 POL, and each job reserves 0\.\d+ POL$/);
   stop.abort();
 });
 

@@ -94,8 +94,9 @@ export async function serveHealth(
         const { caughtUp, lastBlockAt, head } = agent.status();
         // Check both directions, since the clock may have been set back.
         const age = lastBlockAt === undefined ? undefined : Math.abs(clock.now() - lastBlockAt);
+        // An idle agent reads only final blocks, so the block itself may be much older.
         const block = head === undefined ? "last block" : `block ${head.number}`;
-        const detail = age === undefined ? "no block yet" : `${block}, ${Math.round(age / 1000)} s ago`;
+        const detail = age === undefined ? "no block yet" : `${block}, read ${Math.round(age / 1000)} s ago`;
         const advice = age !== undefined && age >= QUIET_MS ? ". Check your nodes: the log says which one fails" : "";
         return {
           ok: caughtUp && age !== undefined && age < STALE_MS,
@@ -131,7 +132,7 @@ export async function serveHealth(
         const [balance, price] = await withCause(Promise.all([reader.gasBalance(account), reader.gasPrice()]));
         const needed = getRequiredGasBalance(policy, 1, 0, price);
         funds.gas(balance, needed);
-        const detail = `${account} has ${money(balance)}, and a job needs ${money(needed)}`;
+        const detail = `${account} has ${money(balance)}, and each job reserves ${money(needed)}`;
         return { ok: balance >= needed, detail };
       },
       bond: async () => {
