@@ -91,7 +91,7 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
       const answer = await agent.subject(action, { encryptionKey, dataset, sealed });
       const opened = await openSubjectReply(answer.sealed, reply.privateKey, context);
       if (opened.kind !== "refused") return opened;
-      throw new FatalError("SUBJECT_REFUSED", `The provider refuses: ${opened.message} (${opened.code}).`, {
+      throw new FatalError("SUBJECT_REFUSED", `The data provider says: ${opened.message} (${opened.code})`, {
         details: { reason: opened.code },
       });
     },

@@ -35,7 +35,7 @@ export function Enroll({
         hint="Spaces, dashes and lower case are fine. It works once."
       />
       <PapersFields papers={papers} onChange={setPapers} />
-      <p className="soft small">{problem ?? "Leave the ID details empty if you didn't show an ID."}</p>
+      <p className="soft small">{problem ?? "If you showed your ID to get the code, type its details too."}</p>
       <div className="row">
         <Button
           kind="primary"
