@@ -56,7 +56,7 @@ li { display: grid; grid-template-columns: 1.5rem 1fr; gap: .5rem; }
 .verdict { padding: .75rem 1rem; border-radius: 8px; background: var(--quorate-wash, light-dark(#efede7, #141a1c)); }
 .yes { background: var(--quorate-good-wash, light-dark(#e2f1e5, #173324)); }
 .refused { background: var(--quorate-bad-wash, light-dark(#fbe5e2, #3d1f1d)); }
-.untrusted, .unspecified, .unanchored, .unknown { background: var(--quorate-warn-wash, light-dark(#fbeed3, #382a10)); }
+.untrusted, .unspecified, .unanchored, .unknown, .forgeable { background: var(--quorate-warn-wash, light-dark(#fbeed3, #382a10)); }
 pre { margin: 0; overflow: auto; max-height: 20rem; white-space: pre-wrap; overflow-wrap: anywhere; }
 code, pre { font-family: ui-monospace, monospace; font-size: .875em; overflow-wrap: anywhere; }
 .body, dl { display: grid; gap: .75rem; }

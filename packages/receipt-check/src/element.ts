@@ -116,8 +116,10 @@ export function defineReceiptElement(registry: CustomElementRegistry | undefined
 
 /** Renders a check's result. */
 function show(checked: CheckedReceipt & Partial<JudgedReceipt>): readonly Node[] {
-  const judged = judgeReceipt(checked.facts ?? inferFacts(checked), checked.statement);
+  const facts = checked.facts ?? inferFacts(checked);
+  const judged = judgeReceipt(facts, checked.statement);
   const verdict = element("div", { className: `verdict ${judged.isYes ? "yes" : judged.verdict}` });
+  if (judged.isYes && "keyRisk" in facts && facts.keyRisk !== undefined) verdict.classList.add("forgeable");
   verdict.setAttribute("role", judged.verdict === "refused" ? "alert" : "status");
   verdict.append(element("h2", { textContent: judged.sentence }));
   if (judged.answerSentence !== undefined) {
