@@ -125,7 +125,7 @@ function showResult({ output }: Context, result: CheckResult, file: string | und
   if (result.keyWarning !== undefined) output.warn(result.keyWarning);
   if (file !== undefined) safeWriteFile(file, `${JSON.stringify(result.receipt, null, 2)}\n`);
   output.result({ ...result, file }, [
-    `${result.status === "yes" ? "True" : "False"}: ${result.statement}`,
+    result.status === "yes" ? `True: ${result.statement}` : `False: it is not true that ${result.statement}`,
     `The proof is verified.${file === undefined ? "" : ` Its receipt is in ${file}.`}`,
   ]);
 }
