@@ -84,11 +84,18 @@ export async function askRole({ output, signal }: Context, doubt: Doubt): Promis
   if (kind === "amounts") {
     const choice = await choose(describeDoubt(doubt), { stop: "stop", go: "the amounts and the multiplier are right" });
     if (choice === "go") return { confirmAmounts: [column] };
-    throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Change the column or --times.");
+    throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Change the column or the multiplier.");
+  }
+
+  if (kind === "currency") {
+    const choice = await choose(describeDoubt(doubt), { stop: "stop", go: "it isn't about the amounts, so ignore it" });
+    if (choice === "go") return { ignoreColumn: [column] };
+    throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Convert or remove the rows in other currencies.");
   }
 
   const question = `${describeDoubt(doubt)} What does it hold?`;
   const ignoreColumn = "something else, so ignore it";
+  if (kind === "first-day") return { [await choose(question, { rehireDate: "first days", ignoreColumn })]: [column] };
   if (kind === "last-day" || kind === "rehire-date")
     return { [await choose(question, { lastDay: "last days", rehireDate: "rehire dates", ignoreColumn })]: [column] };
 

@@ -230,6 +230,7 @@ test("--yes settles no column, and the options that do are saved", async (t) => 
 
   const said = { current: ["Stan=pracuje"], former: ["Stan=odszedł"], timesFor: ["Okres=rok:1", "Okres=miesiąc:12"] };
   assert.match(await take({ yes: true, ...said }), /2 added.*have left, so they get no record: 3\./s);
+  assert.match(printed.logged, /"income" times 1 or 12, depending on "Okres"/);
   assert.match(await take({ yes: true }), /2 unchanged/);
 
   writeFileSync(file, `${STAFF}E4,urlop,rok,50000\n`);

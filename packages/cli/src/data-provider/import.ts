@@ -127,7 +127,8 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     const said = Object.fromEntries(Object.entries(answers).map(([name, value]) => [name, String(value)]));
     const byPeriod = options.timesFor === undefined ? {} : { times: "1" };
     const proposed = await propose(context, path, { ...options, ...byPeriod, ...said, attribute });
-    for (const line of describeMapping(proposed)) output.step(line);
+    for (const line of describeMapping({ ...proposed, columns: addRoles(proposed.columns, options) }))
+      output.step(line);
     if (!isAsking && options.yes !== true && options.dryRun !== true)
       throw new FatalError("USAGE_CONFIRM", "Nothing was stored. Check the columns above, then add --yes to confirm.");
     text = `${JSON.stringify(proposed, null, 2)}\n`;
@@ -184,18 +185,18 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
     if (options.dryRun === true) {
       const report = await domain.importRecords({ ...order(), isTrial: true }, signal).catch((error: unknown) => {
         // Stderr ends up in logs, so the preview goes where the result would have gone.
-        if (!output.json) output.result(preview, describe(preview));
+        if (!output.json) output.result(preview, describe(preview, columns));
         throw error;
       });
       output.result({ ...preview, report }, [
-        ...describe(preview),
+        ...describe(preview, columns),
         `Would be stored: ${describeCounts(report)}`,
         ...describePeople(report),
         "Nothing was stored.",
       ]);
       return;
     }
-    for (const line of describe(preview)) output.step(line);
+    for (const line of describe(preview, columns)) output.step(line);
     const trial = await domain.importRecords({ ...order(), isTrial: true }, signal);
     for (const line of [describeCounts(trial), ...describePeople(trial)]) output.step(line);
     await confirm(context, "Store them?", "Nothing was stored.", options);
@@ -263,7 +264,7 @@ function getOnlyAttribute({ attributes }: Dataset["definition"]): string {
   );
 }
 
-function describeMapping({ subject, papers, records }: ImportMapping): readonly string[] {
+function describeMapping({ subject, papers, records, columns }: ImportMapping): readonly string[] {
   const from = (where: string | { column: string } | { columns: readonly string[] }): string =>
     typeof where === "string" ? where : `"${"column" in where ? where.column : where.columns.join('" and "')}"`;
   return [
@@ -274,13 +275,23 @@ function describeMapping({ subject, papers, records }: ImportMapping): readonly 
     ...records.flatMap((record) => {
       if (!("attribute" in record)) return [];
       const { attribute, value, validFrom, validUntil, budget } = record;
-      const times = value.times === undefined ? "" : ` times ${value.times}`;
+      const factor = describeMultipliers(columns) ?? value.times;
+      const times = factor === undefined ? "" : ` times ${factor}`;
       return (
         `${attribute}: ${from(value)}${times}, valid from ${from(validFrom)} until ${from(validUntil)}, ` +
         `for up to ${budget} answers`
       );
     }),
   ];
+}
+
+/** Such as `12 or 52, depending on "Frequency"`. Undefined without multipliers by pay period. */
+function describeMultipliers(columns: ImportMapping["columns"] = {}): string | undefined {
+  for (const [column, role] of Object.entries(columns)) {
+    if (typeof role === "string" || role.times === undefined) continue;
+    return `${[...new Set(Object.values(role.times))].join(" or ")}, depending on "${column}"`;
+  }
+  return undefined;
 }
 
 /** Describes the changes to people, and which of them need review. */
@@ -318,15 +329,10 @@ function describeCounts(report: {
 }
 
 /** The parsed format and the first few records, for the operator's terminal only. */
-function describe({
-  table,
-  doubts,
-  columnDoubts = [],
-  leftOut,
-  rows,
-  people,
-  values,
-}: ImportInspection): readonly string[] {
+function describe(
+  { table, doubts, columnDoubts = [], leftOut, rows, people, values }: ImportInspection,
+  columns: ImportMapping["columns"],
+): readonly string[] {
   const lines: string[] = [];
   if (table !== undefined) {
     const { known, evidence, decimal, dates } = table;
@@ -355,7 +361,9 @@ function describe({
   }
   if (doubts.length === 0) lines.push(`Rows: ${rows}`);
   for (const { column, times, attribute, count, invalid, smallest, largest, total } of values) {
-    const counted = times === undefined || times === 1 ? "" : `, ${times} times each,`;
+    const byPeriod = describeMultipliers(columns);
+    const fixed = times === undefined || times === 1 ? "" : `, ${times} times each,`;
+    const counted = byPeriod === undefined ? fixed : `, times ${byPeriod},`;
     if (attribute !== undefined) {
       const { name, unit, description } = attribute;
       lines.push(

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { type DatasetDefinition, decodeValue } from "@quorate/proofs";
 import { seededRandom } from "@quorate/testkit";
-import { createColumnDoubts } from "./column-doubts.ts";
+import { createColumnDoubts, suggestIgnoring } from "./column-doubts.ts";
 import { createRowMapper } from "./mapper.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { proposeMapping } from "./presets.ts";
@@ -12,8 +12,8 @@ const TODAY = Date.UTC(2026, 5, 15) / 1_000;
 const income = { name: "income", unit: "EUR", scale: 2, signed: false, description: "Gross yearly income" };
 const definition: DatasetDefinition = { version: 1, name: "pay", history: false, attributes: [income], scorecards: [] };
 
-/** Returns a table's doubts, or else today's incomes. Its rows are separated by `|`. */
-function read(table: string, columns: ImportMapping["columns"] = {}, times?: number): string {
+/** Maps a table whose rows are separated by `|`. */
+function inspect(table: string, columns: ImportMapping["columns"], times?: number) {
   const [names = [], ...rows] = table.split("|").map((line) => line.split(","));
   const proposal = proposeMapping(names, {
     attribute: "income",
@@ -33,7 +33,13 @@ function read(table: string, columns: ImportMapping["columns"] = {}, times?: num
     const current = mapped.records.filter(({ validFrom, validUntil }) => validFrom <= TODAY && TODAY <= validUntil);
     return current.map(({ values }) => `${mapped.reference} ${decodeValue(values[0] ?? 0n, income)}`);
   });
-  const questions = doubts.end().blocking.map(({ kind, column }) => `${column}: ${kind}?`);
+  return { ...doubts.end(), incomes };
+}
+
+/** Returns a table's doubts, or else today's incomes. */
+function read(table: string, columns: ImportMapping["columns"] = {}, times?: number): string {
+  const { blocking, incomes } = inspect(table, columns, times);
+  const questions = blocking.map(({ kind, column }) => `${column}: ${kind}?`);
   return questions.join() || incomes.join();
 }
 
@@ -82,6 +88,121 @@ it("asks about pay periods that are codes", () => {
   assert.equal(read(withColumn("Frequency", ["W", "B", "M"]), {}, 26), "Frequency: period?");
   assert.equal(read(withColumn("Frequency", ["52", "26", "12"]), {}, 26), "Frequency: period?");
   assert.equal(read("id,Annual Salary,Frequency|A,50,52|B,60,26"), "A 50,B 60");
+});
+
+it("asks about another currency, however it's written", () => {
+  const foreign = [["EUR", "AUD", "n/a"], ["", "JPY"], ["Indian Rupee"], ["inr"], ["INR - Indian Rupee"], ["€", "£"]];
+  for (const name of ["Currency", "Paid in"])
+    for (const cells of foreign) assert.equal(read(withColumn(name, cells)), `${name}: currency?`, cells.join());
+
+  assert.equal(read(withColumn("Currency", ["Rs", "Rs"])), "Currency: currency?");
+  assert.equal(read("id,income,Currency|A,50,Euro|B,900,Yen"), "Currency: currency?");
+  assert.doesNotMatch(read(withColumn("Currency", ["EUR", "eur", "Euros", "€", "EUR - Euro", "n/a", ""])), /\?/);
+  assert.doesNotMatch(read(withColumn("Manager", ["Ron", "Bob"])), /\?/);
+  assert.doesNotMatch(read(withColumn("Team", ["ENG", "OPS", "ALL"])), /\?/);
+});
+
+it("a mapping without columns stops only at exact currency codes and periods, and warns about the rest", () => {
+  const count = (name: string, cells: readonly string[]): readonly number[] => {
+    const { blocking, warnings } = inspect(withColumn(name, cells), undefined);
+    return [blocking.length, warnings.length];
+  };
+  assert.deepEqual(count("Currency", ["EUR", "JPY"]), [1, 0]);
+  assert.deepEqual(count("Currency", ["EUR", "jpy"]), [0, 1]);
+  assert.deepEqual(count("Frequency", ["Annual", "Monthly"]), [1, 0]);
+  assert.deepEqual(count("Frequency", ["Annual", "Semi-annual"]), [0, 1]);
+  assert.deepEqual(count("Year Left", ["", "2024"]), [0, 1]);
+});
+
+it("asks about a pay period unless it's exactly one that fits the multiplier", () => {
+  for (const [times, ...cells] of [
+    [52, "Weekly", "Every 2 weeks"],
+    [52, "4-Weekly"],
+    [52, "Every 3 weeks"],
+    [12, "Quarterly"],
+    [12, "Bimonthly"],
+    [12, "Per term"],
+    [12, "Monthly", "Twice a month"],
+    [12, "Monthly", "Monthly", "Quarterly"],
+    [1, "Semi-annual"],
+  ] as const)
+    assert.equal(read(withColumn("Pay Frequency", cells), {}, times), "Pay Frequency: period?", cells.join());
+
+  assert.equal(read(withColumn("Pay Frequency", ["Monthly", "per month"]), {}, 12), "E0 600,E1 600");
+  assert.equal(read(withColumn("Pay Frequency", ["Bi-Weekly", "Every 2 weeks"]), {}, 26), "E0 1300,E1 1300");
+  assert.equal(read(withColumn("Pay Frequency", ["Quarterly"]), {}, 4), "E0 200");
+  assert.equal(read("id,Annual Salary,Pay Frequency|A,50,Monthly|B,60,Quarterly"), "A 50,B 60");
+});
+
+it("checks each pay period's multiplier against its label and the column's name", () => {
+  const rows = "Per|A,50,Monthly|B,60,Annual";
+  const byPeriod = (monthly: number, annual: number) => ({ Per: { times: { monthly, annual } } });
+  assert.equal(read(`id,Annual Salary,${rows}`, byPeriod(12, 1), 1), "Annual Salary: amounts?");
+  assert.equal(read(`id,Annual Salary,${rows}`, byPeriod(1, 1), 1), "A 50,B 60");
+  assert.equal(read(`id,Salary,${rows}`, byPeriod(12, 12), 1), "Salary: amounts?");
+  assert.equal(read(`id,Salary,${rows}`, { ...byPeriod(12, 12), Salary: "confirmed" }, 1), "A 600,B 720");
+});
+
+it("warns when an ignored column turns out to have leavers", () => {
+  const warn = (name: string, cells: readonly string[]): string => {
+    const { blocking, warnings } = inspect(withColumn(name, cells), { [name]: "ignore" });
+    assert.deepEqual(blocking, []);
+    return warnings.join();
+  };
+  assert.equal(warn("Status", ["Active", "On Leave"]), "");
+  assert.equal(warn("Shift", ["Day", "Day", "Night"]), "");
+  assert.match(warn("Status", ["Active", "Terminated"]), /line 3\. The ignored column "Status" .*--former/);
+  assert.match(warn("Status", ["Active", "Gone"]), /line 3\. The ignored column "Status"/);
+  assert.match(warn("Date Left", ["", "2025-03-31"]), /line 3\. The ignored column "Date Left" .*--last-day/);
+});
+
+it("doesn't ask about the usual columns of a staff list", () => {
+  const usual = {
+    Gender: ["F", "M", "F"],
+    "Marital Status": ["Single", "Married", "Separated"],
+    Department: ["Eng", "Eng", "Sales"],
+    "Employment Type": ["Regular Full-time", "Regular Full-time", "Part-time"],
+    "FLSA Status": ["Exempt", "Exempt", "Non-exempt"],
+    Manager: ["Kim Lee", "Kim Lee", "Al Ng"],
+    "Last Review Date": ["2025-09-20", "", "2025-07-23"],
+    Bonus: ["", "", "40100"],
+    "Vacation Days Left": ["12", "20", "25"],
+    Terminated: ["No", "No", ""],
+    Active: ["Yes", "Yes", "Yes"],
+  };
+  for (const [name, cells] of Object.entries(usual)) assert.equal(read(withColumn(name, cells)), "E0 50,E1 50,E2 50");
+});
+
+it("suggests ignoring several columns at once, but none that names leavers", () => {
+  const { blocking } = inspect("id,income,Shift,Union Code,Status|A,50,Day,x,Active|B,60,Night,y,Left|C,70,Day,x,", {});
+  assert.match(suggestIgnoring(blocking) ?? "", /--ignore-column Shift 'Union Code'$/);
+});
+
+it("asks about leavers under a leaving heading, among kinds of employment, and in other columns", () => {
+  for (const [name, ...cells] of [
+    ["Employment", "Full-time", "Part-time", "Contractor", "Separated"],
+    ["Employee Type", "Full-time", "Part-time", "Contractor", "Gone"],
+    ["Status", "Withdrawn", "Withdrawn"],
+    ["Termination Year", "", "2024"],
+    ["year_left", "2023", "2024"],
+    ["Department", "Eng", "Ops", "Sales", "Alumni"],
+    ["Comment", "", "Quit 2025"],
+    ["Kind", "A", "B", "C", "Ex-employee"],
+  ] as const)
+    assert.equal(read(withColumn(name, cells)), `${name}: status?`);
+});
+
+it("warns about an active person whose last day has passed", () => {
+  const table = "id,Hire Date,Termination Date,income,Status|A,2020-01-15,,50,Active|B,2018-01-16,2020-05-31,60,Active";
+  const { warnings, incomes } = inspect(table, {});
+  assert.deepEqual(incomes, ["A 50"]);
+  assert.match(warnings.join(), /marked active, but their last day has passed: 3\./);
+});
+
+it("asks about people who haven't joined yet", () => {
+  const table = withColumn("Date Joined", ["2020-01-15", "2026-08-17"]);
+  assert.equal(read(table), "Date Joined: first-day?");
+  assert.equal(read(table, { "Date Joined": "rehire-date" }), "E0 50");
 });
 
 it("a rehire doesn't bring back an earlier salary", () => {

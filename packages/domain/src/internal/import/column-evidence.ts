@@ -2,7 +2,7 @@ import type { Row } from "./row.ts";
 
 /** A column that could make records wrong. An entry in the mapping's `columns` settles it. */
 export type ColumnDoubt = {
-  readonly kind: "last-day" | "rehire-date" | "status" | "period" | "amounts";
+  readonly kind: "last-day" | "rehire-date" | "first-day" | "status" | "period" | "currency" | "amounts";
   readonly column: string;
   /** A line that shows it. */
   readonly line: number;
@@ -12,7 +12,17 @@ export type ColumnDoubt = {
   readonly labels: readonly string[];
   /** It stops even a mapping without `columns`. */
   readonly isCertain?: boolean;
+  /** Its words are about leaving, so it gets a warning even if it's ignored. */
+  readonly isAboutLeaving?: boolean;
 };
 
-/** Collects one kind of evidence from rows, given when their records end. */
-export type ColumnEvidence = { see(row: Row, validUntil: number): void; doubts(): readonly ColumnDoubt[] };
+/** When a row's records begin and end, in Unix seconds. */
+export type Validity = { readonly validFrom: number; readonly validUntil: number };
+
+/** Collects one kind of evidence from rows. */
+export type ColumnEvidence = {
+  see(row: Row, validity: Validity): void;
+  doubts(): readonly ColumnDoubt[];
+  /** Findings that no option settles. They contain no values. */
+  warnings?(): readonly string[];
+};

@@ -2,6 +2,7 @@ import { FatalError, isSameUnit, shellWord } from "@quorate/core";
 import type { AttributeDefinition, DatasetDefinition } from "@quorate/proofs";
 import { isCurrency } from "@quorate/tables";
 import type { FromValue, ImportMapping } from "./mapping.ts";
+import { toWords } from "./vocabulary.ts";
 
 /**
  * Words in column names that indicate a unit or period, in common languages. A word that matched isn't matched again.
@@ -29,6 +30,15 @@ const WORDS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   },
 };
 
+/** Periods that only raise doubts. Most contain a word of {@link WORDS}, so they're matched first. */
+const COMPOUND_PERIODS: Readonly<Record<string, RegExp>> = {
+  "half a year": /(?:semi|half) ?(?:annual|year)|twice (?:a |per )?year|halbjahr/,
+  quarter: /quarter|quartal|vierteljahr|trimest/,
+  "half a month": /twice (?:a |per )?month/,
+  "four weeks": /\b(?:4|four) ?week/,
+  "two weeks": /\b(?:2|two|other) ?week/,
+};
+
 /** A "thousand" that is a row count or part of a company name, not a unit. */
 const COUNT = /(?<!\b(?:in|en|x) ?(?:\p{Sc}|[A-Z]{3})? ?)\b1[ .,']?000\b(?! ?(?:\p{Sc}|[A-Z]{3}\b))/gu;
 
@@ -38,12 +48,7 @@ type Aspect = "period" | "pay" | "multiple";
 type Measures = { readonly [A in Aspect]: readonly string[] };
 
 function detectMeasures(text: string): Measures {
-  let rest = text
-    .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
-    .normalize("NFD")
-    .toLowerCase()
-    .replace(/\p{M}/gu, "")
-    .replace(/[^\p{L}\p{N}\p{Sc}]+/gu, " ");
+  let rest = toWords(text);
   const found = (aspect: Aspect): readonly string[] =>
     Object.entries(WORDS[aspect] ?? {}).flatMap(([meaning, pattern]) => {
       const without = rest.replace(pattern, " ");
@@ -74,6 +79,9 @@ const TIMES: Readonly<Record<string, number>> = {
 /** The plausible range of payments a year. Some countries pay a 13th and a 14th month. */
 const PER_YEAR: Readonly<Record<string, readonly [number, number]>> = {
   year: [1, 1],
+  "half a year": [2, 2],
+  quarter: [4, 4],
+  "four weeks": [13, 13],
   month: [12, 15],
   "half a month": [24, 24],
   "two weeks": [26, 27],
@@ -158,20 +166,32 @@ export function findMultiplierMismatches(
   definition: DatasetDefinition,
   titles: readonly string[],
 ): readonly { readonly column: string; readonly why: string }[] {
+  const byLabel = Object.values(mapping.columns ?? {}).flatMap((role) =>
+    typeof role === "string" ? [] : Object.entries(role.times ?? {}),
+  );
   return listAmounts(mapping, definition).flatMap(({ column, times, attribute, hasOwnUnit }) => {
-    if (times === undefined) return [];
+    // Multipliers by pay period replace the column's own.
+    const multipliers: readonly Multiplier[] =
+      byLabel.length > 0 || times === undefined
+        ? byLabel.map(([label, factor]) => ({ times: factor, period: parsePeriod(label) }))
+        : [{ times }];
+    if (multipliers.length === 0) return [];
+
     const currency = hasOwnUnit ? undefined : findCurrencyMismatch(column, titles, attribute);
-    const other = currency ?? findMeasureMismatch(column, titles, attribute, times);
+    const [other] = multipliers.flatMap((one) => currency ?? findMeasureMismatch(column, titles, attribute, one) ?? []);
     return other === undefined ? [] : { column, why: other.why };
   });
 }
+
+/** A multiplier, with the pay period of the rows that it's for. */
+type Multiplier = { readonly times: number; readonly period?: string | undefined };
 
 /** Describes a column's mismatch as the end of a sentence, with the multiplier if it's known. */
 function findMeasureMismatch(
   column: string,
   titles: readonly string[],
   { name, unit, description }: AttributeDefinition,
-  times?: number,
+  multiplier?: Multiplier,
 ): { readonly why: string; readonly factor: number | undefined } | undefined {
   const [own, meant] = [detectMeasures(column), detectMeasures(`${name} ${unit} ${description}`)];
   const differs = (aspect: Aspect): boolean =>
@@ -179,15 +199,20 @@ function findMeasureMismatch(
   if (differs("pay")) return { why: `is ${own.pay[0]}, and "${name}" ${meant.pay[0]}`, factor: undefined };
 
   const [multiple] = [...own.multiple, ...titles.flatMap((title) => detectMeasures(title.replace(COUNT, "")).multiple)];
-  if (times !== undefined) {
+  if (multiplier !== undefined) {
+    const { times } = multiplier;
+    const named = detectAmountPeriod(column);
+    const stated = named ?? multiplier.period;
     const scale = multiple === undefined ? 1 : (TIMES[multiple] ?? 1) / (TIMES[meant.multiple[0] ?? ""] ?? 1);
     const count = Number((times / scale).toPrecision(12));
-    const hasPeriods = own.period.length > 0 && meant.period.length > 0;
-    const periods = hasPeriods ? own.period : ["year", "month", "two weeks", "week"];
+    const said = stated === undefined || own.period.includes(stated) ? own.period : [stated];
+    const hasPeriods = said.length > 0 && meant.period.length > 0;
+    const periods = hasPeriods ? said : ["year", "month", "two weeks", "week"];
     const fits = periods.some((period) => fitsPeriod(period, hasPeriods ? meant.period : ["year"], count));
     if (fits || (!hasPeriods && scale === 1)) return undefined;
 
-    const what = scale === 1 ? `for ${article(own.period)}` : `in ${multiple}`;
+    const where = named === undefined && stated !== undefined ? " in some rows" : "";
+    const what = scale === 1 ? `for ${article(said)}${where}` : `in ${multiple}`;
     return { why: `is ${what}, so multiplying it by ${times} doesn't give "${name}"`, factor: undefined };
   }
 
@@ -226,6 +251,24 @@ function article([period = ""]: readonly string[]): string {
 /** Detects the period in a column name or cell, such as a month for `Monthly`. */
 export function detectPeriod(text: string): string | undefined {
   return detectMeasures(text).period[0];
+}
+
+/** The period that a column of amounts names, unless it leaves that to each person's pay period. */
+export function detectAmountPeriod(column: string): string | undefined {
+  const words = toWords(column);
+  const compound = Object.entries(COMPOUND_PERIODS).find(([, pattern]) => pattern.test(words));
+  const period = compound?.[0] ?? detectPeriod(column);
+  return period === "a pay period" ? undefined : period;
+}
+
+/** Reads a label that is exactly one period, such as `Per month`, but not `Bimonthly` or `Every 3 weeks`. */
+export function parsePeriod(label: string): string | undefined {
+  const words = toWords(label).replace(/^(?:(?:paid|once|every|each|per|pro|par|a|an) )+/, "");
+  const periods = [...Object.entries(COMPOUND_PERIODS), ...Object.entries(WORDS.period ?? {})];
+  // Only an ending may follow, as in "monat-lich".
+  const isWhole = (text: string, pattern: RegExp): boolean =>
+    text.search(pattern) === 0 && /^\p{L}*(?: salary| pay| rate)?$/u.test(text.replace(pattern, ""));
+  return periods.find(([, pattern]) => isWhole(words, pattern) || isWhole(`per ${words}`, pattern))?.[0];
 }
 
 /** The periods that an attribute's definition mentions. */

@@ -8,8 +8,7 @@ import { computeLeaf, type RecordBody, type Records, type StoredRecord, toRecord
 import type { State } from "../state.ts";
 import type { StoredSubject, Subjects } from "../subjects.ts";
 import { getToday } from "./cells.ts";
-import { createColumnDoubts, toProblem } from "./column-doubts.ts";
-import { listColumnsAs } from "./column-roles.ts";
+import { createColumnDoubts, suggestIgnoring, toProblem } from "./column-doubts.ts";
 import { createColumnCheck, listMappedColumns } from "./columns.ts";
 import { collectGarbage } from "./garbage.ts";
 import { createKnownPeople, describeLookalike } from "./known-people.ts";
@@ -21,7 +20,6 @@ import { createNotes, listFirst } from "./notes.ts";
 import { type ImportSource, readRows, type TableWatcher } from "./rows.ts";
 import { withFormatHints } from "./table.ts";
 import { createTimestampCheck } from "./timestamp-check.ts";
-import { createUnmappedCheck } from "./unmapped.ts";
 
 /** What an import did. */
 export type ImportReport = {
@@ -56,12 +54,13 @@ export class ImportError extends FatalError {
   /** The first problems, in source order. */
   readonly problems: readonly RowProblem[];
 
-  constructor(problems: readonly RowProblem[], total: number) {
+  constructor(problems: readonly RowProblem[], total: number, advice?: string) {
     const shown = problems.slice(0, 10).map(({ line, rule, message }) => `  line ${line}: ${rule}: ${message}`);
     const rest = total - shown.length;
+    const lines = [...shown, ...(rest > 0 ? [`  and ${rest} more`] : []), ...(advice === undefined ? [] : [advice])];
     super(
       "IMPORT_REFUSED",
-      `Nothing was imported because of ${total === 1 ? "1 problem" : `${total} problems`}:\n${shown.join("\n")}${rest > 0 ? `\n  and ${rest} more` : ""}`,
+      `Nothing was imported because of ${total === 1 ? "1 problem" : `${total} problems`}:\n${lines.join("\n")}`,
       { docsPath: "operate/data-provider.md#import", details: { problems: total } },
     );
     this.problems = problems;
@@ -150,10 +149,6 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
   const doubts = createColumnDoubts(mapping, dataset.definition, today);
   const named = listMappedColumns(mapping);
   const columns = createColumnCheck(named, source.format);
-  const unmapped = createUnmappedCheck(
-    dataset.definition,
-    new Set([...named.needed, ...named.values, ...listColumnsAs(mapping, "ignore")]),
-  );
   const timestamps = createTimestampCheck(mapping);
   const problems: RowProblem[] = [];
   let total = 0;
@@ -201,7 +196,6 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     };
     for await (const row of readRows(source, watcher)) {
       columns.see(row);
-      unmapped.see(row);
       if (unwanted.size > 0 && unwanted.has((row.values.get(mapping.subject.column) ?? "").trim().normalize("NFC"))) {
         leftOut.push({ line: row.line, why: "you said so" });
         noted.see(row);
@@ -227,12 +221,10 @@ export async function runImport(input: Import, signal: AbortSignal): Promise<Imp
     store();
     columns.end();
     const { blocking, warnings } = doubts.end();
-    const ofColumns = [unmapped.problem(), timestamps.problem(), ...blocking.map(toProblem)].filter(
-      (problem) => problem !== undefined,
-    );
+    const ofColumns = [timestamps.problem(), ...blocking.map(toProblem)].filter((problem) => problem !== undefined);
     total += ofColumns.length;
     problems.unshift(...ofColumns);
-    if (total > 0) throw new ImportError(problems, total);
+    if (total > 0) throw new ImportError(problems, total, suggestIgnoring(blocking));
     const finish = (): ImportReport =>
       input.isTrial === true ? dryRun(input, rows) : inTransaction(db, () => commitStaged(input, rows));
     const isLong = size > SMALL_IMPORT_RECORDS || (isAnybodyNew && people.subjects > SMALL_IMPORT_PEOPLE);

@@ -3,6 +3,7 @@ import type { ColumnDoubt, ColumnEvidence } from "./column-evidence.ts";
 import type { ImportMapping } from "./mapping.ts";
 import { isHireDate, isKnownAs, isLastDay } from "./presets.ts";
 import type { Row } from "./row.ts";
+import { classifyHeading } from "./vocabulary.ts";
 
 /** Nobody on a payroll is younger. */
 const WORKING_AGE_S = 14 * 365 * DAY_S;
@@ -14,8 +15,6 @@ const [EARLIEST, LATEST] = [Date.UTC(1901, 0) / 1_000, Date.UTC(2099, 0) / 1_000
 const MAX_OTHERS = 100;
 /** A spreadsheet's number for January 1, 1970. */
 const EPOCH_SERIAL = 25_569;
-/** In a heading, these words outweigh cells that look like hire dates or a report's date. */
-const LEAVING = /left|leaving|terminat|separat|resign|austritt|ausgeschieden|sortie/i;
 
 type Tally = {
   dates: number;
@@ -31,6 +30,8 @@ type Tally = {
   outlasted?: number;
   /** The first line whose record ended before the date. */
   resumed?: number;
+  /** The first line whose current record begins before a future date. */
+  anticipated?: number;
 };
 
 /** Finds unused columns whose dates could end a record, or resume one. */
@@ -50,12 +51,16 @@ export function createDateEvidence(
   };
 
   function judge(column: string, tally: Tally): ColumnDoubt | undefined {
-    const { dates, others, earliest, latest, follows = [], outlasted, resumed } = tally;
+    const { dates, others, earliest, latest, follows = [], outlasted, resumed, anticipated } = tally;
     const doubt = (kind: ColumnDoubt["kind"], line: number | undefined, why: string): ColumnDoubt | undefined =>
       line === undefined ? undefined : { kind, column, line, why, labels: [] };
     const lastDay = doubt("last-day", outlasted, "has dates that could be last days");
-    if (isLastDay(column)) return lastDay;
-    if (LEAVING.test(column) && dates > others.size && lastDay !== undefined) return lastDay;
+    const topic = classifyHeading(column);
+    if (isLastDay(column)) return lastDay && { ...lastDay, isAboutLeaving: true };
+    if (topic === "leaving" && lastDay !== undefined) return { ...lastDay, isAboutLeaving: true };
+    if (topic === "unrelated") return undefined;
+    if (topic === "hire" && anticipated !== undefined)
+      return doubt("first-day", anticipated, "has a first day in the future, for a record that begins earlier");
     if (tally.hasSerials && (others.size > 0 || dates === rows)) return undefined;
 
     const isReportDate = rows > 1 && dates === rows && earliest === latest;
@@ -70,7 +75,7 @@ export function createDateEvidence(
   }
 
   return {
-    see(row, validUntil) {
+    see(row, { validFrom, validUntil }) {
       rows += 1;
       const days = new Map<string, number>();
       for (const [column, text] of row.values) {
@@ -95,10 +100,17 @@ export function createDateEvidence(
         tally.follows = (tally.follows ?? [...days.keys()]).filter((other) => (days.get(other) ?? day) < day);
         if (validUntil >= today && day + DAY_S <= validUntil) tally.outlasted ??= row.line;
         if (validUntil < today && day > validUntil && day <= today) tally.resumed ??= row.line;
+        if (validUntil >= today && day > today && validFrom + DAY_S <= day) tally.anticipated ??= row.line;
       }
     },
     doubts: () => [...tallies].flatMap(([column, tally]) => (isUnused(column) ? (judge(column, tally) ?? []) : [])),
   };
+}
+
+/** Whether {@link createDateEvidence} takes a cell for a date. */
+export function isDateCell(row: Row, column: string, today: number): boolean {
+  const serial = readSerial(row.values.get(column)?.trim() ?? "", today);
+  return !Number.isNaN(serial ?? estimateDay(row, column, today));
 }
 
 /** Reads a date that lost its format in a spreadsheet, in Unix seconds. */
