@@ -180,6 +180,16 @@ test("rejects an end date at midnight with a time zone in a script, and the advi
   assert.match(await take(), /1 unchanged/);
 });
 
+test("lists missing people, whatever their last day and however few remain", async (t) => {
+  const { file, take } = await createDataProviderFixture(t);
+  const [header, first] = ["id,Start Date,End Date,income\n", "E1,2020-01-15,,50\n"];
+  writeFileSync(file, `${header}${first}E2,2020-01-15,2098-06-30,60\nE3,2020-01-15,,70\nE4,2020-01-15,2021-06-30,80\n`);
+  await take({ yes: true });
+
+  writeFileSync(file, header + first);
+  assert.match(await take({ yes: true }), /records stay valid: E2, E3\./);
+});
+
 test("asks once in a terminal for the meaning and time zone of timestamps", async (t) => {
   const { file, printed, take } = await createDataProviderFixture(t);
   const lines = createFakeTerminal(t);

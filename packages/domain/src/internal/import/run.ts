@@ -321,14 +321,11 @@ function commitStaged(
   // Last, because another row may list a leaver's other contract.
   for (const leaver of leavers) endRecords(leaver);
   if (problems.length > 0) throw new ImportError(problems.slice(0, MAX_PROBLEMS), problems.length);
-  const absent = findAbsent();
-  const note =
-    `These people aren't in this file, and their records stay valid: ${listFirst(absent)}. ` +
-    "If somebody has left, import their row with its last day and --correct.";
+  const absent = describeAbsent();
   const added =
     "These people have rows with different dates, which are added up where they overlap: " +
     `${listFirst([...staggered])}. If a row replaces another, as after a raise, give the older one a last day.`;
-  const notes = [...(absent.length === 0 ? [] : [note]), ...(staggered.size === 0 ? [] : [added])];
+  const notes = [...(absent === undefined ? [] : [absent]), ...(staggered.size === 0 ? [] : [added])];
   return {
     ...report,
     ...(notes.length === 0 ? {} : { notes }),
@@ -337,15 +334,26 @@ function commitStaged(
     ...(similar.length === 0 ? {} : { similar }),
   };
 
-  /** A file that lists most people is presumably meant to list all. */
-  function findAbsent(): readonly string[] {
-    if (lastEnd === 0 || isPresent.reduce((sum, one) => sum + one, 0) * 2 <= named.lastPerson) return [];
+  /** Names the people whose records go on without a row, or only counts them if that would take long. */
+  function describeAbsent(): string | undefined {
+    if (lastEnd === 0) return undefined;
+    const advice = "If somebody has left, import their row with its last day and --correct.";
+    const missing = named.lastPerson - isPresent.reduce((sum, one) => sum + one, 0);
+    if (missing > Math.max(rows, SMALL_IMPORT_RECORDS))
+      return `${missing} people aren't in this file, and their records stay as they are. ${advice}`;
+
+    // A file about the past is compared with the records of its own time.
+    const day = Math.min(lastEnd, getToday());
+    const goesOn = ({ body, leaf }: StoredRecord): boolean =>
+      leaf !== 0n && body.validUntil >= day && isMapped(mapping, dataset.definition, body);
     const found: string[] = [];
-    const goesOn = ({ body, leaf }: StoredRecord): boolean => leaf !== 0n && body.validUntil >= lastEnd;
     for (let id = 1; id <= named.lastPerson; id += 1)
       if (isPresent[id] === 0 && records.of(id, dataset.id).some(goesOn)) found.push(subjects.byId(id).reference);
+
     const unwanted = normalizeReferences(leaveOut);
-    return found.filter((reference) => !unwanted.has(reference));
+    const absent = found.filter((reference) => !unwanted.has(reference));
+    if (absent.length === 0) return undefined;
+    return `These people aren't in this file, and their records stay valid: ${listFirst(absent)}. ${advice}`;
   }
 
   /** Ends a leaver's records from earlier imports, which the new ones may not overlap. */
