@@ -1,6 +1,7 @@
 const RETRY_MS = 5_000;
 const TEXTS = {
   yes: ["Approved", "We verified the proof. Below, your browser checks it too."],
+  untrusted: ["We can't approve this yet", "We can't rely on the keys behind this proof. Please contact us."],
   no: ["Not approved", "Your income is below our limit. Below, your browser checks the proof."],
   pending: ["Waiting for your consent", "We can't ask until you agree."],
   declined: ["You declined", "We didn't ask your payroll provider."],
@@ -8,12 +9,15 @@ const TEXTS = {
   unanswered: ["We got no answer", "That isn't a no. Ask your payroll provider whether your record is current."],
 };
 
+const application = new URLSearchParams(location.search).get("application");
 const heading = document.querySelector("h1");
 const detail = document.querySelector("#detail");
 const next = document.querySelector("#next");
 
 async function load() {
-  const response = await fetch("/decision", { method: "POST" }).catch(() => undefined);
+  const response = await fetch(`/decision/${encodeURIComponent(application)}`, { method: "POST" }).catch(
+    () => undefined,
+  );
   if (response?.ok) return show(await response.json());
 
   if (response?.status === 404) {
@@ -27,8 +31,8 @@ async function load() {
   setTimeout(load, RETRY_MS);
 }
 
-function show({ status, url, receipt, accepts, rpc, testKeys = false }) {
-  [heading.textContent, detail.textContent] = TEXTS[status];
+function show({ status, approved, url, receipt, accepts, rpc, testKeys = false }) {
+  [heading.textContent, detail.textContent] = TEXTS[status === "yes" && !approved ? "untrusted" : status];
   next.hidden = false;
   if (status === "pending") Object.assign(next, { href: url, textContent: "Review our question" });
   if (receipt === undefined) return;

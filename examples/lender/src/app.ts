@@ -1,3 +1,4 @@
+import { hash, randomUUID } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import express, { type ErrorRequestHandler, type Express } from "express";
 import { type Checks, isQuorateError } from "quorate/sdk/node";
@@ -9,10 +10,11 @@ export type Settings = {
   readonly providerUrl?: string | undefined;
   /** RPC endpoints for the applicant's browser, so without API keys. */
   readonly rpc: readonly string[];
-  /** Lets the browser accept a testnet's keys, with which anyone can forge a proof. */
+  /** Accepts a testnet's keys, with which anyone can forge a proof. */
   readonly testKeys?: boolean;
 };
 
+const QUESTION = { attribute: "annual income", atLeast: "100000 USD" };
 const PAGES = fileURLToPath(new URL("../public", import.meta.url));
 const VERIFIER = fileURLToPath(import.meta.resolve("quorate/packages/receipt-check/quorate-receipt.js"));
 
@@ -24,30 +26,40 @@ export function createApp(quorate: Checks, { origin, providerUrl, rpc, testKeys 
   app.post("/apply", express.urlencoded(), async (request, response) => {
     // A real lender takes these from an ID that it has verified.
     const { name, birthDate, documentNumber } = request.body ?? {};
+    const [application, secret] = [randomUUID(), randomUUID()];
 
     const check = await quorate.startCheck({
-      statement: { attribute: "annual income", atLeast: "100000 USD" },
+      id: toCheckId(application, secret),
+      statement: QUESTION,
       papers: { name, birthDate, documentNumber },
       providerUrl,
       maxPrice: "25",
       askerName: "Harbor Loans",
-      returnUrl: `${origin}/result`,
+      returnUrl: `${origin}/result?application=${application}`,
     });
 
-    // The ID stays out of the return URL, so that a forwarded link doesn't lead to the answer.
-    response.cookie("check", check.id, { httpOnly: true, sameSite: "lax", secure: origin.startsWith("https:") });
+    // The secret stays out of the return URL, so that a forwarded link doesn't lead to the answer.
+    // The path gives each application its own cookie.
+    const secure = origin.startsWith("https:");
+    response.cookie("secret", secret, { path: `/decision/${application}`, httpOnly: true, sameSite: "lax", secure });
     response.redirect(303, check.url);
   });
 
-  app.post("/decision", async (request, response) => {
-    const id = request.headers.cookie?.match(/(?:^|; )check=([\w-]+)/)?.[1] ?? "";
+  app.post("/decision/:application", async (request, response) => {
+    const secret = request.headers.cookie?.match(/(?:^|; )secret=([\w-]+)/)?.[1] ?? "";
 
     // Pays once, however often it's called, and verifies the proof.
-    const result = await quorate.finishCheck(id, { wait: false });
-    response.json({ ...result, approved: result.status === "yes", rpc, testKeys });
+    const result = await quorate.finishCheck(toCheckId(request.params.application, secret), { wait: false });
+    const isTrusted = result.keyRisk === undefined || (testKeys === true && result.keyRisk === "test-keys");
+    response.json({ ...result, approved: result.status === "yes" && isTrusted, rpc, testKeys });
   });
 
   return app.use(handleError);
+}
+
+/** Derives the ID, so that a browser can't name the check of another application or question. */
+function toCheckId(application: string, secret: string): string {
+  return hash("sha256", JSON.stringify([QUESTION, application, secret]));
 }
 
 const handleError: ErrorRequestHandler = (error, _request, response, _next) => {

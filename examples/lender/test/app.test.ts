@@ -7,9 +7,8 @@ import { mockChecks, testPeople } from "quorate/sdk/testing";
 import { createApp } from "../src/app.ts";
 
 /** Starts the site on a mock, and submits its form. */
-async function apply(t: TestContext, form: Record<string, string>) {
-  const mock = mockChecks();
-  const server = createApp(mock, { origin: "https://harbor.example", rpc: [] }).listen(0, "127.0.0.1");
+async function apply(t: TestContext, form: Record<string, string>, mock = mockChecks(), testKeys = false) {
+  const server = createApp(mock, { origin: "https://harbor.example", rpc: [], testKeys }).listen(0, "127.0.0.1");
   t.after(() => server.close());
   await once(server, "listening");
 
@@ -18,15 +17,15 @@ async function apply(t: TestContext, form: Record<string, string>) {
     fetch(site + path, { method: "POST", redirect: "manual", ...init });
   const { status, headers } = await post("/apply", { body: new URLSearchParams(form) });
 
-  const cookie = headers.get("set-cookie")?.split(";")[0] ?? "";
-  const getDecision = async () => (await post("/decision", { headers: { cookie } })).json();
-  return { mock, status, link: headers.get("location") ?? "", post, getDecision };
+  const [, cookie = "", path = ""] = headers.get("set-cookie")?.match(/^(.+?); Path=([^;]+)/) ?? [];
+  const getDecision = async () => (await post(path, { headers: { cookie } })).json();
+  return { mock, status, link: headers.get("location") ?? "", cookie, path, post, getDecision };
 }
 
 test("approves a high income, with a proof that the browser can verify", async (t) => {
-  const { mock, link, getDecision } = await apply(t, testPeople.above);
+  const { mock, link, path, getDecision } = await apply(t, testPeople.above);
   assert.equal((await getDecision()).status, "pending");
-  assert.equal(mock.visit(link, "above"), "https://harbor.example/result");
+  assert.equal(mock.visit(link, "above"), `https://harbor.example/result?application=${path.split("/")[2]}`);
 
   const { approved, receipt, accepts } = await getDecision();
   assert.equal(approved, true);
@@ -57,11 +56,46 @@ test("doesn't approve after the deadline", async (t) => {
 });
 
 test("shows a decision only to the browser that applied", async (t) => {
-  const { mock, link, post } = await apply(t, testPeople.above);
+  const { mock, link, path, post } = await apply(t, testPeople.above);
   mock.visit(link, "above");
 
-  assert.equal((await post("/decision")).status, 404);
+  assert.equal((await post(path)).status, 404);
 });
+
+test("keeps applications apart, also after a restart", async (t) => {
+  const first = await apply(t, testPeople.above);
+  const { mock, link, cookie, path, post, getDecision } = await apply(t, testPeople.below, first.mock);
+  mock.visit(first.link, "above");
+  mock.visit(link, "below");
+
+  assert.notEqual(path, first.path);
+  assert.equal((await getDecision()).approved, false);
+  assert.equal((await post(first.path, { headers: { cookie } })).status, 404);
+  assert.equal((await post(first.path, { headers: { cookie: first.cookie } })).status, 200);
+});
+
+test("doesn't approve with the check of another question", async (t) => {
+  const { mock, path, post } = await apply(t, testPeople.below);
+  const statement = { attribute: "annual income", atLeast: "1000 USD" };
+  await mock.startCheck({ id: "small-loan", statement, papers: testPeople.below, maxPrice: "1", answerAs: "below" });
+
+  assert.equal((await post(path, { headers: { cookie: "secret=small-loan" } })).status, 404);
+});
+
+for (const [keyRisk, testKeys, expected] of [
+  ["test-keys", false, false],
+  ["test-keys", true, true],
+  ["one-contributor", true, false],
+] as const) {
+  test(`${expected ? "approves" : "doesn't approve"} a yes with ${keyRisk} if testKeys is ${testKeys}`, async (t) => {
+    const { mock, link, getDecision } = await apply(t, testPeople.above, mockChecks(), testKeys);
+    const { finishCheck } = mock;
+    t.mock.method(mock, "finishCheck", async (id: string) => ({ ...(await finishCheck(id)), keyRisk }));
+    mock.visit(link, "above");
+
+    assert.equal((await getDecision()).approved, expected);
+  });
+}
 
 test("rejects an incomplete form", async (t) => {
   assert.equal((await apply(t, { name: "Alex Above" })).status, 400);

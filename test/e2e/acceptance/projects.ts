@@ -54,16 +54,19 @@ export async function runLender(user: User): Promise<void> {
   const form = new URLSearchParams(testPeople.above);
   const applied = await fetch(`${url}/apply`, { method: "POST", body: form, redirect: "manual" });
   assert.equal(applied.status, 303);
-  const cookie = applied.headers.get("set-cookie")?.split(";")[0] ?? "";
+  const [, cookie = "", application] =
+    applied.headers.get("set-cookie")?.match(/^(.+?); Path=\/decision\/([^;]+)/) ?? [];
+  const decide = () => fetch(`${url}/decision/${application}`, { method: "POST", headers: { cookie } });
+  const pending = (await (await decide()).json()) as { readonly id: string };
 
   // Repeating the site's call lets the test person reply. lender.spec.ts does it in a browser.
   const check = {
-    id: cookie.replace("check=", ""),
+    id: pending.id,
     statement: { attribute: "annual income", atLeast: "100000 USD" },
     papers: testPeople.above,
     maxPrice: "25",
     askerName: "Harbor Loans",
-    returnUrl: `${url.replace("127.0.0.1", "localhost")}/result`,
+    returnUrl: `${url.replace("127.0.0.1", "localhost")}/result?application=${application}`,
     answerAs: "above",
   };
   await run(`node --input-type=module --eval '
@@ -72,7 +75,7 @@ export async function runLender(user: User): Promise<void> {
     const quorate = await connect({ network: "local", wallet: testWallet() });
     await quorate.startCheck(${JSON.stringify(check)});'`);
 
-  const decision = await (await fetch(`${url}/decision`, { method: "POST", headers: { cookie } })).text();
+  const decision = await (await decide()).text();
   assert.match(decision, /"approved":true/, (await stop()).log + decision);
 
   await checkGuideImports(run);

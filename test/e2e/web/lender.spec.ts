@@ -75,8 +75,10 @@ test("one applicant gets a no, and another declines", async ({ visit, market }) 
   await apply(page, lender, testPeople.declines);
   await press(page, "Decline");
   await expectScreen(page, "decline", "Nothing was signed or sent.");
-  const unaware = await page.request.post(`${lender.url}/decision`);
-  expect((await unaware.json()).status).toBe("pending");
+  // Each application keeps its own decision, and the lender doesn't know of the refusal yet.
+  const cookies = (await page.context().cookies()).filter(({ name }) => name === "secret");
+  const statuses = cookies.map(async ({ path }) => (await (await page.request.post(lender.url + path)).json()).status);
+  expect((await Promise.all(statuses)).sort()).toEqual(["no", "pending"]);
 
   await press(page, "Tell them I decline");
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("You declined");
