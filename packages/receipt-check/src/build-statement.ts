@@ -1,4 +1,4 @@
-import { FatalError, localDay, readDay, readNumber } from "@quorate/core";
+import { FatalError, isSameUnit, localDay, numberReadings, readDay, readNumber } from "@quorate/core";
 import { asOfDay } from "./as-of-day.ts";
 import type { AttributeDefinition, DatasetDefinition } from "./dataset.ts";
 import { parseStatement, type ScorecardStatement, type Statement } from "./statement.ts";
@@ -61,15 +61,36 @@ function expand({ attribute: name, asOf: _asOf, ...comparisons }: Comparison, de
   if (typeof name !== "string" || first === undefined || others.length > 0 || !Object.hasOwn(RELATIONS, first[0])) {
     throw unclear(`it needs an attribute and exactly one of ${Object.keys(RELATIONS).join(", ")}`);
   }
-  const attribute = findByName(definition.attributes, name, "attribute");
+  const typed = [first[1] as StatementValue].flat();
+  const attribute = findAttribute(definition, name, typed);
   const relation = RELATIONS[first[0] as keyof typeof RELATIONS];
-  const values = [first[1] as StatementValue].flat().map((value) => parseValue(value, attribute));
+  const values = typed.map((value) => parseValue(value, attribute));
   const isRange = relation === "between" || relation === "outside";
   if (values.length !== (isRange ? 2 : 1)) {
     throw unclear(`"${first[0]}" takes ${isRange ? "two values, the lower one first" : "one value"}`);
   }
   const [low, high] = values;
   return { kind: "attribute", attribute, relation, ...(isRange ? { low, high } : { value: low }) };
+}
+
+/** Where attributes share a name, the unit of the values chooses. */
+function findAttribute(
+  { attributes }: DatasetDefinition,
+  name: string,
+  values: readonly StatementValue[],
+): AttributeDefinition {
+  const named = attributes.filter((attribute) => attribute.name === name);
+  const known = [...new Set(named.map(({ unit }) => unit))];
+  if (known.length < 2) return findByName(attributes, name, "attribute");
+
+  const typed = values.map((value) => numberReadings(String(value)).unit).filter((unit) => unit !== "");
+  const [unit, other] = known.filter((one) => typed.length > 0 && typed.every((text) => isSameUnit(text, one)));
+  if (unit === undefined || other !== undefined) {
+    const units = known.map((one) => `"${one}"`).join(", ");
+    throw unclear(`the dataset has "${name}" in several units. Write your value with one of them: ${units}`);
+  }
+  const candidates = named.filter((attribute) => attribute.unit === unit);
+  return findByName(candidates, name, "attribute");
 }
 
 function parseValue(input: StatementValue, { unit }: AttributeDefinition): string {

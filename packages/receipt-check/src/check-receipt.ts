@@ -76,7 +76,7 @@ export type CheckReceiptOptions = {
 /** {@link CheckReceiptOptions}, which may also have the question as it was asked, and the person as in JSON. */
 export type CheckReceiptInput = Omit<CheckReceiptOptions, "accepts"> & {
   readonly accepts: Omit<AcceptedReceipts, "statement" | "person"> & {
-    /** Such as `{ attribute: "annual income", atLeast: "100000 USD" }`. With one provider, the unit is optional. */
+    /** Such as `{ attribute: "annual income", atLeast: "100000 USD" }`. A value needs its unit. */
     readonly statement?: AcceptedReceipts["statement"] | StatementInput;
     readonly person?: AcceptedReceipts["person"] | `${bigint}`;
   };

@@ -1,22 +1,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
+import { buildStatement } from "../build-statement.ts";
 import { checkReceipt } from "../check-receipt.ts";
 import { mockQueryMarket } from "../mock/index.ts";
+import { resolveExpected } from "./resolve-expected.ts";
 
 const attribute = { name: "income", unit: "JPY", scale: 0, signed: false, description: "Gross" };
 const market = mockQueryMarket();
 const receipt = market.receipt({ statement: { kind: "attribute", attribute, relation: "at-least", value: "100000" } });
 
 for (const [question, providerCount, isAccepted] of [
-  [{ atLeast: 100_000 }, 1, true],
+  [{ atLeast: 100_000 }, 1, false],
+  [{ atLeast: "¥100000" }, 1, false],
+  [{ atLeast: "JPY 100000" }, 1, true],
   [{ atLeast: "90000 JPY" }, 2, true],
   [{ atLeast: 100_000 }, 2, false],
   [{ atLeast: "100000 USD" }, 1, false],
-  [{ atLeast: 100_001 }, 1, false],
-  [{ atMost: 100_000 }, 1, false],
-  [{ atLeast: 100_000, attribute: "savings" }, 1, false],
-  [{ atLeast: 100_000, asOf: "2020-01-01" }, 1, false],
+  [{ atLeast: "100001 JPY" }, 1, false],
+  [{ atMost: "100000 JPY" }, 1, false],
+  [{ atLeast: "100000 JPY", attribute: "savings" }, 1, false],
+  [{ atLeast: "100000 JPY", asOf: "2020-01-01" }, 1, false],
   [{}, 1, false],
 ] as const) {
   const verb = isAccepted ? "meets" : "doesn't meet";
@@ -29,3 +33,26 @@ for (const [question, providerCount, isAccepted] of [
     assert.deepEqual([isYes, facts.refusal], [isAccepted, isAccepted ? undefined : "RECEIPT_STATEMENT"]);
   });
 }
+
+test("the unit chooses between attributes of one name", () => {
+  const attributes = ["USD", "CAD", "INR"].map((unit) => ({ ...attribute, unit }));
+  const definition = { version: 1, name: "pay", history: false, attributes, scorecards: [] } as const;
+  const ask = (atLeast: string) => buildStatement({ attribute: "income", atLeast }, definition, 1_800_000_000);
+
+  assert.partialDeepStrictEqual(ask("100000 INR"), { attribute: { unit: "INR" }, value: "100000" });
+  for (const value of ["100000", "$100000", "100000 EUR"])
+    assert.throws(() => ask(value), { code: "STATEMENT_UNCLEAR", message: /"USD", "CAD", "INR"/ });
+});
+
+test("a scorecard needs its definition for an amount, or with several providers", () => {
+  const scorecard = { name: "file", description: "", fields: [attribute, { ...attribute, name: "debt" }] };
+  const resolve = (atLeast: string, providers: readonly string[]) => {
+    const clauses = [{ coefficients: { income: "1", debt: "-2" }, atLeast, weight: 1 }];
+    const question = { kind: "scorecard", scorecard: "file", clauses, cutoff: 1 } as const;
+    return resolveExpected(question, { ...question, scorecard, asOf: 1_800_000_000 }, providers);
+  };
+
+  assert.partialDeepStrictEqual(resolve("0", ["a"]), { scorecard });
+  assert.throws(() => resolve("500", ["a"]), /Replace the name with the definition/);
+  assert.throws(() => resolve("0", ["a", "b"]), /Replace the name with the definition/);
+});
