@@ -11,6 +11,7 @@ for (const [title, change, code] of [
   ["no person", { papers: undefined }, "INVALID_OPTIONS"],
   ["half an ID", { papers: { name: "Alex Above" } }, "PAPERS_INVALID"],
   ["no price limit", { maxPrice: undefined }, "INVALID_OPTIONS"],
+  ["a price that isn't a number", { maxPrice: "abc" }, "QUERY_PARAMETERS_INVALID"],
   ["a misplaced date", { asOf: "2020-01-01" }, "INVALID_OPTIONS"],
   ["a script as the app", { app: "javascript:void 0" }, "INVALID_OPTIONS"],
   ["a script as the return URL", { returnUrl: "javascript:void 0" }, "RETURN_ADDRESS_INVALID"],
@@ -30,4 +31,16 @@ test("an ID stands for one question about one person", async () => {
   await assertCode(startCheck({ ...named, statement: { ...valid.statement, atLeast: 1 } }), "CHECK_CHANGED");
   await assertCode(startCheck({ ...named, papers: testPeople.below }), "CHECK_CHANGED");
   await assertCode(startCheck({ ...named, maxPrice: 1n }), "CHECK_CHANGED");
+});
+
+test("a consent expires unless the check is finished before the deadline", async (t) => {
+  t.mock.timers.enable({ apis: ["Date"], now: Date.now() });
+  const { startCheck, finishCheck } = mockChecks();
+  const agreed = { ...valid, expiresInS: 60, answerAs: "above" } as const;
+  const [early, late] = [await startCheck(agreed), await startCheck(agreed)];
+  await finishCheck(early.id);
+
+  t.mock.timers.tick(60_000);
+  assert.equal((await finishCheck(early.id)).status, "yes");
+  assert.equal((await finishCheck(late.id)).status, "expired");
 });

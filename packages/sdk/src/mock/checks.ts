@@ -1,4 +1,4 @@
-import { FatalError, pause, systemClock, unixSeconds } from "@quorate/core";
+import { FatalError, pause, readAmount, systemClock, unixSeconds } from "@quorate/core";
 import {
   buildStatement,
   checkStatement,
@@ -26,10 +26,17 @@ export type MockChecks = Checks &
   };
 
 type Ending = Exclude<CheckResult["status"], "pending">;
-type MockCheck = { readonly parameters: StartCheckParameters; readonly statement: Statement; result: CheckResult };
+type MockCheck = {
+  readonly parameters: StartCheckParameters;
+  readonly statement: Statement;
+  /** It only becomes the result if `finishCheck` finds it before the deadline. */
+  reply?: CheckResult;
+  result: CheckResult;
+};
 
 const DAY_S = 86_400;
 const POLL_INTERVAL_MS = 10;
+const LOCAL_TOKEN = { symbol: "tUSD", decimals: 6 };
 const LOCAL_DATASET: DatasetDefinition = {
   version: 1,
   name: "Test people",
@@ -49,6 +56,7 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
 
   const create = (id: string, parameters: StartCheckParameters): MockCheck => {
     const now = unixSeconds(systemClock);
+    checkPrice(parameters.maxPrice);
     const statement = buildStatement(parameters.statement, definition, now);
     checkStatement(statement, { now, history: definition.history });
 
@@ -71,17 +79,15 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
     const check = find(url);
     const { parameters, statement, result } = check;
     const { papers, returnUrl } = parameters;
-    if (result.status !== "pending") return returnUrl;
+    if (check.reply !== undefined || result.status !== "pending") return returnUrl;
 
-    if (isLate(check)) {
-      check.result = { ...result, status: "expired" };
-    } else if (status === "yes" || status === "no") {
+    if (status === "yes" || status === "no") {
       const { verificationKeys = {} } = market.accepts;
       const accepts = { ...market.accepts, verificationKeys, statement, person: `${personOf(papers)}` as const };
       const receipt = market.receipt({ statement, papers, kind: status });
-      check.result = { ...result, status, receipt, accepts };
+      check.reply = { ...result, status, receipt, accepts };
     } else {
-      check.result = { ...result, status };
+      check.reply = { ...result, status };
     }
     return returnUrl;
   };
@@ -112,11 +118,18 @@ export function mockChecks(definition: DatasetDefinition = LOCAL_DATASET): MockC
       const check = checks.get(id);
       if (check === undefined) throw checkUnknown();
 
-      while (wait && check.result.status === "pending" && !isLate(check)) await pause(POLL_INTERVAL_MS, signal);
-      if (isLate(check)) end(check.result.url, "expired");
+      while (wait && check.reply === undefined && !isLate(check)) await pause(POLL_INTERVAL_MS, signal);
+      if (check.result.status === "pending")
+        check.result = isLate(check) ? { ...check.result, status: "expired" } : (check.reply ?? check.result);
       return structuredClone(check.result);
     },
   };
+}
+
+function checkPrice(maxPrice: StartCheckParameters["maxPrice"]): void {
+  const problem = typeof maxPrice === "string" ? readAmount(maxPrice, LOCAL_TOKEN).problem : undefined;
+  if (problem === undefined) return;
+  throw new FatalError("QUERY_PARAMETERS_INVALID", `The question can't be written. maxPrice "${maxPrice}" ${problem}`);
 }
 
 function isLate({ result }: MockCheck): boolean {
