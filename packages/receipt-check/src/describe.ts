@@ -66,9 +66,18 @@ function describeClause(clause: Clause, fields: readonly AttributeDefinition[]):
   const plain = toPlainClause(clause, fields);
   if (plain === undefined) return describeSum(clause, fields);
 
-  const { field, relation, limit, percentOf } = plain;
-  const amount = percentOf === undefined ? withUnit(grouped(limit), field) : `${grouped(limit)}% of ${percentOf.name}`;
-  return `${field.name} is ${relation === "at-least" ? "at least" : "at most"} ${amount}`;
+  const { relation, limit, percentOf } = plain;
+  const amount = percentOf ? `${grouped(limit)}% of ${describeBase(percentOf)}` : withUnit(grouped(limit), plain);
+  return `${joinNames(plain.fields)} is ${relation === "at-least" ? "at least" : "at most"} ${amount}`;
+}
+
+/** Without parentheses, a percentage would seem to be of the first field only. */
+function describeBase(fields: readonly AttributeDefinition[]): string {
+  return fields.length > 1 ? `(${joinNames(fields)})` : joinNames(fields);
+}
+
+function joinNames(fields: readonly AttributeDefinition[]): string {
+  return fields.map(({ name }) => name).join(" plus ");
 }
 
 function describeSum({ coefficients, atLeast }: Clause, fields: readonly AttributeDefinition[]): string {
@@ -91,7 +100,7 @@ function grouped(text: string): string {
   return parsed === undefined ? text : formatDecimal(parsed, GAP);
 }
 
-function withUnit(text: string, { unit }: AttributeDefinition, bracket = false): string {
+function withUnit(text: string, { unit }: { readonly unit: string }, bracket = false): string {
   if (unit === "") return text;
   return bracket ? `${text} (${unit})` : `${text} ${unit}`;
 }

@@ -51,6 +51,13 @@ test("spells out a scorecard's rules, factors and points", () => {
   );
 });
 
+test("words a limit on a sum of fields", () => {
+  const fields = [pay, { ...pay, name: "debt" }, { ...pay, name: "rent" }];
+  const base = { kind: "scorecard", scorecard: { name: "file", description: "", fields }, cutoff: 1, asOf } as const;
+  const clauses = [{ coefficients: { pay: "0.36", debt: "-1", rent: "-1" }, atLeast: "0", weight: 1 }];
+  assertSays({ ...base, clauses }, "debt plus rent is at most 36% of pay");
+});
+
 test("describes the values that remain possible", () => {
   const max = VALUE_LIMIT - 1n;
   const say = (...bounds: readonly (readonly [bigint, bigint])[]): string =>

@@ -104,11 +104,19 @@ function formatClause(clause: Clause, fields: readonly AttributeDefinition[]): s
   const plain = toPlainClause(clause, fields);
   if (plain === undefined) return formatSum(clause, fields);
 
-  const { field, relation, percentOf } = plain;
-  const name = translateLabel(field.name);
+  const { relation, unit, percentOf } = plain;
+  const name = joinNames(plain.fields);
   const limit = formatDecimal(plain.limit);
-  const value = percentOf ? `${limit}% of ${translateLabel(percentOf.name)}` : `${limit} ${field.unit}`.trim();
+  const value = percentOf ? `${limit}% of ${formatBase(percentOf)}` : `${limit} ${unit}`.trim();
   return relation === "at-least" ? `${name} is at least ${value}` : `${name} is at most ${value}`;
+}
+
+function formatBase(fields: readonly AttributeDefinition[]): string {
+  return fields.length > 1 ? `(${joinNames(fields)})` : joinNames(fields);
+}
+
+function joinNames(fields: readonly AttributeDefinition[]): string {
+  return fields.map(({ name }) => translateLabel(name)).reduce((all, next) => `${all} plus ${next}`);
 }
 
 function formatSum({ coefficients, atLeast }: Clause, fields: readonly AttributeDefinition[]): string {
