@@ -271,6 +271,22 @@ function instructions(): readonly Case[] {
       );
     }),
   );
+  // The result goes through a local, so its NaN is canonical only if something can see the bits.
+  const laneUses = Object.entries({
+    "that is only compared": "(f32x4.ne (local.get $v) (local.get $v))",
+    "in a sum": "(f32x4.add (local.get $v) (local.get $v))",
+    "read as f64x2": "(f64x2.add (local.get $v) (v128.const f64x2 0 0))",
+    "compared as f64x2": "(f64x2.lt (local.get $v) (v128.const f64x2 0 0))",
+    "with its sign flipped": "(f32x4.neg (local.get $v))",
+    "as a minimum": "(f32x4.pmin (local.get $v) (v128.const f32x4 1 1 1 1))",
+  }).map(([name, use]) =>
+    wasi(
+      `f32x4 NaN ${name}`,
+      "(call $use (v128.const i32x4 0 0 0xffa00123 0x3f800000)) (call $write (i32.const 1024) (i32.const 16))",
+      `(func $use (param $given v128) (local $v v128)
+        (local.set $v (f32x4.div (local.get $given) (local.get $given))) (v128.store (i32.const 1024) ${use}))`,
+    ),
+  );
   const integers = ["i32.trunc_sat_f64_s", "i32.trunc_sat_f64_u", "i64.trunc_sat_f64_s", "i64.trunc_sat_f64_u"].map(
     (name) =>
       wasi(
@@ -283,6 +299,7 @@ function instructions(): readonly Case[] {
   return [
     ...scalar,
     ...lanes,
+    ...laneUses,
     ...integers,
     wasi(
       "random bytes",

@@ -38,6 +38,26 @@ export function getCanonicalVectorNan(op: number): CanonicalNan | undefined {
   return isDouble ? OF_F64X2 : undefined;
 }
 
+/** A vector instruction whose result doesn't depend on the bits of its operands' NaNs. */
+export type VectorArithmetic = {
+  readonly operands: 1 | 2;
+  /** The lanes that it splits its operands into. It does see the bits of another shape's NaN. */
+  readonly reads: CanonicalNan;
+};
+
+/** Describes float arithmetic and comparisons on vectors. Undefined for all other vector instructions. */
+export function getVectorArithmetic(op: number): VectorArithmetic | undefined {
+  if (op >= 0x41 && op <= 0x46) return { operands: 2, reads: OF_F32X4 };
+  if (op >= 0x47 && op <= 0x4c) return { operands: 2, reads: OF_F64X2 };
+  // Demotion and promotion.
+  if (op === 0x5e) return { operands: 1, reads: OF_F64X2 };
+  if (op === 0x5f) return { operands: 1, reads: OF_F32X4 };
+
+  const reads = getCanonicalVectorNan(op);
+  const isBinary = (op >= 0xe4 && op <= 0xe9) || (op >= 0xf0 && op <= 0xf5);
+  return reads && { operands: isBinary ? 2 : 1, reads };
+}
+
 /** Stack placeholder for a value that isn't an arithmetic result. */
 const OTHER = -1;
 /** Placeholder for an unobservable result. */

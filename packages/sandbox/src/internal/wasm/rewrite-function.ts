@@ -2,7 +2,7 @@ import { type ByteReader, ByteWriter, ModuleRejected } from "./bytes.ts";
 import { FloatFlow } from "./float-flow.ts";
 import { limit, moduleLimits } from "./limits.ts";
 import { ArithmeticResults, type CanonicalNan, getCanonicalVectorNan } from "./nan.ts";
-import { F32, F64, I32, I64, referenceType, valueType } from "./types.ts";
+import { F32, F64, I32, I64, referenceType, V128, valueType } from "./types.ts";
 
 /** Bits of the exported state. */
 export const StateBit = {
@@ -43,6 +43,7 @@ const FUEL_BULK_BYTES_SHIFT = 3;
 const MAX_ANALYZED_BYTES = 2 ** 17;
 const BLOCK = 0x02;
 const END = 0x0b;
+const VECTOR = 0xfd;
 
 /** What the instructions of a module refer to. */
 type ModuleInfo = {
@@ -92,7 +93,7 @@ export class FunctionRewriter {
       locals += reader.u32();
       limit(locals, moduleLimits.locals, "locals");
       const type = valueType(reader);
-      if (!isFollowed || (type !== F32 && type !== F64)) continue;
+      if (!isFollowed || (type !== F32 && type !== F64 && type !== V128)) continue;
       for (let local = first; local < locals && floats.length < bytes; local += 1) floats.push(local);
     }
     this.#flow = floats.length > 0 ? new FloatFlow(floats) : undefined;
@@ -107,6 +108,7 @@ export class FunctionRewriter {
     this.#charge(1 + (locals >> 3));
     this.#check();
     this.#rewriteInstructions(reader);
+    this.#flow?.finish();
 
     const header = new ByteWriter(16);
     header.u32(groupCount + this.#temporaries.length);
@@ -313,6 +315,23 @@ export class FunctionRewriter {
     body.raw(select);
   }
 
+  /** The same for a vector, behind a branch. The next instruction then needn't wait for the comparison. */
+  #canonicalizeIfNan(canonical: CanonicalNan): void {
+    const body = this.#body;
+    const temporary = this.#temporary(V128);
+    const [, equal = 0] = canonical.isNumber;
+    this.#op(0x22, temporary);
+    this.#op(0x20, temporary);
+    // ne, which follows eq; v128.any_true; if
+    body.raw([VECTOR, equal + 1, VECTOR, 0x53, 0x04, 0x40]);
+
+    this.#op(0x20, temporary);
+    this.#canonicalize(canonical);
+    this.#op(0x21, temporary);
+    body.byte(END);
+    this.#op(0x20, temporary);
+  }
+
   #memoryMaximum(): number {
     const { memoryMax } = this.#module;
     if (memoryMax === undefined) throw new ModuleRejected("no memory");
@@ -449,7 +468,7 @@ export class FunctionRewriter {
         case 0xfc:
           this.#rewriteMiscellaneous(reader, start);
           break;
-        case 0xfd:
+        case VECTOR:
           this.#rewriteVector(reader);
           break;
         default:
@@ -460,7 +479,7 @@ export class FunctionRewriter {
           }
       }
       this.#results.follow(op, reader.pos);
-      this.#flow?.follow(op, reader.pos, local);
+      if (op !== VECTOR) this.#flow?.follow(op, reader.pos, local);
       // Earlier engines reject a function that is too long once every result is canonicalized.
       if (this.#module.isEarlier) this.#writeTo(source, reader.pos);
     }
@@ -540,10 +559,21 @@ export class FunctionRewriter {
       memoryArgument(reader);
       reader.byte();
     }
+    this.#flow?.followVector(op, reader.pos);
+
     const canonical = getCanonicalVectorNan(op);
     if (canonical === undefined) return;
     this.#writeTo(reader.bytes, reader.pos);
-    this.#canonicalize(canonical);
+
+    // In longer functions, the guard's size decides whether they're accepted, so it must stay as it is.
+    if (this.#flow === undefined) {
+      this.#canonicalize(canonical);
+      return;
+    }
+
+    const start = this.#body.length;
+    this.#canonicalizeIfNan(canonical);
+    this.#guards.push({ result: reader.pos, start, end: this.#body.length });
   }
 }
 
