@@ -11,6 +11,18 @@ export type EngineInput = {
   readonly metered?: MeteredProgram | undefined;
   /** Receives the instrumented program before it starts. */
   readonly onMetered?: ((bytes: Uint8Array) => void) | undefined;
+  /** Lets a long WebAssembly program start over with optimized code. */
+  readonly optimizer?: Optimizer | undefined;
+};
+
+/** Control over V8, for a host that has its process to itself. */
+export type Optimizer = {
+  /** Frees the memory of instances that have ended. */
+  collectGarbage(): void;
+  /** Has modules that are compiled from now on optimize each function at its first call. */
+  skipBaseline(): void;
+  /** Waits briefly for the functions that are being optimized in the background. */
+  waitForCompiler(): void;
 };
 
 /** An instrumented program that an earlier run cached. */

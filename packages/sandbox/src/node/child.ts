@@ -9,6 +9,7 @@ import { decodeInput, encodeMetered, encodeResult, frameLength, PREFIX_BYTES, RE
 import { loadEngine, runEngine } from "../internal/run-engine.ts";
 import { extractMemoryImage } from "../internal/wasm/memory-image.ts";
 import { readCached } from "./cached-program.ts";
+import { optimizer } from "./optimizer.ts";
 import { rehearse } from "./rehearse.ts";
 
 /** Triggers lazy initialization: the hashing threads, and the code that the interpreter loads on its first run. */
@@ -79,6 +80,7 @@ const result = await runEngine({
   ...given,
   // If preparation fails, the run reports why.
   metered: metered === undefined ? undefined : { ...(kept ?? readCached()), sha256: metered },
+  optimizer,
   onMetered: keeps ? (program) => encodeMetered(extractMemoryImage(program)).forEach(writeAll) : undefined,
 });
 encodeResult(result).forEach(writeAll);

@@ -178,6 +178,7 @@ export function buildCommand(
     `--stack-size=${limits.stackKib}`,
     ...(limits.inlines ? [] : ["--no-wasm-inlining"]),
     "--v8-pool-size=1",
+    "--expose-gc",
     ...entry,
   ];
   const setting = limits.sharesMemory ? ["MALLOC_ARENA_MAX", "1"] : [];

@@ -24,12 +24,13 @@ import { readFunctionNames } from "../wasm/names.ts";
 import { HELD_PAGES_SHIFT, StateBit } from "../wasm/rewrite-function.ts";
 import { signatures } from "./abi.ts";
 import { WasiHost } from "./host.ts";
+import { type CompiledProgram, warmUp } from "./warm-up.ts";
 
 const WASI_MODULE = "wasi_snapshot_preview1";
 /** The state's flag bits, below the count of pages used by files. */
 const STATE_BITS = 2 ** HELD_PAGES_SHIFT - 1;
-/** Up to this size, compiling synchronously is faster than waiting for another thread. */
-const SYNC_COMPILE_BYTES = 2 ** 18;
+/** Up to this size, compiling synchronously is faster than waiting for another thread, and optimizing is quick. */
+const SMALL_MODULE_BYTES = 2 ** 18;
 /** An error handler meant for bad input may also catch out-of-memory errors. */
 const MEMORY_REFUSED =
   "The program was refused memory and went on, so its result may be incomplete. Check it with a higher memory limit.\n";
@@ -39,26 +40,32 @@ const I64 = 0x7e;
 /** Runs a WASI preview 1 command module. */
 export async function runWasi(input: EngineInput): Promise<EngineResult> {
   const { manifest, files, metered } = input;
+  const { memoryBytes, fuel } = manifest.limits;
   const program = metered?.code ?? (files.get(manifest.program) as Uint8Array);
-  const { memoryBytes } = manifest.limits;
-  const known = compiled.get(program);
-  const ready = metered?.module ?? (known?.memoryBytes === memoryBytes ? known.module : undefined);
-  const module = ready ?? (await compile(program, input));
-  if (!(module instanceof WebAssembly.Module)) return module;
-  compiled.set(program, { memoryBytes, module });
-  return execute(input, module, await randomSeed(input));
+
+  const known = programs.get(program);
+  const compiled = known?.memoryBytes === memoryBytes ? known.compiled : await compile(program, input);
+  if ("kind" in compiled) return compiled;
+  programs.set(program, { memoryBytes, compiled });
+
+  const seed = await randomSeed(input);
+  const run = (givenFuel: number): Promise<EngineResult> => execute(input, compiled.module, seed, givenFuel);
+  return (await warmUp(compiled, input, run)) ?? run(fuel);
 }
 
 /** A package's tasks share one compiled program. The engine version is the same for the same bytes. */
-const compiled = new WeakMap<Uint8Array, { readonly memoryBytes: number; readonly module: WebAssembly.Module }>();
+const programs = new WeakMap<Uint8Array, { readonly memoryBytes: number; readonly compiled: CompiledProgram }>();
 
 /** Instruments and compiles a program, or returns the run's result if that fails. */
-async function compile(program: Uint8Array, input: EngineInput): Promise<WebAssembly.Module | EngineResult> {
+async function compile(program: Uint8Array, input: EngineInput): Promise<CompiledProgram | EngineResult> {
   const metered = input.metered === undefined ? meter(program, input) : program;
   if (!(metered instanceof Uint8Array)) return metered;
   try {
     const bytes = metered as Uint8Array<ArrayBuffer>;
-    return bytes.length <= SYNC_COMPILE_BYTES ? new WebAssembly.Module(bytes) : await WebAssembly.compile(bytes);
+    const cached = input.metered?.module;
+    if (bytes.length <= SMALL_MODULE_BYTES)
+      return { module: cached ?? new WebAssembly.Module(bytes), smallCode: bytes };
+    return { module: cached ?? (await WebAssembly.compile(bytes)) };
   } catch (error) {
     if (!(error instanceof WebAssembly.CompileError)) return hostFailure(error, NO_USAGE);
     if (!hasVectors()) {
@@ -125,7 +132,12 @@ function checkInterface(module: InstrumentedModule): void {
   if (module.exports.get("_start") !== "function") throw new ModuleRejected("no function `_start` is exported");
 }
 
-async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: Uint8Array): Promise<EngineResult> {
+async function execute(
+  input: EngineInput,
+  compiled: WebAssembly.Module,
+  seed: Uint8Array,
+  givenFuel: number,
+): Promise<EngineResult> {
   const { limits } = input.manifest;
   const host = new WasiHost(input, seed);
   let instance: WebAssembly.Instance;
@@ -142,7 +154,7 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
   const state = instance.exports[STATE_EXPORT] as WebAssembly.Global<"i32">;
   const start = instance.exports._start as unknown;
   if (typeof start !== "function" || start.length !== 0) return failed("ProgramInvalid", "`_start` takes parameters");
-  fuel.value = BigInt(limits.fuel);
+  fuel.value = BigInt(givenFuel);
   /** Pages used by files. */
   let held = 0;
   host.connect({
@@ -164,7 +176,7 @@ async function execute(input: EngineInput, compiled: WebAssembly.Module, seed: U
     },
   });
   const usage = (): EngineUsage => ({
-    fuel: limits.fuel - Math.max(0, Number(fuel.value)),
+    fuel: givenFuel - Math.max(0, Number(fuel.value)),
     memoryBytes: memory.buffer.byteLength + held * PAGE_BYTES,
     outputBytes: host.output.length,
   });
