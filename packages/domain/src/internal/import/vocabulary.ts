@@ -1,8 +1,11 @@
 // What headings and labels say. A word that's missing here is judged by the shape of its column's cells, or doubted.
 import { isEmptyDate } from "./cells.ts";
 
+/** What a column is about. */
+export type Topic = "leaving" | "currency" | "period" | "hire" | "status" | "employment" | "marital" | "unrelated";
+
 /** The first match counts. */
-const HEADINGS = {
+const HEADINGS: Readonly<Record<Topic, RegExp>> = {
   leaving:
     /(?<!(?:days|hours|leave|pto|vacation|holidays?|balance|amount) )\bleft\b|\bleav(?:ing|er)|terminat|\btermed\b|\bterm (?:date|year|month|reason|code|type)|separat|resign|\b(?:exit|quit)|offboard|employment end|end of employment|austritt|ausgeschieden|kundigung|sortie/,
   currency: /currency|\b(?:ccy|curr?|waers)$|wae?hrung|devise|moneda|moeda|valuta/,
@@ -17,16 +20,13 @@ const HEADINGS = {
   /** Neither about leaving nor about what the amounts mean. */
   unrelated:
     /(?:^| )(?:gender|sex|geschlecht|ethnicity|nationality|language|department|dept|abteilung|division|team|business unit|cost center|kostenstelle|location|standort|office|city|country|region|(?:work|home) state|zip|postal|plz|manager|supervisor|reports to|title|grade|level|flsa(?: status)?|(?:tax|filing|visa|veteran) status|notice period|bonus|commission|allowance|overtime|review|appraisal|promotion|raise|training|anniversary)(?: (?:name|id|code|date|amount))?$/,
-} as const;
+};
 
 const FORMER =
   /\b(?:terminated|termed|left|leaver|former|ex (?:employee|staff|worker)|alumn\w+|quit|separated|retired|retiree|resigned|dismissed|fired|laid off|offboarded|no longer|deceased|ina[ck]tive?|ausgeschieden|ausgetreten)\b/;
 const ACTIVE = /^(?:a[ck]ti(?:ve?|f|vo)|current|employed)$/;
 const EMPLOYED =
   /^(?:(?:a[ck]tive?|current|employed|employee|regular|permanent|temporary|temp|fixed term|seasonal|casual|(?:full|part) ?time|ft|pt|vollzeit|teilzeit|contract(?:or)?|intern|apprentice|trainee|probation|salar(?:y|ied)|hourly|(?:non ?)?exempt|(?:on |paid |parental |maternity |sick )*leave)(?: |$))+$/;
-
-/** What a column is about. */
-export type Topic = keyof typeof HEADINGS;
 
 /** Lowercases a text, and reduces it to words without accents. */
 export function toWords(text: string): string {
