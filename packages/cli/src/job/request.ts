@@ -12,7 +12,7 @@ import { parseAddress, parseDuration, parseInteger, parsePercent } from "../inpu
 import { oneLine } from "../output/output.ts";
 import { loadPackage, type ProgramOptions, withDrawnSeed } from "../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
-import { checkStartup, requireResult } from "../package/preview.ts";
+import { checkStartup, getStartupWarning, requireResult } from "../package/preview.ts";
 import { suggestPrice } from "./default-price.ts";
 import {
   checkDrawOptions,
@@ -100,6 +100,9 @@ export async function draftJob(
   const runsHere = options.preview === true || pkg.isRehearsal === true;
   if (runsHere) output.progress(`running ${program} here first`);
   const seen = await checkStartup(pkg, context.signal);
+  const failure = runsHere ? undefined : getStartupWarning(pkg, seen);
+  if (failure !== undefined) output.warn(failure);
+
   const token = await chooseToken(context, options.token);
   const { wallTimeMs } = pkg.manifest.limits;
   const jobOptions = await getJobOptions(context, pkg, options, token);

@@ -7,7 +7,15 @@ import { FatalError, type Package, ReportCode } from "@quorate/core";
 import { newestEngine } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { loadPackage } from "./load-package.ts";
-import { preview, previewIsolated, requireResult, runOnProvidersEngine, tryProgram } from "./preview.ts";
+import {
+  checkStartup,
+  getStartupWarning,
+  preview,
+  previewIsolated,
+  requireResult,
+  runOnProvidersEngine,
+  tryProgram,
+} from "./preview.ts";
 
 const context = { signal: new AbortController().signal, output: { progress() {} } };
 const engine = newestEngine("quickjs");
@@ -123,3 +131,24 @@ for (const [name, file, source, options, option] of [
     assert.equal((await run({ ...options, ...advised })).kind, "ok");
   });
 }
+
+test("a program that this machine can't finish isn't called broken", async () => {
+  const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
+  const seen = { kind: "report", code: ReportCode.HostFailure, detail: "Out of memory.", usage } as const;
+
+  await assert.rejects(requireResult(pkg, context, seen), {
+    code: "JOB_FAILED",
+    message: /Out of memory\. Nothing was requested or paid\. If it only needs a bigger machine, add --no-preview/,
+  });
+});
+
+test("a failure in the startup check is pointed out, and a long run isn't", async () => {
+  const getWarning = async (text: string) => {
+    const manifest = { ...pkg.manifest, limits: { ...limits, fuel: 2_000_000_000 } };
+    const program = { manifest, files: new Map([["sum.js", new TextEncoder().encode(text)]]) };
+    return getStartupWarning(program, await checkStartup(program, context.signal));
+  };
+
+  assert.match((await getWarning("quorate.exit(3)")) ?? "", /already fails here: it ended with exit code 3/);
+  assert.equal(await getWarning("for (;;) {}"), undefined);
+});

@@ -89,7 +89,13 @@ export type PreviewContext = { readonly signal: AbortSignal; readonly output: Pi
 
 type GoodResult = Extract<RunResult, { kind: "ok" }>;
 
-async function requireGood(pkg: Package, result: RunResult, context: PreviewContext): Promise<GoodResult> {
+/** @param ifTooHeavy - Advice for a program that this machine can't finish, although a provider might. */
+async function requireGood(
+  pkg: Package,
+  result: RunResult,
+  context: PreviewContext,
+  ifTooHeavy = "Try a machine with more memory, or a smaller input",
+): Promise<GoodResult> {
   if (result.kind === "ok") return result;
   const { limits, tasks } = pkg.manifest;
   const [why, said] =
@@ -102,6 +108,10 @@ async function requireGood(pkg: Package, result: RunResult, context: PreviewCont
   if (hitLimit(result) && tasks === undefined) {
     throw new FatalError("JOB_FAILED", `${refusal} ${await findNeededLimits(pkg, context)}`);
   }
+  // Providers have the same stack.
+  const isTooHeavy = result.kind === "report" && !hitLimit(result) && !result.detail.includes("call stack");
+  if (isTooHeavy) throw new FatalError("JOB_FAILED", `${refusal} ${ifTooHeavy}.`);
+
   const todo = hitLimit(result) ? "Raise the limit, or change the program" : "Fix it first";
   throw new FatalError("JOB_FAILED", `${refusal} ${todo}.${withAdvice(said)}`);
 }
@@ -182,7 +192,10 @@ function explainMissingModule(said: string): string {
 export async function requireResult(pkg: Package, context: PreviewContext, seen?: RunResult): Promise<GoodResult> {
   const result = seen ?? (await preview(pkg, context.signal));
   requireProgram(pkg, result);
-  const good = await requireGood(pkg, result, context);
+  const ifTooHeavy =
+    "If it only needs a bigger machine, add --no-preview. Then you pay even if it fails at the providers, " +
+    "and only their quorum vouches for the result";
+  const good = await requireGood(pkg, result, context, ifTooHeavy);
   requireOutput(good, "add --no-preview");
   return good;
 }
@@ -200,6 +213,14 @@ export async function checkStartup(pkg: Package, signal: AbortSignal): Promise<R
   requireProgram(pkg, result);
   const isCut = result.kind === "failed" && result.cause === FailureCause.FuelExhausted;
   return isCut && limits.fuel < manifest.limits.fuel ? undefined : result;
+}
+
+/** Describes a failure in the startup check, for a job that goes ahead without a preview. */
+export function getStartupWarning({ manifest }: Package, result: RunResult | undefined): string | undefined {
+  if (result?.kind !== "failed") return undefined;
+
+  const why = CAUSES[result.cause](result.exitCode, manifest.limits);
+  return `The program already fails here: ${why}. It will probably fail at the providers too, and you'd still pay.`;
 }
 
 function requireProgram({ manifest }: Package, result: RunResult): void {
