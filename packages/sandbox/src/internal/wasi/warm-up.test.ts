@@ -8,7 +8,7 @@ const IMPORTS = `(import "wasi_snapshot_preview1" "random_get" (func $random (pa
   (memory (export "memory") 64)`;
 
 /** Writes random bytes before and after some work. Each attempt to grow the memory costs 240,000 units. */
-function createProgram(fuel: number, ending: string): Uint8Array {
+function createProgram(fuel: number, ending: string): string {
   const write = "(drop (call $random (i32.const 1024) (i32.const 8))) (call $write (i32.const 1024) (i32.const 8))";
   const rounds = Math.ceil(fuel / 240_000);
   const work = `(i32.store (i32.const 2048) (i32.const ${rounds}))
