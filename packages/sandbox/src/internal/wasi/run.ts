@@ -31,6 +31,8 @@ const WASI_MODULE = "wasi_snapshot_preview1";
 const STATE_BITS = 2 ** HELD_PAGES_SHIFT - 1;
 /** Up to this size, compiling synchronously is faster than waiting for another thread, and optimizing is quick. */
 const SMALL_MODULE_BYTES = 2 ** 18;
+/** With more locals times branches, optimizing a function that only runs once could exhaust the compiler's memory. */
+const MAX_EAGER_COMPLEXITY = 2 ** 18;
 /** An error handler meant for bad input may also catch out-of-memory errors. */
 const MEMORY_REFUSED =
   "The program was refused memory and went on, so its result may be incomplete. Check it with a higher memory limit.\n";
@@ -58,14 +60,16 @@ const programs = new WeakMap<Uint8Array, { readonly memoryBytes: number; readonl
 
 /** Instruments and compiles a program, or returns the run's result if that fails. */
 async function compile(program: Uint8Array, input: EngineInput): Promise<CompiledProgram | EngineResult> {
-  const metered = input.metered === undefined ? meter(program, input) : program;
-  if (!(metered instanceof Uint8Array)) return metered;
+  if (input.metered?.module !== undefined) return { module: input.metered.module };
+  const metered = input.metered === undefined ? meter(program, input) : { bytes: program, complexity: Infinity };
+  if ("kind" in metered) return metered;
+
   try {
-    const bytes = metered as Uint8Array<ArrayBuffer>;
-    const cached = input.metered?.module;
-    if (bytes.length <= SMALL_MODULE_BYTES)
-      return { module: cached ?? new WebAssembly.Module(bytes), smallCode: bytes };
-    return { module: cached ?? (await WebAssembly.compile(bytes)) };
+    const bytes = metered.bytes as Uint8Array<ArrayBuffer>;
+    if (bytes.length > SMALL_MODULE_BYTES) return { module: await WebAssembly.compile(bytes) };
+
+    const module = new WebAssembly.Module(bytes);
+    return metered.complexity <= MAX_EAGER_COMPLEXITY ? { module, smallCode: bytes } : { module };
   } catch (error) {
     if (!(error instanceof WebAssembly.CompileError)) return hostFailure(error, NO_USAGE);
     if (!hasVectors()) {
@@ -86,7 +90,7 @@ export function getMeteringPolicy({ engine, limits }: Manifest): InstrumentPolic
 }
 
 /** Instruments a program, or returns the run's result if that fails. */
-function meter(program: Uint8Array, { manifest, onMetered }: EngineInput): Uint8Array | EngineResult {
+function meter(program: Uint8Array, { manifest, onMetered }: EngineInput): InstrumentedModule | EngineResult {
   const metering = getMeteringPolicy(manifest);
   let module: InstrumentedModule;
   try {
@@ -101,7 +105,7 @@ function meter(program: Uint8Array, { manifest, onMetered }: EngineInput): Uint8
     return failed("MemoryExceeded", `the program begins with ${mebibytes} MiB of memory`);
   }
   onMetered?.(module.bytes);
-  return module.bytes;
+  return module;
 }
 
 /** A minimal SIMD module, which doesn't compile on processors without SIMD. */

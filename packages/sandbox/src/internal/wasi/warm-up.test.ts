@@ -44,3 +44,23 @@ for (const [name, [fuel, ending, kind, expectedRestarts]] of Object.entries(case
     assert.deepEqual([result.kind, restarts], [kind, expectedRestarts]);
   });
 }
+
+test("only a simple module is optimized as a whole", async () => {
+  const isOptimizedWhole = async (locals: number): Promise<boolean> => {
+    const tangled = `(func (local ${"i32 ".repeat(locals)}) ${"(loop ".repeat(200)}${")".repeat(200)})`;
+    const program = command("(loop $again (drop (memory.grow (i32.const 0))) (br $again))", tangled);
+    let hasSkipped = false;
+    const optimizer = {
+      collectGarbage() {},
+      skipBaseline() {
+        hasSkipped = true;
+      },
+      waitForCompiler() {},
+    };
+
+    await runWasi({ ...wasiPackage(program, { limits: { fuel: WARM_UP_FUEL.large * 4 } }), optimizer });
+    return hasSkipped;
+  };
+
+  assert.deepEqual([await isOptimizedWhole(10), await isOptimizedWhole(2_000)], [true, false]);
+});

@@ -5,7 +5,7 @@ import type { EngineInput, EngineResult } from "../engine.ts";
 /** A program that is ready to run. */
 export type CompiledProgram = {
   module: WebAssembly.Module;
-  /** Its instrumented code, if that is small enough to optimize all of it. */
+  /** Its instrumented code, if that is small and simple enough to optimize all of it. */
   readonly smallCode?: Uint8Array<ArrayBuffer>;
   isWarm?: boolean;
 };

@@ -48,6 +48,8 @@ export type InstrumentedModule = {
   readonly exports: ReadonlyMap<string, "function" | "table" | "memory" | "global">;
   /** Initial pages of the module's own memory; undefined if it declares none. */
   readonly initialPages: number | undefined;
+  /** The most locals times branches of any function. */
+  readonly complexity: number;
 };
 
 /** A function that the module imports, with the signature it declares. */
@@ -87,6 +89,7 @@ class Instrumenter {
   #globalsWritten = false;
   #exportsWritten = false;
   #codeSeen = false;
+  #complexity = 0;
 
   constructor(source: Uint8Array, policy: InstrumentPolicy) {
     this.#source = source;
@@ -145,6 +148,7 @@ class Instrumenter {
       imports: this.#imports,
       exports: this.#exports,
       initialPages: this.#initialPages,
+      complexity: this.#complexity,
     };
   }
 
@@ -458,5 +462,6 @@ class Instrumenter {
       const type = this.#typeAt(this.#functionTypes[this.#imports.length + index] as number);
       functions.rewrite(new ByteReader(section.bytes, start, start + size), type.params.length, out);
     }
+    this.#complexity = functions.complexity;
   }
 }

@@ -41,6 +41,11 @@ const FUEL_BULK_BYTES_SHIFT = 3;
 
 /** Floats aren't tracked through locals in longer functions, since that takes memory per instruction. */
 const MAX_ANALYZED_BYTES = 2 ** 17;
+/**
+ * Only such small functions guard vectors with a branch. In others, the branches could exhaust a compiler's memory, or
+ * the longer guards could change which functions are accepted.
+ */
+const MAX_BRANCHING_FUNCTION = { bytes: 2 ** 15, locals: 256 } as const;
 const BLOCK = 0x02;
 const END = 0x0b;
 const VECTOR = 0xfd;
@@ -72,6 +77,9 @@ export class FunctionRewriter {
   #guards: { readonly result: number; readonly start: number; readonly end: number }[] = [];
   #temporaries: number[] = [];
   #localCount = 0;
+  #mayBranch = false;
+  /** The most locals times branches of any function so far. The optimizer's memory grows with it. */
+  complexity = 0;
 
   /** @param codeBytes The total size of the module's functions. */
   constructor(module: ModuleInfo, codeBytes: number) {
@@ -100,6 +108,7 @@ export class FunctionRewriter {
     this.#guards = [];
     const groupsEnd = reader.pos;
     this.#localCount = locals;
+    this.#mayBranch = isFollowed && bytes <= MAX_BRANCHING_FUNCTION.bytes && locals <= MAX_BRANCHING_FUNCTION.locals;
     this.#temporaries = this.#module.inLocals ? [I64] : [];
     const body = this.#body;
     body.reset();
@@ -485,6 +494,7 @@ export class FunctionRewriter {
     }
     this.#writeTo(source, reader.pos);
     if (!reader.done) throw new ModuleRejected("code after the end of a function");
+    this.complexity = Math.max(this.complexity, this.#localCount * branches);
     if (!this.#module.isEarlier)
       limit(this.#localCount * branches, moduleLimits.localsByBranches, "locals times branches of a function");
   }
@@ -565,15 +575,10 @@ export class FunctionRewriter {
     if (canonical === undefined) return;
     this.#writeTo(reader.bytes, reader.pos);
 
-    // In longer functions, the guard's size decides whether they're accepted, so it must stay as it is.
-    if (this.#flow === undefined) {
-      this.#canonicalize(canonical);
-      return;
-    }
-
     const start = this.#body.length;
-    this.#canonicalizeIfNan(canonical);
-    this.#guards.push({ result: reader.pos, start, end: this.#body.length });
+    if (this.#mayBranch) this.#canonicalizeIfNan(canonical);
+    else this.#canonicalize(canonical);
+    if (this.#flow !== undefined) this.#guards.push({ result: reader.pos, start, end: this.#body.length });
   }
 }
 

@@ -88,3 +88,17 @@ test("in a sum of products, only the sum gets a canonical NaN, and only if its b
   assert.equal(countNans("(f32x4.gt (local.get $a) (local.get $b))"), 1);
   assert.equal(countNans("(local.get $a)"), 1);
 });
+
+test("a function with many locals gets guards without branches", () => {
+  const hasBranch = (locals: number): boolean => {
+    const source = wasm(`(module (func (param v128) (result v128) (local ${"v128 ".repeat(locals)})
+      (f32x4.ceil (local.get 0))))`);
+    return Buffer.from(instrumentModule(source, { maxMemoryPages: 1, inLocals: true }).bytes).includes(
+      "fd530440",
+      0,
+      "hex",
+    );
+  };
+
+  assert.deepEqual([hasBranch(10), hasBranch(1_000)], [true, false]);
+});
