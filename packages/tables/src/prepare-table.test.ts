@@ -84,6 +84,12 @@ describe("unambiguous input needs no question", () => {
       "name|Ada Lund|Ben Lund|Dev|",
     ],
     "names beside departments": ["draw", "Team,Full Name,Nr|IT,Ada,1|IT,Ben,2|Sales,Dev,3|", "name|Ada|Ben|Dev|"],
+    "names with a common prefix": [
+      "draw",
+      "Attendee first name,Attendee last name|Ada,Lund|Ben,Lund|Dev,Lund|",
+      "name|Ada Lund|Ben Lund|Dev Lund|",
+    ],
+    "a round payout from a script": ["reward-root", `account,amount|${A},1e+18|`, `account,amount|${A},${10n ** 18n}|`],
     "a word above full names": ["draw", "Student|Ada Lund|Ben Roth|", "name|Ada Lund|Ben Roth|"],
     "numbers without a heading": ["statistics", "71|88|93|", "value|71|88|93|"],
     "ages as the only numbers": ["statistics", "Name,Age|Ada,34|Ben,51|", "value|34|51|"],
@@ -123,7 +129,7 @@ describe("a file that needs no change is sent byte for byte", () => {
     "with a last person called Max": ["totals", "group,amount|Ada,10|Bela,25|Dev,7|Max,12|"],
     "with one currency, and signs beside their words": ["totals", "group,amount,in,as|Ada,5,EUR,H|Ada,-2,EUR,S|"],
     "with codes that aren't tokens": ["totals", "group,amount,team,Contract|Ada,5,HR,Full|Ben,2,ALL,Part|"],
-    "with shares of several companies": ["totals", "group,amount,Symbol|Tech,5,AAPL|Tech,2,MSFT|"],
+    "with laptops and desks as assets": ["totals", "group,amount,Asset|IT,5,Laptop|IT,2,Desk|"],
     "with numbered candidates": ["stv", "ballots,1,2|4,2,1|3,1,2|"],
     "with a company called Total Energies": ["totals", "group,amount|Shell,10|Total Energies,7|BP,4|"],
   };
@@ -315,6 +321,19 @@ describe("a doubt names the option that decides, and that option gives the right
       ["--column name=Day"],
       "name,amount|2026-05-01,5|2026-05-02,7|",
     ],
+    "fuel beside tires": [
+      "totals",
+      "group,amount|Gas,$3.490|Tires,$400|",
+      ["--decimal ."],
+      "group,amount|Gas,3.49|Tires,400|",
+    ],
+    "fuel in euros": ["statistics", "who;value|A;1,850 €|B;120 €|", ["--decimal ,"], "value|1.85|120|"],
+    "ranks with remarks": [
+      "stv",
+      "Rank [Ada],Rank [Bela]|2 (good),1 (best)|",
+      ["--header 1", "--column '1=ranked 1'"],
+      "1,2|Bela,Ada|",
+    ],
     "fuel prices": ["statistics", "who;value|A;1,659 €|B;2 €|", ["--decimal ,"], "value|01.659|2|"],
     "two columns of one name": ["draw", "name,name|Ada,Lund|", ["--column 'name=name (2)'"], "name|Lund|"],
     "ranks with odd names": [
@@ -404,6 +423,12 @@ it("columns are joined on request, and the report names each", async () => {
   assert.match(describeReport(prepared.input?.report ?? assert.fail()), /"Vorname" read as "name", heading/);
 });
 
+it("a grid whose question counts the other way isn't read as ranks", async () => {
+  const ask = async (scale: string) =>
+    (await prepare("stv", `Rank (${scale}) [Ada],Rank (${scale}) [Bela]|2,1|`)).doubts.length;
+  assert.deepEqual([await ask("2 = best"), await ask("1 = worst"), await ask("1 = best")], [1, 1, 0]);
+});
+
 it("a grid's choice of columns can be passed back", async () => {
   const file = "Rank [Ada],Rank [Bela]|2,1|";
   const { choice, input } = await prepare("stv", file);
@@ -438,6 +463,8 @@ it("input that no option can fix is rejected with its cause", async () => {
     ["stv", "Chair [Ada],Chair [Bela],Clerk [Dev],Clerk [Emi]|1st,2nd,2nd,1st|", /ranks for "Chair" and "Clerk"/],
     ["totals", "group,amount,in|Ada,1500.5,USDC|Ada,2,ETH|", /different currencies in the column "in"/],
     ["totals", "group,amount,TokenSymbol|Ada,5,PEPE|Ben,2,Cake|", /different currencies in the column "TokenSymbol"/],
+    ["totals", "group,amount,Symbol|Ada,5,ARB|Ben,2,OP|", /different currencies in the column "Symbol"/],
+    ["stv", "Ada,Bela,Dev|1st,2nd,-|2nd,1st,-|2nd,3rd,1st|1st,2nd,-|", /line 2 has no rank in the column "Dev"/],
     ["reward-root", `token_address,account,amount|${A},${C},5|${B},${A},2|`, /different currencies/],
     ["reward-root", `account,amount|${A},1.23457E+18|`, /line 2 has an exponent in the column "amount"/],
     ["stv", "voter,rank,candidate|Emi,1,Ada|Emi,2,Bela|", /names of the candidates in order of choice/],

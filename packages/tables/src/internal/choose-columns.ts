@@ -150,8 +150,8 @@ function matchOptional(matching: Matching, column: ProgramColumn, isForeign: boo
   }
 
   const [only, other] = fitting.filter((one) => !isKey(one));
-  if (only === undefined || other !== undefined || isContested(matching, column))
-    return columnDoubt(name, fitting, true);
+  const hasRival = other !== undefined || (fitting.length > 1 && free.some(hasQuantities));
+  if (only === undefined || hasRival || isContested(matching, column)) return columnDoubt(name, fitting, true);
   const isMeant = isBallots ? BALLOT_COUNT.test(only.heading) : isForeign && name === "amount";
   return isMeant ? only : columnDoubt(name, fitting, true);
 }

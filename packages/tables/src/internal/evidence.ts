@@ -140,10 +140,11 @@ function isMoney(unit: string): boolean {
 function getDecimalMarks({ marks, twoNumbers, hundreds }: Column): Column["marks"] {
   if (twoNumbers === undefined || Object.keys(marks).length > 0) return marks;
 
-  const { text } = twoNumbers;
-  const isGrouped = /^-?[$£¥₹]\d+,/.test(text) || (hundreds !== undefined && isMoney(numberIn(text)?.unit ?? ""));
-  if (!isGrouped) return marks;
-  return /\d,\d/.test(text) ? { ".": twoNumbers } : { ",": twoNumbers };
+  if (/^-?[$£¥₹]\d+,/.test(twoNumbers.text)) return { ".": twoNumbers };
+
+  // A price per liter has three decimals too, but doesn't end in a zero.
+  const isRoundAmount = /^-?\d+\.\d\d0 ?[^\d%]+$/.test(twoNumbers.text);
+  return isRoundAmount && hundreds !== undefined ? { ",": twoNumbers } : marks;
 }
 
 function getDateOrders({ orders, dotted }: Column): Column["orders"] {

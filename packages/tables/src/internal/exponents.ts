@@ -4,6 +4,8 @@ import { type RawRow, TableProblem } from "./split-csv.ts";
 
 /** From this many digits on, a spreadsheet saves a rounded number with an exponent. */
 const ROUNDED_DIGITS = 12;
+/** Scripts write a round number such as `1.5e+18` with a lowercase letter, and spreadsheets with a capital. */
+const ROUND_NUMBER = /^\d(?:\.\d\d?)?e/;
 
 /**
  * Writes out numbers such as `1e-05`, digit for digit.
@@ -22,8 +24,9 @@ export function expandExponents(table: Cells, names: readonly string[], isPayout
     const cells = [...row.cells];
     const typed = cells.map((_, n) => found.includes(n) || row.typed?.[n] === true);
     for (const n of found) {
-      const { text, isPadded } = expand((cells[n] as string).trim());
-      if (isPayout && isPadded && text.length >= ROUNDED_DIGITS)
+      const written = (cells[n] as string).trim();
+      const { text, isPadded } = expand(written);
+      if (isPayout && isPadded && text.length >= ROUNDED_DIGITS && !ROUND_NUMBER.test(written))
         throw new TableProblem(
           `line ${row.line} has an exponent in the column "${table.columns[n]}", so the amount may have lost its last digits; export it again with all of them`,
         );

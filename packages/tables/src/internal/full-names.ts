@@ -39,10 +39,17 @@ function findFullName(table: Cells, needed: readonly ProgramColumn[], chosen: Co
 
   const labels = describeColumns(table).filter(({ shape }) => shape !== "number" && shape !== "empty");
   const free = labels.map(({ name }) => name).filter((name) => !Object.values(chosen).includes(name));
-  const parts = [GIVEN_NAME, FAMILY_NAME].map((pattern) => free.filter((name) => pattern.test(name)));
+  const parts = [GIVEN_NAME, FAMILY_NAME].map((pattern) => free.filter((name) => pattern.test(splitPrefix(name).rest)));
   if (parts.some(({ length }) => length !== 1)) return {};
+  if (new Set(parts.flat().map((name) => splitPrefix(name).prefix)).size > 1) return {};
 
   // Amounts may just as well belong to a department or a day.
   const hasAmounts = needed.some(({ holds }) => holds === "number");
   return hasAmounts && labels.length > 2 ? {} : { [wanted.name]: parts.flat().join("+") };
+}
+
+/** Splits `Attendee first name` after `Attendee`. */
+function splitPrefix(heading: string): { readonly prefix: string; readonly rest: string } {
+  const [, prefix = "", rest = heading] = /^(.+)[ _-](\p{L}+[ _-]name)$/iu.exec(heading) ?? [];
+  return { prefix, rest };
 }

@@ -25,10 +25,9 @@ function getOnly(columns: readonly Column[]): Column | undefined {
 export function findNumbers(name: string, free: readonly Column[], isOnlyInput: boolean): Column | undefined {
   const numbers = free.filter(({ shape }) => shape === "number");
   const only = getOnly(numbers.filter((column) => !isKey(column) || mentions(column, name)));
-  if (only === undefined) return undefined;
-  if (!isLabel(only) || mentions(only, name)) return only;
+  if (only === undefined || free.some(hasQuantities)) return undefined;
 
-  return isOnlyInput && !free.some(hasQuantities) ? only : undefined;
+  return !isLabel(only) || mentions(only, name) || isOnlyInput ? only : undefined;
 }
 
 /** Finds the only column of periods. */
@@ -53,7 +52,9 @@ export function findEntrants({ name }: ProgramColumn, free: readonly Column[]): 
   const entrants = named ?? texts[0];
   if (entrants === undefined || hasRepeats(entrants) || isProse(entrants)) return undefined;
 
-  const isDetail = (other: Column): boolean => hasCategories(other) || (named !== undefined && isContact(other));
+  // A second column of names may be their other half.
+  const isDetail = (other: Column): boolean =>
+    !mentions(other, name) && (hasCategories(other) || (named !== undefined && isContact(other)));
   return texts.every((column) => column === entrants || isDetail(column)) ? entrants : undefined;
 }
 

@@ -17,6 +17,8 @@ type Candidate = Column & {
 /** Forms export `Question [Ada]` or `Question - Ada`. */
 const QUESTION_AND_LABEL = /^(.*?)\s*\[(.+)\]$|^(.+?) [-–] (.+)$/s;
 const NOT_A_CANDIDATE = /^(?:ballots?|count|anzahl|voter)$/i;
+const EXPLAINS_SCALE = /\d\s*(?:=|is\b|being\b|means\b|for\b)/i;
+const ONE_IS_BEST = /\b1\s*(?:=|is|being|means|for)\s*(?:the |your )?(?:best|most|top|first|fav)/i;
 const RANKED = /^ranked [1-9]\d*$/;
 
 /** Whether a name is that of a column that is derived from a grid, such as `ranked 1`. */
@@ -102,7 +104,10 @@ function findFormGrid(all: readonly Candidate[]): readonly Candidate[] | undefin
 /** Finds columns whose headings are only the candidates' names. */
 function findPlainGrid(all: readonly Candidate[]): readonly Candidate[] | undefined {
   const named = all.filter((column) => !isLabel(column) && !NOT_A_CANDIDATE.test(column.heading));
-  const grid = named.filter((column) => hasRanks([column], named.length));
+  // Most voters may have passed over a candidate.
+  const isRank = (cell: string): boolean => (parseRankCell(cell) ?? Number.NaN) <= named.length;
+  const grid = named.filter(({ cells, shape }) => shape !== "date" && cells.some(isRank));
+  if (!hasRanks(grid, named.length)) return undefined;
 
   // Columns that share a question are its grid, or none at all.
   const questions = grid.map(({ question }) => question).filter(Boolean);
@@ -128,19 +133,24 @@ function isRankHeading({ question, label }: Candidate): boolean {
 function isCertain(grid: readonly Candidate[]): boolean {
   if (hasWordedRanks(grid)) return true;
 
-  const question = splitWords(grid[0]?.question ?? "");
+  // `3 (best)` and `Rank them, 3 = best` count the other way.
+  const hasRemarks = grid.some(({ cells }) => cells.some((cell) => /^\d+ \S/.test(cell)));
+  const asked = grid[0]?.question ?? "";
+  if (hasRemarks || (EXPLAINS_SCALE.test(asked) && !ONE_IS_BEST.test(asked))) return false;
+
+  const question = splitWords(asked);
   if (!question.some((word) => /^(?:rank|rang)/.test(word))) return false;
 
   // `Rank the designs [Design 1]` has a column per design, but `[Position 1]` has one per rank.
   const isAskedAbout = (word: string): boolean =>
-    word.length > 2 && question.some((asked) => asked.startsWith(word) && !isChoiceWord(asked.replace(/s$/, "")));
+    word.length > 2 && question.some((noun) => noun.startsWith(word) && !isChoiceWord(noun.replace(/s$/, "")));
   const numbered = grid.filter(({ label }) => parseRank(`${label} choice`) !== undefined);
   return numbered.length < grid.length / 2 || numbered.every(({ label }) => splitWords(label).some(isAskedAbout));
 }
 
 function gridDoubt(grid: readonly Candidate[]): TableDoubt {
   const doubt = columnDoubt("1", grid, false);
-  const reading = { value: "ranked 1", meaning: "Each column is a candidate, and its cells are ranks" };
+  const reading = { value: "ranked 1", meaning: "Each column is a candidate, and 1 is the best rank" };
   return { ...doubt, readings: [reading, ...doubt.readings] };
 }
 

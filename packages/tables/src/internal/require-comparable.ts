@@ -9,7 +9,9 @@ export type UsedColumn = { readonly column: string; readonly as: string; readonl
 const DITTO = /^(?:-? ?["“”„〃] ?-?|''|[Dd]itto|dito|dto\.|do\.|同上)$/;
 /** Tokens whose symbols mark a column as one of currencies, whatever its heading. */
 const KNOWN_TOKEN = /^(?:W?ETH|W?BTC|USD[CT](?:\.e)?|DAI|EURC|BNB|MATIC)$/;
-const TOKEN_NAME = /^(?=.*\p{L})[\p{L}\d.$ -]{2,20}$/u;
+const TOKEN_NAME = /^(?!\d+[.,\d]*\p{L}?$)[\p{L}\d.$ -]{2,20}$/u;
+const SYMBOL_HEADING = /symbol|ticker|asset/i;
+const SYMBOL = /^[a-z]{0,2}[A-Z]{2,6}$/;
 const TOKEN_HEADING = /token|currenc|währung|coin/i;
 /** These also name other things, unless their cells are addresses. */
 const CONTRACT_HEADING = /contract|asset/i;
@@ -121,6 +123,6 @@ function hasTokens(heading: string, cells: readonly string[]): boolean {
   const names = values.filter((cell) => TOKEN_NAME.test(cell));
   if (isAboutTokens) return names.length > values.length / 2;
 
-  const known = names.filter((cell) => KNOWN_TOKEN.test(cell));
-  return known.length > 0 && known.length + names.filter(isMoney).length >= values.length / 2;
+  const hasSymbols = values.every((cell) => SYMBOL.test(cell) || KNOWN_TOKEN.test(cell));
+  return hasSymbols && (SYMBOL_HEADING.test(heading) || values.some((cell) => KNOWN_TOKEN.test(cell)));
 }

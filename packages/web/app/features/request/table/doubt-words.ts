@@ -39,7 +39,7 @@ export function describeDoubt(doubt: TableDoubt): TableDoubt {
 }
 
 function columnWords(value: string | number, meaning: string): string {
-  if (value === "ranked 1") return "Each column is a candidate, and its cells are ranks";
+  if (value === "ranked 1") return "Each column is a candidate, and 1 is the best rank";
   return value === "" ? "None of them" : meaning;
 }
 
