@@ -29,7 +29,10 @@ export async function runCeremony(
   await makeKeys(terminal);
 
   const settings = `--rpc ${rpc[0]} --token ${token} --relay ${rpc[0]}`;
-  assert.match(await run(`quorate network deploy own ${settings} --ceremony keys --yes 2>&1`), UNSAFE);
+  const deployed = await run(`quorate network deploy own ${settings} --ceremony keys --yes 2>&1`);
+  assert.match(deployed, UNSAFE);
+  assert.match(deployed, /keys follow from its contributions/);
+  assert.doesNotMatch(deployed, /verifying \S+\.zkey/, "the passed check is remembered");
   const joined = await run(`quorate network add own --file own.network.json --rpc ${rpc[0]} --home member 2>&1`);
   assert.match(joined, /by "Fennel Farm", "Sorrel: Street and sons", "Ümit"\./);
   assert.match(joined, UNSAFE);

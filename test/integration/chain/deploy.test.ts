@@ -166,6 +166,7 @@ test("one command deploys a market", async (t) => {
       await fund(anvil.url, [], founder);
       const { findings, error, said } = await deploy("--ceremony", ceremony, "-y");
       assert.equal(error, undefined);
+      assert.match(said, /The ceremony wasn't verified/);
       assert.deepEqual(
         findings.map(({ confirmedBy }: { confirmedBy: number }) => confirmedBy),
         [1, 1, 1, 1, 1],

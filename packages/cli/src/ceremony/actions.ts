@@ -20,6 +20,7 @@ import {
   requireOpen,
 } from "./folder.ts";
 import { type CeremonyContext, getInitialKey, type VerifiedKey, verifyKey, writeKey } from "./keys.ts";
+import { recordPass } from "./passed-checks.ts";
 import { addPhase1, identifyPhase1, type Phase1Options } from "./phase1.ts";
 import { type BuildVerifier, buildPublication, hasCompiledVerifiers, requirePublished } from "./publication.ts";
 import { listContributors, quoteName } from "./transcript.ts";
@@ -85,6 +86,7 @@ export async function close(
   const keys = await verifyKeys(context, folder, (circuit) => getFinalKey(folder, circuit));
   const { files, codeHashes } = await buildPublication(folder, keys);
   for (const [name, content] of files) safeWriteFile(getFinalPath(folder, name), content, SHARED);
+  await recordPass(context.home, folder);
 
   const next = `Publish all of ${folder}. To use its keys: quorate network deploy NAME --ceremony ${shellWord(folder)}`;
   report(context, folder, keys, codeHashes, next);
@@ -118,6 +120,7 @@ export async function check(
   const keys = await verifyKeys(context, folder, (circuit) => getFinalKey(folder, circuit));
   const publication = await buildPublication(folder, keys, isCompiled ? compileVerifier : undefined);
   requirePublished(folder, publication);
+  await recordPass(context.home, folder);
   report(context, folder, keys, publication.codeHashes, next);
 }
 

@@ -36,6 +36,8 @@ export async function deploy(typed: Context, named: string | undefined, options:
   const out = options.out ?? `${name}.network.json`;
   const drafted = reloadContext(typed, {}, { name, network: draft });
   const published = requireDestination(drafted, requireOwnMarket(drafted), out);
+  if (plan.ceremony?.folder !== undefined)
+    await (await import("../ceremony/verify.ts")).verifyCeremony(typed, plan.ceremony.folder, "warn");
 
   const { network, findings, doubt } = await deployMarket(typed, plan, options);
   const publicRpc = options.publicRpc ?? published;
