@@ -71,8 +71,11 @@ export async function chooseKeys(
     return others;
   }
 
+  const current = Object.values(context.network().network.verifiers ?? {}).map((hashes) => hashes.at(-1));
+  const isCurrent = codeHashes.every((hash) => current.includes(hash));
   const path =
     said ??
+    (isCurrent ? findKeyFolder(context) : undefined) ??
     known?.artifactsDir ??
     findKeyFolder(context) ??
     (await ask(context, "Folder of the market's key ceremony", "--ceremony"));

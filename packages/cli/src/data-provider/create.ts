@@ -5,15 +5,17 @@ import { encodeProfile } from "@quorate/wire";
 import { type Address, getAddress, type Hex, isAddressEqual } from "viem";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
-import { chooseToken } from "../chain/token.ts";
+import { chooseToken, createToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { parseDuration } from "../input/units.ts";
+import { isReplaced } from "../network/ceremony.ts";
 import { loadQueries } from "../query/queries.ts";
 import { getDefaultCoinRate } from "../server/coin-rate.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { loadDataProvider } from "./access.ts";
 import { chooseKeys, chooseProver } from "./choose-prover.ts";
+import { replaceVerifiers } from "./new-keys.ts";
 import { mergeOffers, parseOffers, requireVerifier } from "./offers.ts";
 import { keepProvingKeys, locateProvingKeys } from "./proving-keys.ts";
 import {
@@ -59,8 +61,10 @@ export async function createDataProvider(
   const lifetime = parseDuration(options.valid, "--valid");
   const grace = parseDuration(options.grace, "--grace");
   const reserve = options.reserve === undefined ? undefined : token.parse(options.reserve, "--reserve");
-  const given = parseOffers(options, definition, token);
   const known = findDataProviderSettings(home);
+  // The defaults don't replace saved amounts, so they aren't echoed then.
+  const silent = createToken(token.address, token.symbol, token.decimals);
+  const given = parseOffers(options, definition, token, known === undefined ? token : silent);
   const usualRate = known === undefined ? getDefaultCoinRate(context.network().network.chainId, token) : undefined;
   const coinRate = options.coinRate === undefined ? usualRate : token.parse(options.coinRate, "--coin-rate");
   const provider = context.address();
@@ -104,7 +108,18 @@ export async function createDataProvider(
     const isKnown = known?.offers.some((offer) => offer.dataset === dataset) === true;
     if (!isKnown || !isQuorateError(error, "ALREADY_RUNNING")) throw error;
   }
-  const offers = mergeOffers(known?.offers ?? [], dataset, given, options);
+  const merged = mergeOffers(known?.offers ?? [], dataset, given, options);
+  // All datasets share the proving keys.
+  const hasNewKeys = keys?.artifactsDir !== knownProver?.artifactsDir;
+  const isCurrent = given.every(
+    ({ circuit }, index) => !isReplaced(context.network().network, circuit, codeHashes[index] as Hex),
+  );
+  const offers = hasNewKeys && isCurrent ? await replaceVerifiers(context, merged) : merged;
+  if (known?.offers.some(({ verifier }, index) => verifier.toLowerCase() !== offers[index]?.verifier.toLowerCase()))
+    output.warn(
+      "Your offers have a new verifier. If your agent is running, restart it while no quote or question is open: " +
+        "new keys can't answer those.",
+    );
   const named = { name: options.name, agent, lifetimeS: PROFILE_LIFETIME_S };
   const profile = signer && (await signDomainProfile(named, signer.account, { chainId, market }));
   if (profile === undefined)

@@ -43,14 +43,21 @@ export function getNeededCircuits({ attributes, scorecards }: DatasetDefinition)
   return { "sealed-answer": attributes.length > 0, scorecard: scorecards.length > 0 };
 }
 
-/** One offer for each circuit that the definition needs and that has a verifier. */
+/**
+ * One offer for each circuit that the definition needs and that has a verifier.
+ *
+ * @param forDefaults - Parses the amounts that the options leave open.
+ */
 export function parseOffers(
   options: InitOptions,
   definition: DatasetDefinition,
   token: Token,
+  forDefaults: Pick<Token, "parse">,
 ): Omit<OfferSettings, "dataset">[] {
-  const price = token.parse(options.price ?? getDefaultAmounts(token).price, "--price").toString();
-  const bond = token.parse(options.bond ?? getDefaultAmounts(token).price, "--bond").toString();
+  const parse = (text: string | undefined, option: string): bigint =>
+    text === undefined ? forDefaults.parse(getDefaultAmounts(token).price, option) : token.parse(text, option);
+  const price = parse(options.price, "--price").toString();
+  const bond = parse(options.bond, "--bond").toString();
   const window = parseDuration(options.window ?? defaults.window, "--window");
   const needed = getNeededCircuits(definition);
   const named = (options.verifier ?? []).map((text) => {

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { FatalError } from "@quorate/core";
 import type { DatasetDefinition } from "@quorate/proofs";
 import { getAuthorization } from "@quorate/sdk";
-import { setLeaving } from "@quorate/service";
+import { isLeaving, setLeaving } from "@quorate/service";
 import type { Command } from "commander";
 import { type Address, isAddressEqual } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
@@ -17,6 +17,7 @@ import { findAgent } from "../server/running.ts";
 import { findClockProblems, findRpcProblems, requireNoProblem } from "../server/setup-checks.ts";
 import { loadDataProvider } from "./access.ts";
 import { createDataProvider, getSavedDefinitionPath, readDefinition } from "./create.ts";
+import { moveOffers } from "./new-keys.ts";
 import { getNeededCircuits } from "./offers.ts";
 import {
   buildDataProviderConfig,
@@ -78,12 +79,9 @@ export async function setup(typed: Context, named: string | undefined, options: 
   const definition = await readDefinition(file);
   const context = await beginSetup(typed, options, known?.provider, "domain");
   const name = options.name ?? known?.name ?? (await ask(context, "Name that people see", "--name"));
-  const verifier = await askVerifiers(
-    context,
-    definition,
-    options.verifier ?? [],
-    options.ceremony === undefined ? (known?.offers ?? []) : [],
-  );
+  const offered = options.ceremony === undefined ? (known?.offers ?? []) : [];
+  const current = options.verifier === undefined ? await moveOffers(context, offered) : offered;
+  const verifier = await askVerifiers(context, definition, options.verifier ?? [], current);
   const { symbol } = await chooseToken(context, options.token);
   const price =
     known === undefined
@@ -131,7 +129,10 @@ export async function setup(typed: Context, named: string | undefined, options: 
     {
       agent,
       token,
-      bond: parseTarget(options.deposit, "--deposit", token, [1n, bond * 10n]),
+      bond: parseTarget(options.deposit, "--deposit", token, [
+        isLeaving(dataProviderDataFolder(home)) ? bond : 1n,
+        bond * 10n,
+      ]),
       gas: getGasTarget(reader.chainId, options.gas, ANSWER_GAS * gasPrice),
       also: transactionsToSend.map(({ description: words }) => words),
     },

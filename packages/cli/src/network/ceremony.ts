@@ -33,7 +33,7 @@ const contractSchema = z.object({ bytecode: code, deployedBytecode: code });
 
 /**
  * Reads a ceremony's published files, and checks them against its transcript. It doesn't verify that the keys derive
- * from the contributions: the ceremony's own check does.
+ * from the contributions: `verifyCeremony` does.
  *
  * @param path - The ceremony's folder, or its `final` subfolder.
  * @throws FatalError `USAGE_CEREMONY`, `USAGE_FILE`, `VERIFICATION_KEY_INVALID`
@@ -97,6 +97,17 @@ export function addKeys(network: KeySettings, ceremony: Ceremony): KeySettings {
     if (key !== undefined) verificationKeys[codeHash] = key;
   }
   return { verifiers, verificationKeys };
+}
+
+/** Whether a later ceremony has replaced a verifier. Hashes that were listed by hand have no order. */
+export function isReplaced(
+  { verifiers, verifierAddresses }: Pick<Network, "verifiers" | "verifierAddresses">,
+  circuit: string,
+  codeHash: Hex,
+): boolean {
+  const hashes = (verifiers?.[circuit] ?? []).map((hash) => hash.toLowerCase());
+  const hash = codeHash.toLowerCase();
+  return verifierAddresses?.[circuit] !== undefined && hashes.includes(hash) && hash !== hashes.at(-1);
 }
 
 /**

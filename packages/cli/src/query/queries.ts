@@ -6,6 +6,7 @@ import { fileQueryStore } from "@quorate/sdk/node";
 import type { FetchedDataset, QueryClient } from "@quorate/sdk/queries";
 import { createDomainClient } from "@quorate/wire";
 import { keccak256 } from "viem";
+import { findDirectory } from "../directory/store.ts";
 import { type Context, requireQueryMarket } from "../framework/context.ts";
 import { matchId } from "../input/ids.ts";
 import { isLocal, type Network } from "../state/config.ts";
@@ -67,11 +68,20 @@ export async function getFileSecrets(
   return { key: account.deriveSecret("query-files"), passphrase: await context.passphrase() };
 }
 
+/** In a joined market, new queries take only the current verifiers. Receipts are checked against all of them. */
+export function getAskingNetwork(context: Pick<Context, "home" | "network">): Network {
+  const { network } = context.network();
+  if (findDirectory(context) === undefined) return network;
+
+  const current = Object.entries(network.verifiers ?? {}).map(([circuit, hashes]) => [circuit, hashes.slice(-1)]);
+  return { ...network, verifiers: Object.fromEntries(current) };
+}
+
 /** Creates the query client for the selected key. */
 export async function getQueryClient(context: Context, options: { readonly signs: boolean }): Promise<QueryClient> {
   return {
     client: options.signs ? await context.querySigner() : await context.queryReader(),
-    network: context.network().network,
+    network: getAskingNetwork(context),
     queryStore: fileQueryStore({ directory: queryFolder(context), ...(await getFileSecrets(context)) }),
     sending: context.sending,
     logger: context.logger,

@@ -266,6 +266,7 @@ async function requireVerifier({ client }: AskerContext, offer: DomainOffer, kno
     "VERIFIER_UNKNOWN",
     `The verifier ${offer.verifier} of circuit ${offer.circuit} has the code hash ${found ?? "of no contract"}, ` +
       "which isn't a known one, so its proofs could mean anything. " +
+      "After a new ceremony, you and the data provider both need its keys. " +
       "Only add the hash after you've compared it with the published one.",
     { details: { verifier: offer.verifier, circuit: offer.circuit, ...(found === undefined ? {} : { found }) } },
   );
