@@ -8,6 +8,7 @@ import { getDefaultOptions } from "../framework/subcommand.ts";
 import { requireYes } from "../job/panel.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { checkAccount, checkClock, checkContracts, checkEndpoints, checkProvingKeys } from "./chain.ts";
+import { checkDeployment } from "./deployment.ts";
 import { attempt, type Finding } from "./finding.ts";
 import { checkDataProviders, checkProviders, checkRelays } from "./members.ts";
 
@@ -18,6 +19,7 @@ const CHECKS: Readonly<Record<string, (context: Context) => Promise<readonly Fin
   contracts: checkContracts,
   clock: checkClock,
   relays: checkRelays,
+  deployment: checkDeployment,
   providers: checkProviders,
   "data providers": checkDataProviders,
   "proving keys": checkProvingKeys,

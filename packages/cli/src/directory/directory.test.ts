@@ -20,7 +20,14 @@ import { formatLink, getFingerprint, parseLink } from "./link.ts";
 const createAccount = (key: number) => privateKeyToAccount(numberToHex(key, { size: 32 }));
 const [launcher, member, stranger] = [createAccount(1), createAccount(2), createAccount(3)];
 const network = { version: 1, chainId: 11_155_420, market: testAddress(1) };
-const deployment = { name: "test", launcher: launcher.address, network };
+const deployment = {
+  name: "test",
+  launcher: launcher.address,
+  nonce: 0,
+  network,
+  sequence: 1,
+  signature: "0x" as const,
+};
 const empty: Directory = { version: 1, deployment, entries: [] };
 const RELAYS = ["https://first.example"];
 
@@ -86,7 +93,11 @@ test("a link pins the launcher and every part of the network", () => {
   const fingerprint = getFingerprint(deployment);
   assert.deepEqual(parseLink(` ${link}/\n`), { server: "https://first.example", fingerprint });
 
-  for (const change of [{ launcher: stranger.address }, { network: { ...network, token: testAddress(3) } }])
+  for (const change of [
+    { launcher: stranger.address },
+    { sequence: 2 },
+    { network: { ...network, token: testAddress(3) } },
+  ])
     assert.notEqual(getFingerprint({ ...deployment, ...change }), fingerprint);
   for (const wrong of [
     link.slice(0, -1),

@@ -1,5 +1,5 @@
-// A market's directory: its deployment, its members' entries, and the launcher's list of founders. The link pins the
-// deployment and the rest is signed, so any server may hand it out, and copies merge in any order.
+// A market's directory: its deployment, its members' entries, and the launcher's list of founders. All of it is
+// signed, so any server may hand it out, and copies merge in any order. The link pins the deployment.
 import {
   type Address,
   addressSetting,
@@ -17,11 +17,13 @@ import * as z from "zod";
 /** What the link pins. */
 export type Deployment = {
   readonly name: string;
-  /** The account that signs the roster. It has no rights in the contracts. */
+  /** The account that created the job market, and signs this and the roster. It has no rights in the contracts. */
   readonly launcher: Address;
+  /** The nonce of the launcher's transaction that created the job market. */
+  readonly nonce: number;
   /** The network file, without endpoints, relays and founders. */
   readonly network: Readonly<Record<string, unknown>>;
-};
+} & Pick<Signed, "sequence" | "signature">;
 
 type Signed = {
   readonly signer: Address;
@@ -92,7 +94,10 @@ export const directorySchema: z.ZodType<Directory, unknown> = z.object({
   deployment: z.object({
     name: z.string().regex(NETWORK_NAME),
     launcher: addressSetting,
+    nonce: z.int().min(0),
     network: z.record(z.string(), z.unknown()),
+    sequence: signed.sequence,
+    signature: signed.signature,
   }),
   roster,
   entries: z.array(entrySchema).max(1 + MAX_MEMBERS + MAX_STRANGERS),
@@ -105,13 +110,17 @@ export async function signStatement<Body extends object>(
   body: Body,
   previous: Signed | undefined,
 ): Promise<Body & Signed> {
-  // The time lets a restored backup outrank statements that it doesn't know.
-  const sequence = Math.max(Date.now(), (previous?.sequence ?? 0) + 1);
-  const unsigned = { ...body, signer: account.address, sequence };
+  const unsigned = { ...body, signer: account.address, sequence: getNextSequence(previous) };
   return { ...unsigned, signature: await account.signTypedData(toTypedData(deployment, unsigned)) };
 }
 
-function toTypedData({ network }: Deployment, statement: object): TypedDataDefinition {
+/** The time lets a restored backup outrank statements that it doesn't know. */
+export function getNextSequence(previous: Pick<Signed, "sequence"> | undefined): number {
+  return Math.max(Date.now(), (previous?.sequence ?? 0) + 1);
+}
+
+/** What is signed for a statement about a market. */
+export function toTypedData({ network }: Pick<Deployment, "network">, statement: object): TypedDataDefinition {
   const unsigned = JSON.parse(JSON.stringify({ ...statement, signature: undefined }));
   return {
     domain: typedDomain(parseNetworkFile(network)),

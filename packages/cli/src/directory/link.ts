@@ -3,7 +3,7 @@ import { canonicalJson, FatalError } from "@quorate/core";
 import { type Deployment, isOrigin } from "./directory.ts";
 
 /** The hash by which a link names a deployment. */
-export function getFingerprint(deployment: Deployment): string {
+export function getFingerprint({ signature: _, ...deployment }: Deployment): string {
   return createHash("sha256").update(canonicalJson(deployment)).digest("hex").slice(0, 40);
 }
 

@@ -1,10 +1,13 @@
+import { isDeepStrictEqual } from "node:util";
 import { FatalError } from "@quorate/core";
 import { developmentVerifiers } from "@quorate/receipt-check/questions";
 import { type NetworkFile, parseNetworkFile } from "@quorate/sdk";
 import { isAddressEqual } from "viem";
-import type { Deployment } from "../directory/directory.ts";
+import { findDataProviderSettings } from "../data-provider/settings.ts";
+import { fetchDeployments, findReplacement, isAuthentic } from "../directory/deployment.ts";
+import { type Deployment, type Directory, listUrls, mergeStatements, selectNews } from "../directory/directory.ts";
 import { getFingerprint, parseLink } from "../directory/link.ts";
-import { findDirectory, writeDirectory } from "../directory/store.ts";
+import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
 import { addStatements, fetchDirectory, syncDirectory } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { confirm } from "../job/panel.ts";
@@ -31,13 +34,45 @@ export async function join(typed: Context, link: string, options: JoinOptions): 
       `${server} serves another deployment than the link names. Nothing was changed. ` +
         "Ask a member you trust for the current link.",
     );
+  if (!(await isAuthentic(deployment)))
+    throw new FatalError(
+      "USAGE_NETWORK",
+      "The account that created this market didn't sign the link's deployment, so its keys could be anyone's. " +
+        "Nothing was changed. Ask a member you trust for the current link.",
+    );
+  await refuseReplaced(typed, server, offered);
 
   const context = await addMarket(typed, server, deployment, options);
-  writeDirectory(context, { version: 1, entries: [], ...findDirectory(context), deployment });
+  const known = findDirectory(context);
+  writeDirectory(context, { version: 1, entries: [], ...known, deployment });
   await addStatements(context, offered);
   await syncDirectory(context);
+  if (known !== undefined && known.deployment.sequence < deployment.sequence) showNextSteps(context, options);
 
   await takeRole(reloadContext(context), options);
+}
+
+/** A newcomer knows no deployment to compare with, but the market's other servers do. */
+async function refuseReplaced({ signal }: Context, server: string, offered: Directory): Promise<void> {
+  const empty: Directory = { version: 1, deployment: offered.deployment, entries: [] };
+  const verified = mergeStatements(empty, await selectNews(empty, offered));
+  const others = listUrls(verified, "server", [server]).filter((url) => url !== server);
+
+  const newer = await findReplacement(offered.deployment, await fetchDeployments(others, signal));
+  if (newer !== undefined)
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `The launcher has replaced this link's deployment. Nothing was changed. Join with ${newer.link}`,
+    );
+}
+
+/** Says what still uses the former deployment. */
+function showNextSteps(context: Context, options: JoinOptions): void {
+  const { home, output, next } = context;
+  if (readMembership(context).server !== undefined)
+    output.warn(`Restart your server, so that it hands out the new keys. With Docker, first run: ${next("compose")}`);
+  if (options.dataProvider === undefined && findDataProviderSettings(home) !== undefined)
+    output.warn(`Move your data provider to the market's current keys: ${next("data-provider setup")}`);
 }
 
 /** Saves the network, once the member's own endpoints have confirmed its contracts. */
@@ -88,9 +123,9 @@ function refuseTestKeys({ chainId, verifiers = {} }: NetworkFile): void {
   );
 }
 
-/** Anyone can make a link that names a known market together with their own verifiers. */
+/** Only the known launcher can replace a deployment, and only with a newer one. */
 async function confirmChange(context: Context, deployment: Deployment, options: JoinOptions): Promise<void> {
-  const { name } = context.network();
+  const { name, network } = context.network();
   const known = findDirectory(context)?.deployment;
   if (known !== undefined && getFingerprint(known) === getFingerprint(deployment)) return;
   if (known !== undefined && !isAddressEqual(known.launcher, deployment.launcher))
@@ -98,10 +133,22 @@ async function confirmChange(context: Context, deployment: Deployment, options: 
       "USAGE_NETWORK",
       `Your network "${name}" was launched by ${known.launcher}, but this link names another account. Nothing was changed.`,
     );
+  if (known !== undefined && deployment.sequence <= known.sequence)
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `This link is older than the one that you joined "${name}" with. Nothing was changed. ` +
+        "Its server's operator has to join with the current link.",
+    );
+
+  // A network that was added by hand has no known launcher, and no sequence to compare.
+  const file = parseNetworkFile(deployment.network);
+  const fields = ["verifiers", "verificationKeys", "verifierAddresses"] as const;
+  const needsPerson = known === undefined && fields.some((field) => !isDeepStrictEqual(file[field], network[field]));
+  const yes = options.yes === true && !needsPerson;
 
   const change = `This link replaces the contracts, tokens and verification keys of your network "${name}".`;
-  if (options.yes !== true && !canAsk(context))
-    throw new FatalError("USAGE_CONFIRM", `${change} Add --yes to confirm.`);
-  for (const line of [change, ...(await describeKeys(parseNetworkFile(deployment.network)))]) context.output.warn(line);
-  await confirm(context, "Do you trust whoever sent it?", "Nothing was changed.", options);
+  const advice = needsPerson ? "Confirm that at a terminal: --yes doesn't." : "Add --yes to confirm.";
+  if (!yes && !canAsk(context)) throw new FatalError("USAGE_CONFIRM", `${change} ${advice}`);
+  for (const line of [change, ...(await describeKeys(file))]) context.output.warn(line);
+  await confirm(context, "Do you trust whoever sent it?", "Nothing was changed.", { yes });
 }

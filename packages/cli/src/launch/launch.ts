@@ -4,6 +4,7 @@ import { formatGasMoney } from "@quorate/chain";
 import { FatalError, isLoopbackUrl, shellWord } from "@quorate/core";
 import { isAddressEqual } from "viem";
 import { listNetworkTokens } from "../chain/token.ts";
+import { isCreator, signDeployment } from "../directory/deployment.ts";
 import { type Deployment, signStatement } from "../directory/directory.ts";
 import { formatLink, parseOrigin } from "../directory/link.ts";
 import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
@@ -29,6 +30,9 @@ export type LaunchOptions = Omit<DeployOptions, "relay" | "foundingProvider" | "
 /** Three providers, a data provider and a requester. */
 const USUAL_MEMBERS = 5n;
 
+/** How many of an account's transactions a lagging endpoint may have missed. */
+const NONCE_MARGIN = 100;
+
 /** `quorate launch`: deploys a market and prepares its first server. A rerun does whatever is missing. */
 export async function launch(typed: Context, named: string, options: LaunchOptions): Promise<void> {
   const name = parseNetworkName(named);
@@ -49,6 +53,8 @@ export async function launch(typed: Context, named: string, options: LaunchOptio
 
   const keepsKeys = options.ceremony === undefined && plan.draft.queryMarket !== undefined;
   const ceremony = keepsKeys ? undefined : await chooseKeys(plan.draft.chainId, options.ceremony);
+  if (ceremony?.folder !== undefined)
+    await (await import("../ceremony/verify.ts")).verifyCeremony(typed, ceremony.folder, "refuse");
   const onShortfall = typed.output.json ? undefined : askForGas;
   await deployMarket(typed, { ...plan, ceremony }, { yes: options.yes, onShortfall });
 
@@ -116,16 +122,32 @@ async function createDirectory(context: Context): Promise<Deployment> {
   const { foundingProviders: founders = [] } = network;
   const tokens = listNetworkTokens(network);
   const pinned = buildNetworkFile({ ...network, tokens, relays: [], foundingProviders: undefined }, undefined);
-  const deployment = { name, launcher: context.address(), network: JSON.parse(JSON.stringify(pinned)) };
 
   const known = findDirectory(context);
+  const nonce = known?.deployment.nonce ?? (await findMarketNonce(context));
+  const body = { name, launcher: context.address(), nonce, network: JSON.parse(JSON.stringify(pinned)) };
+  const deployment = await signDeployment(body, () => context.messageSigner(), known?.deployment);
   writeDirectory(context, { version: 1, entries: [], ...known, deployment });
 
   // A market from `network deploy` may have founders already.
   if (known?.roster === undefined && founders.length > 0) {
-    const body = { founders, members: founders.map(({ provider }) => provider) };
-    const roster = await signStatement(deployment, await context.messageSigner(), body, undefined);
+    const lists = { founders, members: founders.map(({ provider }) => provider) };
+    const roster = await signStatement(deployment, await context.messageSigner(), lists, undefined);
     await addStatements(context, { roster, entries: [] });
   }
   return deployment;
+}
+
+/** Searches, since a pruned endpoint has forgotten the transaction. */
+async function findMarketNonce(context: Context): Promise<number> {
+  const { market } = context.network().network;
+  const address = context.address();
+  const count = await (await context.publicClient()).getTransactionCount({ address });
+  for (let nonce = count + NONCE_MARGIN; nonce >= 0; nonce--) if (isCreator(address, nonce, market)) return nonce;
+
+  throw new FatalError(
+    "USAGE_WRONG_KEY",
+    `Your key ${address} didn't deploy the market ${market}, so members would refuse its link. ` +
+      "Name the account that did with --account.",
+  );
 }

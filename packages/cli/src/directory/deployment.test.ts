@@ -1,0 +1,54 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { testAddress } from "@quorate/testkit";
+import { getContractAddress, numberToHex } from "viem";
+import { privateKeyToAccount } from "viem/accounts";
+import { compareDeployments } from "../diagnosis/deployment.ts";
+import { isAuthentic, signDeployment } from "./deployment.ts";
+import { formatLink } from "./link.ts";
+
+const createAccount = (key: number) => privateKeyToAccount(numberToHex(key, { size: 32 }));
+const [launcher, stranger] = [createAccount(1), createAccount(2)];
+const market = getContractAddress({ from: launcher.address, nonce: 1n });
+const network = { version: 1, chainId: 11_155_420, market };
+const body = { name: "test", launcher: launcher.address, nonce: 1, network };
+const changed = { ...body, network: { ...network, token: testAddress(3) } };
+
+const first = await signDeployment(body, async () => launcher, undefined);
+const second = await signDeployment(changed, async () => launcher, first);
+
+test("only the account that created a market can sign its deployment", async () => {
+  assert.deepEqual([await isAuthentic(first), await isAuthentic(second)], [true, true]);
+
+  for (const forged of [
+    { ...first, network: changed.network },
+    { ...first, sequence: second.sequence + 1 },
+    { ...first, network: {} },
+    await signDeployment(changed, async () => stranger, first),
+    await signDeployment({ ...changed, launcher: stranger.address }, async () => stranger, first),
+  ])
+    assert.equal(await isAuthentic(forged), false);
+});
+
+test("a change outranks the former deployment, and no change needs no signature", async () => {
+  assert.ok(second.sequence > first.sequence);
+  assert.equal(await signDeployment(changed, () => assert.fail("the key was opened"), second), second);
+});
+
+test("the check reports a newer deployment and outdated servers, but recommends no forged link", async () => {
+  const served = [
+    { server: "https://old.example", deployment: first },
+    { server: "https://new.example", deployment: second },
+    { server: "https://forged.example", deployment: { ...first, sequence: second.sequence + 1 } },
+  ];
+  const servers = ["server https://old.example", "server https://forged.example"];
+
+  const [newer, ...others] = await compareDeployments(first, served);
+  assert.ok(newer?.text.endsWith(formatLink("https://new.example", second)));
+  assert.deepEqual(
+    others.map(({ subject }) => subject),
+    servers,
+  );
+  assert.deepEqual(await compareDeployments(second, served), others);
+  assert.deepEqual(await compareDeployments(second, served.slice(1, 2)), []);
+});

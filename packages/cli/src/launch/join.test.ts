@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join as joinPath } from "node:path";
+import { type TestContext, test } from "node:test";
+import { getContractAddress, numberToHex } from "viem";
+import { privateKeyToAccount } from "viem/accounts";
+import { signDeployment } from "../directory/deployment.ts";
+import { type Deployment, type Entry, signStatement } from "../directory/directory.ts";
+import { formatLink } from "../directory/link.ts";
+import { writeDirectory } from "../directory/store.ts";
+import { type Context, createContext } from "../framework/context.ts";
+import { addNetwork } from "../network/settings.ts";
+import { createOutput } from "../output/output.ts";
+import { getAskingNetwork } from "../query/queries.ts";
+import { join } from "./join.ts";
+
+const launcher = privateKeyToAccount(numberToHex(1, { size: 32 }));
+const market = getContractAddress({ from: launcher.address, nonce: 0n });
+const [oldHash, newHash] = [numberToHex(1, { size: 32 }), numberToHex(2, { size: 32 })];
+
+function sign(hashes: readonly string[], previous?: Deployment): Promise<Deployment> {
+  const network = { version: 1, chainId: 31_337, market, verifiers: { scorecard: hashes } };
+  return signDeployment({ name: "own", launcher: launcher.address, nonce: 0, network }, async () => launcher, previous);
+}
+const older = await sign([oldHash]);
+const newer = await sign([oldHash, newHash], older);
+
+async function serve(t: TestContext, deployment: Deployment, entries: readonly Entry[] = []): Promise<string> {
+  const server = createServer((_, response) => response.end(JSON.stringify({ version: 1, deployment, entries })));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close());
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** A member with the newer keys. Without a deployment, they added the network by hand. */
+async function createMember(t: TestContext, deployment?: Deployment): Promise<Context> {
+  const home = mkdtempSync(joinPath(tmpdir(), "quorate-join-"));
+  t.after(() => rmSync(home, { recursive: true }));
+  const nowhere = { write: () => true };
+  const output = createOutput({ json: true, stdout: nowhere, stderr: nowhere });
+  const load = (): Context => createContext({ home, json: true }, output, t.signal);
+
+  const verifier = [oldHash, newHash].map((hash) => `scorecard=${hash}`);
+  await addNetwork(load(), "own", { rpc: ["http://127.0.0.1:9"], chainId: "31337", market, fromBlock: "1", verifier });
+  if (deployment !== undefined) writeDirectory(load(), { version: 1, deployment, entries: [] });
+  return load();
+}
+
+async function joinAt(context: Context, server: string, deployment: Deployment): Promise<void> {
+  await join(context, formatLink(server, deployment), { start: false, yes: true });
+}
+
+test("--yes takes neither a forged deployment nor an older one", async (t) => {
+  const member = await createMember(t, newer);
+  const forged = { ...newer, network: older.network, sequence: newer.sequence + 1 };
+  await assert.rejects(joinAt(member, await serve(t, forged), forged), /didn't sign/);
+  await assert.rejects(joinAt(member, await serve(t, older), older), /is older than/);
+});
+
+test("--yes doesn't change the keys of a network that was added by hand", async (t) => {
+  await assert.rejects(joinAt(await createMember(t), await serve(t, older), older), /at a terminal/);
+});
+
+test("refuses an old link if a member's server has a newer deployment", async (t) => {
+  const server = await serve(t, newer);
+  const outdated = await serve(t, older, [await signStatement(older, launcher, { roles: [], server }, undefined)]);
+  await assert.rejects(joinAt(await createMember(t), outdated, older), new RegExp(formatLink(server, newer)));
+});
+
+test("in a joined market, new queries take only the current verifier, and receipts keep the others", async (t) => {
+  const member = await createMember(t, newer);
+  assert.deepEqual(getAskingNetwork(member).verifiers, { scorecard: [newHash] });
+  assert.deepEqual(member.network().network.verifiers, { scorecard: [oldHash, newHash] });
+  assert.deepEqual(getAskingNetwork(await createMember(t)).verifiers, { scorecard: [oldHash, newHash] });
+});
