@@ -215,7 +215,7 @@ test("a data provider whose owner is a Safe is set up by one batch file", async 
   assert.deepEqual([again.provider, again.transactions, again.safeFile], [safe.address, [], undefined]);
 
   await ok(["domain", "leave", "--yes", "--safe-file", file("leave.safe.json")], fresh);
-  assert.deepEqual(await safe.execute(file("leave.safe.json")), ["withdraw"]);
+  assert.deepEqual(await safe.execute(file("leave.safe.json")), ["withdraw", "authorize"]);
 });
 
 test("a lender asks a payroll provider about an applicant", async (t) => {

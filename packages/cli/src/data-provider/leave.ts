@@ -1,3 +1,4 @@
+import { readKeyAddress } from "../account/key-files.ts";
 import type { Context } from "../framework/context.ts";
 import { type LeaveOptions, type LeavingServer, leave } from "../server/leave.ts";
 import { readAllTokens } from "../server/return-funds.ts";
@@ -17,6 +18,7 @@ export async function leaveQueryMarket(context: Context, options: LeaveOptions):
     reader: await context.queryReader(),
     tokens: await readAllTokens(context, offered),
     agentKeys: [agentKey],
+    agents: [readKeyAddress(home, agentKey)],
     folder: dataProviderFolder(home),
     dataDir: dataProviderDataFolder(home),
     listWork: async () => readDomainWork(await getDataAccess(context)),

@@ -1,4 +1,5 @@
 import { loadPolicyFile } from "@quorate/service";
+import { readKeyAddress } from "../account/key-files.ts";
 import type { Context } from "../framework/context.ts";
 import { type LeaveOptions, type LeavingServer, leave } from "../server/leave.ts";
 import { readAllTokens } from "../server/return-funds.ts";
@@ -9,17 +10,23 @@ import { policyFile, providerFolder, readProvider } from "./settings.ts";
 /** `provider leave` */
 export async function leaveJobMarket(context: Context, options: LeaveOptions): Promise<void> {
   const { home } = context;
-  const { provider } = readProvider(home);
-  const { policySchema, readOpenWork } = await loadAgent();
+  const { provider, formerAgents = [] } = readProvider(home);
+  const { policySchema, readAgentAddresses, readOpenWork } = await loadAgent();
   const policy = await loadPolicyFile(policyFile(home), policySchema);
   const reader = await context.reader();
+  const agentKeys = await listAgentKeys(home);
 
   const server: LeavingServer = {
     role: "provider",
     provider,
     reader,
     tokens: await readAllTokens(context, Object.keys(policy.tokens)),
-    agentKeys: await listAgentKeys(home),
+    agentKeys,
+    agents: [
+      ...agentKeys.map((key) => readKeyAddress(home, key)),
+      ...formerAgents,
+      ...readAgentAddresses(dataFolder(home)),
+    ],
     folder: providerFolder(home),
     dataDir: dataFolder(home),
     listWork: async () => readOpenWork(dataFolder(home), Number((await reader.public.getBlock()).timestamp)),

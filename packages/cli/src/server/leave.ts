@@ -1,5 +1,4 @@
-import { FatalError, pause } from "@quorate/core";
-import { getAccount } from "@quorate/sdk";
+import { type Address, FatalError, pause } from "@quorate/core";
 import { type OpenWork, setLeaving } from "@quorate/service";
 import type { Command } from "commander";
 import { isAddressEqual } from "viem";
@@ -10,7 +9,16 @@ import { createSafeOption } from "../account/safe-option.ts";
 import { type Context, createContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { confirm, requireYes } from "../job/panel.ts";
-import { emptyAgentKeys, type Holdings, listBondsOnHold, planWithdrawals, withdrawDeposits } from "./return-funds.ts";
+import { endAuthorizations, planEndings } from "./end-authorizations.ts";
+import {
+  drainBalances,
+  emptyAgentKeys,
+  type Holdings,
+  listBondsOnHold,
+  planWithdrawals,
+  readBalances,
+  withdrawDeposits,
+} from "./return-funds.ts";
 import { findAgent, stopProcess } from "./running.ts";
 
 export type LeaveOptions = { readonly yes?: boolean; readonly wait: boolean };
@@ -20,6 +28,8 @@ export type LeavingServer = Holdings & {
   /** Where its process is recorded. */
   readonly folder: string;
   readonly dataDir: string;
+  /** The addresses of its current and former agents. */
+  readonly agents: readonly Address[];
   listWork(): Promise<readonly OpenWork[]>;
 };
 
@@ -55,20 +65,32 @@ export async function leave(typed: Context, server: LeavingServer, options: Leav
   const work = await awaitWork(context, server, options);
   // A running agent's offers and quotes are promises, which the deposit has to cover.
   const isWorking = work.length > 0 && (await findAgent(folder)) !== undefined;
-  const lines = isWorking || hasSafe ? [] : await withdrawDeposits(context, server);
+  const withdraws = !isWorking && !hasSafe;
+  const lines: string[] = [];
+  const collect = () =>
+    withdraws
+      ? drainBalances(server, async () => void lines.push(...(await withdrawDeposits(context, server))))
+      : readBalances(server);
 
   // Read after the withdrawal, when no more bonds can be locked.
-  const locked = await listLockedBonds(server);
-  const needsAgent = isWorking || locked.length > 0 || work.some(({ kind }) => kind === "order");
+  let balances = await collect();
+  const hasBonds = balances.some(({ locked }) => locked > 0n);
+  const needsAgent = isWorking || hasBonds || work.some(({ kind }) => kind === "order");
   if (!needsAgent) {
     await stopProcess(context, folder);
+    if (!hasSafe) lines.push(...(await endAuthorizations(context, server)));
     lines.push(...(await emptyAgentKeys(context, server)));
+    // A lagging endpoint has now caught up with the agent's last transaction.
+    balances = await collect();
   }
 
   const onHold = (await listBondsOnHold(server)).filter(({ until }) => until !== undefined);
   const open = needsAgent ? work : [];
-  const isDone = !needsAgent && onHold.length === 0;
+  const locked = balances.filter((each) => each.locked > 0n).map(({ token, locked: amount }) => ({ token, amount }));
+  const available = withdraws ? balances.filter(({ free }) => free > 0n) : [];
+  const isDone = !needsAgent && onHold.length + locked.length + available.length === 0;
   lines.push(
+    ...available.map(({ token, free }) => `Still in the market: ${token.format(free)}.`),
     ...locked.map(({ token, amount }) => `Still locked: ${token.format(amount)} in bonds, until their work has ended.`),
     ...open.map((each) => `Still open: ${describeWork(each)}.`),
     ...onHold.map(({ token, amount, until }) => `On hold: ${token.format(amount)}${formatUntil(until)}.`),
@@ -77,7 +99,8 @@ export async function leave(typed: Context, server: LeavingServer, options: Leav
     lines.push(`The agent keeps its gas. Start it now, so that it can finish: ${typed.next(`${role} start`)}`);
   if (!isDone) lines.push(`Afterward, collect the rest: ${typed.next(`${role} leave`)}`);
 
-  const steps = hasSafe && !isWorking ? await planWithdrawals(server) : [];
+  const steps = hasSafe && !isWorking ? [...(await planWithdrawals(server))] : [];
+  if (hasSafe && !needsAgent) steps.push(...(await planEndings(server)));
   const result = {
     left: isDone && steps.length === 0,
     open,
@@ -124,14 +147,6 @@ async function awaitWork(
     }
     await pause(POLL_MS, signal);
   }
-}
-
-async function listLockedBonds({ reader, provider, tokens }: LeavingServer) {
-  const reading = tokens.map(async (token) => {
-    const { locked } = await getAccount(reader, { token: token.address, account: provider });
-    return { token, amount: locked };
-  });
-  return (await Promise.all(reading)).filter(({ amount }) => amount > 0n);
 }
 
 function describeWork({ kind, id, until }: OpenWork): string {

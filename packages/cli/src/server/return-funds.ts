@@ -1,6 +1,6 @@
 // Moves a server's tokens and gas back to its owner. Every step reads the chain first, so it's safe to repeat.
-import { formatGasMoney } from "@quorate/chain";
-import type { Address } from "@quorate/core";
+import { formatGasMoney, getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
+import { type Address, pause, RetryableError } from "@quorate/core";
 import {
   claimQuarantine,
   emptyAccount,
@@ -42,6 +42,8 @@ type BondOnHold = {
 /** `PROBATION_TIME` of the market. */
 const PROBATION_S = 180 * 86_400;
 
+const MAX_WITHDRAWALS = 5;
+
 /** Reads the network's tokens and a server's own. */
 export function readAllTokens(context: Context, own: readonly string[]): Promise<readonly Token[]> {
   const addresses = new Set([...listNetworkTokens(context.network().network), ...own.map((each) => getAddress(each))]);
@@ -61,6 +63,51 @@ export async function listBondsOnHold({ role, reader, provider, tokens }: Holdin
     }
   }
   return bonds;
+}
+
+/** What the owner has in the market, in one token. */
+export type Balance = { readonly token: Token; readonly free: bigint; readonly locked: bigint };
+
+/** Each token's two amounts are from one block, so a settlement can't hide between them. */
+export function readBalances({ reader, provider, tokens }: Holdings): Promise<readonly Balance[]> {
+  return Promise.all(
+    tokens.map(async (token) => ({
+      token,
+      ...(await getAccount(reader, { token: token.address, account: provider })),
+    })),
+  );
+}
+
+/** Withdraws again while settlements make more available, and returns what's left. */
+export async function drainBalances(holdings: Holdings, withdrawAll: () => Promise<void>): Promise<readonly Balance[]> {
+  for (let round = 1; ; round++) {
+    await withdrawAll();
+    const balances = await readBalances(holdings);
+    if (round === MAX_WITHDRAWALS || balances.every(({ free }) => free === 0n)) return balances;
+  }
+}
+
+/**
+ * Waits until reads show a transaction's block. An endpoint can have the receipt before that.
+ *
+ * @throws RetryableError `NODE_UNREACHABLE`
+ */
+export async function awaitBlock(
+  { output, signal }: Pick<Context, "output" | "signal">,
+  reader: MarketClient,
+  block: bigint,
+): Promise<void> {
+  const timeouts = getChainTimeouts(reader.chainId);
+  const timeout = AbortSignal.timeout(timeouts.receiptMs);
+  while ((await reader.public.getBlock()).number < block) {
+    if (timeout.aborted)
+      throw new RetryableError(
+        "NODE_UNREACHABLE",
+        `Your RPC endpoint hasn't reached block ${block}, so funds may still be in the market. Run this command again.`,
+      );
+    output.progress("waiting for your RPC endpoint to catch up");
+    await pause(getPollIntervalMs(timeouts), signal);
+  }
 }
 
 /** Claims the owner's released bonds, and withdraws their available balance. Returns what it did, in sentences. */
@@ -141,13 +188,19 @@ async function withdrawBalances(
 ): Promise<string[]> {
   const lines: string[] = [];
   for (const { address: token, format } of tokens) {
+    let block = 0n;
     const sent = await payShortfall(
       context,
       client,
       ["leave", token],
       async () => (await getAccount(client, { token, account: client.account.address })).free,
-      async (amount, hooks) => (await withdraw(client, { token, to, amount, ...hooks })).hash,
+      async (amount, hooks) => {
+        const { hash, receipt } = await withdraw(client, { token, to, amount, ...hooks });
+        block = receipt.blockNumber;
+        return hash;
+      },
     );
+    if (sent > 0n) await awaitBlock(context, client, block);
     if (sent > 0n) lines.push(`Returned ${format(sent)}: ${what}.`);
   }
   return lines;
