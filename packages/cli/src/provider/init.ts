@@ -7,6 +7,7 @@ import { profileSchema } from "@quorate/wire";
 import { isSafe, requireKeyFile } from "../account/external-accounts.ts";
 import { listKeyNames, readKeyAddress } from "../account/key-files.ts";
 import { chooseToken, type Token } from "../chain/token.ts";
+import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { parsePort } from "../input/ports.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
@@ -45,7 +46,7 @@ export async function init(context: Context, options: InitOptions): Promise<void
   context.output.result(made, [
     `Provider ${provider}, agent ${agent}. Programs run under ` +
       `${isolation === "bubblewrap" ? "bubblewrap" : "a restricted process"}.`,
-    describeFraming(rules, context.network().network, provider),
+    describeFraming(rules, context.network().network, provider, findDirectory(context) !== undefined),
     `Read and adapt the policy: ${policy}`,
     `Next: ${context.next("provider setup")}. It pays in money for bonds, lets the agent sign, and sends it gas money.`,
   ]);

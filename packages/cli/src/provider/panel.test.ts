@@ -55,3 +55,9 @@ test("without other founders, a new policy accepts strangers and explains the ri
   }
   assert.match(describeFraming(createPolicy([]), { foundingProviders: founders }, own), /list the network's founding/);
 });
+
+test("in a joined market, a new provider only has to confirm the founders", () => {
+  const text = describeFraming(createPolicy([]), {}, own, true);
+  assert.match(text, /until you confirm the founders/);
+  assert.doesNotMatch(text, /panel\.known/);
+});

@@ -20,8 +20,19 @@ export function getFirstPanelPolicy(network: Founders, own: Address): Policy["pa
   return { known, unknown: known.length === 0 ? "accept" : "no-veto", deny: [], require: [] };
 }
 
+/** Whether confirming a joined market's founders will change the policy to `no-veto`. */
+export function awaitsFounders({ panel }: Policy, isJoined: boolean): boolean {
+  return isJoined && panel.unknown === "accept" && panel.known.length === 0;
+}
+
 /** Says whether a policy is open to framing, and what to do about it. */
-export function describeFraming({ panel, requesters }: Policy, network: Founders, own: Address): string {
+export function describeFraming(policy: Policy, network: Founders, own: Address, isJoined = false): string {
+  const { panel, requesters } = policy;
+  if (awaitsFounders(policy, isJoined))
+    return (
+      "Your provider works with any stranger until you confirm the founders. " +
+      "Once the launcher has named them, run: quorate network check"
+    );
   if (panel.unknown === "no-veto") {
     const names = panel.known.map(({ organization }) => organization).join(", ") || "nobody";
     return (
@@ -37,7 +48,6 @@ export function describeFraming({ panel, requesters }: Policy, network: Founders
   return (
     `Your provider is open to framing, because it works with any stranger. ${rival} can outvote it with fake ` +
     "providers: that job's bond is then on hold for up to 180 days, and a repeat burns it. " +
-    `${remedy} under panel.known in the policy, and set panel.unknown to "no-veto". ` +
-    "In a market that you joined by its link, confirming the founders does both."
+    `${remedy} under panel.known in the policy, and set panel.unknown to "no-veto".`
   );
 }
