@@ -893,12 +893,22 @@ test("a provider is set up, earns from a job, replaces its key and leaves", asyn
     });
     for (const account of [made.provider as string, "agent", "next"])
       assert.equal((await ok(["account", "show", account], provider)).free, "0");
+    assert.deepEqual((await ok(["provider", "agent", "list"], provider)).agents, []);
   });
 
   await step(t, "a coin rate makes earnings net of gas", async () => {
     await withAutomine(() => ok(["provider", "setup", "--coin-rate", "3000", "--yes"], provider));
     const { stdout } = await quorate(["provider", "earnings"], provider);
     assert.match(String(stdout), /gas +net\n.*rate of 3000 tUSD per ETH/s);
+  });
+
+  await step(t, "a price above the highest bond is flagged, and --max-bond raises it", async () => {
+    const setup = async (...more: string[]): Promise<string> =>
+      String((await withAutomine(() => quorate(["provider", "setup", ...more, "--yes"], provider))).stdout);
+    assert.match(await setup("--price", "110"), /may get no jobs/);
+    assert.match(await setup("--max-bond", "250"), /can take jobs/);
+    const { authorization } = await ok(["provider", "status"], provider);
+    assert.equal((authorization as { maxBondPerSeat: string }).maxBondPerSeat, "250000000");
   });
 });
 

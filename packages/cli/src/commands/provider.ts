@@ -42,7 +42,7 @@ export function providerCommand(command: Command): void {
     )
     .option(
       "--max-bond <amount>",
-      "maximum bond per job (default: 200, 5 on a testnet, or at least four times your price)",
+      "maximum bond per job (default: no change, or at first 200, 5 on a testnet, or at least four times your price)",
     )
     .option("--founding-provider <name=address...>", "founding providers for a new policy (default: the network's)")
     .addOption(createSafeOption())

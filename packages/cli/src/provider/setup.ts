@@ -1,13 +1,15 @@
 import type { Policy } from "@quorate/agent";
 import { isTestnet } from "@quorate/chain";
-import { type Address, isQuorateError } from "@quorate/core";
+import { type Address, FatalError, isQuorateError } from "@quorate/core";
 import { checkHost } from "@quorate/sandbox/node";
-import { loadPolicyFile, setLeaving } from "@quorate/service";
+import { getAccount } from "@quorate/sdk";
+import { isLeaving, loadPolicyFile, setLeaving } from "@quorate/service";
 import { formatUnits } from "viem";
 import { isSafe } from "../account/external-accounts.ts";
 import { readKeyAddress } from "../account/key-files.ts";
 import { type SafeStep, writeSafeFile } from "../account/safe-file.ts";
 import { chooseToken, createToken, readToken, type Token } from "../chain/token.ts";
+import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { parsePort } from "../input/ports.ts";
 import { getRelayClient } from "../network/relay-client.ts";
@@ -22,7 +24,7 @@ import { requireProviderKey } from "./agents.ts";
 import { createProvider } from "./init.ts";
 import { describeWeakIsolation } from "./isolation-advice.ts";
 import { findMemoryProblem } from "./memory.ts";
-import { describeFraming } from "./panel.ts";
+import { awaitsFounders, describeFraming } from "./panel.ts";
 import { createSignedProfile, getProfileUpdate } from "./profile.ts";
 import {
   findRotationWarning,
@@ -32,7 +34,15 @@ import {
   readProvider,
   writeProvider,
 } from "./settings.ts";
-import { addToken, getChangedPrices, getProviderDefaults, reportCoinRate, writeAmount } from "./tokens.ts";
+import {
+  addToken,
+  findBondProblem,
+  getChangedPrices,
+  getProviderDefaults,
+  hasFlatPrice,
+  reportCoinRate,
+  writeAmount,
+} from "./tokens.ts";
 
 export type SetupOptions = GuidedOptions & {
   readonly name?: string;
@@ -74,25 +84,24 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   if (!isNew && isolation !== "bubblewrap") output.warn(await describeWeakIsolation());
 
   // Warn about framing before the provider deposits.
-  const framing = describeFraming(policy, context.network().network, provider);
+  const isJoined = findDirectory(context) !== undefined;
+  const framing = describeFraming(policy, context.network().network, provider, isJoined);
   const isExposed = policy.panel.unknown === "accept";
-  if (isExposed) output.warn(framing);
+  if (isExposed) (awaitsFounders(policy, isJoined) ? output.step : output.warn)(framing);
 
   const tokens = Object.keys(policy.tokens) as Address[];
   const usual = (await chooseToken(context, isNew ? undefined : options.token)).address.toLowerCase() as Address;
   const token = await readToken(context, tokens.includes(usual) ? usual : (tokens[0] as Address));
   const terms = policy.tokens[token.address.toLowerCase() as Address] as Policy["tokens"][Address];
-  const { most: max } = terms.bond;
-  if (!isNew && options.maxBond !== undefined && token.parse(options.maxBond, "--max-bond") !== max)
-    output.warn(
-      `The highest bond stays as it is. Change bond.most in ${policyFile(home)}, then allow it: ` +
-        `${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`,
-    );
+  const chosenBond = isNew || options.maxBond === undefined ? undefined : token.parse(options.maxBond, "--max-bond");
+  const max = chosenBond ?? terms.bond.most;
+  if (max < terms.bond.least)
+    throw new FatalError("USAGE_AMOUNT", `--max-bond can't be below bond.least in ${policyFile(home)}.`);
 
   const coinRate =
     isNew || options.coinRate === undefined ? terms.coinRate : token.parse(options.coinRate, "--coin-rate");
   const base = options.price === undefined ? terms.prices.base : token.parse(options.price, "--price");
-  const prices = getChangedPrices(terms.prices, base);
+  const prices = getChangedPrices(terms.prices, base, hasFlatPrice(home, token.address));
   const newTerms = { ...terms, prices: { ...terms.prices, ...prices } };
   const repriced = { ...policy, tokens: { ...policy.tokens, [token.address.toLowerCase()]: newTerms } };
   const words = await getProfileUpdate(settings.profile, options.name, repriced);
@@ -121,6 +130,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     max: bigint,
     bond: TargetBalance,
     gas: TargetBalance,
+    raisesBond = false,
   ): Promise<readonly SafeStep[]> =>
     fundServer(
       context,
@@ -143,13 +153,22 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
           minCommitWindow: policy.windows.leastCommitSeconds,
           lifetimeS: AUTHORIZATION_LIFETIME_S,
           ...(await readInheritedLimits(reader, settings, token.address)),
+          ...(raisesBond && { maxBondPerSeat: max, raisesBond }),
         },
       },
       options,
     );
-  // An existing deposit is deliberate. Only a provider with none gets the default amount.
-  const deposit = parseTarget(options.deposit, "--deposit", token, [1n, max * BigInt(policy.maxConcurrentJobs)]);
-  const safeSteps = [...(await fundIn(token, max, deposit, gas))];
+  // An existing deposit is deliberate, unless it's what remained after leaving.
+  const least = isLeaving(dataFolder(home)) ? max : 1n;
+  const deposit = parseTarget(options.deposit, "--deposit", token, [least, max * BigInt(policy.maxConcurrentJobs)]);
+  const safeSteps = [...(await fundIn(token, max, deposit, gas, chosenBond !== undefined))];
+  if (max !== terms.bond.most) {
+    writeAmount(home, token.address, ["bond", "most"], max);
+    output.step(`your highest bond is ${token.format(max)} from the agent's next start`);
+    // Offers that are already out need the key's limit on chain.
+    if (max < terms.bond.most)
+      output.step(`to lower its key's limit too: ${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`);
+  }
   // The agent's authorization expires per token. Only the selected token is deposited.
   for (const [address, { bond }] of Object.entries(policy.tokens).filter(([, each]) => each !== terms)) {
     const other = await readToken(context, address as Address);
@@ -167,10 +186,17 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     return await writeSafeFile(context, provider, "provider setup", safeSteps, { result, next });
   }
   requireNoProblem("Your provider can't take jobs yet", problems);
+
+  // A lagging endpoint may not show a new deposit yet.
+  const { free, locked } = await getAccount(reader, { token: token.address, account: provider });
+  const funds = free + locked < deposit.min ? deposit.target : free + locked;
+  const tooLow = findBondProblem(token, { price: base, maxBond: max, deposit: funds });
+  if (tooLow) output.warn(`${tooLow.text}. Raise it: ${typed.next(`provider setup ${tooLow.option} AMOUNT`)}`);
+
   const isRunning = (await findAgent(providerFolder(home))) !== undefined;
   const state = findRotationWarning(home) ?? "It's running. Prices apply now, and other settings at its next start.";
   output.result({ provider, agent, policy: policyFile(home), running: isRunning }, [
-    `Your provider ${provider} can take jobs.`,
+    `Your provider ${provider} ${tooLow ? "is set up, but may get no jobs" : "can take jobs"}.`,
     `It takes up to ${token.format(max)} of bond for a job. Change what it takes, and for how much: ` +
       `${policyFile(home)}`,
     ...(isExposed ? [] : [framing]),

@@ -14,7 +14,7 @@ import { addNetwork } from "../network/settings.ts";
 import { createOutput } from "../output/output.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { policyFile } from "./settings.ts";
-import { addToken } from "./tokens.ts";
+import { addToken, createDefaultTerms, findBondProblem, getChangedPrices, hasFlatPrice } from "./tokens.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-tokens-"));
 after(() => rmSync(home, { recursive: true, force: true }));
@@ -48,4 +48,22 @@ test("a batch can't resume in another token", () => {
   writeMap(home, { ...own, perJob: 2, jobs: new Map() });
   assert.equal(readMap(home, own, false)?.perJob, 2);
   assert.throws(() => readMap(home, { ...own, token: weth.address }, false), /paid in another token/);
+});
+
+test("the prices of limits follow the base price up from zero, unless the policy has a flat price", async () => {
+  const token = await chooseToken(context(), undefined);
+  const raise = (terms: object) => {
+    safeWriteFile(policyFile(home), JSON.stringify({ tokens: { [token.address]: terms } }));
+    const free = { base: 0n, perSecond: 0n, perMebibyteMemory: 0n };
+    return getChangedPrices(free, 100_000n, hasFlatPrice(home, token.address));
+  };
+  const raised = { base: 100_000n, perSecond: 200n, perMebibyteMemory: 10n };
+  assert.deepEqual(raise(createDefaultTerms(8_453, token, { price: "0" })), raised);
+  assert.deepEqual(raise({ prices: { base: "0" } }), { base: 100_000n });
+});
+
+test("finds a highest bond or a deposit that's too low for the price", () => {
+  const find = (maxBond: bigint, deposit: bigint) =>
+    findBondProblem({ format: String }, { price: 6n, maxBond, deposit })?.option;
+  assert.deepEqual([find(5n, 20n), find(12n, 1n), find(12n, 12n)], ["--max-bond", "--deposit", undefined]);
 });

@@ -49,14 +49,46 @@ function getLimitPrices(base: bigint): LimitPrices {
   return { perSecond: base / BigInt(perSecond), perMebibyteMemory: base / BigInt(perMebibyteMemory) };
 }
 
-/** The prices that change with a new base price. Those of the limits follow it, unless the operator chose their own. */
+/**
+ * The prices that change with a new base price. Those of the limits follow it, unless the operator chose their own.
+ *
+ * @param isFlat - Whether the policy names no prices for limits. With a tiny base price, the amounts can't tell.
+ */
 export function getChangedPrices(
   before: LimitPrices & { readonly base: bigint },
   base: bigint,
+  isFlat: boolean,
 ): Readonly<Record<string, bigint>> {
   const usual = getLimitPrices(before.base);
   const isUsual = before.perSecond === usual.perSecond && before.perMebibyteMemory === usual.perMebibyteMemory;
-  return isUsual && usual.perSecond > 0n ? { base, ...getLimitPrices(base) } : { base };
+  return isUsual && !isFlat ? { base, ...getLimitPrices(base) } : { base };
+}
+
+/** Whether the policy file names no prices for a job's limits in a token. */
+export function hasFlatPrice(home: string, token: Address): boolean {
+  const file = policyFile(home);
+  const schema = z.object({ tokens: z.record(z.string(), z.object({ prices: z.looseObject({}).optional() })) });
+  const { tokens } = parsePolicy(decodeText(readFileSync(file)), file, schema);
+  const [, terms] = Object.entries(tokens).findLast(([key]) => key.toLowerCase() === token.toLowerCase()) ?? [];
+  return Object.keys(UNITS_PER_PRICE).some((name) => terms?.prices?.[name] === undefined);
+}
+
+/** A default job's bond is its maximum price, which leaves room above the providers' own. */
+export function estimateDefaultBond(basePrice: bigint): bigint {
+  return 2n * basePrice;
+}
+
+/** Says why a provider can't put up a default job's bond, and which option of `setup` changes that. */
+export function findBondProblem(
+  token: Pick<Token, "format">,
+  { price, maxBond, deposit }: Readonly<Record<"price" | "maxBond" | "deposit", bigint>>,
+): { readonly text: string; readonly option: string } | undefined {
+  const bond = estimateDefaultBond(price);
+  const needed = `At your price, a default job's bond is up to about ${token.format(bond)}`;
+  if (maxBond < bond)
+    return { text: `${needed}, but your highest bond is ${token.format(maxBond)}`, option: "--max-bond" };
+  if (deposit < bond) return { text: `${needed}, but your deposit is ${token.format(deposit)}`, option: "--deposit" };
+  return undefined;
 }
 
 /** Says whether a token's price covers gas. A rate of zero is the operator's choice to ignore it. */

@@ -31,9 +31,9 @@ test("a new price scales the default prices of limits, and leaves an operator's 
   const usual = { base: 100_000n, perSecond: 200n, perMebibyteMemory: 10n };
   const base = 2_000_000n;
 
-  assert.deepEqual(getChangedPrices(usual, base), { base, perSecond: 4_000n, perMebibyteMemory: 200n });
-  assert.deepEqual(getChangedPrices({ ...usual, perSecond: 7n }, base), { base });
-  assert.deepEqual(getChangedPrices({ base: 0n, perSecond: 0n, perMebibyteMemory: 0n }, base), { base });
+  assert.deepEqual(getChangedPrices(usual, base, false), { base, perSecond: 4_000n, perMebibyteMemory: 200n });
+  assert.deepEqual(getChangedPrices({ ...usual, perSecond: 7n }, base, false), { base });
+  assert.deepEqual(getChangedPrices({ base: 0n, perSecond: 0n, perMebibyteMemory: 0n }, base, true), { base });
 });
 
 test("net earnings count gas once, also in a week without income", () => {

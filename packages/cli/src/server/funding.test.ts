@@ -59,3 +59,11 @@ test("renews an agent's authorization in time and within its limits, but never a
   }
   await assertCode(() => next(0n, 0, now - day), "AGENT_REVOKED");
 });
+
+test("a chosen bond raises the agent's limit, but never lowers it under open offers", () => {
+  const found = { maxBondPerSeat: 50n, minCommitWindow: 600, validUntil: 1e9 };
+  const next = (maxBondPerSeat: bigint) =>
+    getNextLimits(testAddress(7), found, 0, { maxBondPerSeat, minCommitWindow: 300, lifetimeS: 9, raisesBond: true });
+  assert.deepEqual(next(80n), { maxBondPerSeat: 80n, minCommitWindow: 600, lifetimeS: 9 });
+  assert.deepEqual([next(50n), next(20n)], [undefined, undefined]);
+});

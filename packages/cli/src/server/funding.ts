@@ -84,6 +84,8 @@ export type Limits = {
   readonly lifetimeS: number;
   /** The part of the balance that it can never use. Unchanged if omitted. */
   readonly reserve?: bigint;
+  /** Whether `maxBondPerSeat` also replaces a lower limit on chain. */
+  readonly raisesBond?: boolean;
 };
 
 /**
@@ -111,6 +113,8 @@ export function getNextLimits(
         "quorate provider init --force --name NAME --agent-key NEW",
     );
   }
+  if (limits.raisesBond === true && limits.maxBondPerSeat > maxBondPerSeat)
+    return { maxBondPerSeat: limits.maxBondPerSeat, minCommitWindow, lifetimeS: limits.lifetimeS };
   return validUntil < now + RENEWAL_THRESHOLD_S
     ? { maxBondPerSeat, minCommitWindow, lifetimeS: limits.lifetimeS }
     : undefined;
