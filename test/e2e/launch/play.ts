@@ -97,6 +97,8 @@ export async function playGuide(scope: Scope, beforeLeaving?: (market: Launched)
   await beforeLeaving?.({ user, chain, getParty, addParty, agents, firstServer, secondLink });
 
   await Promise.all(take("Leave").map(type).map(succeed));
+  const afterLeaving = await getParty("Lender").run("! quorate network check 2>&1");
+  assert.match(afterLeaving, /\(Aurora\): It has left.*data provider \S+: It has left/s);
   assert.deepEqual(played, [...guide.values()].flat(), "the guide has commands that weren't played");
 
   return {

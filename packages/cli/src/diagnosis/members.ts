@@ -2,14 +2,18 @@
 import type { Address } from "@quorate/core";
 import { getAccount, getAuthorization, listProviders } from "@quorate/sdk";
 import { connectRelays } from "@quorate/sdk/internal";
+import { type DomainInfo, domainInfoSchema } from "@quorate/wire";
 import { isAddressEqual } from "viem";
-import { chooseToken } from "../chain/token.ts";
-import { listUrls } from "../directory/directory.ts";
+import { chooseToken, listNetworkTokens } from "../chain/token.ts";
+import { listMembers, listUrls } from "../directory/directory.ts";
 import { findProposedFounders } from "../directory/founders.ts";
 import { findDirectory } from "../directory/store.ts";
 import type { Context } from "../framework/context.ts";
 import { download } from "../input/download.ts";
+import { isReplaced } from "../network/ceremony.ts";
 import { getRelayClient } from "../network/relay-client.ts";
+import { estimateDefaultBond } from "../provider/tokens.ts";
+import type { Network } from "../state/config.ts";
 import { readTrust } from "../state/trust-file.ts";
 import { attempt, type Finding } from "./finding.ts";
 
@@ -103,12 +107,13 @@ function describeTrust(context: Context, founders: number): string {
 async function checkProvider(context: Context, listing: Listing | undefined): Promise<Omit<Finding, "subject">> {
   const warn = (problem: string, command = "setup") =>
     ({ status: "warning", text: `${problem} Its operator has to run: quorate provider ${command}` }) as const;
-  if (!listing?.isOnline) return warn("No relay lists it as online.", "start");
+  const offline = warn("No relay lists it as online.", "start");
+  if (listing === undefined) return offline;
 
   const { provider, body } = listing.profile;
   const [agent = provider] = body.agents;
   const [reader, token] = await Promise.all([context.reader(), chooseToken(context, undefined)]);
-  const [{ free }, { validUntil, maxBondPerSeat }, wei, gasPrice, { timestamp }] = await Promise.all([
+  const [{ free, locked }, { validUntil, maxBondPerSeat }, wei, gasPrice, { timestamp }] = await Promise.all([
     getAccount(reader, { token: token.address, account: provider }),
     getAuthorization(reader, { token: token.address, provider, agent }),
     reader.public.getBalance({ address: agent }),
@@ -116,14 +121,18 @@ async function checkProvider(context: Context, listing: Listing | undefined): Pr
     reader.public.getBlock(),
   ]);
 
-  if (!isAddressEqual(agent, provider) && validUntil <= timestamp) return warn("Its agent's key isn't authorized.");
-  if (wei < JOB_GAS * gasPrice) return warn("Its agent lacks the gas for a job.");
+  const isUnauthorized = !isAddressEqual(agent, provider) && validUntil <= timestamp;
+  const lacksGas = wei < JOB_GAS * gasPrice;
+  if (free + locked === 0n && (isUnauthorized || lacksGas))
+    return { status: "warning", text: describeLeft("provider") };
+  if (!listing.isOnline) return offline;
+  if (isUnauthorized) return warn("Its agent's key isn't authorized.");
+  if (lacksGas) return warn("Its agent lacks the gas for a job.");
 
   const terms = listing.terms?.tokens[token.address.toLowerCase() as Address];
   if (terms === undefined) return warn(`It publishes no price in ${token.symbol}.`, "status");
 
-  // The default bond is the maximum price, which leaves room above the providers' own.
-  const bond = 2n * terms.prices.base;
+  const bond = estimateDefaultBond(terms.prices.base);
   const needed = `a default job's bond is up to about ${token.format(bond)}`;
   const isLimited = terms.bond.most < bond || (!isAddressEqual(agent, provider) && maxBondPerSeat < bond);
   if (free < bond) return warn(`It has ${token.format(free)} free, and ${needed}.`, "deposit AMOUNT");
@@ -135,21 +144,54 @@ export async function checkDataProviders(context: Context): Promise<readonly Fin
   const directory = findDirectory(context);
   if (directory === undefined) return [];
 
-  const { relays, queryMarket } = context.network().network;
+  const { network } = context.network();
   const check = async (url: string): Promise<Finding> => {
-    const subject = `data provider ${url}`;
     const signal = AbortSignal.any([context.signal, AbortSignal.timeout(10_000)]);
-    const market = await download(`${url}/v1/info`, 1024 ** 2, signal, "error")
-      .then((bytes) => String(JSON.parse(new TextDecoder().decode(bytes)).market))
+    const info = await download(`${url}/v1/info`, 1024 ** 2, signal, "error")
+      .then((bytes) => domainInfoSchema.parse(JSON.parse(new TextDecoder().decode(bytes))))
       .catch(() => undefined);
 
-    if (market !== undefined && market.toLowerCase() === queryMarket?.toLowerCase())
-      return { status: "ok", subject, text: "answers" };
-    return {
-      status: "warning",
-      subject,
-      text: "It doesn't answer for this market. Its operator has to run: quorate data-provider start",
-    };
+    const owners = listMembers(directory).filter(({ dataProviderUrl }) => dataProviderUrl === url);
+    const hasDeposit = async (): Promise<boolean> =>
+      (await Promise.all(owners.map(({ signer }) => hasQueryDeposit(context, signer)))).includes(true);
+    return { subject: `data provider ${url}`, ...(await judgeDataProvider(network, info, hasDeposit)) };
   };
-  return await Promise.all(listUrls(directory, "dataProviderUrl", relays).map(check));
+  return await Promise.all(listUrls(directory, "dataProviderUrl", network.relays).map(check));
+}
+
+/** @param info - What its agent says, if it answers. */
+export async function judgeDataProvider(
+  network: Pick<Network, "queryMarket" | "verifiers" | "verifierAddresses">,
+  info: Pick<DomainInfo, "market" | "datasets"> | undefined,
+  hasDeposit: () => Promise<boolean>,
+): Promise<Omit<Finding, "subject">> {
+  const warn = (text: string) => ({ status: "warning", text }) as const;
+  if (info === undefined || info.market.toLowerCase() !== network.queryMarket?.toLowerCase()) {
+    if (!(await hasDeposit())) return warn(describeLeft("data-provider"));
+    return warn(
+      "It has stopped, or its URL doesn't reach it. To start it, its operator runs: quorate data-provider start",
+    );
+  }
+
+  const offers = info.datasets.flatMap((dataset) => dataset.offers);
+  if (!offers.some(({ circuit, verifierCodeHash }) => isReplaced(network, circuit, verifierCodeHash)))
+    return { status: "ok", text: "answers" };
+  return warn(
+    "Its offers use keys that the market has replaced. Its operator has to join with the current link, " +
+      "run quorate data-provider setup, and restart it.",
+  );
+}
+
+async function hasQueryDeposit(context: Context, account: Address): Promise<boolean> {
+  const { network } = context.network();
+  if (network.queryMarket === undefined) return false;
+
+  const reader = await context.queryReader();
+  const balances = await Promise.all(listNetworkTokens(network).map((token) => getAccount(reader, { token, account })));
+  return balances.some(({ free, locked }) => free + locked > 0n);
+}
+
+/** The chain can't tell a member who left from one who never paid in. */
+function describeLeft(role: "provider" | "data-provider"): string {
+  return `It has left the market, or hasn't paid in yet. To take part, its operator runs: quorate ${role} setup`;
 }
