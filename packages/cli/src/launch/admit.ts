@@ -62,11 +62,13 @@ export async function admit(context: Context, named: readonly string[], options:
 
   if ((await syncDirectory(context)) === 0)
     output.warn("No server has the list yet. Start yours, and run this command again.");
-  if (hasTestMoney(context.network().network.chainId)) await fundMembers(context, lists.members);
+  const isFunded = hasTestMoney(context.network().network.chainId);
+  const { unfunded, advice } = isFunded ? await fundMembers(context, lists) : { unfunded: [], advice: [] };
 
-  output.result(lists, [
+  output.result({ ...lists, unfunded }, [
     ...describeFounders({ foundingProviders: lists.founders }),
     `Admitted members: ${lists.members.length}. Each confirms the founders when joining, or in quorate network check.`,
+    ...advice,
   ]);
 }
 
@@ -150,32 +152,74 @@ async function confirmLists(context: Context, isExplicit: boolean, { yes }: Admi
   await confirm(context, `Check these addresses with their owners. Sign the list${gas}?`, refusal, {});
 }
 
+/**
+ * Shares a balance among those who need gas. Founders come first, since jobs need them.
+ *
+ * @param cost - Wei per member.
+ */
+export function planGas(
+  needy: readonly Address[],
+  founders: Lists["founders"],
+  balance: bigint,
+  cost: bigint,
+): { readonly funded: readonly Address[]; readonly unfunded: readonly Address[]; readonly missing: bigint } {
+  const isFounder = (account: Address): boolean => founders.some(({ provider }) => isAddressEqual(provider, account));
+  const ordered = [...needy.filter(isFounder), ...needy.filter((account) => !isFounder(account))];
+  const missing = BigInt(needy.length) * cost - balance;
+  if (missing <= 0n) return { funded: ordered, unfunded: [], missing: 0n };
+
+  const count = Number(balance / cost);
+  return { funded: ordered.slice(0, count), unfunded: ordered.slice(count), missing };
+}
+
 /** Gives gas to each member who never had any, and tokens to those who don't mint their own. */
-async function fundMembers(context: Context, members: readonly Address[]): Promise<void> {
+async function fundMembers(
+  context: Context,
+  { founders, members }: Lists,
+): Promise<{ readonly unfunded: readonly Address[]; readonly advice: readonly string[] }> {
   const node = await context.publicClient();
   const amount = roundUp(MEMBER_GAS * (await node.getGasPrice()));
   const format = (wei: bigint): string => formatGasMoney(context.network().network.chainId, wei);
+  const getMissing = async (address: Address): Promise<bigint> =>
+    (await node.getBalance({ address })) > 0n ? 0n : amount;
 
-  for (const account of members) {
-    if ((await node.getTransactionCount({ address: account })) > 0) continue;
-    const getMissing = async (): Promise<bigint> => ((await node.getBalance({ address: account })) > 0n ? 0n : amount);
+  const unused: Address[] = [];
+  const needy: Address[] = [];
+  for (const address of members) {
+    if ((await node.getTransactionCount({ address })) > 0) continue;
+    unused.push(address);
+    if ((await getMissing(address)) > 0n) needy.push(address);
+  }
 
-    if ((await getMissing()) > 0n) {
-      // A hundredth is kept for the transfer's own fee.
-      if ((await node.getBalance({ address: context.address() })) < amount + amount / 100n) {
-        context.output.warn(`You can't spare ${format(amount)} for ${account}. It needs a faucet, or you do.`);
-        continue;
-      }
+  // A hundredth is kept for the fees of the transfer and of minting.
+  const balance = await node.getBalance({ address: context.address() });
+  const { funded, unfunded, missing } = planGas(needy, founders, balance, amount + amount / 100n);
+  if (missing > 0n)
+    context.output.warn(`You have gas for ${funded.length} of the ${needy.length} members who need it.`);
 
-      const client = await context.signer();
-      await payShortfall(context, client, ["gas", account], getMissing, async (wei, hooks) => {
+  for (const account of funded) {
+    const client = await context.signer();
+    await payShortfall(
+      context,
+      client,
+      ["gas", account],
+      () => getMissing(account),
+      async (wei, hooks) => {
         const { hash } = await sendGasMoney(client, { account, amount: wei, ...hooks });
         return hash;
-      });
-      context.output.step(`sent ${format(amount)} to ${account}`);
-    }
-
+      },
+    );
+    context.output.step(`sent ${format(amount)} to ${account}`);
+  }
+  for (const account of unused.filter((each) => !unfunded.includes(each))) {
     const roles = findEntry(readDirectory(context), account)?.roles ?? [];
     if (roles.every((role) => role === "requester")) await fillWallet(context, account);
   }
+
+  if (missing === 0n) return { unfunded, advice: [] };
+  const advice = [
+    `Still without gas, so they can't take part yet: ${unfunded.join(", ")}.`,
+    `Send ${format(roundUp(missing))} from a faucet to your account ${context.address()}, and run this command again to finish.`,
+  ];
+  return { unfunded, advice };
 }
