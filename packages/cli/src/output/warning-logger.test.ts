@@ -21,3 +21,9 @@ test("warns only once about an unresponsive RPC endpoint", () => {
     "The relay https://relay.example doesn't answer. Trying again.",
   ]);
 });
+
+test("names a relay that didn't take a message, and what to run", () => {
+  const told: string[] = [];
+  createWarningLogger({ warn: (text) => told.push(text) }).warn("relay_write_failed", { relay: "https://a.example" });
+  assert.match(told.join(), /relay https:\/\/a\.example didn't take.*quorate network check/);
+});

@@ -8,7 +8,8 @@ const sentences: Readonly<Record<string, string>> = {
   "watch.relays-failed": "No relay answers. Trying again.",
   "result.relays-failed": "No relay answers. Trying again.",
   relay_failed: "The relay {relay} doesn't answer. Trying again.",
-  relay_write_failed: "A relay didn't take a message.",
+  relay_write_failed:
+    "The relay {relay} didn't take a message. One that works is enough. To see which do: quorate network check",
 };
 
 /** Events that another event already covers. */
