@@ -153,6 +153,15 @@ async function confirmLists(context: Context, isExplicit: boolean, { yes }: Admi
 }
 
 /**
+ * The wei for each member. If fees have risen since the faucet paid, the members and the launcher get equal shares, as
+ * long as those cover a setup.
+ */
+export function chooseGasAmount(usual: bigint, balance: bigint, members: number): bigint {
+  const share = balance / BigInt(members + 1);
+  return share < usual && share >= usual / 2n ? share : usual;
+}
+
+/**
  * Shares a balance among those who need gas. Founders come first, since jobs need them.
  *
  * @param cost - Wei per member.
@@ -178,21 +187,20 @@ async function fundMembers(
   { founders, members }: Lists,
 ): Promise<{ readonly unfunded: readonly Address[]; readonly advice: readonly string[] }> {
   const node = await context.publicClient();
-  const amount = roundUp(MEMBER_GAS * (await node.getGasPrice()));
   const format = (wei: bigint): string => formatGasMoney(context.network().network.chainId, wei);
-  const getMissing = async (address: Address): Promise<bigint> =>
-    (await node.getBalance({ address })) > 0n ? 0n : amount;
+  const hasGas = async (address: Address): Promise<boolean> => (await node.getBalance({ address })) > 0n;
 
   const unused: Address[] = [];
   const needy: Address[] = [];
   for (const address of members) {
     if ((await node.getTransactionCount({ address })) > 0) continue;
     unused.push(address);
-    if ((await getMissing(address)) > 0n) needy.push(address);
+    if (!(await hasGas(address))) needy.push(address);
   }
 
-  // A hundredth is kept for the fees of the transfer and of minting.
   const balance = await node.getBalance({ address: context.address() });
+  const amount = chooseGasAmount(roundUp(MEMBER_GAS * (await node.getGasPrice())), balance, needy.length);
+  // A hundredth is kept for the fees of the transfer and of minting.
   const { funded, unfunded, missing } = planGas(needy, founders, balance, amount + amount / 100n);
   if (missing > 0n)
     context.output.warn(`You have gas for ${funded.length} of the ${needy.length} members who need it.`);
@@ -203,7 +211,7 @@ async function fundMembers(
       context,
       client,
       ["gas", account],
-      () => getMissing(account),
+      async () => ((await hasGas(account)) ? 0n : amount),
       async (wei, hooks) => {
         const { hash } = await sendGasMoney(client, { account, amount: wei, ...hooks });
         return hash;
