@@ -26,3 +26,10 @@ test("tells a data provider that left from one that stopped", async () => {
   assert.match((await judgeDataProvider(network, undefined, async () => false)).text, /has left.*provider setup$/);
   assert.match((await judgeDataProvider(network, undefined, async () => true)).text, /has stopped.*provider start$/);
 });
+
+test("a data provider without a deposit has left, even if its agent still answers", async () => {
+  const offers = [{ circuit: "scorecard", verifierCodeHash: current, bond: 1n }];
+  const info = { market: network.queryMarket, datasets: [{ offers } as unknown as DomainDataset] };
+  assert.match((await judgeDataProvider(network, info, async () => false)).text, /has left/);
+  assert.equal((await judgeDataProvider(network, info, async () => true)).text, "answers");
+});

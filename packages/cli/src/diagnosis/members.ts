@@ -173,7 +173,9 @@ export async function judgeDataProvider(
     );
   }
 
+  // An agent in a container keeps answering after its operator has left.
   const offers = info.datasets.flatMap((dataset) => dataset.offers);
+  if (offers.some(({ bond }) => bond > 0n) && !(await hasDeposit())) return warn(describeLeft("data-provider"));
   if (!offers.some(({ circuit, verifierCodeHash }) => isReplaced(network, circuit, verifierCodeHash)))
     return { status: "ok", text: "answers" };
   return warn(
