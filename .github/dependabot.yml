@@ -25,6 +25,11 @@ updates:
       - dependency-name: quickjs-emscripten-core
       - dependency-name: "@ungap/structured-clone"
       - dependency-name: core-js-pure
+      - dependency-name: assert
+      - dependency-name: events
+      - dependency-name: moment-timezone
+      - dependency-name: node-inspect-extracted
+      - dependency-name: util
 
   - package-ecosystem: github-actions
     directory: /
