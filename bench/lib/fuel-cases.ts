@@ -218,6 +218,14 @@ export const quickjsCases: readonly FuelCase[] = [
   script("TextEncoder, a letter", "const e = new TextEncoder(); for (;;) e.encode('a')"),
   script("TextEncoder, 1 MiB", "const e = new TextEncoder(), t = 'é'.repeat(2 ** 19); for (;;) e.encode(t)"),
   script("TextDecoder, 1 MiB", "const d = new TextDecoder(), b = new Uint8Array(2 ** 20); for (;;) d.decode(b)"),
+  script("createHash() of a letter", "const { hash } = require('crypto'); for (;;) hash('sha3-512', 'a')"),
+  script("createHmac() of nothing", "const c = require('crypto'); for (;;) c.createHmac('sha512', 'k').digest('hex')"),
+  ...["sha256", "sha512", "ripemd160", "keccak-256", "sha3-512"].map((name) =>
+    script(
+      `${name} of 1 MiB`,
+      `const h = require('crypto').createHash('${name}'), b = new Uint8Array(2 ** 20); for (;;) h.update(b)`,
+    ),
+  ),
   script("timers", "const again = () => setTimeout(again, 1); again()"),
   script("new Date()", "for (;;) new Date()"),
   script("dates in local time", "for (;;) new Date(2020, 1, 1).getTimezoneOffset()"),

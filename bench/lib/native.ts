@@ -45,7 +45,7 @@ export function listPrograms(folder: string): readonly Program[] {
     script("pandas", PYTHON, "sales.py"),
     script("matmul", PYTHON, "matmul.py"),
     script("javascript", process.execPath, "walk.mjs"),
-    script("sha256", process.execPath, "sha256.mjs", "4"),
+    script("sha256", process.execPath, "sha256.mjs", "1500"),
   ];
 }
 

@@ -9,6 +9,7 @@ import type { Engine } from "@quorate/core";
  */
 export const engines: readonly Engine[] = Object.freeze([
   Object.freeze({ name: "wasi-p1", version: "1.3.0" }),
+  Object.freeze({ name: "quickjs", version: "0.32.0+9" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+8" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+7" }),
   Object.freeze({ name: "wasi-p1", version: "1.2.0" }),
@@ -72,6 +73,11 @@ const HIDES_DATA: readonly string[] = [...BARE_VERSIONS, "1.2.0", "0.32.0+4", "0
 /** Whether an engine's `BigInt.asUintN` is corrected. In earlier versions it can return a negative number. */
 export function hasUnsignedBigInts(engine: Engine): boolean {
   return hasOrdinaryFolders(engine) && engine.version !== "0.32.0+7";
+}
+
+/** Whether an engine's JavaScript has the Node compatibility layer in `quickjs/compat`. */
+export function hasCompatLayer(engine: Engine): boolean {
+  return engine.name === "quickjs" && hasUnsignedBigInts(engine) && engine.version !== "0.32.0+8";
 }
 
 /** Whether `out` is listed once it has entries, and `/dev/null` works in a package with its own `dev` folder. */

@@ -23,6 +23,7 @@ async function warmUp(name: string | undefined, version = ""): Promise<void> {
     const earlier = isEarlier({ name, version });
     await compileInterpreter(earlier, (text) => inflateSync(Buffer.from(text, "base64"), { chunkSize: 2 ** 20 }));
     await startInterpreter(2 ** 24, earlier);
+    await (await import("../internal/quickjs/hash-provider.ts")).loadHashProvider();
   }
 }
 

@@ -190,6 +190,12 @@ function scripts(): readonly Case[] {
       js(`Math.${name}`, `export default ${FLOATS}.map((x) => [x, 0.3, 2].map((y) => String(Math.${name}(x, y))))`),
     ),
     ...Object.entries(values).map(([name, value]) => js(name, `export default ${value}`, options)),
+    js(
+      "hashes",
+      `import { createHash, createHmac } from "node:crypto";
+      for (const name of ["md5", "ripemd160", "sha1", "sha256", "sha512", "sha3-256", "keccak-256"])
+        print(createHash(name).update("é").update(new Uint8Array(200000)).copy().digest("hex"), createHmac(name, "k").digest("base64"))`,
+    ),
     js("a function", "export default async ({ args }) => { await null; return args.length }", options),
     js("modules", "import { two } from './lib/two.js'; export default two", {
       files: {

@@ -2,10 +2,15 @@
 import type { Engine } from "@quorate/core";
 
 /** Every other version has a known difference, if only in its random numbers. */
-const CURRENT_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
+const CURRENT_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+9" };
 
 /** These differ only in features that no ready program uses. */
-const READY_ENGINES: readonly string[] = ["quickjs@0.32.0+6", "quickjs@0.32.0+7", "quickjs@0.32.0+8"];
+const READY_ENGINES: readonly string[] = [
+  "quickjs@0.32.0+6",
+  "quickjs@0.32.0+7",
+  "quickjs@0.32.0+8",
+  "quickjs@0.32.0+9",
+];
 
 /** Formats an engine as readers require it, such as `wasi-p1@1.3.0`. */
 export function formatEngine({ name, version }: Engine): string {

@@ -1,3 +1,6 @@
+import type { Engine } from "@quorate/core";
+import { hasCompatLayer } from "../engines.ts";
+
 /** Modules of Node that programs find, with the names that they can import. */
 const EXPORTS: Readonly<Record<string, string>> = {
   buffer: "Buffer",
@@ -11,13 +14,19 @@ const EXPORTS: Readonly<Record<string, string>> = {
   url: "URL URLSearchParams",
 };
 
+/** The same with the compatibility layer. */
+const COMPAT_EXPORTS: Readonly<Record<string, string>> = {
+  ...EXPORTS,
+  crypto: `${EXPORTS.crypto} createHmac hash`,
+};
+
 /**
  * Tells whether JavaScript programs find a module of Node.
  *
  * @param specifier `fs` or `node:fs`.
  */
 export function hasModule(specifier: string): boolean {
-  return Object.hasOwn(EXPORTS, nameOf(specifier));
+  return Object.hasOwn(COMPAT_EXPORTS, nameOf(specifier));
 }
 
 /**
@@ -26,10 +35,12 @@ export function hasModule(specifier: string): boolean {
  * @param specifier `fs` or `node:fs`.
  * @returns Undefined for modules that aren't there.
  */
-export function builtinModule(specifier: string): string | undefined {
-  if (!hasModule(specifier)) return undefined;
+export function builtinModule(engine: Engine, specifier: string): string | undefined {
+  const modules = hasCompatLayer(engine) ? COMPAT_EXPORTS : EXPORTS;
   const name = nameOf(specifier);
-  const names = (EXPORTS[name] as string).split(" ").join(", ");
+  if (!Object.hasOwn(modules, name)) return undefined;
+
+  const names = (modules[name] as string).split(" ").join(", ");
   return `const found = require("${name}"); export default found; export const { ${names} } = found;`;
 }
 

@@ -1,4 +1,4 @@
-import { LIBRARIES } from "../../generated/platform.ts";
+import type { Engine } from "@quorate/core";
 import type { EngineInput } from "../engine.ts";
 import { isBare, isEarlier } from "../engines.ts";
 import type { OutputBuffer, TailBuffer } from "../output.ts";
@@ -6,7 +6,10 @@ import type { DeterministicRandom } from "../random.ts";
 import type { WrittenFile } from "../result.ts";
 import { HostFailed, MemoryExceeded, ProgramExit } from "../stops.ts";
 import { builtinModule } from "./builtin-modules.ts";
+import { CompatOperation } from "./compat-operations.ts";
+import { getLibrary } from "./libraries.ts";
 import { type HostCalls, type Interpreter, readCString } from "./module.ts";
+import type { OpenHashes } from "./open-hashes.ts";
 import { Operation } from "./operations.ts";
 import type { ReasonKeeper } from "./rejections.ts";
 import { isUtf8, readSource } from "./source.ts";
@@ -44,6 +47,7 @@ type Streams = {
   readonly output: OutputBuffer;
   readonly diagnostics: TailBuffer;
   readonly random: DeterministicRandom;
+  readonly hashes: OpenHashes;
 };
 
 /**
@@ -56,6 +60,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   readonly #files: ReadonlyMap<string, Uint8Array>;
   readonly #contents: readonly Uint8Array[];
   readonly #streams: Streams;
+  readonly #engine: Engine;
   readonly #isEarlier: boolean;
   readonly #isBare: boolean;
   readonly #written: WrittenFiles;
@@ -77,6 +82,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
     this.#ffi = interpreter.quickjs.getFFI();
     this.#streams = streams;
     this.#files = files;
+    this.#engine = manifest.engine;
     this.#isEarlier = isEarlier(manifest.engine);
     this.#isBare = isBare(manifest.engine);
     const names = [...files.keys()].filter((name) => name !== manifest.program).sort();
@@ -136,8 +142,40 @@ export class HostFunction implements HostCalls, ReasonKeeper {
       }
       case Operation.Library: {
         const name = this.#text(context, values + VALUE_BYTES);
-        return this.#newString(context, Object.hasOwn(LIBRARIES, name) ? (LIBRARIES[name] as string) : "");
+        return this.#newString(context, getLibrary(this.#engine, name));
       }
+      default:
+        return this.#callCompat(context, operation, values + VALUE_BYTES, number);
+    }
+  }
+
+  /**
+   * @param value The address of the operation's first argument.
+   * @param number Reads an argument as a number, counting from 1.
+   */
+  #callCompat(context: number, operation: number, value: number, number: (index: number) => number): number {
+    const { hashes } = this.#streams;
+    // Handles are read first, because a call into the interpreter can move the memory that holds the data.
+    const withHandle = (use: (handle: number, bytes: Uint8Array) => void) => use.bind(hashes, number(2));
+
+    switch (operation) {
+      case CompatOperation.OpenHash:
+        return this.#newNumber(context, hashes.open(this.#text(context, value)));
+      case CompatOperation.CopyHash:
+        return this.#newNumber(context, hashes.copy(number(1)));
+      case CompatOperation.SetHashKey:
+        this.#takeBytes(context, value, withHandle(hashes.setKey));
+        return 0;
+      case CompatOperation.HashText:
+        this.#takeText(context, value, withHandle(hashes.update));
+        return 0;
+      case CompatOperation.HashBytes:
+        this.#takeBytes(context, value, withHandle(hashes.update));
+        return 0;
+      case CompatOperation.Digest:
+        return this.#newBuffer(context, hashes.digest(number(1)));
+      case CompatOperation.DigestHex:
+        return this.#newString(context, toHex(hashes.digest(number(1))));
       default:
         throw new HostFailed(`there is no operation ${operation}`);
     }
@@ -146,7 +184,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   loadModule(context: number, name: string): number {
     this.#interpreter.charge(FuelCost.module);
     const bytes = this.#files.get(name);
-    const builtin = bytes === undefined && !this.#isBare ? builtinModule(name) : undefined;
+    const builtin = bytes === undefined && !this.#isBare ? builtinModule(this.#engine, name) : undefined;
     const source =
       bytes === undefined ? (builtin === undefined ? undefined : new TextEncoder().encode(builtin)) : readSource(bytes);
     if (source !== undefined) return this.#newText(source);
@@ -290,6 +328,12 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 /** Converts a program's exit status. Anything but a 32-bit integer counts as a failure instead of being truncated. */
 function toExitCode(code: number): number {
   return code === code >>> 0 || code === (code | 0) ? code >>> 0 : 1;
+}
+
+function toHex(bytes: Uint8Array): string {
+  let hex = "";
+  for (const byte of bytes) hex += byte.toString(16).padStart(2, "0");
+  return hex;
 }
 
 /** Checks an address from the interpreter, where 0 means out of memory. */

@@ -1,6 +1,15 @@
 import type { Engine } from "@quorate/core";
+import { COMPAT } from "../../generated/compat.ts";
 import { ADDITIONS, PLATFORM } from "../../generated/platform.ts";
-import { hasIntl, hasOwnDataPath, hasUnsignedBigInts, isBare, isEarlier, isLikeNode } from "../engines.ts";
+import {
+  hasCompatLayer,
+  hasIntl,
+  hasOwnDataPath,
+  hasUnsignedBigInts,
+  isBare,
+  isEarlier,
+  isLikeNode,
+} from "../engines.ts";
 import { Operation } from "./operations.ts";
 
 /**
@@ -13,12 +22,17 @@ import { Operation } from "./operations.ts";
  * @param names Of the files that the program can read.
  */
 export function preludeOf(engine: Engine, names: readonly string[]): string {
-  const prelude = hasUnsignedBigInts(engine) ? PRELUDE : SIGNED_BIGINT_PRELUDE;
+  const prelude = getRecentPrelude(engine);
   // Every byte of the platform counts toward the fuel of released engines, so the alias is switched off in the built text.
   if (hasOwnDataPath(engine, names)) return prelude.replace('.startsWith("data/")', '.startsWith("/")');
   if (isBare(engine)) return isEarlier(engine) ? EARLIER_PRELUDE : BARE_PRELUDE;
   if (isLikeNode(engine)) return prelude;
   return hasIntl(engine) ? LANGUAGES_PRELUDE : PLATFORM_PRELUDE;
+}
+
+function getRecentPrelude(engine: Engine): string {
+  if (hasCompatLayer(engine)) return COMPAT_PRELUDE;
+  return hasUnsignedBigInts(engine) ? UNSIGNED_BIGINT_PRELUDE : SIGNED_BIGINT_PRELUDE;
 }
 
 /** Bytes of a view, whatever the program made of its properties. */
@@ -153,7 +167,20 @@ const AS_UINT_N = `
     const signed = asIntN((bits = +bits), value);
     return signed < 0n ? signed + (1n << BigInt(Math.trunc(bits))) : signed;
   });`;
-const PRELUDE = textOf({ ...WITH_LANGUAGES, random: "", more: WITH_LANGUAGES.more + AS_UINT_N });
+const WITH_UNSIGNED_BIGINTS: Version = { ...WITH_LANGUAGES, random: "", more: WITH_LANGUAGES.more + AS_UINT_N };
+const UNSIGNED_BIGINT_PRELUDE = textOf(WITH_UNSIGNED_BIGINTS);
+
+const COMPAT_PRELUDE = textOf({
+  ...WITH_UNSIGNED_BIGINTS,
+  more: `${WITH_UNSIGNED_BIGINTS.more}
+  const compat = ${COMPAT}({
+    ask: asking.ask, encode: asking.encode, quorate, send, bytesOf,
+    askWithBuffer(operation, buffer, number) {
+      apply(sizeOf, buffer, []);
+      return host(+operation, buffer, +number);
+    },
+  });`,
+});
 
 function textOf({ definitions, bytesOfData, known, names, files, random, more, exported, result }: Version): string {
   return String.raw`(function (host, facts) {

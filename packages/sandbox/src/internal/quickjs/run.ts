@@ -13,9 +13,12 @@ import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
+import type { HashProvider } from "./hash-algorithms.ts";
+import { loadHashProvider } from "./hash-provider.ts";
 import { HostFunction } from "./host-function.ts";
 import { splitMemoryLimit } from "./memory-limit.ts";
 import { type Interpreter, QUICKJS_INITIAL_PAGES, startInterpreter } from "./module.ts";
+import { OpenHashes } from "./open-hashes.ts";
 import { preludeOf } from "./prelude.ts";
 import { readSource } from "./source.ts";
 
@@ -54,26 +57,30 @@ export async function runQuickjs(input: EngineInput): Promise<EngineResult> {
   }
   const seed = await randomSeed(input);
   let interpreter: Interpreter;
+  let hashProvider: HashProvider;
   try {
+    hashProvider = await loadHashProvider();
     interpreter = await startInterpreter(splitMemoryLimit(manifest).memoryBytes, isEarlier(manifest.engine));
   } catch (error) {
     return hostFailure(error, NO_USAGE);
   }
-  return new Run(input, interpreter, seed).execute(new TextDecoder().decode(source));
+  return new Run(input, interpreter, seed, hashProvider).execute(new TextDecoder().decode(source));
 }
 
 class Run {
   readonly #input: EngineInput;
   readonly #interpreter: Interpreter;
   readonly #random: DeterministicRandom;
+  readonly #hashes: OpenHashes;
   readonly #output: OutputBuffer;
   readonly #diagnostics = new TailBuffer(DIAGNOSTICS_BYTES);
   #written: () => readonly WrittenFile[] = () => [];
 
-  constructor(input: EngineInput, interpreter: Interpreter, seed: Uint8Array) {
+  constructor(input: EngineInput, interpreter: Interpreter, seed: Uint8Array, hashProvider: HashProvider) {
     this.#input = input;
     this.#interpreter = interpreter;
     this.#random = new DeterministicRandom(seed);
+    this.#hashes = new OpenHashes(hashProvider, interpreter.charge);
     this.#output = new OutputBuffer(input.manifest.limits.outputBytes);
   }
 
@@ -136,6 +143,7 @@ class Run {
       output: this.#output,
       diagnostics: this.#diagnostics,
       random: this.#random,
+      hashes: this.#hashes,
     });
     this.#written = () => host.written();
     runtime.setModuleLoader(() => "");

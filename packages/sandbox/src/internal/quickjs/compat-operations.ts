@@ -1,0 +1,21 @@
+/**
+ * The host operations of the Node compatibility layer. They're apart from `operations.ts`, which is compiled into
+ * released engines and so can't change.
+ */
+export const CompatOperation = {
+  /** Starts a hash by name. Returns its handle, or a {@link HashRefusal}. */
+  OpenHash: 14,
+  /** Turns a new hash into an HMAC with the given key. */
+  SetHashKey: 15,
+  HashText: 16,
+  HashBytes: 17,
+  /** Returns the handle of a copy, or a {@link HashRefusal}. */
+  CopyHash: 18,
+  /** Ends a hash, and returns its digest as a buffer. */
+  Digest: 19,
+  /** The same in hex, which is slow to produce in the interpreter. */
+  DigestHex: 20,
+} as const;
+
+/** Why a hash wasn't started. */
+export const HashRefusal = { UnknownAlgorithm: -1, TooMany: -2 } as const;
