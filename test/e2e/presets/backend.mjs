@@ -7,7 +7,7 @@ const quorate = await connect({ network: "test", wallet: privateKeyToAccount(pro
 const script = (source) => ({ program: "main.js", files: { "main.js": source }, maxPrice: "1" });
 const job = script("print(42)");
 
-await assert.rejects(quorate.runJob(script("console.log(42)")), { code: "RESULT_EMPTY" });
+await assert.rejects(quorate.runJob(script("console.error(42)")), { code: "RESULT_EMPTY" });
 await assert.rejects(quorate.runJob({ ...job, maxPrice: "0.05" }), {
   code: "TERMS_NOT_TAKEN",
   message: /a price of 0\.\d+ USDC/,

@@ -312,7 +312,7 @@ describe("runJob", () => {
 
   it("pays nothing for an empty result, unless the local run is off", async (t) => {
     const { client, parameters, getSpent } = await setUp(t, ["", "", ""]);
-    const silent = { ...parameters, package: smallPackage("console.log(42)").package };
+    const silent = { ...parameters, package: smallPackage("console.error(42)").package };
     await assert.rejects(runJob(client, silent), { code: "RESULT_EMPTY", message: /localRun: false/ });
     assert.equal(await getSpent(), 0n);
     assert.equal((await runJob(client, { ...silent, localRun: false })).text, "");

@@ -22,6 +22,6 @@ async function getWarnings(source: string): Promise<string[]> {
 }
 
 test("a batch warns before payment only if none of its sampled tasks has output", async () => {
-  assert.deepEqual(await getWarnings("console.log(42);"), [EMPTY_RESULT]);
+  assert.deepEqual(await getWarnings("console.error(42);"), [EMPTY_RESULT]);
   assert.deepEqual(await getWarnings('if (process.argv.at(-1) === "b") print(42);'), []);
 });

@@ -73,9 +73,10 @@ test("refuses to pay for a program that fails, never ends or has no output", asy
     files: new Map([["sum.js", new TextEncoder().encode(text)]]),
   });
   await requireResult(program("print(42)"), context);
-  assert.equal((await tryProgram(program("console.log(42)"), context)).diagnostics, "42\n");
+  await requireResult(program("console.log(42)"), context);
+  assert.equal((await tryProgram(program("console.error(42)"), context)).diagnostics, "42\n");
   for (const [text, code, message] of [
-    ["console.log(42)", "RESULT_EMPTY", /console\.log/],
+    ["console.error(42)", "RESULT_EMPTY", /Standard error doesn't count/],
     ["for (;;) {}", "JOB_FAILED", /--fuel allows.* doesn't finish with .*--fuel \d+ either/],
     ["quorate.exit(3)", "JOB_FAILED", /exit code 3/],
     ["throw new Error('no rows')", "JOB_FAILED", /no rows/],

@@ -196,6 +196,7 @@ function scripts(): readonly Case[] {
       for (const name of ["md5", "ripemd160", "sha1", "sha256", "sha512", "sha3-256", "keccak-256"])
         print(createHash(name).update("é").update(new Uint8Array(200000)).copy().digest("hex"), createHmac(name, "k").digest("base64"))`,
     ),
+    js("a log as the result", "console.log('%d%%', 5, { a: [1n, new Map([[1, 'é']])] }); console.table([{ a: 1 }])"),
     js("a function", "export default async ({ args }) => { await null; return args.length }", options),
     js("modules", "import { two } from './lib/two.js'; export default two", {
       files: {

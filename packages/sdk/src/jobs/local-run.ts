@@ -41,7 +41,7 @@ export async function runLocally(
 
 /** Why a result can be empty. */
 export const EMPTY_RESULT =
-  "The program's result is empty. console.log and standard error don't count. Use print(), standard output or a file.";
+  "The program's result is empty. Standard error doesn't count. Write to standard output or a file.";
 
 /**
  * Refuses a program that gives nothing to pay for.

@@ -15,7 +15,12 @@ export const CompatOperation = {
   Digest: 19,
   /** The same in hex, which is slow to produce in the interpreter. */
   DigestHex: 20,
+  /** Says that the program exported a result, even an empty one. */
+  DiscardLog: 21,
 } as const;
+
+/** The stream of `console.log`. Standard output is 1, and standard error 2. */
+export const LOG_STREAM = 0;
 
 /** Why a hash wasn't started. */
 export const HashRefusal = { UnknownAlgorithm: -1, TooMany: -2 } as const;

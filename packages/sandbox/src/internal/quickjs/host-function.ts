@@ -6,7 +6,8 @@ import type { DeterministicRandom } from "../random.ts";
 import type { WrittenFile } from "../result.ts";
 import { HostFailed, MemoryExceeded, ProgramExit } from "../stops.ts";
 import { builtinModule } from "./builtin-modules.ts";
-import { CompatOperation } from "./compat-operations.ts";
+import { CompatOperation, LOG_STREAM } from "./compat-operations.ts";
+import type { ConsoleLog } from "./console-log.ts";
 import { getLibrary } from "./libraries.ts";
 import { type HostCalls, type Interpreter, readCString } from "./module.ts";
 import type { OpenHashes } from "./open-hashes.ts";
@@ -47,6 +48,7 @@ type Streams = {
   readonly output: OutputBuffer;
   readonly diagnostics: TailBuffer;
   readonly random: DeterministicRandom;
+  readonly log: ConsoleLog;
   readonly hashes: OpenHashes;
 };
 
@@ -154,7 +156,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
    * @param number Reads an argument as a number, counting from 1.
    */
   #callCompat(context: number, operation: number, value: number, number: (index: number) => number): number {
-    const { hashes } = this.#streams;
+    const { hashes, log } = this.#streams;
     // Handles are read first, because a call into the interpreter can move the memory that holds the data.
     const withHandle = (use: (handle: number, bytes: Uint8Array) => void) => use.bind(hashes, number(2));
 
@@ -176,6 +178,9 @@ export class HostFunction implements HostCalls, ReasonKeeper {
         return this.#newBuffer(context, hashes.digest(number(1)));
       case CompatOperation.DigestHex:
         return this.#newString(context, toHex(hashes.digest(number(1))));
+      case CompatOperation.DiscardLog:
+        log.discard();
+        return 0;
       default:
         throw new HostFailed(`there is no operation ${operation}`);
     }
@@ -320,8 +325,17 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
   #write(stream: number, bytes: Uint8Array): void {
     this.#interpreter.charge(bytes.length * FuelCost.copiedByte);
+    const { output, diagnostics, log } = this.#streams;
+
     if (stream >= FIRST_FILE_STREAM) this.#written.write(stream - FIRST_FILE_STREAM, bytes);
-    else (stream === 1 ? this.#streams.output : this.#streams.diagnostics).write(bytes);
+    else if (stream === 1) {
+      output.write(bytes);
+      if (output.length > 0) log.discard();
+    } else {
+      diagnostics.write(bytes);
+      if (stream === LOG_STREAM) log.write(bytes);
+      else log.writeError(bytes);
+    }
   }
 }
 

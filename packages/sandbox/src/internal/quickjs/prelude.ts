@@ -10,6 +10,7 @@ import {
   isEarlier,
   isLikeNode,
 } from "../engines.ts";
+import { CompatOperation } from "./compat-operations.ts";
 import { Operation } from "./operations.ts";
 
 /**
@@ -117,6 +118,8 @@ type Version = {
   readonly more: string;
   /** What the program gives back by being a module. */
   readonly exported: string;
+  /** Runs once the exported result is known. */
+  readonly onResult: string;
   readonly result: string;
 };
 
@@ -129,6 +132,7 @@ const BARE: Version = {
   random: RANDOM,
   more: "",
   exported: "namespace.default",
+  onResult: "",
   result: "{ run, flush, describe }",
 };
 const BARE_PRELUDE = textOf(BARE);
@@ -180,9 +184,13 @@ const COMPAT_PRELUDE = textOf({
       return host(+operation, buffer, +number);
     },
   });`,
+  exported: '"default" in namespace ? namespace.default : compat.runsItself() ? undefined : platform.exported()',
+  onResult: `
+    if (result !== undefined) host(${CompatOperation.DiscardLog});`,
 });
 
-function textOf({ definitions, bytesOfData, known, names, files, random, more, exported, result }: Version): string {
+function textOf(version: Version): string {
+  const { definitions, bytesOfData, known, names, files, random, more, exported, onResult, result } = version;
   return String.raw`(function (host, facts) {
   "use strict";
   const { stringify, parse } = JSON;
@@ -328,7 +336,7 @@ ${known}
   async function run(namespace) {
     let result = ${exported};
     if (typeof result === "function") result = result(quorate);
-    result = await result;
+    result = await result;${onResult}
     if (result === undefined) {
       // Nothing to add.
     } else if (typeof result === "string" || result instanceof ArrayBuffer || isView(result)) send(1, result);

@@ -188,8 +188,8 @@ describe("how a program ends", () => {
     const source = `
       const job = { name: "north pier", length: 1n }; job.self = job;
       const map = new Map([["a", new Set([1])]]); map.set("map", map);
-      console.log(job, map, new Error("boom"), Symbol("s"), { get x() { throw 1 } });
-      console.table([1]); console.time(); console.timeEnd(); console.count(); console.group("g"); console.groupEnd();
+      console.error(job, map, new Error("boom"), Symbol("s"), { get x() { throw 1 } });
+      console.log([1]); console.time(); console.timeEnd(); console.count(); console.group("g"); console.groupEnd();
       console.assert(false, "a", 1); console.dir(null); console.trace();
       print(new Error("boom"), { b: 2 });`;
     const result = await run(source);
@@ -203,7 +203,7 @@ describe("how a program ends", () => {
     );
     assert.match(
       result.diagnostics,
-      /main\.js:4.*\[object\]\n\[1\]\n.*ms\ndefault: 1\ng\nAssertion failed a 1\nnull\n/s,
+      /main\.js:4.*\[object\]\n\[ 1 \]\n.*ms\ndefault: 1\ng\nAssertion failed a 1\nnull\n/s,
     );
   });
 

@@ -13,6 +13,7 @@ import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
 import { FuelExhausted, MemoryExceeded, OutputExceeded, ProgramExit } from "../stops.ts";
+import { ConsoleLog } from "./console-log.ts";
 import type { HashProvider } from "./hash-algorithms.ts";
 import { loadHashProvider } from "./hash-provider.ts";
 import { HostFunction } from "./host-function.ts";
@@ -72,6 +73,7 @@ class Run {
   readonly #interpreter: Interpreter;
   readonly #random: DeterministicRandom;
   readonly #hashes: OpenHashes;
+  readonly #log: ConsoleLog;
   readonly #output: OutputBuffer;
   readonly #diagnostics = new TailBuffer(DIAGNOSTICS_BYTES);
   #written: () => readonly WrittenFile[] = () => [];
@@ -81,6 +83,7 @@ class Run {
     this.#interpreter = interpreter;
     this.#random = new DeterministicRandom(seed);
     this.#hashes = new OpenHashes(hashProvider, interpreter.charge);
+    this.#log = new ConsoleLog(input.manifest.limits.outputBytes);
     this.#output = new OutputBuffer(input.manifest.limits.outputBytes);
   }
 
@@ -111,12 +114,22 @@ class Run {
     }
     const diagnostics = this.#diagnostics.text();
     if (cause === undefined) {
-      const output = buildResult(this.#output.bytes(), this.#written(), this.#input.manifest.limits.outputBytes);
-      if (output !== undefined)
-        return { kind: "ok", output, usage: { ...usage, outputBytes: output.length }, diagnostics };
+      const result = this.#collectResult(diagnostics);
+      if (result !== "OutputExceeded")
+        return { kind: "ok", ...result, usage: { ...usage, outputBytes: result.output.length } };
       cause = "OutputExceeded";
     }
     return { kind: "failed", cause, exitCode: cause === "NonZeroExit" ? exitCode : 0, usage, diagnostics };
+  }
+
+  /** The output and files of a successful run, or its log if it has neither. */
+  #collectResult(diagnostics: string): NonNullable<ReturnType<ConsoleLog["toResult"]>> {
+    const files = this.#written();
+    const logged = files.length === 0 ? this.#log.toResult() : undefined;
+    if (logged !== undefined) return logged;
+
+    const output = buildResult(this.#output.bytes(), files, this.#input.manifest.limits.outputBytes);
+    return output === undefined ? "OutputExceeded" : { output, diagnostics };
   }
 
   #note(text: string): void {
@@ -142,6 +155,7 @@ class Run {
     const host = new HostFunction(this.#interpreter, this.#input, {
       output: this.#output,
       diagnostics: this.#diagnostics,
+      log: this.#log,
       random: this.#random,
       hashes: this.#hashes,
     });

@@ -9,7 +9,7 @@ const all: Readonly<Record<string, readonly Hint[]>> = {
     { code: "args", about: "your arguments" },
     { code: "input.text()", about: "the standard input" },
     { code: 'files.write("out.csv", text)', about: "a file beside the result" },
-    { code: "console.log(value)", about: "for you alone, not in the result" },
+    { code: "console.error(value)", about: "for you alone, not in the result" },
   ],
   python: [
     { code: 'open("table.csv")', about: "a file of yours" },

@@ -6,10 +6,18 @@ export type CompatBridge = Pick<Bridge, "ask" | "bytesOf" | "encode" | "quorate"
   readonly askWithBuffer: (operation: number, buffer: ArrayBufferLike, number: number) => unknown;
 };
 
+/** Node's own formatter. */
+export type Inspector = {
+  format(...values: readonly unknown[]): string;
+  inspect(value: unknown, options?: object): string;
+};
+
 /** The libraries that are compiled when a program first uses them. `scripts/generate.ts` bundles them. */
 export type Libraries = {
   crypto: typeof import("./crypto.ts");
+  inspect: Inspector;
   require: typeof import("./require.ts");
+  table: typeof import("./table.ts");
 };
 
 /** What the layer hands to its libraries. */

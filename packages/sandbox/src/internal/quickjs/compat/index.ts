@@ -1,14 +1,21 @@
 import { Operation } from "../operations.ts";
 import { define } from "../platform/bridge.ts";
+import { installConsole } from "./console.ts";
 import { type CompatBridge, type Context, once } from "./context.ts";
 
 type Globals = { readonly require: Context["requireBase"]; readonly module: { exports: unknown } };
+
+/** What the prelude calls later. */
+type Hooks = {
+  /** Whether the program checked `require.main`, and so calls its own main function. */
+  readonly runsItself: () => boolean;
+};
 
 /**
  * Installs the Node compatibility layer on top of `../platform`, whose bytes can't change because they count toward the
  * fuel of released engines. This runs before every program, so anything large belongs in a library.
  */
-export function install(bridge: CompatBridge): void {
+export function install(bridge: CompatBridge): Hooks {
   const { require: requireBase, module: main } = globalThis as unknown as Globals;
   const libraries = new Map<string, unknown>();
   const load = (name: string): never => {
@@ -19,5 +26,13 @@ export function install(bridge: CompatBridge): void {
 
   const getRequire = once(() => context.load("require").createRequire(context, main));
   const require = (specifier: unknown): unknown => getRequire()(specifier);
-  define(globalThis, "require", require);
+  let runsItself = false;
+  const getMain = (): unknown => {
+    runsItself = true;
+    return main;
+  };
+  define(globalThis, "require", Object.defineProperty(require, "main", { get: getMain, configurable: true }));
+
+  installConsole(context);
+  return { runsItself: () => runsItself };
 }
