@@ -64,12 +64,12 @@ test("warns when a script asks for today's date or a file's time", () => {
 });
 
 test("warns where TZ or a locale has no effect", () => {
-  for (const program of ["a.rb", "a.lua", "a.sql", "a.js"]) {
+  for (const program of ["a.rb", "a.lua", "a.sql"]) {
     assert.match(warnings(program, "", [], { TZ: "Asia/Tokyo" }), /always UTC/, program);
     assert.equal(warnings(program, "", [], { TZ: "UTC" }), "", program);
   }
   assert.match(warnings("a.rb", 'ENV["TZ"] = "Asia/Tokyo"'), /always UTC/);
-  assert.equal(warnings("a.py", "", [], { TZ: "Asia/Tokyo" }), "");
+  for (const program of ["a.py", "a.js", "a.mjs"]) assert.equal(warnings(program, "", [], { TZ: "Asia/Tokyo" }), "");
   assert.match(warnings("a.lua", 'os.setlocale("de_DE.UTF-8")'), /stay as in the C locale/);
   assert.equal(warnings("a.lua", 'os.setlocale("C")'), "");
 });

@@ -67,9 +67,9 @@ export function findEnvironmentWarnings(pkg: Package): string[] {
     warnings.push("Today is always 1 January 2000 here. If your result depends on the date, pass it as an argument.");
   if (/\b(get[mc]time|st_[mc]time(_ns)?)\b|\.mtime(Ms)?\b/.test(text))
     warnings.push("Files have no real times here, so a script can't tell which is the newest. Go by their names.");
-  const zone = env.TZ ?? (/\bENV\[["']TZ["']\]\s*=|\benv\.TZ\s*=/.test(text) ? "set" : "UTC");
-  if (ending !== ".py" && !/^(Etc\/)?(UTC|GMT)0?$/.test(zone))
-    warnings.push("Only Python follows TZ here. This script's local time is always UTC.");
+  const zone = env.TZ ?? (/\bENV\[["']TZ["']\]\s*=/.test(text) ? "set" : "UTC");
+  if (ending !== ".py" && ending !== ".js" && !/^(Etc\/)?(UTC|GMT)0?$/.test(zone))
+    warnings.push("Only Python and JavaScript follow TZ here. This script's local time is always UTC.");
   if (ending === ".lua" && /\bos\.setlocale\s*\(?\s*["'](?!C["'.])\w/.test(text))
     warnings.push("os.setlocale reports success here, but dates, numbers and sorting stay as in the C locale.");
   return warnings;

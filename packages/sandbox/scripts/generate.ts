@@ -13,6 +13,7 @@ import { deflateSync, inflateSync } from "node:zlib";
 import { buildSync } from "esbuild";
 import { instrumentModule } from "../src/internal/wasm/instrument.ts";
 import { patchInspect } from "./patch-inspect.ts";
+import { readLicense } from "./read-license.ts";
 
 const HELP = `Usage: generate.ts [--check]
   (no option)  write src/generated/
@@ -112,11 +113,6 @@ function bundle(contents: string): string {
   return `(() => { ${outputFiles[0]?.text.trim()} return library; })()`;
 }
 
-function readLicense(name: string): string {
-  const text = readFileSync(new URL(`../../../node_modules/${name}/LICENSE`, import.meta.url), "utf8");
-  return `${name}\n\n${text.trim()}`;
-}
-
 function platform(): string {
   const licenses = LICENSES.map(readLicense);
   const sources = Object.entries(libraries).map(([name, contents]) => [name, bundle(contents)] as const);
@@ -133,12 +129,11 @@ export const LIBRARIES: Readonly<Record<string, string>> = ${JSON.stringify(Obje
 `;
 }
 
-/** The compatibility layer's libraries, as in `compat/context.ts`. */
+/** The files in `compat/` that are compiled on first use. */
+const COMPAT_FILES = ["crypto", "extended-intl", "local-time", "require", "table", "zone"];
 const compatLibraries: Readonly<Record<string, string>> = {
-  crypto: 'export * from "../compat/crypto.ts";',
+  ...Object.fromEntries(COMPAT_FILES.map((name) => [name, `export * from "../compat/${name}.ts";`])),
   inspect: patchInspect(),
-  table: 'export * from "../compat/table.ts";',
-  require: 'export * from "../compat/require.ts";',
 };
 
 const COMPAT_LICENSES = ["node-inspect-extracted"];

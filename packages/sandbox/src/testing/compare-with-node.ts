@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { readProgramResult } from "@quorate/core";
+import { buildSync } from "esbuild";
 import { runPackage } from "../run-package.ts";
 import { type PackageOptions, quickjsPackage } from "./build.ts";
 
@@ -19,6 +20,13 @@ export async function assertSameAsNode(source: string, options: PackageOptions =
   const expected = runInNode(source, options);
   assert.notEqual(expected, "");
   assert.deepEqual((await runScript(source, options)).split("\n"), expected.split("\n"));
+}
+
+/** Bundles a script with the installed packages that it imports. */
+export function bundleScript(contents: string): string {
+  const stdin = { contents, resolveDir: import.meta.dirname };
+  const { outputFiles } = buildSync({ stdin, bundle: true, write: false, format: "iife", external: ["node:*"] });
+  return outputFiles[0]?.text ?? "";
 }
 
 function runInNode(source: string, { files = {}, env }: PackageOptions): string {

@@ -197,6 +197,15 @@ function scripts(): readonly Case[] {
         print(createHash(name).update("é").update(new Uint8Array(200000)).copy().digest("hex"), createHmac(name, "k").digest("base64"))`,
     ),
     js("a log as the result", "console.log('%d%%', 5, { a: [1n, new Map([[1, 'é']])] }); console.table([{ a: 1 }])"),
+    js(
+      "time zones",
+      `const zones = ["America/Vancouver", "Africa/Casablanca", "Asia/Kolkata", "Europe/Dublin", "America/Asuncion"];
+      for (const year of [1900, 1975, 2026, 2040, 2500]) {
+        const date = new Date(year, 2, 29, 2, 30);
+        print(String(date), ...zones.map((timeZone) => date.toLocaleString("en", { timeZone, timeZoneName: "long" })));
+      }`,
+      { env: { TZ: "Europe/Berlin" } },
+    ),
     js("a function", "export default async ({ args }) => { await null; return args.length }", options),
     js("modules", "import { two } from './lib/two.js'; export default two", {
       files: {

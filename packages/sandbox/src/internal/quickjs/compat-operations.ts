@@ -17,6 +17,8 @@ export const CompatOperation = {
   DigestHex: 20,
   /** Says that the program exported a result, even an empty one. */
   DiscardLog: 21,
+  /** Returns a time zone's rules by name, or an empty string. */
+  TimeZone: 22,
 } as const;
 
 /** The stream of `console.log`. Standard output is 1, and standard error 2. */

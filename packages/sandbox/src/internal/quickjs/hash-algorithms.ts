@@ -38,6 +38,9 @@ export const HASH_ALGORITHMS: readonly HashAlgorithm[] = Object.keys(FUEL_PER_HA
 
 /** Finds an algorithm by any of its usual spellings, such as `SHA-256`. */
 export function findHashAlgorithm(name: string): HashAlgorithm | undefined {
+  // Other letters could change case differently with the host's Unicode version.
+  if (!/^[\w/-]{1,16}$/.test(name)) return undefined;
+
   const spelling = name
     .toLowerCase()
     .replace(/^(sha|ripemd)-/, "$1")

@@ -14,6 +14,7 @@ import type { OpenHashes } from "./open-hashes.ts";
 import { Operation } from "./operations.ts";
 import type { ReasonKeeper } from "./rejections.ts";
 import { isUtf8, readSource } from "./source.ts";
+import { findTimeZone } from "./time-zones.ts";
 import { WrittenFiles } from "./written-files.ts";
 
 /**
@@ -162,7 +163,7 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
     switch (operation) {
       case CompatOperation.OpenHash:
-        return this.#newNumber(context, hashes.open(this.#text(context, value)));
+        return this.#newNumber(context, hashes.open(this.#name(context, value)));
       case CompatOperation.CopyHash:
         return this.#newNumber(context, hashes.copy(number(1)));
       case CompatOperation.SetHashKey:
@@ -178,6 +179,8 @@ export class HostFunction implements HostCalls, ReasonKeeper {
         return this.#newBuffer(context, hashes.digest(number(1)));
       case CompatOperation.DigestHex:
         return this.#newString(context, toHex(hashes.digest(number(1))));
+      case CompatOperation.TimeZone:
+        return this.#newString(context, findTimeZone(this.#name(context, value)));
       case CompatOperation.DiscardLog:
         log.discard();
         return 0;
@@ -285,6 +288,13 @@ export class HostFunction implements HostCalls, ReasonKeeper {
 
   #text(context: number, value: number): string {
     return this.#takeText(context, value, (text) => new TextDecoder().decode(text));
+  }
+
+  /** Reads a name that the program chose, and that can have any length. */
+  #name(context: number, value: number): string {
+    const name = this.#text(context, value);
+    this.#interpreter.charge(name.length * FuelCost.textByte);
+    return name;
   }
 
   /** Passes an interpreter buffer to a callback. It's invalid afterward. */

@@ -5,6 +5,12 @@ import { hasCompatLayer } from "../engines.ts";
 
 /** Returns the source of a library that programs compile on first use, or an empty string. */
 export function getLibrary(engine: Engine, name: string): string {
-  if (hasCompatLayer(engine) && Object.hasOwn(COMPAT_LIBRARIES, name)) return COMPAT_LIBRARIES[name] as string;
-  return Object.hasOwn(LIBRARIES, name) ? (LIBRARIES[name] as string) : "";
+  const source = Object.hasOwn(LIBRARIES, name) ? (LIBRARIES[name] as string) : "";
+  if (!hasCompatLayer(engine)) return source;
+  return Object.hasOwn(COMPAT_LIBRARIES, name) ? (COMPAT_LIBRARIES[name] as string) : withoutUtcAdvice(source);
+}
+
+/** Corrects an error message in the platform's code, whose source has to stay as released. */
+export function withoutUtcAdvice(source: string): string {
+  return source.replace("American English and UTC.", "American English.");
 }

@@ -30,7 +30,6 @@ export class OpenHashes {
 
   /** Returns a handle, or a {@link HashRefusal}. */
   open(name: string): number {
-    this.#charge(name.length * FUEL_PER_HASHED_BYTE.sha256);
     const algorithm = findHashAlgorithm(name);
     if (algorithm === undefined) return HashRefusal.UnknownAlgorithm;
     return this.#add(algorithm, () => this.#provider.createHash(algorithm));

@@ -101,7 +101,7 @@ test("numbers and dates are formatted in American English, and other locales are
     new Date(0).toLocaleString(), new Date(0).toLocaleDateString("en-US", { dateStyle: "full" }), new Date(NaN).toLocaleTimeString(),
     new Date(0).toLocaleString("en-US", { month: "long", day: "numeric", hour: "numeric", hour12: false }),
     Intl.DateTimeFormat.prototype.resolvedOptions.call(new Intl.DateTimeFormat()).timeZone,
-    ...[() => (1).toLocaleString("de-DE"), () => new Date(0).toLocaleString("en-US", { timeZone: "Europe/Paris" })].map((call) => {
+    ...[() => (1).toLocaleString("de-DE"), () => new Date(0).toLocaleString("en-US", { calendar: "hebrew" })].map((call) => {
       try { return call() } catch (error) { return error.message }
     }),
   ]`;
@@ -117,8 +117,8 @@ test("numbers and dates are formatted in American English, and other locales are
     "Invalid Date",
     "January 1 at 00",
     "UTC",
-    "locale de-DE isn't available here: Intl writes American English and UTC.",
-    "timeZone Europe/Paris isn't available here: Intl writes American English and UTC.",
+    "locale de-DE isn't available here: Intl writes American English.",
+    "calendar hebrew isn't available here: Intl writes American English.",
   ]);
 });
 

@@ -11,6 +11,7 @@ import {
   isLikeNode,
 } from "../engines.ts";
 import { CompatOperation } from "./compat-operations.ts";
+import { withoutUtcAdvice } from "./libraries.ts";
 import { Operation } from "./operations.ts";
 
 /**
@@ -176,7 +177,7 @@ const UNSIGNED_BIGINT_PRELUDE = textOf(WITH_UNSIGNED_BIGINTS);
 
 const COMPAT_PRELUDE = textOf({
   ...WITH_UNSIGNED_BIGINTS,
-  more: `${WITH_UNSIGNED_BIGINTS.more}
+  more: `${withoutUtcAdvice(WITH_UNSIGNED_BIGINTS.more)}
   const compat = ${COMPAT}({
     ask: asking.ask, encode: asking.encode, quorate, send, bytesOf,
     askWithBuffer(operation, buffer, number) {
@@ -187,6 +188,7 @@ const COMPAT_PRELUDE = textOf({
   exported: '"default" in namespace ? namespace.default : compat.runsItself() ? undefined : platform.exported()',
   onResult: `
     if (result !== undefined) host(${CompatOperation.DiscardLog});`,
+  result: "{ run, flush: () => { flush(); end(); }, describe, tick: platform.tick, start: compat.start }",
 });
 
 function textOf(version: Version): string {

@@ -8,7 +8,7 @@ import {
   NO_USAGE,
   PAGE_BYTES,
 } from "../engine.ts";
-import { isBare, isEarlier, isLikeNode } from "../engines.ts";
+import { hasCompatLayer, isBare, isEarlier, isLikeNode } from "../engines.ts";
 import { OutputBuffer, TailBuffer } from "../output.ts";
 import { DeterministicRandom, randomSeed } from "../random.ts";
 import { buildResult, type WrittenFile } from "../result.ts";
@@ -173,6 +173,7 @@ class Run {
     ) as [QuickJSHandle, QuickJSHandle, QuickJSHandle];
     // Looking up features that earlier versions lack would change their fuel count.
     const tick = hasPlatform ? context.getProp(parts, "tick") : undefined;
+    const start = hasCompatLayer(engine) ? context.getProp(parts, "start") : undefined;
     rejections.listen(this.#interpreter.memory, getRuntimeAddress(runtime), host);
     fuel.value = BigInt(this.#input.manifest.limits.fuel);
 
@@ -204,6 +205,8 @@ class Run {
           return { exitCode: EXIT_UNSETTLED, describe: () => "The program waits for a promise that nothing settles." };
       }
     };
+    const started = start && context.callFunction(start, context.undefined);
+    if (started?.error !== undefined) return uncaught(started.error);
     const namespace = settle(context.evalCode(source, this.#input.manifest.program, { type: "module" }));
     if ("exitCode" in namespace) return namespace;
     // Run the program's queued jobs first, then flush its remaining output.

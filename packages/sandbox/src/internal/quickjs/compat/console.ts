@@ -1,14 +1,15 @@
 import { LOG_STREAM } from "../compat-operations.ts";
 import { define } from "../platform/bridge.ts";
-import type { Context } from "./context.ts";
+import type { Context, Inspector } from "./context.ts";
 
 /** Replaces the methods of `console` that write to standard output in Node. They can be the result, so they format as Node does. */
 export function installConsole({ load, send }: Context): void {
+  const getInspector = () => load<Inspector>("inspect");
   const counts = new Map<string, number>();
   let indent = "";
 
   function log(...values: readonly unknown[]): void {
-    const text = isSimple(values) ? values.map(String).join(" ") : load("inspect").format(...values);
+    const text = isSimple(values) ? values.map(String).join(" ") : getInspector().format(...values);
     send(LOG_STREAM, `${indent === "" ? text : indent + text.replaceAll("\n", `\n${indent}`)}\n`);
   }
 
@@ -22,10 +23,13 @@ export function installConsole({ load, send }: Context): void {
     log,
     info: log,
     debug: log,
-    dir: (value: unknown, options?: object) =>
-      log(load("inspect").inspect(value, { customInspect: false, ...options })),
+    dir: (value: unknown, options?: object) => log(getInspector().inspect(value, { customInspect: false, ...options })),
     table: (rows: unknown, columns?: readonly string[]) =>
-      log(typeof rows === "object" && rows !== null ? load("table").formatTable(load("inspect"), rows, columns) : rows),
+      log(
+        typeof rows === "object" && rows !== null
+          ? load<typeof import("./table.ts")>("table").formatTable(getInspector(), rows, columns)
+          : rows,
+      ),
     group,
     groupCollapsed: group,
     groupEnd() {

@@ -12,17 +12,12 @@ export type Inspector = {
   inspect(value: unknown, options?: object): string;
 };
 
-/** The libraries that are compiled when a program first uses them. `scripts/generate.ts` bundles them. */
-export type Libraries = {
-  crypto: typeof import("./crypto.ts");
-  inspect: Inspector;
-  require: typeof import("./require.ts");
-  table: typeof import("./table.ts");
-};
-
 /** What the layer hands to its libraries. */
 export type Context = CompatBridge & {
-  readonly load: <Name extends keyof Libraries>(name: Name) => Libraries[Name];
+  /** Compiles a library on first use. `scripts/generate.ts` lists them. */
+  readonly load: <Library>(name: string) => Library;
+  /** Returns the name of the local time zone. */
+  readonly getLocalZone: () => string;
   /** The platform's `require`, for the modules that the layer builds on. */
   readonly requireBase: (specifier: string) => unknown;
 };

@@ -3,10 +3,15 @@ import { define } from "../platform/bridge.ts";
 import { installConsole } from "./console.ts";
 import { type CompatBridge, type Context, once } from "./context.ts";
 
+import { installLocales } from "./locales.ts";
+import { watchTimeZoneVariable } from "./time-zone-variable.ts";
+
 type Globals = { readonly require: Context["requireBase"]; readonly module: { exports: unknown } };
 
 /** What the prelude calls later. */
 type Hooks = {
+  /** Runs just before the program, at its cost. */
+  readonly start: () => void;
   /** Whether the program checked `require.main`, and so calls its own main function. */
   readonly runsItself: () => boolean;
 };
@@ -22,9 +27,10 @@ export function install(bridge: CompatBridge): Hooks {
     if (!libraries.has(name)) libraries.set(name, new Function(`return ${bridge.ask(Operation.Library, name)}`)());
     return libraries.get(name) as never;
   };
-  const context: Context = { ...bridge, load, requireBase };
+  const context: Context = { ...bridge, load, requireBase, getLocalZone: () => timeZone.getName() };
+  const timeZone = watchTimeZoneVariable(context);
 
-  const getRequire = once(() => context.load("require").createRequire(context, main));
+  const getRequire = once(() => context.load<typeof import("./require.ts")>("require").createRequire(context, main));
   const require = (specifier: unknown): unknown => getRequire()(specifier);
   let runsItself = false;
   const getMain = (): unknown => {
@@ -34,5 +40,6 @@ export function install(bridge: CompatBridge): Hooks {
   define(globalThis, "require", Object.defineProperty(require, "main", { get: getMain, configurable: true }));
 
   installConsole(context);
-  return { runsItself: () => runsItself };
+  installLocales(context);
+  return { start: timeZone.start, runsItself: () => runsItself };
 }

@@ -9,7 +9,7 @@ export function createRequire(context: Context, main: Module): Require {
   const { load, quorate, requireBase } = context;
   const loaded = new Map<string, Module>();
   const builtins: Readonly<Record<string, () => unknown>> = {
-    crypto: once(() => load("crypto").createCrypto(context)),
+    crypto: once(() => load<typeof import("./crypto.ts")>("crypto").createCrypto(context)),
   };
 
   function requireFrom(folder: string): Require {
