@@ -130,7 +130,7 @@ export const LIBRARIES: Readonly<Record<string, string>> = ${JSON.stringify(Obje
 }
 
 /** The files in `compat/` that are compiled on first use. */
-const COMPAT_FILES = ["crypto", "extended-intl", "local-time", "require", "table", "zone"];
+const COMPAT_FILES = ["crypto", "extended-intl", "fs", "intl-options", "local-time", "require", "table", "zone"];
 const compatLibraries: Readonly<Record<string, string>> = {
   ...Object.fromEntries(COMPAT_FILES.map((name) => [name, `export * from "../compat/${name}.ts";`])),
   inspect: patchInspect(),

@@ -84,7 +84,26 @@ export function createCrypto({ ask, askWithBuffer, bytesOf, encode, requireBase 
   const hash = (algorithm: unknown, data: unknown, encoding: unknown = "hex"): unknown =>
     createHash(algorithm).update(data).digest(encoding);
 
-  return { ...(requireBase("crypto") as object), createHash, createHmac, hash };
+  return { ...(requireBase("crypto") as object), createHash, createHmac, hash, randomBytes, randomFillSync };
+}
+
+function randomBytes(size: number, callback?: (error: null, bytes: Uint8Array) => void): Uint8Array | undefined {
+  const bytes = randomFillSync(Buffer.alloc(size));
+  if (callback === undefined) return bytes;
+
+  setTimeout(callback, 0, null, bytes);
+  return undefined;
+}
+
+/** `offset` and `size` count the view's elements. */
+function randomFillSync<Target extends Uint8Array | ArrayBuffer>(target: Target, offset = 0, size?: number): Target {
+  const view = target instanceof ArrayBuffer ? new Uint8Array(target) : (target as Uint8Array);
+  const unit = view.BYTES_PER_ELEMENT ?? 1;
+  const length = size === undefined ? view.byteLength - offset * unit : size * unit;
+  if (offset < 0 || offset * unit + length > view.byteLength) throw new RangeError("The range is outside the buffer.");
+
+  crypto.getRandomValues(new Uint8Array(view.buffer as ArrayBuffer, view.byteOffset + offset * unit, length));
+  return target;
 }
 
 function isUtf8(encoding: unknown): boolean {

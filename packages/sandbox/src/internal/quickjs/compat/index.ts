@@ -4,6 +4,7 @@ import { installConsole } from "./console.ts";
 import { type CompatBridge, type Context, once } from "./context.ts";
 
 import { installLocales } from "./locales.ts";
+import { installStandardStreams } from "./standard-streams.ts";
 import { watchTimeZoneVariable } from "./time-zone-variable.ts";
 
 type Globals = { readonly require: Context["requireBase"]; readonly module: { exports: unknown } };
@@ -41,5 +42,6 @@ export function install(bridge: CompatBridge): Hooks {
 
   installConsole(context);
   installLocales(context);
+  installStandardStreams(context);
   return { start: timeZone.start, runsItself: () => runsItself };
 }

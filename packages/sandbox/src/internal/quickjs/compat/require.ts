@@ -8,8 +8,11 @@ type Path = { resolve(...parts: readonly string[]): string; dirname(path: string
 export function createRequire(context: Context, main: Module): Require {
   const { load, quorate, requireBase } = context;
   const loaded = new Map<string, Module>();
+  const getFs = once(() => load<typeof import("./fs.ts")>("fs").createFs(context));
   const builtins: Readonly<Record<string, () => unknown>> = {
     crypto: once(() => load<typeof import("./crypto.ts")>("crypto").createCrypto(context)),
+    fs: getFs,
+    "fs/promises": () => getFs().promises,
   };
 
   function requireFrom(folder: string): Require {
