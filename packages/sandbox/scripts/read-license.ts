@@ -1,7 +1,11 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
 /** Returns an installed package's name and license, for the top of a file that includes its code or data. */
 export function readLicense(name: string): string {
-  const text = readFileSync(new URL(`../../../node_modules/${name}/LICENSE`, import.meta.url), "utf8");
-  return `${name}\n\n${text.trim()}`;
+  const files = ["LICENSE", "LICENSE.md"].map(
+    (file) => new URL(`../../../node_modules/${name}/${file}`, import.meta.url),
+  );
+  const file = files.find(existsSync);
+  if (file === undefined) throw new Error(`${name} has no license file.`);
+  return `${name}\n\n${readFileSync(file, "utf8").trim()}`;
 }

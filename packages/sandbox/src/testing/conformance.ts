@@ -206,6 +206,12 @@ function scripts(): readonly Case[] {
       }`,
       { env: { TZ: "Europe/Berlin" } },
     ),
+    js(
+      "util, assert and events",
+      `import assert from "node:assert"; import { EventEmitter } from "node:events"; import { format } from "node:util";
+      new EventEmitter().on("row", (row) => print(format("%o", row))).emit("row", [1]);
+      try { assert.deepStrictEqual({ a: 1 }, { a: 2 }) } catch (error) { print(error.message) }`,
+    ),
     js("a function", "export default async ({ args }) => { await null; return args.length }", options),
     js("modules", "import { two } from './lib/two.js'; export default two", {
       files: {

@@ -14,10 +14,17 @@ const EXPORTS: Readonly<Record<string, string>> = {
   url: "URL URLSearchParams",
 };
 
-/** The same with the compatibility layer. */
+const ASSERTIONS =
+  "AssertionError deepEqual deepStrictEqual doesNotMatch doesNotReject doesNotThrow equal fail ifError match notDeepEqual notDeepStrictEqual notEqual notStrictEqual ok rejects strict strictEqual throws";
+
+/** The modules with the compatibility layer. */
 const COMPAT_EXPORTS: Readonly<Record<string, string>> = {
   ...EXPORTS,
+  assert: ASSERTIONS,
+  "assert/strict": ASSERTIONS,
   crypto: `${EXPORTS.crypto} createHmac hash`,
+  events: "EventEmitter once",
+  util: "TextDecoder TextEncoder callbackify debuglog deprecate format formatWithOptions inherits inspect isDeepStrictEqual promisify stripVTControlCharacters types",
 };
 
 /**

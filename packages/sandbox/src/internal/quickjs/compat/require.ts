@@ -10,6 +10,10 @@ export function createRequire(context: Context, main: Module): Require {
   const loaded = new Map<string, Module>();
   const getFs = once(() => load<typeof import("./fs.ts")>("fs").createFs(context));
   const builtins: Readonly<Record<string, () => unknown>> = {
+    assert: () => load("assert"),
+    "assert/strict": () => load<{ readonly strict: unknown }>("assert").strict,
+    events: () => load("events"),
+    util: once(() => load<typeof import("./util.ts")>("util").createUtil(context)),
     crypto: once(() => load<typeof import("./crypto.ts")>("crypto").createCrypto(context)),
     fs: getFs,
     "fs/promises": () => getFs().promises,
