@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { after, type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { runPackage } from "@quorate/sandbox";
 import { createOutput } from "../output/output.ts";
@@ -105,6 +105,42 @@ test("bundles TypeScript with its imports, rejects network use, and keeps the la
     assert.match(readFileSync(join(own, "sum.js"), "utf8"), /a \+ b/);
   } finally {
     delete process.env.npm_config_offline;
+  }
+});
+
+/** Lets npm find esbuild without a download. */
+function useInstalledEsbuild(t: TestContext, project: string): void {
+  mkdirSync(join(project, "node_modules", ".bin"), { recursive: true });
+  for (const name of ["esbuild", ".bin/esbuild"]) {
+    const installed = fileURLToPath(new URL(`../../../../node_modules/${name}`, import.meta.url));
+    symlinkSync(installed, join(project, "node_modules", name));
+  }
+  writeFileSync(join(project, "package.json"), "{}");
+
+  process.env.npm_config_offline = "true";
+  t.after(() => delete process.env.npm_config_offline);
+}
+
+test("a bundled CommonJS script prints what it does on its own", async (t) => {
+  const own = write("commonjs", {
+    "quorate.json": { program: "bundle.js", source: "main.cjs" },
+    "library.cjs": 'if (require.main === module) console.log("library"); exports.six = 6;',
+  });
+  useInstalledEsbuild(t, own);
+
+  const start = 'const { six } = require("./library.cjs"); const main = () => console.log(six * 7);';
+  for (const rest of [
+    "main();",
+    "module.exports = main;",
+    "module.exports = main; if (require.main === module) main();",
+    "if (module === require.main) main();",
+  ]) {
+    writeFileSync(join(own, "main.cjs"), `${start} ${rest}`);
+    const built = await call("build", own);
+    assert.equal(built.code, 0, built.said);
+
+    const result = await runPackage(await loadPackage(own, {}, folder));
+    assert.equal(result.kind === "ok" && new TextDecoder().decode(result.output), "42\n", rest);
   }
 });
 

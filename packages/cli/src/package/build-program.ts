@@ -6,9 +6,13 @@ import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { hasModule } from "@quorate/sandbox";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
+import { adaptEntry } from "./adapt-entry.ts";
 import { PROJECT_FILE, type Project, resolveInside } from "./project.ts";
 
 const ESBUILD = "esbuild@0.28.2";
+
+/** esbuild reports its own helpers as an external import, though it bundles them. */
+const ESBUILD_RUNTIME = "<runtime>";
 
 /** What a program should use in place of Node's built-in modules. */
 const ALTERNATIVES: readonly (readonly [names: RegExp, why: string])[] = [
@@ -54,11 +58,11 @@ export function bundleProgram(source: string, target: string): void {
     const { inputs } = JSON.parse(readFileSync(report, "utf8")) as Metafile;
     const missing = Object.entries(inputs).flatMap(([file, { imports }]) =>
       imports
-        .filter(({ path, external }) => external === true && !hasModule(path))
+        .filter(({ path, external }) => external === true && path !== ESBUILD_RUNTIME && !hasModule(path))
         .map(({ path }) => explain(file, path)),
     );
     if (missing.length === 0) {
-      safeWriteFile(target, readFileSync(made), SHARED);
+      safeWriteFile(target, adaptEntry(readFileSync(made, "utf8")), SHARED);
       return;
     }
     throw new FatalError(

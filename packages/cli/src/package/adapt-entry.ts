@@ -1,0 +1,24 @@
+/** How esbuild ends a bundle whose entry is CommonJS. */
+const ENTRY_CALL = /^export default (require_[\w$]+)\(\);$/m;
+const MAIN_CHECK = /__require\.main(?= [!=]==? (module\d*)\b)|(?<=\b(module\d*) [!=]==? )__require\.main/g;
+
+/**
+ * Makes a bundled CommonJS script behave as it does on its own. esbuild wraps it like a library, so it wouldn't be
+ * `require.main`, and its empty `module.exports` would be the result.
+ */
+export function adaptEntry(bundle: string): string {
+  const [call, name] = ENTRY_CALL.exec(bundle) ?? [];
+  const start = bundle.lastIndexOf(`var ${name} = `);
+  if (call === undefined || start === -1) return bundle;
+
+  const entry = bundle.slice(start);
+  const asMain = entry.replace(MAIN_CHECK, (_, after?: string, before?: string) => after ?? before ?? "");
+  // A script that checks `require.main` calls its own main function.
+  const ending = asMain === entry ? exportUnlessEmpty(`${name}()`) : `${name}();`;
+  return bundle.slice(0, start) + asMain.replace(ENTRY_CALL, () => ending);
+}
+
+function exportUnlessEmpty(expression: string): string {
+  const isEmpty = "value?.constructor === Object && Object.keys(value).length === 0";
+  return `export default ((value) => (${isEmpty} ? void 0 : value))(${expression});`;
+}
