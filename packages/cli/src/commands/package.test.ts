@@ -144,6 +144,30 @@ test("a bundled CommonJS script prints what it does on its own", async (t) => {
   }
 });
 
+test("TypeScript and scripts with npm imports are bundled without a build, and others are sent unchanged", async (t) => {
+  const plain = '// import { six } from "six";\nimport "node:fs"; console.log(42);';
+  const own = write("unbuilt", {
+    "typed.ts": "const answer: number = 42; console.log(answer);",
+    "imports.mjs": 'import { six } from "six"; console.log(six * 7);',
+    "requires.js": 'const { six } = require("six/index.js"); console.log(six * 7);',
+    "plain.js": plain,
+  });
+  useInstalledEsbuild(t, own);
+  mkdirSync(join(own, "node_modules", "six"));
+  writeFileSync(join(own, "node_modules", "six", "index.js"), "exports.six = 6;");
+
+  for (const file of ["typed.ts", "imports.mjs", "requires.js"]) {
+    const pkg = await loadPackage(join(own, file), {}, folder);
+    assert.deepEqual([...pkg.files.keys()], [file.replace(/\..*/, ".js")]);
+
+    const result = await runPackage(pkg);
+    assert.equal(result.kind === "ok" && new TextDecoder().decode(result.output), "42\n", file);
+  }
+
+  const { files } = await loadPackage(join(own, "plain.js"), {}, folder);
+  assert.equal(new TextDecoder().decode(files.get("plain.js")), plain);
+});
+
 test("inspect shows each file that providers would get, and the limits", async () => {
   const own = write("inspected", {
     "quorate.json": { program: "sum.js", data: ["numbers.csv"], memory: "64M", wallTime: "20s" },

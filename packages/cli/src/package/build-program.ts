@@ -33,6 +33,15 @@ type Metafile = {
  * @throws FatalError `BUILD_FAILED`, or `PROGRAM_UNUSABLE` if it needs something that providers don't have.
  */
 export function bundleProgram(source: string, target: string): void {
+  safeWriteFile(target, createBundle(source), SHARED);
+}
+
+/**
+ * Returns the text of that bundle.
+ *
+ * @throws FatalError `BUILD_FAILED`, `PROGRAM_UNUSABLE`
+ */
+export function createBundle(source: string): string {
   const folder = mkdtempSync(join(tmpdir(), "quorate-build-"));
   try {
     const report = join(folder, "report.json");
@@ -61,10 +70,7 @@ export function bundleProgram(source: string, target: string): void {
         .filter(({ path, external }) => external === true && path !== ESBUILD_RUNTIME && !hasModule(path))
         .map(({ path }) => explain(file, path)),
     );
-    if (missing.length === 0) {
-      safeWriteFile(target, adaptEntry(readFileSync(made, "utf8")), SHARED);
-      return;
-    }
+    if (missing.length === 0) return adaptEntry(readFileSync(made, "utf8"));
     throw new FatalError(
       "PROGRAM_UNUSABLE",
       `${source} needs what no provider has:\n${[...new Set(missing)].join("\n")}\nLeave it ` +

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { FatalError } from "@quorate/core";
 import { settingsOf } from "@quorate/programs";
 import type { FetchedOrigin } from "@quorate/sdk";
@@ -5,6 +6,7 @@ import { type AskAboutTable, type LoadedProgram, loadProgram } from "@quorate/sd
 import { parseTableOptions, type TableOptions } from "../input/table-options.ts";
 import type { OriginOptions } from "../job/origins.ts";
 import { findAnyProgram } from "./added-programs.ts";
+import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";
 import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
 
@@ -42,12 +44,12 @@ export async function rejectFixedSeed(program: string, { set = [] }: ProgramOpti
 }
 
 /**
- * Builds a package from the program argument.
+ * Builds a package from the program argument. TypeScript, and JavaScript with npm imports, is bundled first.
  *
  * @param program - A file, project folder or ready program: `draw.js`, `sales/`, `draw` or `draw@1.0`.
  * @param mayRehearse - Whether a draw's seed may still be missing. A rehearsal must not be paid for.
  * @param ask - Resolves ambiguities in a table. Without it, they're errors.
- * @throws FatalError `USAGE_PROGRAM`, and those of `loadProgram`
+ * @throws FatalError `USAGE_PROGRAM`, `BUILD_FAILED`, `PROGRAM_UNUSABLE`, and those of `loadProgram`
  */
 export async function loadPackage(
   program: string,
@@ -59,10 +61,28 @@ export async function loadPackage(
   const project = findProject(program);
   if (project !== undefined) {
     const found = getProjectOptions(program, project, options);
-    const pkg = await loadPackage(found.program, found.options, home, mayRehearse, ask);
+    // A project's own build decides what its program is.
+    const pkg = await loadFile(found.program, found.options, home, mayRehearse, ask);
     const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
+  if ((options.runtime ?? "js") !== "js" || !needsBundling(program)) {
+    return await loadFile(program, options, home, mayRehearse, ask);
+  }
+
+  const { createBundle } = await import("./build-program.ts");
+  const name = basename(program).replace(/\.\w+$/, ".js");
+  const files = { ...options.files, [name]: createBundle(program) };
+  return await loadFile(name, { ...options, files }, home, mayRehearse, ask);
+}
+
+async function loadFile(
+  program: string,
+  options: ProgramOptions,
+  home: string,
+  mayRehearse: boolean,
+  ask: AskAboutTable | undefined,
+): Promise<LoadedProgram> {
   const { set, column, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);
   if (unclear !== undefined) {
