@@ -90,7 +90,6 @@ function readablePaths(): readonly string[] {
     return realpathSync(path);
   };
   add("@noble/ciphers", own);
-  add("@noble/hashes", own);
   for (const name of ["@jitl/quickjs-wasmfile-release-sync", "quickjs-emscripten-core"]) {
     add("@jitl/quickjs-ffi-types", add(name, own));
   }

@@ -12,7 +12,7 @@ let provider: Promise<HashProvider> | undefined;
  */
 export function loadHashProvider(): Promise<HashProvider> {
   const load = async (): Promise<HashProvider> =>
-    findNativeHashes() ?? (await import("./portable-hashes.ts")).portableHashes;
+    findNativeHashes() ?? (await import("../../generated/portable-hashes.ts")).portableHashes;
   provider ??= load();
   return provider;
 }

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import * as crypto from "node:crypto";
 import { test } from "node:test";
 import { FailureCause } from "@quorate/core";
+import { portableHashes } from "../../generated/portable-hashes.ts";
 import { runPackage } from "../../run-package.ts";
 import { quickjsPackage } from "../../testing/build.ts";
 import { assertSameAsNode, runScript } from "../../testing/compare-with-node.ts";
 import { HASH_ALGORITHMS } from "./hash-algorithms.ts";
-import { portableHashes } from "./portable-hashes.ts";
 
 test("hashes and HMACs match Node's for every algorithm, input and encoding", async () => {
   await assertSameAsNode(`

@@ -3,7 +3,7 @@ import { md5, ripemd160, sha1 } from "@noble/hashes/legacy.js";
 import { sha224, sha256, sha384, sha512, sha512_256 } from "@noble/hashes/sha2.js";
 import { keccak_256, keccak_512, sha3_224, sha3_256, sha3_384, sha3_512 } from "@noble/hashes/sha3.js";
 import type { CHash } from "@noble/hashes/utils.js";
-import type { HashAlgorithm, HashProvider, HashState } from "./hash-algorithms.ts";
+import type { HashAlgorithm, HashProvider, HashState } from "../src/internal/quickjs/hash-algorithms.ts";
 
 const HASHES: Readonly<Record<HashAlgorithm, CHash>> = {
   md5,
