@@ -143,6 +143,6 @@ function withCallback(call: (...values: unknown[]) => Promise<unknown>): Call {
   };
 }
 
-function fail(code: string, reason: string, path: unknown): Error {
-  return Object.assign(new Error(`${code}: ${reason}, '${String(path)}'`), { code, path: String(path) });
+function fail(errno: string, reason: string, path: unknown): Error {
+  return Object.assign(new Error(`${errno}: ${reason}, '${String(path)}'`), { code: errno, path: String(path) });
 }
