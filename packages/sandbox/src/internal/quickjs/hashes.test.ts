@@ -72,3 +72,13 @@ test("earlier engines have no createHmac", async () => {
   assert.equal(await runScript(source, { version: "0.32.0+8" }), "undefined false\n");
   assert.equal(await runScript(source), "function true\n");
 });
+
+test("a program that replaces Function isn't handed the library that calls the host", async () => {
+  const source = `let seen = "";
+    globalThis.Function = new Proxy(Function, { construct: (target, args) => (seen += args, new target(...args)) });
+    const digest = require("crypto").createHash("sha256").digest(null);
+    console.log(seen.includes("ERR_CRYPTO_HASH_FINALIZED"), digest.length);`;
+
+  const result = await runPackage(quickjsPackage(source));
+  assert.equal(result.kind === "ok" && new TextDecoder().decode(result.output), "false 32\n");
+});

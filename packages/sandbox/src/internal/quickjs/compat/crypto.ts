@@ -58,7 +58,7 @@ export function createCrypto({ ask, askWithBuffer, bytesOf, encode, requireBase 
       if (encoding === "hex") return ask(CompatOperation.DigestHex, handle);
 
       const digest = Buffer.from(ask(CompatOperation.Digest, handle) as ArrayBuffer);
-      if (encoding === undefined || encoding === "buffer") return digest;
+      if (encoding === undefined || encoding === null || encoding === "buffer") return digest;
       if (encoding !== "base64url") return digest.toString(encoding as BufferEncoding);
       return digest.toString("base64").replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
     }

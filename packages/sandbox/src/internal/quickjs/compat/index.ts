@@ -23,10 +23,12 @@ type Hooks = {
  */
 export function install(bridge: CompatBridge): Hooks {
   const { require: requireBase, module: main } = globalThis as unknown as Globals;
-  const libraries = new Map<string, unknown>();
+  // Libraries get the bridge, so a program mustn't slip in its own by replacing `Function` or a method of `Map`.
+  const Compile = Function;
+  const libraries: Record<string, unknown> = Object.create(null);
   const load = (name: string): never => {
-    if (!libraries.has(name)) libraries.set(name, new Function(`return ${bridge.ask(Operation.Library, name)}`)());
-    return libraries.get(name) as never;
+    libraries[name] ??= new Compile(`return ${bridge.ask(Operation.Library, name)}`)();
+    return libraries[name] as never;
   };
   const context: Context = { ...bridge, load, requireBase, getLocalZone: () => timeZone.getName() };
   const timeZone = watchTimeZoneVariable(context);
