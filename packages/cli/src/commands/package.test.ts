@@ -132,6 +132,8 @@ test("a bundled CommonJS script prints what it does on its own", async (t) => {
   for (const rest of [
     "main();",
     "module.exports = main;",
+    "main(); module.exports = { main };",
+    "if (process.env.NODE_ENV === undefined) main();",
     "module.exports = main; if (require.main === module) main();",
     "if (module === require.main) main();",
   ]) {

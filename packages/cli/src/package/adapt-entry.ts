@@ -4,7 +4,7 @@ const MAIN_CHECK = /__require\.main(?= [!=]==? (module\d*)\b)|(?<=\b(module\d*) 
 
 /**
  * Makes a bundled CommonJS script behave as it does on its own. esbuild wraps it like a library, so it wouldn't be
- * `require.main`, and its empty `module.exports` would be the result.
+ * `require.main`, and a `module.exports` without any data would be the result.
  */
 export function adaptEntry(bundle: string): string {
   const [call, name] = ENTRY_CALL.exec(bundle) ?? [];
@@ -19,6 +19,6 @@ export function adaptEntry(bundle: string): string {
 }
 
 function exportUnlessEmpty(expression: string): string {
-  const isEmpty = "value?.constructor === Object && Object.keys(value).length === 0";
+  const isEmpty = "value?.constructor === Object && Object.values(value).every((each) => typeof each === 'function')";
   return `export default ((value) => (${isEmpty} ? void 0 : value))(${expression});`;
 }

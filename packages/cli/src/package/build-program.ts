@@ -48,6 +48,8 @@ export function createBundle(source: string): string {
     const modules = builtinModules.map((name) => `--external:${name}`);
     const made = join(folder, "program.js");
     const options = ["--bundle", "--format=esm", "--platform=browser", "--target=es2023", "--log-level=warning"];
+    // For browsers, esbuild would fix this variable at "development".
+    options.push("--define:process.env.NODE_ENV=process.env.NODE_ENV");
     const files = [resolve(source), `--outfile=${made}`, `--metafile=${report}`, "--external:node:*"];
     // npm uses the project's esbuild, or downloads it once.
     const args = [
