@@ -6,7 +6,7 @@ function countEnds(walks, steps) {
     let position = 0;
     for (let step = 0; step < steps; step += 1) {
       state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-      position += state / 2 ** 32 - 0.5;
+      position += state / 0x1_0000_0000 - 0.5;
     }
     const key = Math.round(position) + 0;
     ends.set(key, (ends.get(key) ?? 0) + 1);
@@ -14,4 +14,4 @@ function countEnds(walks, steps) {
   return ends;
 }
 
-process.stdout.write(`${JSON.stringify([...countEnds(2_500_000, 40)])}\n`);
+process.stdout.write(`${JSON.stringify([...countEnds(5_000_000, 40)])}\n`);
