@@ -72,7 +72,7 @@ test("a restarted chain is noticed, and the app can start over with it", async (
           cursor.onsuccess = () => {
             const entry = cursor.result;
             if (entry === null) return;
-            const other = (hash: string): string => `0xff${hash.slice(4)}`;
+            const other = (hash: string): string => `0x${hash[2] === "0" ? "1" : "0"}${hash.slice(3)}`;
             const tail = entry.value.tail.map((header: { hash: string; parentHash: string }) => ({
               ...header,
               hash: other(header.hash),
