@@ -45,6 +45,8 @@ export async function startChain(t: Scope, preset: ChainProfile, accounts: reado
     await anvil.rpc("anvil_setNextBlockBaseFeePerGas", numberToHex(parseGwei("2")));
     await anvil.rpc("evm_mine");
   };
+  // Funding has lowered the base fee. Nobody may estimate fees from that, since it then jumps as on no real chain.
+  await mine();
   // The last call may find anvil stopped.
   miner = setInterval(() => void mine().catch(() => {}), preset.blockMs);
 
