@@ -69,6 +69,10 @@ describe("a running agent", () => {
         added: 2,
         corrected: 0,
         unchanged: 0,
+        notes: [
+          "These people aren't in this file, and their records stay valid: E1. " +
+            "If somebody has left, import their row with its last day and --correct.",
+        ],
       });
       const again = await importRecords({ ...access, source, mapping }).then(
         () => assert.fail("it was imported twice"),
