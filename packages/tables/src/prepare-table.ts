@@ -6,6 +6,7 @@ import { chooseColumns, wantedShape } from "./internal/choose-columns.ts";
 import type { Derived } from "./internal/derived-columns.ts";
 import { joinNames, parseJoined } from "./internal/full-names.ts";
 import { readsAlike, readValues, type Values, writeCopy } from "./internal/program-values.ts";
+import { readRankedLists } from "./internal/ranked-lists.ts";
 import { isRankedColumn, readGrid } from "./internal/ranking-grid.ts";
 import type { UsedColumn } from "./internal/require-comparable.ts";
 import { TableProblem } from "./internal/split-csv.ts";
@@ -129,8 +130,10 @@ function prepareRows(original: Cells, program: TableProgram, options: PrepareOpt
 
 function deriveColumns(cells: Cells, needed: readonly ProgramColumn[], chosen: ColumnChoice): Derived {
   const maxRank = Math.max(0, ...needed.map(({ seriesUpTo = 0 }) => seriesUpTo));
-  const grid = maxRank > 0 ? readGrid(cells, maxRank, chosen) : undefined;
-  return grid ?? joinNames(cells, needed, chosen);
+  if (maxRank === 0) return joinNames(cells, needed, chosen);
+  return (
+    readRankedLists(cells, maxRank, chosen) ?? readGrid(cells, maxRank, chosen) ?? joinNames(cells, needed, chosen)
+  );
 }
 
 function listUsed(

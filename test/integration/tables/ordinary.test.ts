@@ -60,7 +60,7 @@ const tables = fc.constantFrom(...Object.entries(LAYOUTS)).chain(([program, fiel
   }),
 );
 
-it("ordinary tables are never misread, and nine in ten need no option", async (t) => {
+it("ordinary tables are never misread, and 19 of 20 need no option", async (t) => {
   const stops = new Map<string, number>();
   for (const { program: name, columns: all, numbers } of fc.sample(tables, { seed: SEED, numRuns: TABLES })) {
     const columns = all.filter(({ field, isKept }) => isKept || field.as !== undefined);
@@ -84,5 +84,5 @@ it("ordinary tables are never misread, and nine in ten need no option", async (t
   const stopped = [...stops.values()].reduce((sum, count) => sum + count, 0);
   t.diagnostic(`SEED=${SEED}: ${TABLES - stopped} of ${TABLES} need no option, 0 are misread`);
   t.diagnostic(`questions: ${JSON.stringify(Object.fromEntries(stops))}`);
-  assert.ok(stopped <= TABLES / 10, `${stopped} of ${TABLES} stop`);
+  assert.ok(stopped <= TABLES / 20, `${stopped} of ${TABLES} stop`);
 });

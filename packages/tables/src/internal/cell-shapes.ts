@@ -28,6 +28,13 @@ export function isValue(shape: Shape): boolean {
   return shape === "number" || shape === "date" || shape === "address";
 }
 
+const PLACEHOLDER = /^(?:n\/?a|none|null|nan|tb[ad]|unknown|missing|absent|pending|keine?|k\.? ?a\.?|[-–—?]+)$/i;
+
+/** Whether a cell has what people type for a missing value. */
+export function isPlaceholder(text: string): boolean {
+  return PLACEHOLDER.test(text);
+}
+
 /** Headings that aren't anybody's name. */
 const HEADING =
   /^(?:names?|namen|(?:sur|nick|user|file|first|last|full|vor|nach|familien|kunden)name|nom|nombre|naam|e?mail|id|nr|address(?:es)?|adresse|accounts?|wallets?|participants?|entrants?|attendees?|recipients?|teilnehmer(?:innen)?|amount|betrag|url|(?:personal|kunden)(?:nummer|nr))$/;

@@ -3,8 +3,8 @@ import type { ColumnChoice } from "../columns.ts";
 import type { Cells } from "../read-table.ts";
 import type { TableDoubt } from "../types.ts";
 import { isSameColumn, parseRank, type Shape } from "./cell-shapes.ts";
-import { type Column, describeColumns, hasQuantities, isKey, isLabel, overlaps } from "./describe-columns.ts";
-import { findEntrants, findNames, findNumbers, findPeriods } from "./plausible-column.ts";
+import { type Column, describeColumns, hasQuantities, isIndex, isKey, isLabel, overlaps } from "./describe-columns.ts";
+import { findEntrants, findNames, findNumbers, findPeriods, mayIdentifyRows } from "./plausible-column.ts";
 import { TableProblem } from "./split-csv.ts";
 
 const LATER_CHOICE = /second|third|fourth|fifth|choice|pref|rank|wahl|backup|reserve|alternat/i;
@@ -142,7 +142,7 @@ function matchOptional(matching: Matching, column: ProgramColumn, isForeign: boo
 
   // Numbers next to a list of names usually aren't weights, unless their heading suggests it.
   const isCandidate = (one: Column): boolean =>
-    isList(matching) ? one.heading === "" || COUNT.test(one.heading) : !isLabel(one);
+    !isIndex(one) && (isList(matching) ? one.heading === "" || COUNT.test(one.heading) : !isLabel(one));
   if (!fitting.some(isCandidate)) {
     // Continuing without them would count lines instead of adding amounts.
     const untidy = isBallots ? [] : free.filter((one) => isCandidate(one) && hasQuantities(one));
@@ -152,6 +152,8 @@ function matchOptional(matching: Matching, column: ProgramColumn, isForeign: boo
   const [only, other] = fitting.filter((one) => !isKey(one));
   const hasRival = other !== undefined || (fitting.length > 1 && free.some(hasQuantities));
   if (only === undefined || hasRival || isContested(matching, column)) return columnDoubt(name, fitting, true);
+  if (mayIdentifyRows(only, name, free)) return columnDoubt(name, listNumeric(free), true);
+
   const isMeant = isBallots ? BALLOT_COUNT.test(only.heading) : isForeign && name === "amount";
   return isMeant ? only : columnDoubt(name, fitting, true);
 }
@@ -166,8 +168,13 @@ function matchRequired(matching: Matching, column: ProgramColumn): Outcome {
   const plausible = periods ?? (isContested(matching, column) ? undefined : findPlausible(matching, column));
   if (plausible !== undefined) return plausible;
 
-  const fitting = free.filter((one) => one.shape === shape);
+  const fitting = shape === "number" ? listNumeric(free) : free.filter((one) => one.shape === shape);
   return columnDoubt(name, shape !== "name" && fitting.length > 0 ? fitting : free, false);
+}
+
+/** The columns of numbers, with or without units. */
+function listNumeric(columns: readonly Column[]): readonly Column[] {
+  return columns.filter((column) => column.shape === "number" || hasQuantities(column));
 }
 
 function findPlausible(matching: Matching, column: ProgramColumn): Column | undefined {
@@ -178,6 +185,7 @@ function findPlausible(matching: Matching, column: ProgramColumn): Column | unde
 
   if (shape === "address") return only === undefined || isLabel(only) ? undefined : only;
   if (shape === "number") {
+    if (only !== undefined && matching.columns.length > 1 && mayIdentifyRows(only, column.name, free)) return undefined;
     if (only !== undefined && !isLabel(only)) return only;
     return findNumbers(column.name, free, matching.plain.length === 1);
   }

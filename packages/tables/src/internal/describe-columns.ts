@@ -18,6 +18,8 @@ const SAMPLE = 500;
 const LABEL =
   /(?:^|[^\p{L}])(?:id|nr|no|year|jahr|zip|plz|phone|telefon|age|alter|row|index)(?:$|[^\p{L}])|nummer$|number$|^#$/iu;
 const ID = /(?:^|[^\p{L}])(?:id|nr|no)\.?$|nummer$|^#$/iu;
+/** The place before `Id` in `tokenId`. */
+const BEFORE_ID = /(?<=\p{Ll})(?=I[dD]$)/u;
 const YEAR = /^(?:19|20)\d\d$/;
 const MONTH_OR_QUARTER = /^(?:19|20)\d\d[-/ ]?(?:0[1-9]|1[0-2]|Q[1-4])$/i;
 /** A number with words around it, or a duration: `100 kg`, `ca. 20`, `7:30`. Not a date or a phone number. */
@@ -45,17 +47,34 @@ export function describeColumns({ columns, rows, source }: Cells): readonly Colu
 
 /** Whether the heading says that a column's numbers aren't meant to be summed. */
 export function isLabel({ heading }: Column): boolean {
-  return LABEL.test(heading);
+  return LABEL.test(heading.replace(BEFORE_ID, " "));
+}
+
+/** Whether a column only counts the rows from 0 or 1, as a rank or an index does. */
+export function hasRowNumbers({ cells }: Column, minRows: number): boolean {
+  const start = cells[0] === "0" ? 0 : 1;
+  return cells.length >= minRows && cells.every((cell, n) => cell === String(start + n));
 }
 
 /** Whether heading and cells agree that a column's numbers only identify its rows, as IDs and years do. */
 export function isKey(column: Column): boolean {
   const { heading, cells } = column;
-  if (!isLabel(column) || !cells.every((cell) => /^\d+$/.test(cell))) return false;
+  if (isIndex(column)) return true;
+  if (!isLabel(column) || !hasIntegers(column)) return false;
 
   const isRowNumber = cells.length > 2 && cells.every((cell, n) => Number(cell) === Number(cells[0]) + n);
   const isYear = cells.every((cell) => YEAR.test(cell));
   return isYear || (isRowNumber && Number(cells[0]) <= 1) || (ID.test(heading) && !hasRepeats(column));
+}
+
+/** Whether a column has no heading and counts from 0, like the index that pandas writes. */
+export function isIndex(column: Column): boolean {
+  return column.heading === "" && column.cells[0] === "0" && hasRowNumbers(column, 3);
+}
+
+/** Whether a column has nothing but digits. */
+export function hasIntegers({ cells }: Column): boolean {
+  return cells.every((cell) => /^\d+$/.test(cell));
 }
 
 /** Whether a column has days, months or quarters. */

@@ -3,6 +3,7 @@ import {
   classifyCell,
   isHeadingWord,
   isMadeOfHeadingWords,
+  isPlaceholder,
   isSameColumn,
   isValue,
   parseRank,
@@ -40,8 +41,6 @@ type Line = {
 const HEAD = 200;
 /** The most title lines that may be as wide as the table. */
 const MAX_TITLE_LINES = 4;
-/** What people type for a missing number or address. */
-const PLACEHOLDER = /^(?:n\/?a|none|null|nan|tb[ad]|unknown|missing|absent|pending|keine?|k\.? ?a\.?|[-–—?]+)$/i;
 
 /** The line after a row, whose quoted cells may span several. */
 export function lineAfter({ line, cells, typed }: RawRow): number {
@@ -149,7 +148,7 @@ function hasRanks(row: Line, lines: readonly Line[], expected: Expected | undefi
 function isAboveRanks(row: Line, lines: readonly Line[]): boolean {
   const rest = below(row, lines);
   const isCandidate = (text: string, n: number): boolean => {
-    const cells = rest.map(({ texts }) => texts[n] ?? "").filter(Boolean);
+    const cells = rest.map(({ texts }) => texts[n] ?? "").filter((cell) => cell !== "" && !isPlaceholder(cell));
     const isName = text.endsWith("]") || (text !== "" && parseRank(text) === undefined);
     return isName && cells.length > 0 && cells.every((cell) => parseRank(cell) !== undefined);
   };
@@ -190,7 +189,7 @@ function findByValues(lines: readonly Line[]): Line | undefined {
   if (rest.some(({ texts }) => row.texts.some((text, n) => text !== "" && texts[n] === text))) return undefined;
   const isAboveValues = row.texts.some((text, n) => {
     const shape = valueShape(rest, n);
-    if (shape === undefined || text === "" || PLACEHOLDER.test(text) || /^\W*\d/.test(text)) return false;
+    if (shape === undefined || text === "" || isPlaceholder(text) || /^\W*\d/.test(text)) return false;
     // A list may have a name among its addresses, or a code among its numbers.
     if (shape === "address") return row.filled === 1 && row.shapes[n] === "other";
     if (row.filled === 1) return !/^\S*\d\S*$/.test(text);
@@ -241,7 +240,13 @@ function withHeading(heading: Line, lines: readonly Line[]): Layout {
     return !isSetOff && !isProse && !row.texts.some(isHeadingWord);
   };
   const leading = new Map(above.map((row) => [row.line, mayBeRow(row) ? "doubt" : "title"] as const));
-  return { headerLine: heading.line, names: getColumnNames(heading.texts), leading };
+  const named = isMetadata(heading) ? (wide.at(-1) ?? heading) : heading;
+  return { headerLine: heading.line, names: getColumnNames(named.texts), leading };
+}
+
+/** Whether a line has a JSON object for each column, as Qualtrics writes below the questions. */
+function isMetadata({ texts }: Line): boolean {
+  return texts.every((text) => text.startsWith('{"') && text.endsWith("}"));
 }
 
 function withoutHeading(rows: readonly RawRow[], lines: readonly Line[], expected: Expected | undefined): Layout {

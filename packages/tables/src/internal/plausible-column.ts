@@ -3,13 +3,18 @@ import { classifyCell } from "./cell-shapes.ts";
 import {
   type Column,
   hasCategories,
+  hasIntegers,
   hasPeriods,
   hasQuantities,
   hasRepeats,
+  hasRowNumbers,
   isKey,
   isLabel,
   mentions,
 } from "./describe-columns.ts";
+
+/** Fewer amounts may well be 1, 2, 3 by chance. */
+const MIN_COUNTED_ROWS = 5;
 
 /** The one item of a list, if it has no other. */
 function getOnly(columns: readonly Column[]): Column | undefined {
@@ -28,6 +33,17 @@ export function findNumbers(name: string, free: readonly Column[], isOnlyInput: 
   if (only === undefined || free.some(hasQuantities)) return undefined;
 
   return !isLabel(only) || mentions(only, name) || isOnlyInput ? only : undefined;
+}
+
+/**
+ * Whether the only column of plain numbers may just identify its rows: it counts them, or it stands before numbers with
+ * units, as in `Runner,Bib,Time`.
+ */
+export function mayIdentifyRows(column: Column, name: string, free: readonly Column[]): boolean {
+  if (mentions(column, name) || !hasIntegers(column)) return false;
+
+  const later = free.slice(free.indexOf(column) + 1);
+  return hasRowNumbers(column, MIN_COUNTED_ROWS) || later.some(hasQuantities);
 }
 
 /** Finds the only column of periods. */

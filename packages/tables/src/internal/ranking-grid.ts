@@ -2,7 +2,7 @@
 import type { ColumnChoice } from "../columns.ts";
 import type { Cells } from "../read-table.ts";
 import type { TableDoubt } from "../types.ts";
-import { isChoiceWord, parseRank, splitWords } from "./cell-shapes.ts";
+import { isChoiceWord, isPlaceholder, parseRank, splitWords } from "./cell-shapes.ts";
 import { columnDoubt } from "./choose-columns.ts";
 import { type Derived, replaceColumns } from "./derived-columns.ts";
 import { type Column, describeColumns, isLabel } from "./describe-columns.ts";
@@ -37,16 +37,41 @@ export function readGrid(table: Cells, maxRank: number, chosen: ColumnChoice): D
   if (first !== undefined && (table.columns.includes(first) || !isRankedColumn(first))) return undefined;
 
   const columns = describeColumns(table).filter(({ name }) => name !== chosen.ballots);
-  const grid = findGrid(columns);
+  const grid = findGrid(columns.map(withoutPlaceholders));
   if (grid === undefined) return undefined;
   if (first === undefined && !isCertain(grid)) return { cells: table, chosen, sources: [], doubt: gridDoubt(grid) };
 
-  const ranked = grid.slice(0, maxRank).map((_, n) => `ranked ${n + 1}`);
-  const removed = grid.map(({ name }) => name);
-  const cells = replaceColumns(table, removed, ranked, (texts, line) => toBallot(grid, texts, line, ranked.length));
+  const sources = grid.map(({ name, label }) => ({ column: name, as: `ranks of ${label}` }));
+  const toBallot: Ballots["toBallot"] = (cells, line) => sortByRank(grid, cells, line);
+  return toRankedColumns(table, { sources, candidates: grid.length, maxRank, chosen, toBallot });
+}
+
+/** How to read ballots that don't have a column per rank. */
+type Ballots = Pick<Derived, "sources" | "chosen"> & {
+  readonly candidates: number;
+  readonly maxRank: number;
+  /** Lists a row's candidates in order, given its cells in the columns of `sources`. */
+  readonly toBallot: (cells: readonly string[], line: number) => readonly string[];
+};
+
+/**
+ * Replaces the ballots' columns with a column for each rank.
+ *
+ * @throws TableProblem if a ballot has more ranks than the program reads.
+ */
+export function toRankedColumns(table: Cells, { sources, candidates, maxRank, chosen, toBallot }: Ballots): Derived {
+  const width = Math.min(candidates, maxRank);
+  const ranked = Array.from({ length: width }, (_, n) => `ranked ${n + 1}`);
+  const removed = sources.map(({ column }) => column);
+
+  const cells = replaceColumns(table, removed, ranked, (texts, line) => {
+    const ballot = toBallot(texts, line);
+    if (ballot.length > width)
+      throw new TableProblem(`line ${line} ranks more than ${width} candidates; clear the rest`);
+    return ranked.map((_, n) => ballot[n] ?? "");
+  });
 
   const ranks = Array.from({ length: maxRank }, (_, n) => [String(n + 1), ranked[n] ?? ""]);
-  const sources = grid.map(({ name, label }) => ({ column: name, as: `ranks of ${label}` }));
   return { cells, chosen: { ...Object.fromEntries(ranks), ...chosen }, sources };
 }
 
@@ -69,6 +94,10 @@ function hasWordedRanks(grid: readonly Column[]): boolean {
   const isWorded = (cell: string): boolean =>
     splitWords(cell).every((word) => isChoiceWord(word) || parseRankCell(word) !== undefined) && /\p{L}/u.test(cell);
   return cells.filter(isWorded).length > cells.length / 2;
+}
+
+function withoutPlaceholders(column: Column): Column {
+  return { ...column, cells: column.cells.filter((cell) => !isPlaceholder(cell)) };
 }
 
 function toCandidate(column: Column): Candidate {
@@ -155,16 +184,11 @@ function gridDoubt(grid: readonly Candidate[]): TableDoubt {
 }
 
 /** Lists a ballot's candidates in order. A rank that it skips is ignored, as an empty choice is. */
-function toBallot(
-  grid: readonly Candidate[],
-  cells: readonly string[],
-  line: number,
-  width: number,
-): readonly string[] {
+function sortByRank(grid: readonly Candidate[], cells: readonly string[], line: number): readonly string[] {
   const byRank = new Map<number, string>();
   for (const [n, { name, label }] of grid.entries()) {
     const cell = cells[n] ?? "";
-    if (cell === "") continue;
+    if (cell === "" || isPlaceholder(cell)) continue;
 
     const rank = parseRankCell(cell);
     if (rank === undefined || rank > grid.length * 2)
@@ -173,8 +197,6 @@ function toBallot(
       throw new TableProblem(`line ${line} gives rank ${rank} to two candidates; correct the line, or delete it`);
     byRank.set(rank, label);
   }
-  if (byRank.size > width) throw new TableProblem(`line ${line} ranks more than ${width} candidates; clear the rest`);
 
-  const ordered = [...byRank].sort(([a], [b]) => a - b);
-  return Array.from({ length: width }, (_, n) => ordered[n]?.[1] ?? "");
+  return [...byRank].sort(([a], [b]) => a - b).map(([, label]) => label);
 }

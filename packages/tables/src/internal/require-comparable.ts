@@ -1,5 +1,5 @@
 import type { Cells } from "../read-table.ts";
-import { FAMILY_NAME, GIVEN_NAME } from "./full-names.ts";
+import { pairNames } from "./full-names.ts";
 import { isCurrency, numberIn } from "./numbers.ts";
 import { TableProblem } from "./split-csv.ts";
 
@@ -58,13 +58,13 @@ export function requireComparable({ columns, rows }: Cells, used: readonly UsedC
       throw new TableProblem(
         `line ${ditto.line} has a ditto mark in the column "${column}"; write out what it stands for`,
       );
-    const counterpart = FAMILY_NAME.test(column) ? GIVEN_NAME : GIVEN_NAME.test(column) ? FAMILY_NAME : undefined;
-    const other = unused.find((name) => counterpart?.test(name));
+
+    const pair = pairNames(column, unused);
+    const other = pair?.find((name) => name !== column);
     const lines = other === undefined ? undefined : findConflict(cellsOf(other), cells);
-    const joined = counterpart === GIVEN_NAME ? `${other}+${column}` : `${column}+${other}`;
     if (lines !== undefined)
       throw new TableProblem(
-        `${lines} have the same "${column}" but differ in "${other}"; choose the column "${joined}" to join them, or delete the column "${other}" to count them as one`,
+        `${lines} have the same "${column}" but differ in "${other}"; choose the column "${pair?.join("+")}" to join them, or delete the column "${other}" to count them as one`,
       );
   }
 
