@@ -2,7 +2,7 @@ import { createRelayClient, handedOver, handOver } from "@quorate/wire";
 import { expect, test } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { fillPapers, hrefOf, longRequest, PAY } from "./support/question-form.ts";
-import { seedSubject } from "./support/seed.ts";
+import { enrollSubject, seedSubject } from "./support/seed.ts";
 
 test("a question with the wrong ID details can't be agreed to, and one that is declined goes nowhere", async ({
   visit,
@@ -38,6 +38,26 @@ test("a question with the wrong ID details can't be agreed to, and one that is d
   await expect(subject.page.getByText("You said no.")).toBeVisible();
   expect(await leftFor(market, short.slice("#/consent/".length))).toStrictEqual(["request"]);
   await expect(asker.page.getByRole("button", { name: PAY })).toHaveCount(0);
+});
+
+test("a question that comes before the record is published waits for it", async ({ visit, market, chain }) => {
+  const { page: asker, open } = await visit({ wallet: { isConnected: true }, dollars: 0 });
+  // Without blocks, the data provider can't publish.
+  await chain.pause();
+  const { papers, cardLink, user } = await enrollSubject(market);
+
+  await open(cardLink);
+  await asker.getByRole("textbox", { name: "Value" }).fill("90000");
+  await fillPapers(asker, papers);
+  await asker.getByRole("button", { name: "Ask for consent" }).click();
+
+  const subject = await visit({ user: await user() });
+  await subject.open(await longRequest(asker));
+  await subject.page.getByRole("button", { name: "Show me" }).click();
+  await expect(subject.page.getByText("The data provider is registering your record.")).toBeVisible();
+
+  await chain.resume();
+  await expect(subject.page.getByRole("button", { name: "I agree" })).toBeVisible();
 });
 
 /** What relays have for a link, up to now: a mark of its own comes after everything that was sent. */

@@ -169,7 +169,7 @@ export async function seedEmployee({ folder }: WebMarket): Promise<Employee & Pi
   return { papers, code, issueCode: async () => (await registerSubject({ ...access, reference })).code };
 }
 
-/** An employee who has enrolled with their wallet, and whose record is published. */
+/** An employee who has enrolled with their wallet. */
 export type SeededSubject = {
   readonly sdk: SubjectClient;
   readonly address: Address;
@@ -182,8 +182,16 @@ export type SeededSubject = {
   user(): Promise<User>;
 };
 
-/** Seeds a subject, whose wallet has no money. */
+/** Seeds a subject whose record is published, and whose wallet has no money. */
 export async function seedSubject(market: WebMarket): Promise<SeededSubject> {
+  const subject = await enrollSubject(market);
+  const states = async () => (await subject.sdk.records()).map(({ state }) => state);
+  await expect.poll(states, { intervals: [1_000] }).toStrictEqual(["published"]);
+  return subject;
+}
+
+/** Like {@link seedSubject}, but doesn't wait for the data provider to publish the record. */
+export async function enrollSubject(market: WebMarket): Promise<SeededSubject> {
   const { queryMarket, demo, verifiers } = market.network;
   assert.ok(queryMarket && demo);
   // The demo person's provider is the payroll provider.
@@ -200,8 +208,6 @@ export async function seedSubject(market: WebMarket): Promise<SeededSubject> {
     verifiers: verifiers as KnownVerifiers,
   });
   await sdk.enrol({ code, papers });
-  const states = async () => (await sdk.records()).map(({ state }) => state);
-  await expect.poll(states, { intervals: [1_000] }).toStrictEqual(["published"]);
   return {
     sdk,
     address: account.address,

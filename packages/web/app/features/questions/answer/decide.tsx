@@ -8,7 +8,7 @@ import { type ReactNode, useState } from "react";
 import type { Hex } from "viem";
 import { useSession } from "../../../connection/index.ts";
 import { Card, ErrorNote, Wait } from "../../../ui/index.ts";
-import { Review } from "../consent/review.tsx";
+import { LoadingRecord, Review } from "../consent/review.tsx";
 import { Enroll } from "../records/enroll.tsx";
 
 /** Props of {@link Decide}. */
@@ -48,13 +48,9 @@ export function Decide({ invitation, subject, onSigned, onSent, onDecline }: Dec
   if (!sending.isIdle) return <Wait>Sending it</Wait>;
 
   const { data: request, isFetching } = completed;
-  if (isFetching && isPublishing) {
-    return (
-      <Wait>The data provider is registering your record. That can take some minutes, so keep this page open.</Wait>
-    );
-  }
+  if (isFetching) return <LoadingRecord isPublishing={isPublishing} />;
   if (completed.error !== null) return <ErrorNote error={completed.error} onRetry={() => void completed.refetch()} />;
-  if (isFetching || request === undefined) return <Wait>Loading your record and checking the question</Wait>;
+  if (request === undefined) return <LoadingRecord isPublishing={false} />;
 
   if (request === null) {
     return (

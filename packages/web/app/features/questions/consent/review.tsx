@@ -18,6 +18,7 @@ import { formatIntervals, formatStatement } from "../../../parts/statements.ts";
 import { Button, Card, Disclosure, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { consentSetting } from "../consent-file.ts";
 import styles from "../questions.module.css";
+import { POLL_INTERVAL_MS } from "../records/read-again.tsx";
 import { RecordFacts } from "../records/record-facts.tsx";
 import { answerSentence, refusalWords, warningWords } from "../words.ts";
 import { Refusal } from "./refusal.tsx";
@@ -39,7 +40,9 @@ export function Review({
   const review = useQuery({
     queryKey: ["review", networkKey, subject.publicKey[0].toString(), toLinkPart(consentRequestToJson(request))],
     queryFn: () => loadReview(subject, request),
-    retry: false,
+    // Someone who has just enrolled is in the data provider's next tree.
+    retry: (_, error) => isUnpublished(error),
+    retryDelay: POLL_INTERVAL_MS,
     staleTime: Number.POSITIVE_INFINITY,
     // The SDK signs only the very object that it returned.
     structuralSharing: false,
@@ -59,7 +62,7 @@ export function Review({
     return <Refusal code={code} message={message} onRetry={() => void review.refetch()} />;
   }
   if (review.data === undefined) {
-    return <Wait>Loading your record and checking the question</Wait>;
+    return <LoadingRecord isPublishing={review.failureCount > 0} />;
   }
   const { record, revealed, warnings, answer } = review.data.review;
   const { elsewhere } = review.data;
@@ -150,6 +153,16 @@ export function Review({
       </div>
     </Card>
   );
+}
+
+/** What a person sees until their record can be checked against the question. */
+export function LoadingRecord({ isPublishing }: { readonly isPublishing: boolean }): ReactNode {
+  if (!isPublishing) return <Wait>Loading your record and checking the question</Wait>;
+  return <Wait>The data provider is registering your record. That can take some minutes, so keep this page open.</Wait>;
+}
+
+function isUnpublished(error: unknown): boolean {
+  return isQuorateError(error, "RECORD_NOT_FOUND") && error.details?.state === "unpublished";
 }
 
 /** Reviews a request, and counts the consents that the review can't include because another browser gave them. */
