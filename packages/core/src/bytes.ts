@@ -34,7 +34,11 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
 
 /** Compares byte arrays. It isn't constant-time, so don't use it for secrets. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, index) => byte === b[index]);
+  if (a.length !== b.length) return false;
+
+  // A callback per byte would take a second for the largest results.
+  for (let index = 0; index < a.length; index++) if (a[index] !== b[index]) return false;
+  return true;
 }
 
 /** Encodes an unsigned integer as `length` big-endian bytes. The value must fit. */

@@ -1,4 +1,5 @@
-import { type Hex, openSealed, resultHashOf } from "@quorate/core";
+import { type Hex, openSealed } from "@quorate/core";
+import { hashResult } from "./result-hash.ts";
 
 /** A delivered result as it's stored on relays, with the keys to decrypt it. It can be posted to a worker. */
 export type SealedResult = {
@@ -30,5 +31,5 @@ export async function openResult({
   sealed,
 }: SealedResult): Promise<OpenedResult> {
   const bytes = await openSealed({ privateKey: encryptionPrivateKey, purpose: "result", aad, sealed });
-  return { bytes, resultHash: resultHashOf(resultKey, bytes) };
+  return { bytes, resultHash: hashResult(resultKey, bytes) };
 }
