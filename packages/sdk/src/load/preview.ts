@@ -7,6 +7,11 @@ import { cacheFolder } from "./cache-folder.ts";
 
 /** A thread has to load the engine and compile the interpreter, which providers have ready. */
 const THREAD_START_MS = 5_000;
+/**
+ * Space for the thread's compiled JavaScript. V8 would reserve 512 MiB, and end the whole process if the system's
+ * limits don't allow that. WebAssembly has its own space.
+ */
+const THREAD_CODE_MIB = 32;
 
 /**
  * Runs a package in an isolated process, as providers do. Use this for untrusted programs.
@@ -51,8 +56,9 @@ async function inThread(pkg: Package, signal: AbortSignal): Promise<RunResult> {
   const entry = new URL("./preview-thread.ts", import.meta.url);
   const { engine, limits } = pkg.manifest;
   const stackSizeMb = Math.ceil(ENGINE_STACK_KIB[engine.name] / 1_024);
+  const resourceLimits = { stackSizeMb, codeRangeSizeMb: THREAD_CODE_MIB };
   // The caller's own flags, such as --input-type, may be invalid for a thread.
-  const thread = new Worker(entry, { workerData: pkg, execArgv: [], resourceLimits: { stackSizeMb } });
+  const thread = new Worker(entry, { workerData: pkg, execArgv: [], resourceLimits });
   const elapsedMs = Math.min(limits.wallTimeMs + THREAD_START_MS, 2 ** 31 - 1);
   const overdue = AbortSignal.timeout(elapsedMs);
   try {

@@ -1,0 +1,16 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { test } from "node:test";
+
+const PREVIEW = `
+import { packageScript } from "@quorate/sdk/jobs";
+import { previewOwn } from "@quorate/sdk/node";
+
+const result = await previewOwn(packageScript({ script: "print(6 * 7)" }), new AbortController().signal);
+process.stdout.write(result.output ?? JSON.stringify(result));
+`;
+
+test("a preview works under a data limit that is too low for an isolated process", () => {
+  const args = [`--data=${2 ** 30}`, process.execPath, "--input-type=module", "--eval", PREVIEW];
+  assert.equal(execFileSync("prlimit", args, { cwd: import.meta.dirname, encoding: "utf8" }), "42\n");
+});
