@@ -1,5 +1,14 @@
 import assert from "node:assert/strict";
-import { closeSync, ftruncateSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  ftruncateSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, it } from "node:test";
@@ -117,6 +126,18 @@ describe("loadProgram", () => {
       await assert.rejects(load({ data }), { code: "USAGE_FILE" });
     await assert.rejects(load({ program: join(folder, "none.js") }), { code: "USAGE_FILE" });
     await assert.rejects(load({ files: { "../up": "" } }), { code: "USAGE_FILE" });
+  });
+
+  it("gives the total of files that are only too large together", async () => {
+    const data = [90_000_000, 50_000_000].map((bytes) => {
+      const path = write(`${bytes}.bin`, "");
+      truncateSync(path, bytes);
+      return path;
+    });
+    await assert.rejects(load({ data }), {
+      code: "USAGE_FILE",
+      message: /140,000,022 bytes in all.* at most 134,217,720\. The largest file is .*90000000\.bin/,
+    });
   });
 
   it("refuses to guess a table's decimal mark, and takes the option that the error names", async () => {

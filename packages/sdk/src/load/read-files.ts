@@ -34,7 +34,6 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
   const inMemory = encodeFiles(source.files ?? {});
   const files = new Map<string, Uint8Array>();
   const notes: string[] = [];
-  let bytes = 0;
   // Standard input is also a file of the package, so naming it again adds nothing.
   const isStdin = (path: string): boolean =>
     stdin !== undefined && !inMemory.has(stdin) && normalize(path) === normalize(stdin);
@@ -48,11 +47,14 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
         `${spelling === SOURCE_SPELLING ? "runBatch" : "quorate job map"}.`,
     );
   const given = [program, ...(stdin === undefined ? [] : [stdin]), ...data].map(parseNamedFile);
+  const onDisk = given.map(({ path }) => path).filter((path) => !inMemory.has(path) || data.includes(path));
+  requirePackageSize(onDisk, inMemory);
+
   const add = (text: string, known?: Uint8Array): string => {
     const { name: short, path } = known === undefined ? parseNamedFile(text) : { name: text, path: text };
     // `runs/*/out.csv` names many files: those keep their folders.
     const isShared = known === undefined && path === text && given.filter(({ name }) => name === short).length > 1;
-    const content = known ?? readInput(path, MAX_PACKAGE_BYTES - bytes);
+    const content = known ?? readInput(path);
     const long = toPackageName(normalize(path));
     const requestedName = isShared && isSafeFileName(nameInPackage(long)) ? long : short;
     const name = nameInPackage(requestedName);
@@ -69,7 +71,6 @@ export function readFiles(source: ProgramSource, spelling: OptionSpelling): Prog
         "USAGE_FILE",
         `Two files are called ${name}, and in a package names are unique. Give one another name: other-${name}=${path}`,
       );
-    bytes += content.length;
     files.set(name, content);
     return name;
   };
@@ -110,19 +111,40 @@ function parseNamedFile(text: string): { name: string; path: string } {
   return { name: toPackageName(text.slice(0, at)), path: text.slice(at + 1) };
 }
 
-function readInput(path: string, maxBytes: number): Uint8Array {
+/** Checks the sizes before reading, so that a disk image passed by mistake doesn't exhaust memory. */
+function requirePackageSize(paths: readonly string[], inMemory: ReadonlyMap<string, Uint8Array>): void {
+  const sizes = [
+    ...paths.map((path) => ({ name: path, bytes: getFileSize(path) })),
+    ...[...inMemory].map(([name, { length }]) => ({ name, bytes: length })),
+  ];
+  const total = sizes.reduce((sum, { bytes }) => sum + bytes, 0);
+  if (total <= MAX_PACKAGE_BYTES) return;
+
+  const largest = sizes.reduce((one, other) => (other.bytes > one.bytes ? other : one));
+  const format = (bytes: number): string => bytes.toLocaleString("en");
+  throw new FatalError(
+    "USAGE_FILE",
+    `The program and its data have ${format(total)} bytes in all, and a job holds at most ` +
+      `${format(MAX_PACKAGE_BYTES)}. The largest file is ${largest.name}, with ${format(largest.bytes)}. ` +
+      "Compress the data, or split it into several jobs.",
+  );
+}
+
+/** Returns 0 for a path that can't be read, which {@link readInput} then explains. */
+function getFileSize(path: string): number {
+  try {
+    return statSync(path).size;
+  } catch {
+    return 0;
+  }
+}
+
+function readInput(path: string): Uint8Array {
   try {
     const found = statSync(path);
     if (found.isDirectory())
       throw new FatalError("USAGE_FILE", `${path} is a folder. Name the files in it, for example ${join(path, "*")}`);
     if (!found.isFile()) throw new FatalError("USAGE_FILE", `${path} is not a regular file. Name a file.`);
-    // Check the size first, so that a disk image passed by mistake doesn't exhaust memory.
-    if (found.size > maxBytes) {
-      throw new FatalError(
-        "USAGE_FILE",
-        `${path} has ${found.size} bytes, and a package holds at most ${MAX_PACKAGE_BYTES} in all. Make it smaller.`,
-      );
-    }
     return readFileSync(path);
   } catch (error) {
     if (isQuorateError(error)) throw error;
