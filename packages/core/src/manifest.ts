@@ -35,7 +35,10 @@ export type RunLimits = {
   readonly wallTimeMs: number;
 };
 
-/** Returns the fuel for a time limit: 100 billion units a minute, about what an idle computer uses in that time. */
+/**
+ * Returns the fuel for a time limit: 100 billion units a minute. Programs use 4 to 11 billion a second on a current
+ * server, so the fuel ends first even at a provider that is slower or busy.
+ */
 export function fuelFor(wallTimeMs: number): number {
   return Math.ceil((wallTimeMs * 100_000_000) / 60);
 }

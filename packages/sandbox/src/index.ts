@@ -1,4 +1,4 @@
-export { engines, newestEngine } from "./internal/engines.ts";
+export { dependsOnFuelLimit, engines, newestEngine } from "./internal/engines.ts";
 export { hasModule } from "./internal/quickjs/builtin-modules.ts";
 export type { RunOptions, RunResult, Usage } from "./result.ts";
 export { runPackage } from "./run-package.ts";

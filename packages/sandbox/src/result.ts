@@ -28,6 +28,8 @@ export type RunResult =
       readonly usage: Usage;
       /** The end of standard error, for the requester's own diagnosis; not part of the result. */
       readonly diagnostics: string;
+      /** Set if the program went on after its memory limit refused an allocation. More memory may change its result. */
+      readonly wasRefusedMemory?: true;
     }
   | {
       readonly kind: "failed";
@@ -42,6 +44,8 @@ export type RunResult =
       readonly code: ReportCode;
       /** A description for the operator. Never part of a vote. */
       readonly detail: string;
+      /** Set if the host's call stack overflowed. */
+      readonly isStackOverflow?: true;
       readonly usage: Usage;
     };
 

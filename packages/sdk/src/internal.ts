@@ -14,6 +14,14 @@ export { readHistory } from "./connection/read-history.ts";
 export { isDeclinedByUser } from "./internal/classify-wallet-error.ts";
 export { findMinedByNonce } from "./internal/is-replaced.ts";
 export { isSmartAccount } from "./internal/is-smart-account.ts";
+export {
+  type FittedRun,
+  findExceededLimit,
+  fitLimits,
+  isSameLimits,
+  withLimits,
+} from "./jobs/fit-limits.ts";
+export { getAutoLimits } from "./jobs/limits.ts";
 export { EMPTY_RESULT, requireOutput } from "./jobs/local-run.ts";
 export { isUnpaid } from "./jobs/run-job.ts";
 export { parseRun, RUN_PREFIX } from "./jobs/run-record.ts";

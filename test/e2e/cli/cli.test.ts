@@ -607,6 +607,40 @@ test("an announced draw is locked once, and options of a draw are refused beside
   await fails([...request, ...forged], { code: "DRAW_REFUSED", exit: 4 }, user);
 });
 
+test("a job gets the limits that it needs, and the providers get its local result", async () => {
+  const { user } = await newUser();
+  const site = mkdtempSync(join(folder, "limits-"));
+  const [program, local, paid] = [join(site, "large.py"), join(site, "local.txt"), join(site, "paid.txt")];
+  // The limits seed Python's random numbers.
+  writeFileSync(program, 'import random\nprint(random.random())\nprint("123456789\\n" * 500_000)\n');
+
+  const { limits } = await ok(["job", "preview", program, "--out", local], user);
+  assert.equal((limits as { outputBytes: number }).outputBytes, 2 ** 24);
+
+  const run = ["job", "run", program, ...JOB_FLAGS, "--yes", "--out", paid];
+  await fails([...run, "--output", "4M"], { code: "JOB_FAILED", exit: 5 }, user);
+  assert.equal(await countJobs(user), 0);
+
+  const { verified, recomputed, dishonest } = await withAutomine(() => ok(run, user));
+  assert.deepEqual({ verified, recomputed, dishonest }, { verified: true, recomputed: false, dishonest: [] });
+  assert.ok(readFileSync(paid).equals(readFileSync(local)));
+});
+
+test("a batch gets the memory that its tasks need, and the same command doesn't pay again", async () => {
+  const { user } = await newUser();
+  const site = mkdtempSync(join(folder, "batch-limits-"));
+  const [program, table, out] = [join(site, "large.js"), join(site, "sizes.csv"), join(site, "results")];
+  writeFileSync(program, "print(new Uint8Array(quorate.args[0] * 1e6).length)");
+  writeFileSync(table, "megabytes\n1\n250\n");
+
+  const map = ["job", "map", program, "--each", table, "--arg", "{megabytes}", "--out", out, ...JOB_FLAGS, "--yes"];
+  for (const _ of ["first", "again"]) {
+    const { done, failed, jobs } = await withAutomine(() => ok(map, user));
+    assert.deepEqual([done, failed, await countJobs(user)], [2, 0, jobs]);
+    assert.equal(JSON.parse(readFileSync(join(out, "map.json"), "utf8")).limits.memoryBytes, 2 ** 29);
+  }
+});
+
 test("a series that a release left stuck after a reported job continues within its budget", async () => {
   const { user } = await newUser();
   const site = mkdtempSync(join(folder, "stuck-"));

@@ -23,6 +23,19 @@ test("a job can't be paid while its preview is running, or after a change has br
   await expect(getPayButton(page)).toHaveCount(0);
 });
 
+test("one press gives a program the limits that it needs", async ({ visit }) => {
+  const { page, open, connect } = await visit({ wallet: "funded" });
+  await open("#/request");
+  await connect();
+  await page.locator("input[type=file]").setInputFiles(file("large.js", "print(new Uint8Array(250e6).length);"));
+  await page.getByRole("button", { name: "Trust the founding providers" }).click();
+
+  await page.getByRole("button", { name: "Raise the limits as needed" }).click();
+  await expect(getPayButton(page)).toBeEnabled();
+  await page.getByRole("button", { name: "Arguments, input and limits" }).click();
+  await expect(page.getByRole("textbox", { name: "Memory" })).toHaveValue("512");
+});
+
 test("a table of inputs can't be paid while it's being read, and the card then starts its preview", async ({
   visit,
 }) => {

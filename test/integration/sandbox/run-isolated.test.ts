@@ -186,6 +186,7 @@ for (const isolation of isolations) {
       const deep = command("(call $deep)", "(func $deep (call $deep) (drop (i32.load (i32.const 0))))");
       const result = await run(wasiPackage(deep, { limits: { fuel: Number.MAX_SAFE_INTEGER } }));
       assertReport(result, ReportCode.HostFailure, /call stack/);
+      assert.ok(result.kind === "report" && result.isStackOverflow);
     });
 
     it("JavaScript recurses as deep as in Node, and its parser stops before the process stack overflows", async () => {

@@ -63,6 +63,24 @@ describe("connect", () => {
     assert.equal(statSync(second.directory).mode & 0o777, 0o700);
   });
 
+  it("raises the limits that a job leaves open, and pays once even if a later call doesn't raise them", async (t) => {
+    const quorate = await open(t, { onWarning: () => {} });
+    const money = await getMoney(quorate);
+    const large = { ...job, files: { "main.js": 'print("x".repeat(5e6))' } };
+    assert.equal((await quorate.estimateJob(large)).limits.outputBytes, 2 ** 24);
+
+    const exact = { ...large, limits: { outputBytes: 2 ** 22 } };
+    assert.match((await quorate.estimateJob(exact)).warnings.join(), /writes more than its limit/);
+    await assert.rejects(quorate.runJob(exact), { code: "PREVIEW_FAILED" });
+
+    const stop = new AbortController();
+    const onEvent = ({ type }: RunEvent): void => void (type === "opened" && stop.abort());
+    await assert.rejects(quorate.runJob(large, { signal: stop.signal, onEvent }));
+    const { bytes, cost, verified } = await quorate.runJob({ ...large, localRun: false });
+    assert.deepEqual([bytes.length, verified, money - (await getMoney(quorate))], [5_000_001, true, cost]);
+    assert.equal((await quorate.client.requester.listJobs()).length, 1);
+  });
+
   it("pays through an ethers JsonRpcSigner, whose provider stands in for a missing endpoint", async (t) => {
     const provider = new JsonRpcProvider(market.chain.rpcUrl, undefined, { batchMaxCount: 1 });
     t.after(() => provider.destroy());

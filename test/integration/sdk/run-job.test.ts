@@ -73,6 +73,7 @@ async function setUp(t: TestContext, behaviors: readonly Behavior[], changes: Pa
   const parameters: RunParameters = { package: smallPackage().package, options: wishes(chain, { setVotes: false }) };
   return {
     client,
+    relays,
     addresses,
     parameters,
     getSpent: async () => atFirst - (await getMoney()),
@@ -114,6 +115,49 @@ describe("runJob", () => {
     await assert.rejects(runJob(client, parameters, { confirm: () => false }), { code: "RUN_DECLINED" });
     await assert.rejects(runJob(client, { ...parameters, maxTotal: PRICE }), { code: "BUDGET_TOO_LOW" });
     assert.equal(await getSpent(), 0n);
+  });
+
+  it("requests nothing if the raised limits cost more than its price allows", async (t) => {
+    const { client, relays, addresses, parameters } = await setUp(t, [RIGHT, RIGHT, RIGHT]);
+    const large = smallPackage('print("x".repeat(1e6))').package;
+    const now = Math.floor(Date.now() / 1_000);
+    const times = { createdAt: now, expiry: now + 600, signature: "0x" as const };
+    const free = { base: "0", perMegafuel: "0", perMebibyteMemory: "0", perSecond: "0", perMebibytePackage: "0" };
+    const token = { prices: { ...free, perMebibyteOutput: `${PRICE}` }, bond: { least: "0", most: `${PRICE}` } };
+    const terms = {
+      tokens: { [chain.token.toLowerCase()]: token },
+      leastCalloutBps: 0,
+      windows: {
+        leastCommitSeconds: 1,
+        longestCommitSeconds: 86_400,
+        leastRevealSeconds: 1,
+        longestRevealSeconds: 86_400,
+        longestLockSeconds: 604_800,
+      },
+      limits: {
+        fuel: 10 ** 12,
+        memoryBytes: 2 ** 31,
+        outputBytes: 2 ** 26,
+        wallTimeMs: 600_000,
+        packageBytes: 2 ** 28,
+      },
+    };
+    const body = { name: "Lab", agents: [], engines: [large.manifest.engine], endpoints: [], prices: [] };
+    for (const provider of addresses) {
+      const signed = { provider, sender: provider, ...times };
+      relays.profiles.push({ profile: { provider, body, ...times }, presence: signed });
+      relays.terms.push({ ...signed, body: terms });
+    }
+
+    const autoLimits = { outputBytes: large.manifest.limits.outputBytes };
+    await assert.rejects(runJob(client, { ...parameters, package: large, autoLimits }), {
+      code: "TERMS_NOT_TAKEN",
+      message: new RegExp(`price .*${4n * PRICE}`),
+    });
+    assert.deepEqual(await client.requester.listJobs(), []);
+
+    // The same price is enough for a job that keeps its limits.
+    assert.equal((await runJob(client, { ...parameters, autoLimits })).text, RIGHT);
   });
 
   it("catches a colluding majority, refuses to certify its job, and asks others under a fresh key", async (t) => {

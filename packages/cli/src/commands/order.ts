@@ -75,5 +75,8 @@ function withProgramOptions(command: Command): Command {
     .option("--wall-time <duration>", "maximum run time (default: 60s)")
     .option("--memory <size>", "maximum memory (default: 256M, or 512M for Python and Ruby)")
     .option("--output <size>", "maximum size of the result (default and maximum: 64K)")
-    .option("--fuel <units>", "maximum fuel, a count of computing steps (default: what fits in --wall-time)");
+    .option(
+      "--fuel <units>",
+      "maximum fuel, a count of computing steps (default: 100 billion per minute of --wall-time)",
+    );
 }

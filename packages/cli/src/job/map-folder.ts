@@ -9,6 +9,7 @@ import {
   type Hex,
   type MarketDomain,
   type Package,
+  type RunLimits,
   type TaskResult,
 } from "@quorate/core";
 import type { Tasks } from "@quorate/sdk/tasks";
@@ -32,6 +33,8 @@ export type MapState = MarketDomain & {
   /** The token that its jobs are paid in. */
   readonly token?: Address | undefined;
   readonly pricing?: MapPricing | undefined;
+  /** A job's limits, if the preview raised them. */
+  readonly limits?: RunLimits | undefined;
   readonly perJob: number;
   /** Keyed by job number. */
   readonly jobs: ReadonlyMap<number, Hex>;
@@ -58,6 +61,7 @@ const stateSchema = z.strictObject({
   market: addressSetting,
   token: addressSetting.optional(),
   pricing: z.strictObject({ price: z.string().regex(/^\d+$/), isCapped: z.boolean() }).optional(),
+  limits: z.record(z.enum(["fuel", "memoryBytes", "outputBytes", "wallTimeMs"]), z.int().positive()).optional(),
   perJob: z.int().positive(),
   jobs: z.record(z.string().regex(/^\d+$/), z.string().regex(/^0x[0-9a-f]{64}$/) as unknown as z.ZodType<Hex>),
   only: z.array(z.int().min(0)).optional(),
@@ -127,7 +131,7 @@ export function readMap(
   }
   return {
     ...own,
-    ...omitUndefined({ pricing: state.pricing }),
+    ...omitUndefined({ pricing: state.pricing, limits: state.limits }),
     perJob,
     only,
     ...omitUndefined({ id, leftOut, lost }),

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { FatalError, isQuorateError, type Package, RetryableError, type TaskResult } from "@quorate/core";
 import type { MapTask } from "@quorate/sdk";
-import { MAX_LABEL } from "@quorate/sdk/internal";
+import { isSameLimits, MAX_LABEL, withLimits } from "@quorate/sdk/internal";
 import {
   type BatchOutput,
   type BatchParameters,
@@ -115,14 +115,9 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       work: hashWork(pkg, work) + (isRetry ? `/${options.perJob ?? ""}` : ""),
     };
     let state = readMap(folder, own, isRetry);
-    const { terms, flags, pricing } = await getBatchTerms(
-      context,
-      pkg,
-      { ...options, yes: !isAsked },
-      token,
-      state?.pricing,
-    );
-    const jobOptions = terms.options;
+    const getTerms = (sized: Package): ReturnType<typeof getBatchTerms> =>
+      getBatchTerms(context, sized, { ...options, yes: !isAsked }, token, state?.pricing);
+    let { terms, flags, pricing } = await getTerms(pkg);
     if (state === undefined && !isRetry) deleteTaskResults(folder);
     const results: (TaskResult | undefined)[] = isRetry
       ? readTaskResults(folder, work)
@@ -133,8 +128,14 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     if (isRetry) output.step(`keeping ${pluralize(results.length - wanted.length, "result")} of the earlier run`);
     const isNew = state === undefined;
     if (state === undefined) {
-      const takers = await checkTerms(context, pkg, jobOptions, token, true);
-      const { perJob, seconds } = await planJobs(context, pkg, work, wanted, options);
+      let takers = await checkTerms(context, pkg, terms.options, token, true);
+      const { limits, perJob, seconds } = await planJobs(context, pkg, work, wanted, options);
+      const raised = isSameLimits(limits, pkg.manifest.limits) ? undefined : limits;
+      if (raised !== undefined) {
+        ({ terms, flags, pricing } = await getTerms(withLimits(pkg, raised)));
+        takers = await checkTerms(context, withLimits(pkg, raised), terms.options, token, true);
+      }
+
       const jobs = Math.ceil(wanted.length / perJob);
       const funds = await readFunds(context, token);
       const estimate = estimateCost([], { ...terms, jobs });
@@ -148,16 +149,18 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
       if (estimate.secondPanel) output.step(describeTotal(estimate, token));
       requireYes(context, options);
       await confirm(context, "Start?", "Not started. You haven't paid.", options);
-      state = { ...own, id: randomUUID(), pricing, perJob, jobs: new Map(), only: isRetry ? wanted : undefined };
+      const only = isRetry ? wanted : undefined;
+      state = { ...own, id: randomUUID(), pricing, limits: raised, perJob, jobs: new Map(), only };
       if (isRetry) rmSync(join(folder, "failed.csv"), { force: true });
     } else if (state.jobs.size > 0)
       output.step(`continuing with ${pluralize(state.jobs.size, "job")} of an earlier run`);
     // Other options for an existing batch may yet be refused, and mustn't replace those that `--resume` uses.
     const remember = (): void => saveLatest(home, program, typed);
     if (isNew) remember();
+    const sized = withLimits(pkg, state.limits ?? {});
     const parameters: BatchParameters = {
       ...terms,
-      package: pkg,
+      package: sized,
       tasks: wanted.map((number) => work.tasks[number] as MapTask),
       sampleRate,
       public: options.public === true,
@@ -205,7 +208,7 @@ export async function mapProgram(context: Context, program: string, typed: MapOp
     const checks = describeChecks(context, batch);
     const failed = results.flatMap((result, number) => (result?.kind === "failed" ? [number] : []));
     const known = Object.entries(leftOut).map(([index, why]) => [wanted[Number(index)] as number, why] as const);
-    const reasons = await explainFailures(context, pkg, work, results, new Map(known));
+    const reasons = await explainFailures(context, sized, work, results, new Map(known));
     const summary = writeResults(folder, work, results, reasons);
     if (problems.length > 0) {
       const advice = batch.problems.every(({ error }) => isQuorateError(error, "JOB_FAILED"))

@@ -17,10 +17,19 @@ export function withPackageOptions(command: Command): Command {
     .option("--set <name=value...>", "settings of a ready program. See quorate program show NAME")
     .option("--column <name=column...>", "what a ready program's columns are called in your table")
     .option("--env <name=value...>", "environment variables for the program")
-    .option("--wall-time <duration>", "maximum run time (default: 60s, and 10m for job map)")
-    .option("--memory <size>", "maximum memory (default: 256M, or 512M for Python and Ruby)")
-    .option("--output <size>", "maximum output (default: 4M)")
-    .option("--fuel <units>", "maximum fuel, a count of computing steps (default: what fits in --wall-time)")
+    .option(
+      "--wall-time <duration>",
+      "maximum run time (default: 60s, or up to 10m if the preview needs it. 10m for job map)",
+    )
+    .option(
+      "--memory <size>",
+      "maximum memory (default: 256M, 512M for Python and Ruby, or up to 2G if the preview needs it)",
+    )
+    .option("--output <size>", "maximum output (default: 4M, or up to 64M if the preview needs it)")
+    .option(
+      "--fuel <units>",
+      "maximum fuel, a count of computing steps (default: 100 billion per minute of --wall-time)",
+    )
     .addHelpText(
       "after",
       "\nThe result is private, but anyone can see whether the program failed. " +

@@ -3,16 +3,23 @@ import { FatalError, type Package } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import { checkSeed, getFunds, identifyProgram } from "@quorate/sdk";
 import { certificateWording } from "@quorate/sdk/certificate-wording";
-import { MAX_LABEL, requireOriginBlocks } from "@quorate/sdk/internal";
-import { getDefaultWindows, getMaxJobCost, JOB_LIMITS, type JobOptions, type RunSnapshot } from "@quorate/sdk/jobs";
+import { isSameLimits, MAX_LABEL, requireOriginBlocks } from "@quorate/sdk/internal";
+import {
+  type AutoLimits,
+  getDefaultWindows,
+  getMaxJobCost,
+  JOB_LIMITS,
+  type JobOptions,
+  type RunSnapshot,
+} from "@quorate/sdk/jobs";
 import { chooseToken, type Token } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { parseAddress, parseDuration, parseInteger, parsePercent } from "../input/units.ts";
 import { oneLine } from "../output/output.ts";
-import { loadPackage, type ProgramOptions, withDrawnSeed } from "../package/load-package.ts";
+import { type LoadedPackage, loadPackage, type ProgramOptions, withDrawnSeed } from "../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
-import { checkStartup, getStartupWarning, requireResult } from "../package/preview.ts";
+import { checkStartup, getShortResult, getStartupWarning, requireResult } from "../package/preview.ts";
 import { suggestPrice } from "./default-price.ts";
 import {
   checkDrawOptions,
@@ -55,6 +62,7 @@ export type RequestOptions = ProgramOptions &
 /** A validated job that is ready to publish. */
 export type Draft = {
   readonly pkg: Package;
+  readonly autoLimits: AutoLimits;
   readonly jobOptions: JobOptions;
   readonly token: Token;
   readonly label: string;
@@ -63,18 +71,27 @@ export type Draft = {
   readonly snapshot?: RunSnapshot | undefined;
 };
 
+/** Gets the most that opening a job can cost, and may throw. */
+type CostCheck = (bound: bigint, token: Token) => void | Promise<void>;
+
+type Command = { readonly program: string; readonly options: RequestOptions; readonly check: CostCheck };
+
+type Price = Pick<Draft, "token" | "jobOptions">;
+
+/** A package with its final limits, its price, and its result if it ran locally. */
+type PreparedJob = Price & { readonly sized: Package; readonly result: RunResult | undefined };
+
 /**
  * Loads and validates a job.
  *
  * @param program - A path, or the name of a ready program.
- * @param check - Gets the most that opening the job can cost, and may throw.
  * @param confirmLock - Called before a draw is committed on chain, which can't be undone. It may throw.
  */
 export async function draftJob(
   context: Context,
   program: string,
   options: RequestOptions,
-  check: (bound: bigint, token: Token) => void | Promise<void> = () => {},
+  check: CostCheck = () => {},
   confirmLock: () => Promise<void> = async () => {},
 ): Promise<Draft> {
   const { output } = context;
@@ -96,30 +113,12 @@ export async function draftJob(
     output.warn(
       `A certificate of this job won't name its program. ${certificateWording.alterations[identified.reason]}`,
     );
+
   // Correcting a list after it's committed would amount to a second draw.
   const runsHere = options.preview === true || pkg.isRehearsal === true;
-  if (runsHere) output.progress(`running ${program} here first`);
-  const seen = await checkStartup(pkg, context.signal);
-  const failure = runsHere ? undefined : getStartupWarning(pkg, seen);
-  if (failure !== undefined) output.warn(failure);
+  const prepare = runsHere ? priceAndPreview : priceWithoutPreview;
+  const { sized, result, token, jobOptions } = await prepare(context, pkg, { program, options, check });
 
-  const token = await chooseToken(context, options.token);
-  const { wallTimeMs } = pkg.manifest.limits;
-  const jobOptions = await getJobOptions(context, pkg, options, token);
-  await check(getMaxJobCost(jobOptions), token);
-  const { commitWindow = 0 } = jobOptions;
-  if (wallTimeMs > commitWindow * 500)
-    output.warn(
-      "Providers won't take a program that may run for more than half of the commit window. Yours may run for " +
-        `${wallTimeMs / 1_000} s. Choose a shorter --wall-time, or a --commit-window of ` +
-        `${wallTimeMs / 500} s or more.`,
-    );
-  // `job request` has no preview option, because its job is opened later.
-  for (const { provider, price } of await checkTerms(context, pkg, jobOptions, token, options.preview !== undefined))
-    if (price !== undefined && options.preview === undefined)
-      output.step(`${oneLine(provider.profile.body.name)} would ask ${token.format(price)}`);
-  const tried = runsHere ? await requireResult(pkg, context, seen) : undefined;
-  if (tried !== undefined) requireDestination(options, tried.output);
   const locked = pkg.isRehearsal ? await findLockedVersion(context, program, pkg, options) : undefined;
   if (locked !== undefined) {
     output.step(`this list was locked for ${locked}, so that version draws`);
@@ -127,12 +126,65 @@ export async function draftJob(
   }
   if (pkg.isRehearsal) await confirmLock();
   const { manifest, files } = pkg.isRehearsal
-    ? withDrawnSeed(pkg, await commitAndAwaitSeed(context, pkg, options))
-    : pkg;
+    ? withDrawnSeed(sized, await commitAndAwaitSeed(context, pkg, options))
+    : sized;
   await checkSeed(await context.reader(), { manifest, files }, context.address());
-  // `job request` runs no preview, but a short program already finished during the startup check.
-  const localRun = pkg.isRehearsal ? undefined : options.preview === undefined && seen?.kind === "ok" ? seen : tried;
-  return { pkg: { manifest, files }, jobOptions, token, label: getLabel(program, options), localRun, snapshot };
+
+  const localRun = pkg.isRehearsal ? undefined : result;
+  const label = getLabel(program, options);
+  return { pkg: { manifest, files }, autoLimits: pkg.autoLimits, jobOptions, token, label, localRun, snapshot };
+}
+
+/** Checks the terms, runs the program, and prices the job again if that raised its limits. */
+async function priceAndPreview(context: Context, pkg: LoadedPackage, command: Command): Promise<PreparedJob> {
+  const { output, signal } = context;
+  const price = await priceJob(context, pkg, command).catch(async (error: unknown) => {
+    // A program that can't start is the first thing to fix.
+    if (!signal.aborted) await checkStartup(pkg, signal);
+    throw error;
+  });
+
+  output.progress(`running ${command.program} here first`);
+  const { pkg: sized, result } = await requireResult(pkg, context);
+  requireDestination(command.options, result.output);
+  if (isSameLimits(sized.manifest.limits, pkg.manifest.limits)) return { ...price, sized, result };
+
+  if (identifyProgram(pkg).kind !== "ready") output.step("a rules hash only matches this job if it has these limits");
+  return { ...(await priceJob(context, sized, command)), sized, result };
+}
+
+async function priceWithoutPreview(context: Context, pkg: LoadedPackage, command: Command): Promise<PreparedJob> {
+  const seen = await checkStartup(pkg, context.signal);
+  const failure = getStartupWarning(pkg, seen);
+  if (failure !== undefined) context.output.warn(failure);
+
+  const price = await priceJob(context, pkg, command);
+  // `job request` has no preview, but still compares the result of a short program.
+  const result = command.options.preview === undefined ? await getShortResult(pkg, seen, context.signal) : undefined;
+  return { ...price, sized: pkg, result };
+}
+
+/** Chooses a job's options, and checks that the user allows its cost and that providers would take it. */
+async function priceJob(context: Context, pkg: Package, { options, check }: Command): Promise<Price> {
+  const { output } = context;
+  const token = await chooseToken(context, options.token);
+  const jobOptions = await getJobOptions(context, pkg, options, token);
+  await check(getMaxJobCost(jobOptions), token);
+
+  const { wallTimeMs } = pkg.manifest.limits;
+  const { commitWindow = 0 } = jobOptions;
+  if (wallTimeMs > commitWindow * 500)
+    output.warn(
+      "Providers won't take a program that may run for more than half of the commit window. Yours may run for " +
+        `${wallTimeMs / 1_000} s. Choose a shorter --wall-time, or a --commit-window of ` +
+        `${wallTimeMs / 500} s or more.`,
+    );
+
+  // `job request` has no preview option, because its job is opened later.
+  for (const { provider, price } of await checkTerms(context, pkg, jobOptions, token, options.preview !== undefined))
+    if (price !== undefined && options.preview === undefined)
+      output.step(`${oneLine(provider.profile.body.name)} would ask ${token.format(price)}`);
+  return { token, jobOptions };
 }
 
 /** A job's label: `--label`, or else the program's name. */

@@ -19,14 +19,14 @@ import {
   parseCertificateTitle,
   type Requester,
 } from "@quorate/sdk";
-import { EMPTY_RESULT, hasOrigins } from "@quorate/sdk/internal";
+import { EMPTY_RESULT, hasOrigins, isSameLimits } from "@quorate/sdk/internal";
 import type { RunOutput } from "@quorate/sdk/jobs";
 import type { Context } from "../framework/context.ts";
 import { createAsk, reportTables } from "../input/table-prompts.ts";
 import { formatTable, oneLine } from "../output/output.ts";
 import { loadPackage, type ProgramOptions } from "../package/load-package.ts";
 import { getPackageWarnings, getUnsetValueWarnings } from "../package/package-options.ts";
-import { tryProgram } from "../package/preview.ts";
+import { sizeProgram } from "../package/preview.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { isLocal, type Network } from "../state/config.ts";
 import { proposeShows } from "./certificate-prompt.ts";
@@ -55,15 +55,19 @@ export async function previewJob(
     );
   }
   out.progress(`running ${program} here`);
-  const cost = describeCost(context, pkg);
-  const { output: bytes, ...result } = await tryProgram(pkg, context);
+  const defaultCost = describeCost(context, pkg);
+  const sized = await sizeProgram(pkg, context);
+  const { limits } = sized.pkg.manifest;
+  const cost = isSameLimits(limits, pkg.manifest.limits) ? defaultCost : describeCost(context, sized.pkg);
+
+  const { output: bytes, ...result } = sized.result;
   const { output, files } = readProgramResult(bytes);
   const { elapsedMs, fuel, memoryBytes } = result.usage;
   const size = `${output.length} bytes of output${files.size === 0 ? "" : ` and ${describeFiles(files)}`}`;
   if (result.diagnostics !== "") out.step(`not part of the result:\n${result.diagnostics.trimEnd()}`);
   out.step(
     `ok: ${size}, ${Math.round(elapsedMs)} ms, ${fuel.toLocaleString("en")} units of fuel (` +
-      `${Math.ceil((100 * fuel) / pkg.manifest.limits.fuel)}% of its limit), ` +
+      `${Math.ceil((100 * fuel) / limits.fuel)}% of its limit), ` +
       `${Math.ceil(memoryBytes / 2 ** 20)} MiB of memory`,
   );
   if (bytes.length === 0) out.warn(EMPTY_RESULT);
@@ -74,7 +78,7 @@ export async function previewJob(
     out.step(options.out === undefined ? "to look at the files, add --out FOLDER" : `the files are in ${options.out}`);
   const names = files.size === 0 ? {} : { files: [...files.keys()] };
   if (out.json)
-    out.result({ ...result, output: undefined, outputText: new TextDecoder().decode(output), ...names }, []);
+    out.result({ ...result, limits, output: undefined, outputText: new TextDecoder().decode(output), ...names }, []);
   // A program that writes files still prints its stdout to the terminal, as it would locally.
   else if (options.out === undefined || files.size > 0) await print(context, output, async () => pkg);
   return bytes;

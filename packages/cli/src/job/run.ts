@@ -178,11 +178,12 @@ export async function certifyJob(context: Context, job: string, options: Certify
 }
 
 export function toParameters(
-  { pkg, jobOptions, label, localRun, snapshot }: Draft,
+  { pkg, autoLimits, jobOptions, label, localRun, snapshot }: Draft,
   options: RequestOptions,
 ): RunParameters {
   return {
     package: pkg,
+    autoLimits,
     options: jobOptions,
     label,
     public: options.public,

@@ -1,5 +1,6 @@
 import { FailureCause, fuelFor, type RunLimits } from "@quorate/core";
 import { hitLimit, type MeasuredLimits } from "@quorate/sdk";
+import { toDurationFlag, toSizeFlag } from "../input/units.ts";
 
 const MIB = 2 ** 20;
 
@@ -25,6 +26,33 @@ export function adviseOnLimits(limits: RunLimits, { tried, result, needed }: Mea
   const [option, bytes] =
     cause === FailureCause.MemoryExceeded ? ["--memory", tried.memoryBytes] : ["--output", tried.outputBytes];
   return `${option} ${bytes / MIB}M isn't enough either. Change the program, or split its data.`;
+}
+
+/** Lists the limits that were raised automatically, as in `1G of memory and 16M of output`. */
+export function describeRaise(from: RunLimits, to: RunLimits): string {
+  const parts = [
+    to.wallTimeMs > from.wallTimeMs && `${toDurationFlag(to.wallTimeMs / 1_000)} of time`,
+    to.fuel > from.fuel && describeFuel(to.fuel),
+    to.memoryBytes > from.memoryBytes && `${toSizeFlag(to.memoryBytes)} of memory`,
+    to.outputBytes > from.outputBytes && `${toSizeFlag(to.outputBytes)} of output`,
+  ];
+  return new Intl.ListFormat("en-GB").format(parts.filter((part) => part !== false));
+}
+
+/** An amount of fuel in words, as in `100 billion units of fuel`. */
+export function describeFuel(fuel: number): string {
+  return `${fuel.toLocaleString("en", { notation: "compact", compactDisplay: "long" })} units of fuel`;
+}
+
+/** What to do about a program that needs more than the highest step of an automatic limit. */
+export function adviseOnTopStep(name: keyof RunLimits): string {
+  if (name === "outputBytes") return "No job can return more. Write less, or split the work with quorate job map.";
+
+  const [check, flag] = name === "memoryBytes" ? ["Use less", "--memory"] : ["Look for an endless loop", "--wall-time"];
+  return (
+    `That's the most that providers accept by default. ${check}, or split the work with quorate job map. ` +
+    `If your providers accept more, set a higher ${flag}.`
+  );
 }
 
 function formatOptions(limits: RunLimits, needed: RunLimits): string {

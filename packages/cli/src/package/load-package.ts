@@ -2,6 +2,8 @@ import { basename } from "node:path";
 import { FatalError } from "@quorate/core";
 import { settingsOf } from "@quorate/programs";
 import type { FetchedOrigin } from "@quorate/sdk";
+import { getAutoLimits } from "@quorate/sdk/internal";
+import type { AutoLimits } from "@quorate/sdk/jobs";
 import { type AskAboutTable, type LoadedProgram, loadProgram } from "@quorate/sdk/node";
 import { parseTableOptions, type TableOptions } from "../input/table-options.ts";
 import type { OriginOptions } from "../job/origins.ts";
@@ -11,6 +13,9 @@ import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./packa
 import { findProject, getProjectOptions, getStaleBuildWarnings } from "./project.ts";
 
 export { type DrawnSeed, getSeedSettings, type LoadedProgram as ReadyPackage, withDrawnSeed } from "@quorate/sdk/node";
+
+/** A program, and which of its limits the user left open. */
+export type LoadedPackage = LoadedProgram & { readonly autoLimits: AutoLimits };
 
 /** Package options, including those for ready programs. */
 export type ProgramOptions = PackageOptions &
@@ -57,7 +62,7 @@ export async function loadPackage(
   home: string,
   mayRehearse: boolean = false,
   ask?: AskAboutTable,
-): Promise<LoadedProgram> {
+): Promise<LoadedPackage> {
   const project = findProject(program);
   if (project !== undefined) {
     const found = getProjectOptions(program, project, options);
@@ -82,15 +87,20 @@ async function loadFile(
   home: string,
   mayRehearse: boolean,
   ask: AskAboutTable | undefined,
-): Promise<LoadedProgram> {
+): Promise<LoadedPackage> {
   const { set, column, origins, files } = options;
   const unclear = set?.find((text) => text.indexOf("=") < 1);
   if (unclear !== undefined) {
     throw new FatalError("USAGE_PROGRAM", `--set "${unclear}" isn't a setting. Write NAME=VALUE.`);
   }
   const table = { ...parseTableOptions(options), columns: column && settingsOf(column) };
-  return await loadProgram(
-    { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table },
-    { rehearse: mayRehearse, ask, origins, findProgram: (name) => findAnyProgram(home, name), spelling: FLAG_SPELLING },
-  );
+  const source = { program, ...parsePackageOptions(options), files, settings: set && settingsOf(set), table };
+  const pkg = await loadProgram(source, {
+    rehearse: mayRehearse,
+    ask,
+    origins,
+    findProgram: (name) => findAnyProgram(home, name),
+    spelling: FLAG_SPELLING,
+  });
+  return { ...pkg, autoLimits: getAutoLimits(source.limits, pkg.manifest.limits) };
 }

@@ -12,7 +12,7 @@ export type PackageOptions = {
   readonly stdin?: string;
   readonly arg?: readonly string[];
   readonly env?: readonly string[];
-  /** Defaults to what fits in the wall time. */
+  /** Defaults to the fuel for the wall time. */
   readonly fuel?: string;
   /** The default depends on the program's language. */
   readonly memory?: string;

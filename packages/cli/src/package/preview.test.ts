@@ -2,28 +2,40 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
-import { FatalError, type Package, ReportCode } from "@quorate/core";
-import { newestEngine } from "@quorate/sandbox";
+import { type TestContext, test } from "node:test";
+import { FailureCause, FatalError, type Package, ReportCode } from "@quorate/core";
+import { newestEngine, type RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
-import { loadPackage } from "./load-package.ts";
+import { type LoadedPackage, loadPackage } from "./load-package.ts";
 import {
   checkStartup,
+  getShortResult,
   getStartupWarning,
   preview,
   previewIsolated,
   requireResult,
   runOnProvidersEngine,
+  sizeProgram,
   tryProgram,
 } from "./preview.ts";
 
-const context = { signal: new AbortController().signal, output: { progress() {} } };
+const context = { signal: new AbortController().signal, output: { progress() {}, step() {}, warn() {} } };
 const engine = newestEngine("quickjs");
 const limits = { fuel: 1_000_000_000, memoryBytes: 2 ** 26, outputBytes: 2 ** 20, wallTimeMs: 10_000 };
 const pkg: Package = {
   manifest: { version: 1, engine, program: "sum.js", args: [], env: {}, limits },
   files: new Map([["sum.js", new TextEncoder().encode("export default 40 + 2;")]]),
 };
+
+const NO_USAGE = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
+const MIB = 2 ** 20;
+
+async function loadSource(t: TestContext, file: string, source: string, options = {}): Promise<LoadedPackage> {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, file), source);
+  return await loadPackage(join(folder, file), options, folder);
+}
 
 test("requesters can preview their program on a machine where no provider could run", async () => {
   const signal = new AbortController().signal;
@@ -67,8 +79,8 @@ test("downloads the providers' Node only if it's missing, and never falls back t
 });
 
 test("refuses to pay for a program that fails, never ends or has no output", async () => {
-  const program = (text: string): Package => ({
-    ...pkg,
+  const program = (text: string): LoadedPackage => ({
+    autoLimits: {},
     manifest: { ...pkg.manifest, limits: { ...limits, fuel: 20_000_000 } },
     files: new Map([["sum.js", new TextEncoder().encode(text)]]),
   });
@@ -116,10 +128,7 @@ for (const [name, file, source, options, option] of [
   ],
 ] as const) {
   test(`an error about too little ${name} suggests options that work`, async (t) => {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-limits-"));
-    t.after(() => rmSync(folder, { recursive: true }));
-    writeFileSync(join(folder, file), source);
-    const run = async (typed: object) => tryProgram(await loadPackage(join(folder, file), typed, folder), context);
+    const run = async (typed: object) => (await sizeProgram(await loadSource(t, file, source, typed), context)).result;
     const { message } = await run(options).then(
       () => assert.fail("it finished"),
       (error) => error,
@@ -133,14 +142,84 @@ for (const [name, file, source, options, option] of [
   });
 }
 
-test("a program that this machine can't finish isn't called broken", async () => {
-  const usage = { fuel: 0, memoryBytes: 0, outputBytes: 0, elapsedMs: 0 };
-  const seen = { kind: "report", code: ReportCode.HostFailure, detail: "Out of memory.", usage } as const;
+const PYTHON_RANDOM = "import random\nprint(random.random())\n";
 
-  await assert.rejects(requireResult(pkg, context, seen), {
-    code: "JOB_FAILED",
-    message: /Out of memory\. Nothing was requested or paid\. If it only needs a bigger machine, add --no-preview/,
+for (const [name, file, source, raised] of [
+  ["keeps the default limits", "a.py", PYTHON_RANDOM, {}],
+  ["gets more output", "a.py", `${PYTHON_RANDOM}print("123456789\\n" * 500_000)`, { outputBytes: 16 * MIB }],
+  ["gets more memory", "a.py", `${PYTHON_RANDOM}print(len(bytes(600 * 2**20)))`, { memoryBytes: 1_024 * MIB }],
+  ["gets more memory", "a.js", "print(Math.random(), new Uint8Array(300e6).length)", { memoryBytes: 512 * MIB }],
+  [
+    "gets the memory that it would do without",
+    "a.js",
+    "let a; try { a = new Uint8Array(300e6) } catch {} print(a?.length)",
+    { memoryBytes: 512 * MIB },
+  ],
+  [
+    "gets the memory that it would do without",
+    "a.py",
+    "try: print(len(bytes(600 * 2**20)))\nexcept MemoryError: print(0)",
+    { memoryBytes: 1_024 * MIB },
+  ],
+] as const) {
+  test(`${file} ${name}, and has the providers' result`, async (t) => {
+    const loaded = await loadSource(t, file, source);
+    const { pkg: sized, result } = await sizeProgram(loaded, context);
+
+    // The time follows this machine's speed.
+    const { wallTimeMs } = sized.manifest.limits;
+    assert.deepEqual(sized.manifest, {
+      ...loaded.manifest,
+      limits: { ...loaded.manifest.limits, ...raised, wallTimeMs },
+    });
+
+    const { output, usage } = await tryProgram(sized, context);
+    assert.ok(Buffer.from(result.output).equals(output));
+    assert.equal(result.usage.fuel, usage.fuel);
   });
+}
+
+test("a program that finishes in the startup check has the providers' random numbers", async (t) => {
+  const loaded = await loadSource(t, "a.py", PYTHON_RANDOM);
+  const short = await getShortResult(loaded, await checkStartup(loaded, context.signal), context.signal);
+  assert.deepEqual(short?.output, (await tryProgram(loaded, context)).output);
+});
+
+test("a program beyond the top step is told what providers accept", async (t) => {
+  const loaded = await loadSource(t, "a.js", "for (;;);");
+  const run = async ({ manifest }: Package): Promise<RunResult> => {
+    const usage = { ...NO_USAGE, fuel: manifest.limits.fuel };
+    return { kind: "failed", cause: FailureCause.FuelExhausted, exitCode: 0, usage, diagnostics: "" };
+  };
+
+  await assert.rejects(requireResult(loaded, context, run), {
+    code: "JOB_FAILED",
+    message: /1 trillion units of fuel that --wall-time 10m allows.*most that providers accept.*endless loop/,
+  });
+});
+
+test("a program that this machine can't finish isn't called broken, unless it overflows the stack", async (t) => {
+  const loaded = await loadSource(t, "a.js", "print(1)");
+  const report = { kind: "report", code: ReportCode.HostFailure, detail: "Out of memory.", usage: NO_USAGE } as const;
+  const failure = {
+    kind: "failed",
+    cause: FailureCause.MemoryExceeded,
+    exitCode: 0,
+    usage: NO_USAGE,
+    diagnostics: "",
+  } as const;
+  const run = async ({ manifest }: Package) => (manifest.limits.memoryBytes < 1_024 * MIB ? failure : report);
+
+  await assert.rejects(requireResult(loaded, context, run), {
+    code: "JOB_FAILED",
+    message: /Out of memory\. Nothing was requested or paid\. If it only .* add --no-preview.* from 1G of memory/,
+  });
+  await assert.rejects(
+    requireResult(loaded, context, async () => ({ ...report, isStackOverflow: true })),
+    {
+      message: /Fix it first\.$/,
+    },
+  );
 });
 
 test("a failure in the startup check is pointed out, and a long run isn't", async () => {

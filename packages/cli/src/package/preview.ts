@@ -12,15 +12,17 @@ import {
   shellWord,
 } from "@quorate/core";
 import { isFolder, toPackageName } from "@quorate/core/node";
-import type { RunResult } from "@quorate/sandbox";
+import { dependsOnFuelLimit, type RunResult } from "@quorate/sandbox";
 import { runIsolated } from "@quorate/sandbox/node";
 import { hitLimit, measureLimits } from "@quorate/sdk";
-import { requireOutput } from "@quorate/sdk/internal";
+import { type FittedRun, findExceededLimit, fitLimits, isSameLimits, requireOutput } from "@quorate/sdk/internal";
 import { nameInPackage } from "@quorate/sdk/internal/node";
+import type { AutoLimits } from "@quorate/sdk/jobs";
 import { previewOwn as preview, previewIsolated } from "@quorate/sdk/node";
+import { toDurationFlag, toSizeFlag } from "../input/units.ts";
 import type { Output } from "../output/output.ts";
 import { providePinnedNode } from "../parts.ts";
-import { adviseOnLimits } from "./limit-advice.ts";
+import { adviseOnLimits, adviseOnTopStep, describeFuel, describeRaise } from "./limit-advice.ts";
 
 export { preview, previewIsolated };
 
@@ -69,10 +71,10 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
   [FailureCause.NonZeroExit]: (exitCode) => `it ended with exit code ${exitCode}`,
   [FailureCause.Trap]: () => "it crashed",
   [FailureCause.FuelExhausted]: (_, { fuel, wallTimeMs }) =>
-    "it does more work than " +
-    `${fuel === fuelFor(wallTimeMs) ? `the ${wallTimeMs / 1_000} s of --wall-time allow` : "--fuel allows"}`,
-  [FailureCause.MemoryExceeded]: () => "it needs more memory than --memory allows",
-  [FailureCause.OutputExceeded]: () => "it writes more than --output allows",
+    `it needs more than the ${describeFuel(fuel)} that ` +
+    `${fuel === fuelFor(wallTimeMs) ? `--wall-time ${toDurationFlag(wallTimeMs / 1_000)}` : "--fuel"} allows`,
+  [FailureCause.MemoryExceeded]: (_, { memoryBytes }) => `it needs more than --memory ${toSizeFlag(memoryBytes)}`,
+  [FailureCause.OutputExceeded]: (_, { outputBytes }) => `it writes more than --output ${toSizeFlag(outputBytes)}`,
   [FailureCause.ProgramInvalid]: () => "it isn't a program that can run here",
 };
 
@@ -82,38 +84,119 @@ const CAUSES: Readonly<Record<FailureCause, (exitCode: number, limits: RunLimits
  * @throws FatalError `JOB_FAILED` if they would agree on a failure, or couldn't run it
  */
 export async function tryProgram(pkg: Package, context: PreviewContext): Promise<GoodResult> {
-  return await requireGood(pkg, await preview(pkg, context.signal), context);
+  return await requireGood({ pkg, result: await preview(pkg, context.signal) }, {}, context);
 }
 
-export type PreviewContext = { readonly signal: AbortSignal; readonly output: Pick<Output, "progress"> };
+export type PreviewContext = {
+  readonly signal: AbortSignal;
+  readonly output: Pick<Output, "progress" | "step" | "warn">;
+};
 
 type GoodResult = Extract<RunResult, { kind: "ok" }>;
 
-/** @param ifTooHeavy - Advice for a program that this machine can't finish, although a provider might. */
-async function requireGood(
-  pkg: Package,
-  result: RunResult,
+/** A package with its final limits, and its result. */
+type GoodRun = { readonly pkg: Package; readonly result: GoodResult };
+
+/** A package whose `autoLimits` may be raised. */
+type UnsizedPackage = Package & { readonly autoLimits: AutoLimits };
+
+/**
+ * Like {@link tryProgram}, and raises the limits that the user left open as far as the program needs.
+ *
+ * @throws FatalError `JOB_FAILED`
+ */
+export async function sizeProgram(unsized: UnsizedPackage, context: PreviewContext): Promise<GoodRun> {
+  const fitted = await runWithAutoLimits(unsized, context, preview);
+  const result = await requireGood(fitted, unsized.autoLimits, context);
+
+  reportLimits(unsized, fitted, context);
+  return { pkg: fitted.pkg, result };
+}
+
+/**
+ * Like {@link sizeProgram} for a job, so it also rejects a result that isn't worth paying for.
+ *
+ * @throws FatalError `PROGRAM_UNUSABLE`, `JOB_FAILED`, `RESULT_EMPTY`
+ */
+export async function requireResult(
+  unsized: UnsizedPackage,
+  context: PreviewContext,
+  run: typeof preview = preview,
+): Promise<GoodRun> {
+  const fitted = await runWithAutoLimits(unsized, context, run);
+  requireProgram(fitted.pkg, fitted.result);
+
+  const raised = describeRaise(unsized.manifest.limits, fitted.pkg.manifest.limits);
+  const ifTooHeavy =
+    "If it only needs a bigger machine, add --no-preview, and set --memory, --wall-time and --output yourself" +
+    `${raised === "" ? "" : `, starting from ${raised}`}. Then you pay even if it fails at the providers, ` +
+    "and only their quorum vouches for the result";
+  const result = await requireGood(fitted, unsized.autoLimits, context, ifTooHeavy);
+  requireOutput(result, "add --no-preview");
+
+  reportLimits(unsized, fitted, context);
+  return { pkg: fitted.pkg, result };
+}
+
+function runWithAutoLimits(
+  { manifest, files, autoLimits }: UnsizedPackage,
+  { signal, output }: PreviewContext,
+  run: typeof preview,
+): Promise<FittedRun> {
+  return fitLimits({ manifest, files }, autoLimits, {
+    run: (pkg) => run(pkg, signal),
+    onRaise: (limits) =>
+      output.progress(
+        `it hit a limit, so running it with ${describeRaise(manifest.limits, limits)} (Ctrl-C stops this)`,
+      ),
+  });
+}
+
+/** Says which limits were raised, and whether the program still ran into one. */
+export function reportLimits(from: Package, { pkg, result }: FittedRun, { output }: PreviewContext): void {
+  const { limits } = pkg.manifest;
+  if (!isSameLimits(from.manifest.limits, limits))
+    output.step(`it needs more than the default limits, so it gets ${describeRaise(from.manifest.limits, limits)}`);
+
+  if (result.kind === "ok" && result.wasRefusedMemory)
+    output.warn(`The program ran into --memory ${toSizeFlag(limits.memoryBytes)} and went on. Check its result.`);
+}
+
+/**
+ * Turns a run without a result into an error that says what to do.
+ *
+ * @param ifTooHeavy - Advice for a program that this machine can't finish, although a provider might.
+ */
+export async function requireGood(
+  { pkg, result }: FittedRun,
+  autoLimits: AutoLimits,
   context: PreviewContext,
   ifTooHeavy = "Try a machine with more memory, or a smaller input",
 ): Promise<GoodResult> {
   if (result.kind === "ok") return result;
-  const { limits, tasks } = pkg.manifest;
-  const [why, said] =
-    result.kind === "failed"
-      ? [CAUSES[result.cause](result.exitCode, limits), result.diagnostics.trimEnd()]
-      : result.code === ReportCode.WallTime
-        ? [`it takes longer than the ${limits.wallTimeMs / 1_000} s of --wall-time here`, ""]
-        : [`this computer can't finish it. ${result.detail.replace(/\.$/, "")}`, ""];
-  const refusal = `The program doesn't give a result: ${why}. Nothing was requested or paid.`;
-  if (hitLimit(result) && tasks === undefined) {
-    throw new FatalError("JOB_FAILED", `${refusal} ${await findNeededLimits(pkg, context)}`);
-  }
-  // Providers have the same stack.
-  const isTooHeavy = result.kind === "report" && !hitLimit(result) && !result.detail.includes("call stack");
-  if (isTooHeavy) throw new FatalError("JOB_FAILED", `${refusal} ${ifTooHeavy}.`);
 
-  const todo = hitLimit(result) ? "Raise the limit, or change the program" : "Fix it first";
-  throw new FatalError("JOB_FAILED", `${refusal} ${todo}.${withAdvice(said)}`);
+  const { limits, tasks } = pkg.manifest;
+  const refusal = `The program doesn't give a result: ${describeFailure(result, limits)}. Nothing was requested or paid.`;
+  const refuse = (advice: string): FatalError => new FatalError("JOB_FAILED", `${refusal} ${advice}`);
+
+  if (hitLimit(result)) {
+    const exceeded = findExceededLimit(result) ?? "wallTimeMs";
+    if (exceeded in autoLimits) throw refuse(adviseOnTopStep(exceeded));
+    throw refuse(
+      tasks === undefined ? await findNeededLimits(pkg, context) : "Raise the limit, or change the program.",
+    );
+  }
+  if (result.kind === "failed") throw refuse(`Fix it first.${withAdvice(result.diagnostics.trimEnd())}`);
+
+  // Providers have the same stack.
+  throw refuse(result.isStackOverflow ? "Fix it first." : `${ifTooHeavy}.`);
+}
+
+function describeFailure(result: Exclude<RunResult, GoodResult>, limits: RunLimits): string {
+  if (result.kind === "failed") return CAUSES[result.cause](result.exitCode, limits);
+  if (result.code === ReportCode.WallTime)
+    return `it takes longer than the ${limits.wallTimeMs / 1_000} s of --wall-time here`;
+  return `this computer can't finish it. ${result.detail.replace(/\.$/, "")}`;
 }
 
 /** Reruns a program that hit a limit with higher limits, and returns a sentence with options that work. */
@@ -184,23 +267,6 @@ function explainMissingModule(said: string): string {
 }
 
 /**
- * Runs a program locally before it costs anything, and rejects a result that isn't worth paying for.
- *
- * @param seen - The startup check's result, if the program already finished there.
- * @throws FatalError `PROGRAM_UNUSABLE`, `JOB_FAILED`, `RESULT_EMPTY`
- */
-export async function requireResult(pkg: Package, context: PreviewContext, seen?: RunResult): Promise<GoodResult> {
-  const result = seen ?? (await preview(pkg, context.signal));
-  requireProgram(pkg, result);
-  const ifTooHeavy =
-    "If it only needs a bigger machine, add --no-preview. Then you pay even if it fails at the providers, " +
-    "and only their quorum vouches for the result";
-  const good = await requireGood(pkg, result, context, ifTooHeavy);
-  requireOutput(good, "add --no-preview");
-  return good;
-}
-
-/**
  * Rejects a program that can't start. Every provider would report that, and be paid for it.
  *
  * @returns The result, if the program finished during the check.
@@ -213,6 +279,18 @@ export async function checkStartup(pkg: Package, signal: AbortSignal): Promise<R
   requireProgram(pkg, result);
   const isCut = result.kind === "failed" && result.cause === FailureCause.FuelExhausted;
   return isCut && limits.fuel < manifest.limits.fuel ? undefined : result;
+}
+
+/** The providers' result of a program that finished in the startup check, which has less fuel than its job. */
+export async function getShortResult(
+  pkg: Package,
+  seen: RunResult | undefined,
+  signal: AbortSignal,
+): Promise<GoodResult | undefined> {
+  if (seen?.kind !== "ok") return undefined;
+
+  const result = dependsOnFuelLimit(pkg.manifest.engine) ? await preview(pkg, signal) : seen;
+  return result.kind === "ok" ? result : undefined;
 }
 
 /** Describes a failure in the startup check, for a job that goes ahead without a preview. */

@@ -42,7 +42,13 @@ export type EngineUsage = { readonly fuel: number; readonly memoryBytes: number;
 
 /** How a run ended, with names instead of numeric codes. */
 export type EngineResult =
-  | { readonly kind: "ok"; readonly output: Uint8Array; readonly usage: EngineUsage; readonly diagnostics: string }
+  | {
+      readonly kind: "ok";
+      readonly output: Uint8Array;
+      readonly usage: EngineUsage;
+      readonly diagnostics: string;
+      readonly wasRefusedMemory?: true;
+    }
   | {
       readonly kind: "failed";
       readonly cause: keyof typeof FailureCause;
@@ -54,6 +60,7 @@ export type EngineResult =
       readonly kind: "report";
       readonly code: keyof typeof ReportCode;
       readonly detail: string;
+      readonly isStackOverflow?: true;
       readonly usage: EngineUsage;
     };
 
@@ -66,12 +73,15 @@ export const DIAGNOSTICS_BYTES = 8_192;
 /** The WebAssembly page size. */
 export const PAGE_BYTES = 65_536;
 
+const STACK_OVERFLOW =
+  "The program calls itself, or nests its data, deeper than this host's call stack reaches. Use a loop, or smaller steps.";
+
 /** The result for an unexpected error, which is specific to this host. */
 export function hostFailure(error: unknown, usage: EngineUsage): EngineResult {
   const why = error instanceof Error ? `${error.name}: ${error.message.slice(0, DIAGNOSTICS_BYTES)}` : "unknown";
+  const report = { kind: "report", code: "HostFailure", usage } as const;
+
   // The message in V8 and Safari, then in Firefox.
-  const detail = /call stack|too much recursion/.test(why)
-    ? "The program calls itself, or nests its data, deeper than this host's call stack reaches. Use a loop, or smaller steps."
-    : `The host could not go on with the run: ${why}.`;
-  return { kind: "report", code: "HostFailure", detail, usage };
+  if (/call stack|too much recursion/.test(why)) return { ...report, detail: STACK_OVERFLOW, isStackOverflow: true };
+  return { ...report, detail: `The host could not go on with the run: ${why}.` };
 }

@@ -67,6 +67,11 @@ export function isLikeNode(engine: Engine): boolean {
   return engine.name === "quickjs" && hasIntl(engine) && engine.version !== "0.32.0+5";
 }
 
+/** Whether a program that has enough fuel can get another result with more, because the limit seeds its randomness. */
+export function dependsOnFuelLimit(engine: Engine): boolean {
+  return !isLikeNode(engine);
+}
+
 /** Versions in which `/data` always means the package's root, which hides a file or folder named `data`. */
 const HIDES_DATA: readonly string[] = [...BARE_VERSIONS, "1.2.0", "0.32.0+4", "0.32.0+5", "0.32.0+6"];
 

@@ -165,7 +165,8 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
     case "ok": {
       if (body.length > outputLimit || body.length !== usage.outputBytes) throw new Error("the output is too long");
       const output = new Uint8Array(body);
-      return { kind: "ok", output, usage, diagnostics: text(fields.diagnostics) };
+      const result = { kind: "ok", output, usage, diagnostics: text(fields.diagnostics) } as const;
+      return fields.wasRefusedMemory === true ? { ...result, wasRefusedMemory: true } : result;
     }
     case "failed": {
       const cause = member(fields.cause, FAILURE_CAUSES);
@@ -176,7 +177,8 @@ export function decodeResult(bytes: Uint8Array, outputLimit: number): EngineResu
     }
     case "report": {
       const code = member(fields.code, REPORT_CODES);
-      return { kind: "report", code, detail: text(fields.detail), usage };
+      const result = { kind: "report", code, detail: text(fields.detail), usage } as const;
+      return fields.isStackOverflow === true ? { ...result, isStackOverflow: true } : result;
     }
     default:
       throw new Error("the kind is unknown");

@@ -16,6 +16,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
   const entries: Entry[] = [];
   const said: string[] = [];
   let usage: EngineUsage = NO_USAGE;
+  let wasRefusedMemory = false;
   for (const [index, { args, stdin = rest.stdin }] of tasks.entries()) {
     const own = { ...rest, args: [...rest.args, ...args], ...(stdin === undefined ? {} : { stdin }), limits };
     const result = await run({ ...input, manifest: own });
@@ -33,6 +34,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
       const content = new TextEncoder().encode(JSON.stringify({ cause, exitCode }));
       entries.push({ name: `${index + 1}.failed`, content });
     }
+    wasRefusedMemory ||= result.kind === "ok" && result.wasRefusedMemory === true;
     if (result.diagnostics !== "") said.push(`task ${index + 1}: ${result.diagnostics.trimEnd()}`);
   }
   const output = createArchive(entries);
@@ -41,6 +43,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
     output,
     usage: { ...usage, outputBytes: output.length },
     diagnostics: said.join("\n").slice(0, DIAGNOSTICS_BYTES),
+    ...(wasRefusedMemory && { wasRefusedMemory }),
   };
 }
 

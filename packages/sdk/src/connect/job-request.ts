@@ -11,7 +11,7 @@ import type { Amount } from "./amounts.ts";
 /** A program, its inputs, and what you're willing to pay. */
 export type JobRequest = ProgramSource &
   Omit<JobOptions, "token" | "priceCeiling" | "bond" | "carrierFee"> &
-  Omit<RunParameters, "package" | "options" | "maxTotal" | "localRun" | "snapshot"> & {
+  Omit<RunParameters, "package" | "options" | "maxTotal" | "localRun" | "autoLimits" | "snapshot"> & {
     /** Data files to fetch from a chain or an earlier job. Anyone who checks the certificate fetches them again. */
     readonly origins?: readonly OriginRecipe[] | undefined;
     /** More RPC endpoints for `origins`, asked first: archive endpoints, or those of another chain. */
@@ -27,7 +27,8 @@ export type JobRequest = ProgramSource &
     /** @deprecated Use `settlementFee`. */
     readonly carrierFee?: Amount | undefined;
     /**
-     * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. Default true.
+     * Whether the program runs here first, so that a failure costs nothing and a wrong result is caught. That run also
+     * raises the `limits` that you leave out, as far as the program needs. Default true.
      */
     readonly localRun?: boolean | undefined;
     /**

@@ -1,5 +1,5 @@
 import { isLocalChain } from "@quorate/chain";
-import { FatalError, type Hex, type Package, programHashOf } from "@quorate/core";
+import { FatalError, type Hex, isQuorateError, type Package, programHashOf, type RunLimits } from "@quorate/core";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { describeReport } from "@quorate/tables";
 import { drawSeed } from "../draws/draw-seed.ts";
@@ -11,7 +11,8 @@ import type { BatchOptions } from "../jobs/batch/types.ts";
 import { cancelJob } from "../jobs/cancel-job.ts";
 import type { JobClient } from "../jobs/client.ts";
 import { estimateJob, type JobEstimate } from "../jobs/estimate.ts";
-import { requireSuccess, runLocally } from "../jobs/local-run.ts";
+import { type AutoLimits, getAutoLimits } from "../jobs/limits.ts";
+import { previewWithLimits } from "../jobs/local-run.ts";
 import { BATCH_PARAMETERS, RUN_PARAMETERS } from "../jobs/option-names.ts";
 import { runJob } from "../jobs/run-job.ts";
 import { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "../jobs/run-series.ts";
@@ -53,11 +54,14 @@ import { requireTrust } from "./trust.ts";
 
 /** The calls of a connection that take a program and its files. */
 export type JobCalls = {
-  /** Estimates what `runJob` would cost, from the terms that trusted providers publish. It uploads and pays nothing. */
+  /**
+   * Estimates what `runJob` would cost, from the terms that trusted providers publish. It uploads and pays nothing.
+   * Like `runJob`, it runs the program here to find the `limits` that you leave out.
+   */
   estimateJob(
     request: EstimateRequest,
     options?: Pick<RunOptions, "signal">,
-  ): Promise<JobEstimate & WithWarnings & WithTables>;
+  ): Promise<JobEstimate & WithWarnings & WithTables & { readonly limits: RunLimits }>;
   /**
    * Runs a program with several providers, and returns its checked result. After a crash or an abort, the same call
    * continues, and pays for no job twice.
@@ -98,14 +102,16 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       checkOptions("estimateJob", jobSchema, request);
       const terms = parseTerms(context, request);
       const price = request.maxPrice === undefined ? {} : parsePrice(context, request);
-      const { pkg, warnings, tables } = await load(context, client, request, { signal: options?.signal });
+      const loaded = await load(context, client, request, { signal: options?.signal });
+      const { pkg, warnings } = await sizeForEstimate(context, client, loaded, request, options?.signal);
       const parameters = {
         ...pickOptions(request, RUN_PARAMETERS),
         ...terms,
         options: { ...terms.options, ...price },
         package: pkg,
       };
-      return { ...(await estimateJob(client, parameters, options)), warnings, tables };
+      const estimate = await estimateJob(client, parameters, options);
+      return { ...estimate, limits: pkg.manifest.limits, warnings, tables: loaded.tables };
     },
     async runJob(request, options = {}) {
       checkOptions("runJob", jobSchema, request, { second: runOptionsSchema });
@@ -113,8 +119,10 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       const parameters = { ...pickOptions(request, RUN_PARAMETERS), ...parsePricedTerms(context, request) };
       if (request.draw !== undefined) requireOriginBlocks(request.origins ?? [], "A draw");
       const { pkg, warnings, tables, snapshot } = await load(context, client, request, { signal: options.signal });
-      const seeded = await withSeed(context, client, pkg, request, options);
-      const running = runJob(client, { ...parameters, package: seeded, snapshot }, { ...defaults, ...options });
+      const autoLimits = getAutoLimits(request.limits, pkg.manifest.limits);
+      const seeded = await withSeed(context, client, pkg, { ...request, autoLimits }, options);
+      const job = { ...parameters, package: seeded, autoLimits, snapshot };
+      const running = runJob(client, job, { ...defaults, ...options });
       return { ...(await running), warnings, tables };
     },
     async runBatch(request, options = {}) {
@@ -163,7 +171,8 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
         const loaded = await load(context, client, job, { rehearse: false, signal: options.signal });
         tables.push(...loaded.tables.map((table) => ({ ...table, period })));
         const { manifest, files } = loaded.pkg;
-        return { ...pickOptions(job, RUN_PARAMETERS), ...terms, package: { manifest, files } };
+        const autoLimits = getAutoLimits(job.limits, manifest.limits);
+        return { ...pickOptions(job, RUN_PARAMETERS), ...terms, package: { manifest, files }, autoLimits };
       };
       const series = await runSeries(client, { ...request, budget, getJob }, { ...defaults, ...options });
       return { ...series, tables };
@@ -239,12 +248,33 @@ async function load(
   return { pkg, tables, warnings: [...originWarnings, ...warnings], snapshot: fetched?.snapshot };
 }
 
+/** Gives a package the limits that `runJob` would. A program that fails keeps its own, with a warning. */
+async function sizeForEstimate(
+  { warn }: ConnectionContext,
+  client: JobClient,
+  { pkg, warnings }: { readonly pkg: Package } & WithWarnings,
+  { limits, localRun }: EstimateRequest,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly pkg: Package } & WithWarnings> {
+  const autoLimits = getAutoLimits(limits, pkg.manifest.limits);
+  if (localRun === false || Object.keys(autoLimits).length === 0) return { pkg, warnings };
+
+  try {
+    const fitted = await previewWithLimits(client, pkg, autoLimits, signal);
+    return { pkg: fitted.pkg, warnings };
+  } catch (error) {
+    if (!isQuorateError(error, "PREVIEW_FAILED")) throw error;
+    warn(error.message);
+    return { pkg, warnings: [...warnings, error.message] };
+  }
+}
+
 /** Replaces a placeholder seed with a real one. Other packages are returned unchanged. */
 async function withSeed(
   { network, client: market }: ConnectionContext,
   client: JobClient,
   pkg: LoadedProgram,
-  { program, draw, label }: JobRequest,
+  { program, draw, label, localRun, autoLimits }: JobRequest & { readonly autoLimits: AutoLimits },
   { signal }: RunOptions,
 ): Promise<Package> {
   const { manifest, files, isRehearsal = false } = pkg;
@@ -260,7 +290,8 @@ async function withSeed(
   }
   if (draw === undefined) return { manifest, files };
   // A list that the program refuses mustn't use up the name.
-  requireSuccess(await runLocally(client, { manifest, files }, signal));
+  // Without a local run, the job keeps its default limits.
+  await previewWithLimits(client, { manifest, files }, localRun === false ? {} : autoLimits, signal);
   const isLocal = isLocalChain(network.chainId);
   const { agreement = isLocal ? 1 : 2, beaconRelays = isLocal ? network.relays : undefined, confirmations } = network;
   const { seed, source } = await drawSeed(

@@ -49,7 +49,7 @@ export { type JobEnding, listEndings } from "./endings.ts";
 export { DEFAULT_SAMPLE_RATE } from "./engine/sample.ts";
 export { type EstimateParameters, estimateJob, estimateWithProviders, type JobEstimate } from "./estimate.ts";
 export { type CheckedResult, type GetJobResultOptions, getJobResult, waitForSettlement } from "./get-job-result.ts";
-export { type LimitOptions, resolveLimits } from "./limits.ts";
+export { type AutoLimits, type LimitOptions, resolveLimits } from "./limits.ts";
 export { openRequestedJob } from "./open-requested-job.ts";
 export { type PackageScriptParameters, packageScript } from "./package-script.ts";
 export { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";

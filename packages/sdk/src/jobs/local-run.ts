@@ -15,8 +15,11 @@ import { type Hex, hexToBytes } from "viem";
 import { describeFailure } from "../internal/describe-failure.ts";
 import { previewPackage } from "../requester/preview-package.ts";
 import type { JobRecord } from "../requester/record.ts";
+import { hashLocalResult } from "../requester/result-hash.ts";
 import { updateRecord } from "../requester/update-record.ts";
 import { getContext, type JobClient } from "./client.ts";
+import { type FittedRun, fitLimits, isSameLimits } from "./fit-limits.ts";
+import type { AutoLimits } from "./limits.ts";
 
 type Host = { readonly navigator?: { readonly hardwareConcurrency: number } };
 
@@ -37,6 +40,31 @@ export async function runLocally(
 
   const leave = await queue.enter(signal);
   return previewPackage(pkg, { ...(signal && { signal }), ...(run && { run }) }).finally(leave);
+}
+
+/**
+ * Runs a package on this machine, with its automatic limits raised as far as it needs.
+ *
+ * @throws FatalError `PREVIEW_FAILED` if it fails, or if it needs more than the defaults and nobody knows how much.
+ */
+export async function previewWithLimits(
+  client: Pick<JobClient, "run">,
+  pkg: Package,
+  auto: AutoLimits,
+  signal?: AbortSignal,
+): Promise<FittedRun> {
+  const fitted = await fitLimits(pkg, auto, { run: (raised) => runLocally(client, raised, signal) });
+  signal?.throwIfAborted();
+
+  const { result } = fitted;
+  requireSuccess(result);
+  if (result.kind !== "report" || isSameLimits(pkg.manifest.limits, fitted.pkg.manifest.limits)) return fitted;
+
+  throw new FatalError(
+    "PREVIEW_FAILED",
+    `The program needs more than the default limits, and this machine can't finish it. ${result.detail} ` +
+      "You haven't paid. To rely on the providers alone, set its limits and pass localRun: false.",
+  );
 }
 
 /** Why a result can be empty. */
@@ -85,7 +113,7 @@ export async function saveLocalVote(client: JobClient, record: JobRecord, result
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), record.jobId);
   const localVote =
     result.kind === "ok"
-      ? { outcome: Outcome.Ok, resultHash: resultHashOf(resultKey, result.output) }
+      ? { outcome: Outcome.Ok, resultHash: hashLocalResult(resultKey, result.output) }
       : { outcome: Outcome.Failed, resultHash: resultHashOf(resultKey, encodeFailure(result)) };
   return updateRecord(getContext(client), record.jobId, (current) => ({ ...current, localVote }));
 }

@@ -49,6 +49,7 @@ const SHARED_OPTIONS = {
 export const RUN_PARAMETERS: OptionNames<RunParameters> = {
   ...SHARED_PARAMETERS,
   localRun: true,
+  autoLimits: true,
   preferred: true,
   excluded: true,
   via: true,

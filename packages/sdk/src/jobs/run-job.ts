@@ -1,4 +1,4 @@
-import { isQuorateError, readProgramResult } from "@quorate/core";
+import { isQuorateError, type Package, readProgramResult } from "@quorate/core";
 import type { Hex } from "viem";
 import { checkArguments } from "../internal/check-arguments.ts";
 import { encodeFiles } from "../internal/encode-files.ts";
@@ -18,9 +18,10 @@ import { dropRequest, publishPart, readPartStatus } from "./engine/request.ts";
 import { loadState, saveState, toRun } from "./engine/saved-state.ts";
 import type { Session } from "./engine/session.ts";
 import { type Attempt, getCurrent, getDishonest, getSpent, lowerLimits, type RunState } from "./engine/state.ts";
+import { isSameLimits, withLimits } from "./fit-limits.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { adoptJob, createJobSession, hasLocalResult } from "./job-session.ts";
-import { requireOutput, requireSuccess, runLocally } from "./local-run.ts";
+import { previewWithLimits, requireOutput, requireSuccess } from "./local-run.ts";
 import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "./option-names.ts";
 import { resolveRunTerms } from "./prices.ts";
 import { findRun } from "./run-record.ts";
@@ -49,8 +50,8 @@ export async function runJob(
 ): Promise<RunOutput> {
   checkJobArguments("runJob", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
 
-  return withJob(client, parameters, options, async (session) => {
-    if (isNew(session)) await requireTakers(client, parameters.package, session.options, options);
+  return withJob(client, parameters, options, async (session, pkg) => {
+    if (isNew(session)) await requireTakers(client, pkg, session.options, options);
     return finishJob(session, options);
   });
 }
@@ -69,8 +70,8 @@ export async function startRun(client: JobClient, parameters: RunParameters, opt
 export async function startCheckedRun(client: JobClient, parameters: RunParameters, options: RunOptions): Promise<Hex> {
   checkJobArguments("runSeries", [parameters, RUN_PARAMETERS], [options, RUN_OPTIONS]);
 
-  return withJob(client, parameters, options, async (session) => {
-    await requireTakers(client, parameters.package, session.options, options);
+  return withJob(client, parameters, options, async (session, pkg) => {
+    await requireTakers(client, pkg, session.options, options);
     await requireFunds(session, session.options, undefined);
     return publishPart(session, 0, session.options, "first");
   });
@@ -109,16 +110,16 @@ export async function isUnpaid(
   return (await readPaymentStatus(getContext(client), jobId, { signal, marginS })).isUnpaid;
 }
 
-/** Finds or starts the run of some parameters, and holds its lock while `use` runs. */
+/** Finds or starts the run of some parameters, and holds its lock while `use` runs with it and its package. */
 async function withJob<T>(
   client: JobClient,
   parameters: RunParameters,
   call: RunOptions,
-  use: (session: JobSession) => Promise<T>,
+  use: (session: JobSession, pkg: Package) => Promise<T>,
 ): Promise<T> {
   const runtime = getRuntime(client);
   const calledAt = runtime.context.clock.now();
-  const { id, label, localRun = true } = parameters;
+  const { id, label, localRun = true, autoLimits = {} } = parameters;
   const { signal, onEvent } = call;
   signal?.throwIfAborted();
 
@@ -127,10 +128,11 @@ async function withJob<T>(
   if (maxTotal < needed) throw budgetTooLow({ needed, maxTotal, jobs: 1 }, call);
 
   const files = encodeFiles(parameters.package.files);
-  const prepared = await runtime.context.makePackage({ ...parameters.package, files });
+  let prepared = await runtime.context.makePackage({ ...parameters.package, files });
   const local: LocalState = { package: prepared.package, result: typeof localRun === "object" ? localRun : undefined };
 
-  const identity = identifyJob(client, prepared.package, options, parameters);
+  // Two local runs may choose different limits, and mustn't lead to two payments.
+  const identity = identifyJob(client, withLimits(prepared.package, autoLimits), options, parameters);
   const { key, saved, unlock } = await (id === undefined
     ? claimUnfinished(client, identity, parameters)
     : claimById(client, identity, id, signal));
@@ -141,7 +143,7 @@ async function withJob<T>(
       if (parameters.excluded) saved.excluded = uniqueAddresses([...(saved.excluded ?? []), ...parameters.excluded]);
       await saveState(client.runStore, saved);
       onEvent?.({ type: "resumed", jobId: (getCurrent(saved, 0) as Attempt).jobId, run: toRun(saved) });
-      return await use(await resumeSession(client, saved, local, call));
+      return await use(await resumeSession(client, saved, local, call), prepared.package);
     }
 
     // A cancellation also ends the calls that were waiting for the same run.
@@ -150,8 +152,12 @@ async function withJob<T>(
 
     if (localRun === true) {
       onEvent?.({ type: "localRun", purpose: "preview" });
-      local.result = await runLocally(client, prepared.package, signal);
-      signal?.throwIfAborted();
+      const { pkg, result } = await previewWithLimits(client, prepared.package, autoLimits, signal);
+      const isRaised = !isSameLimits(pkg.manifest.limits, prepared.requirements.limits);
+      if (isRaised) prepared = await runtime.context.makePackage(pkg);
+
+      local.package = prepared.package;
+      local.result = result;
     }
     if (local.result !== undefined) {
       requireSuccess(local.result);
@@ -178,7 +184,8 @@ async function withJob<T>(
       parts: [[]],
       replaced: saved?.replaced,
     };
-    return await use(createJobSession(client, { state, options: terms.options, label, local, prepared }, call));
+    const session = createJobSession(client, { state, options: terms.options, label, local, prepared }, call);
+    return await use(session, prepared.package);
   } finally {
     await unlock();
   }
@@ -188,7 +195,7 @@ function isNew({ state }: JobSession): boolean {
   return getCurrent(state, 0) === undefined;
 }
 
-/** Sets up the engine for a saved run, on the terms and the engine version that it began with. */
+/** Sets up the engine for a saved run, on the terms, the engine version and the limits that it began with. */
 async function resumeSession(
   client: JobClient,
   state: RunState,
@@ -199,13 +206,16 @@ async function resumeSession(
   const { request, requirements, label, localVote } = await requireRecord(getContext(client), first.jobId);
   const job = { state, options: getRequestOptions(request), label };
 
-  const { engine } = requirements;
-  if (given.package === undefined || given.package.manifest.engine.version === engine.version)
+  const { engine, limits } = requirements;
+  const pkg = given.package;
+  const isSameEngine = pkg?.manifest.engine.version === engine.version;
+  if (pkg === undefined || (isSameEngine && isSameLimits(pkg.manifest.limits, limits)))
     return createJobSession(client, { ...job, local: given }, call);
 
-  // A result from another version proves nothing about this job.
+  // A result from another version, or with other limits, proves nothing about this job.
+  const local = isSameEngine ? { package: withLimits(pkg, limits) } : {};
   const verify = call.verify ?? (hasLocalResult(given) && localVote === undefined);
-  return createJobSession(client, { ...job, local: {} }, { ...call, verify });
+  return createJobSession(client, { ...job, local }, { ...call, verify });
 }
 
 /** Takes a job's run to its end. */

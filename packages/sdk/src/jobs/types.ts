@@ -10,6 +10,7 @@ import type { OpenedJob, OpenSelectedJobOptions } from "../requester/open-select
 import type { PublishVia } from "../requester/publish.ts";
 import type { ChainWait } from "../requester/wait-for-finality.ts";
 import type { Selection } from "../trust/select-offers.ts";
+import type { AutoLimits } from "./limits.ts";
 
 /** What to run, and on which terms. */
 export type RunParameters = {
@@ -33,6 +34,11 @@ export type RunParameters = {
    * of a run of exactly this package if you have one. Default true.
    */
   readonly localRun?: boolean | RunResult | undefined;
+  /**
+   * The package's limits that are only defaults, with those values. The local run raises them as far as the program
+   * needs, and a later call continues the run whatever they became. Default: none, so every limit is exact.
+   */
+  readonly autoLimits?: AutoLimits | undefined;
   /** Providers to choose before cheaper ones for the first panel. The trust policy still applies. */
   readonly preferred?: readonly Address[] | undefined;
   /** Providers that neither panel may have, even if the trust policy accepts them. */

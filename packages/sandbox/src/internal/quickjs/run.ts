@@ -115,8 +115,10 @@ class Run {
     const diagnostics = this.#diagnostics.text();
     if (cause === undefined) {
       const result = this.#collectResult(diagnostics);
-      if (result !== "OutputExceeded")
-        return { kind: "ok", ...result, usage: { ...usage, outputBytes: result.output.length } };
+      if (result !== "OutputExceeded") {
+        const ok = { kind: "ok", ...result, usage: { ...usage, outputBytes: result.output.length } } as const;
+        return refusedMemory ? { ...ok, wasRefusedMemory: true } : ok;
+      }
       cause = "OutputExceeded";
     }
     return { kind: "failed", cause, exitCode: cause === "NonZeroExit" ? exitCode : 0, usage, diagnostics };

@@ -232,6 +232,7 @@ async function execute(
     output,
     usage: { ...usage(), outputBytes: output.length },
     diagnostics: host.diagnostics.text(),
+    ...(grewBeyond && { wasRefusedMemory: true }),
   };
 }
 

@@ -14,8 +14,11 @@ const MAX_WALL_TIME_S = 604_800;
 
 /** Limits that suit most programs of a language, as they are typed. */
 export function getDefaultLimits(program: string): DraftLimits {
-  const { fuel, memoryBytes, outputBytes, wallTimeMs } = resolveLimits({}, runtimeOf(program));
+  return formatLimits(resolveLimits({}, runtimeOf(program)));
+}
 
+/** Converts limits into the form's text. */
+export function formatLimits({ fuel, memoryBytes, outputBytes, wallTimeMs }: Manifest["limits"]): DraftLimits {
   return {
     fuelMillions: String(fuel / 1_000_000),
     memoryMiB: String(memoryBytes / MIB),

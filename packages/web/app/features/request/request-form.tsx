@@ -90,6 +90,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
             isTrial={ready?.isTrial === true}
             waitsFor={waitsFor}
             live={live}
+            onLimits={(raised) => change({ limits: raised })}
           />
         ) : undefined}
         {hasProgram && terms !== undefined ? (

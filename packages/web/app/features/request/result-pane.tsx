@@ -8,7 +8,8 @@ import { type Headings, summarize } from "../../parts/result.ts";
 import { ResultView } from "../../parts/result-view.tsx";
 import { Badge, Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from "../../ui/index.ts";
 import type { TriedRun } from "../../workers/run.ts";
-import type { Parts } from "./draft.ts";
+import type { DraftLimits, Parts } from "./draft.ts";
+import { formatLimits } from "./limits.ts";
 import { NeededLimits } from "./needed-limits.tsx";
 import styles from "./request.module.css";
 import { TriedTasks } from "./tasks/tried-tasks.tsx";
@@ -24,6 +25,7 @@ export function ResultPane({
   waitsFor,
   live,
   headings,
+  onLimits,
 }: {
   readonly headings: Headings;
   readonly parts: Parts | undefined;
@@ -35,6 +37,7 @@ export function ResultPane({
   /** What is missing before it can run, in words. */
   readonly waitsFor: string | undefined;
   readonly live: ReturnType<typeof useLiveRun>;
+  readonly onLimits: (limits: DraftLimits) => void;
 }): ReactNode {
   const { state, isAutomatic, start, stop } = live;
   const cautions = useMemo(() => (parts === undefined ? [] : findScriptWarnings(parts)), [parts]);
@@ -100,7 +103,7 @@ export function ResultPane({
                 />
               )}
               {state.kind === "done" && tasks === undefined && needsMore(state.run) ? (
-                <NeededLimits pkg={parts} />
+                <NeededLimits pkg={parts} onFound={(limits) => onLimits(formatLimits(limits))} />
               ) : undefined}
             </>
           )}
