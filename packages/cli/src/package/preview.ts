@@ -28,6 +28,8 @@ export { preview, previewIsolated };
 
 /** Fuel for the startup check: enough for a program to load, and used up almost instantly. */
 const STARTUP_CHECK_FUEL = 1_000_000_000;
+/** After this long, a preview says why it hasn't stopped. */
+const LONG_RUN_MS = 20_000;
 
 /** Runs a package in an isolated process, and downloads the providers' Node if it's missing. */
 export function runWithPinnedNode(
@@ -138,18 +140,22 @@ export async function requireResult(
   return { pkg: fitted.pkg, result };
 }
 
-function runWithAutoLimits(
+async function runWithAutoLimits(
   { manifest, files, autoLimits }: UnsizedPackage,
   { signal, output }: PreviewContext,
   run: typeof preview,
 ): Promise<FittedRun> {
-  return fitLimits({ manifest, files }, autoLimits, {
-    run: (pkg) => run(pkg, signal),
-    onRaise: (limits) =>
-      output.progress(
-        `it hit a limit, so running it with ${describeRaise(manifest.limits, limits)} (Ctrl-C stops this)`,
-      ),
-  });
+  const onRaise = (limits: RunLimits): void =>
+    output.progress(`it hit a limit, so running it with ${describeRaise(manifest.limits, limits)} (Ctrl-C stops this)`);
+  const onLongRun = (): void =>
+    output.progress("still running. Without --wall-time, an endless loop takes minutes to stop (Ctrl-C stops this)");
+
+  const timer = "wallTimeMs" in autoLimits ? setTimeout(onLongRun, LONG_RUN_MS) : undefined;
+  try {
+    return await fitLimits({ manifest, files }, autoLimits, { run: (pkg) => run(pkg, signal), onRaise });
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /** Says which limits were raised, and whether the program still ran into one. */
