@@ -49,8 +49,11 @@ fn main() {
     trip.rotate_left(start);
     trip.push(trip[0]);
     println!("kilometers,capital");
-    for at in 0..trip.len() {
-        println!("{:.0},{}", trip[..=at].windows(2).map(|leg| far[leg[0]][leg[1]]).sum::<f64>(), places[trip[at]].name);
+    let (mut traveled, mut previous) = (0.0, trip[0]);
+    for place in trip {
+        traveled += far[previous][place];
+        previous = place;
+        println!("{traveled:.0},{}", places[place].name);
     }
 }
 

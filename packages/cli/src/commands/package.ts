@@ -40,8 +40,10 @@ export function packageCommand(command: Command): void {
           throw new FatalError("USAGE_PROJECT", `${folder} isn't empty. Choose a new folder.`);
         cpSync(join(examples, example.name), folder, { recursive: true });
         const name = shellWord(folder);
+        const isBuilt = existsSync(join(folder, example.program));
         output.result({ folder, files: readdirSync(folder) }, [
           `${folder} has ${readdirSync(folder).join(", ")}.`,
+          ...(isBuilt ? [] : [`Build it first: quorate package build ${name}`]),
           `Run it here, for free: quorate package run ${name}`,
           `Let providers run it: quorate job run ${name} --price AMOUNT`,
         ]);
