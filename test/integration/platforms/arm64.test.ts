@@ -19,9 +19,12 @@ const record: Readonly<Record<string, string>> = readJson("test/vectors/answers.
 /** Where processors differ. The float vectors include NaNs, infinities and both zeros, and record the result's bits. */
 const TOPICS: Readonly<Record<string, RegExp>> = {
   "JavaScript's floats": /^js: (Math\.|bits of numbers|remainders|sums in order|text as numbers|numbers )/,
+  "JavaScript's hashes": /^js: hashes$/,
+  "JavaScript's time zones": /^js: time zones$/,
   "JavaScript's randomness": /^js: random numbers($|, 0\.32\.0\+1$)/,
   "JavaScript's recursion depth": /^js: depth of (recursion($|, 0\.32\.0\+[15]$)|nested text|a nested program)/,
-  "WebAssembly's floats and vectors": /^wasi: (f32|f64|i\d+\.trunc)/,
+  "WebAssembly's floats and vectors": /^wasi: (f(32|64)(?!x4 NaN )|i\d+\.trunc)/,
+  "WebAssembly's vector NaNs in locals": /^wasi: f32x4 NaN /,
   "WebAssembly's traps": /^wasi: (a conversion of NaN|a division|an address out of bounds)/,
   "WebAssembly's randomness": /^wasi: random bytes/,
   "WebAssembly's recursion depth": /^wasi: a deep call/,

@@ -18,6 +18,19 @@ export function adaptEntry(bundle: string): string {
   return bundle.slice(0, start) + asMain.replace(ENTRY_CALL, () => ending);
 }
 
+/** What the bundler writes in place of `import.meta.main`. */
+export const IS_MAIN = "__quorate_is_main__";
+
+/**
+ * Makes `import.meta.main` true in a bundle's entry, and false in the modules that it imports.
+ *
+ * @param entry - Its path, as in the comment that esbuild puts above its code, which comes last.
+ */
+export function resolveIsMain(bundle: string, entry: string): string {
+  const start = bundle.lastIndexOf(`// ${entry}\n`);
+  return bundle.replaceAll(IS_MAIN, (_, offset: number) => String(start !== -1 && offset > start));
+}
+
 function exportUnlessEmpty(expression: string): string {
   const isEmpty = "value?.constructor === Object && Object.values(value).every((each) => typeof each === 'function')";
   return `export default ((value) => (${isEmpty} ? void 0 : value))(${expression});`;

@@ -6,7 +6,7 @@ import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { FatalError } from "@quorate/core";
 import { hasModule } from "@quorate/sandbox";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
-import { adaptEntry } from "./adapt-entry.ts";
+import { adaptEntry, IS_MAIN, resolveIsMain } from "./adapt-entry.ts";
 import { PROJECT_FILE, type Project, resolveInside } from "./project.ts";
 
 const ESBUILD = "esbuild@0.28.2";
@@ -25,6 +25,7 @@ type Metafile = {
   readonly inputs: Readonly<
     Record<string, { readonly imports: readonly { readonly path: string; readonly external?: boolean }[] }>
   >;
+  readonly outputs: Readonly<Record<string, { readonly entryPoint?: string }>>;
 };
 
 /**
@@ -50,6 +51,7 @@ export function createBundle(source: string): string {
     const options = ["--bundle", "--format=esm", "--platform=browser", "--target=es2023", "--log-level=warning"];
     // For browsers, esbuild would fix this variable at "development".
     options.push("--define:process.env.NODE_ENV=process.env.NODE_ENV");
+    options.push(`--define:import.meta.main=${IS_MAIN}`);
     const files = [resolve(source), `--outfile=${made}`, `--metafile=${report}`, "--external:node:*"];
     // npm uses the project's esbuild, or downloads it once.
     const args = [
@@ -66,13 +68,14 @@ export function createBundle(source: string): string {
     const advice = `If packages are missing, run npm install in ${dirname(resolve(source))}`;
     const [npm, ...script] = findNpm();
     run(npm, [...script, ...args], dirname(resolve(source)), `${source} can't be bundled. ${advice}`);
-    const { inputs } = JSON.parse(readFileSync(report, "utf8")) as Metafile;
+    const { inputs, outputs } = JSON.parse(readFileSync(report, "utf8")) as Metafile;
     const missing = Object.entries(inputs).flatMap(([file, { imports }]) =>
       imports
         .filter(({ path, external }) => external === true && path !== ESBUILD_RUNTIME && !hasModule(path))
         .map(({ path }) => explain(file, path)),
     );
-    if (missing.length === 0) return adaptEntry(readFileSync(made, "utf8"));
+    const entry = Object.values(outputs).find(({ entryPoint }) => entryPoint !== undefined)?.entryPoint ?? "";
+    if (missing.length === 0) return adaptEntry(resolveIsMain(readFileSync(made, "utf8"), entry));
     throw new FatalError(
       "PROGRAM_UNUSABLE",
       `${source} needs what no provider has:\n${[...new Set(missing)].join("\n")}\nLeave it ` +

@@ -71,9 +71,7 @@ export async function loadPackage(
     const notes = [...getStaleBuildWarnings(program, project), ...(pkg.notes ?? [])];
     return notes.length === 0 ? pkg : { ...pkg, notes };
   }
-  if ((options.runtime ?? "js") !== "js" || !needsBundling(program)) {
-    return await loadFile(program, options, home, mayRehearse, ask);
-  }
+  if (!needsBundling(program, options.runtime)) return await loadFile(program, options, home, mayRehearse, ask);
 
   const { createBundle } = await import("./build-program.ts");
   const name = basename(program).replace(/\.\w+$/, ".js");

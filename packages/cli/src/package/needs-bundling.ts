@@ -6,10 +6,13 @@ const COMMENT_LINE = /^[ \t]*(\/\/|\/?\*).*/gm;
 /** Captures the package's name in an import of `name`, `name/file` or `@scope/name`. */
 const PACKAGE_IMPORT = /\b(?:from|import|require)\s*\(?\s*["']((?:@[\w.-]+\/)?\w[\w.-]*)(?:\/[^"'\n]*)?["']/g;
 
-/** Whether a file is TypeScript, or JavaScript that imports an installed npm package. */
-export function needsBundling(path: string): boolean {
+/** Whether a file is TypeScript, `.cjs`, or JavaScript that imports an installed npm package. */
+export function needsBundling(path: string, runtime: string | undefined): boolean {
+  if ((runtime ?? "js") !== "js") return false;
   if (!/\.[cm]?[jt]s$/.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
   if (path.endsWith("ts")) return true;
+  // With `--runtime js`, a `.cjs` file can run as it is.
+  if (path.endsWith(".cjs") && runtime === undefined) return true;
 
   const code = readFileSync(path, "utf8").replace(COMMENT_LINE, "");
   const names = new Set(Array.from(code.matchAll(PACKAGE_IMPORT), ([, name = ""]) => name));

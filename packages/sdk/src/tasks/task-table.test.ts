@@ -34,6 +34,10 @@ test("writes names and values as they were printed", () => {
     write('{"v":3.10,"-5%":"+5%","10":1e400,"9":0.12345678901234567891,"zero":-0.0,"none":null}'),
     "n,v,-5%,10,9,zero,none\r\n1,3.10,+5%,1e400,0.12345678901234567891,-0.0,null\r\n",
   );
+  assert.equal(
+    write('{"amount": 1234.567890123456789012, "dust": 0.00000025}\n'),
+    "n,amount,dust\r\n1,1234.567890123456789012,0.00000025\r\n",
+  );
   assert.equal(write('{"a":1,"a":2}'), 'n,result\r\n1,"{""a"":1,""a"":2}"\r\n');
   assert.equal(write('{"n":2,"n (result)":3}'), "n,n (result),n (result) (result)\r\n1,3,2\r\n");
   assert.equal(write(" a \n"), "n,result\r\n1, a \r\n");

@@ -61,6 +61,15 @@ test("a logged error shows its message", async () => {
   assert.match(output, /^RangeError: outer\n.*main\.js.*cause: Error: inner\n/s);
 });
 
+test("import.meta.main is true only in the program", async () => {
+  const files = { "library.js": 'if (import.meta.main) print("library");' };
+  const program = 'import "./library.js"; print(import.meta.main);';
+
+  assert.equal(await runScript(program, { files }), "true\n");
+  assert.equal(await runScript(`#!/usr/bin/env node\r\n${program}`, { files }), "true\n");
+  assert.equal(await runScript(program, { files, version: "0.32.0+8" }), "undefined\n");
+});
+
 test("require.main is the program's module, whose exported function then runs once", async () => {
   const files = { "lib.js": "console.log(require.main === module, typeof require.main.exports);" };
   await assertSameAsNode(

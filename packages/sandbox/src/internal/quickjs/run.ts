@@ -21,7 +21,7 @@ import { splitMemoryLimit } from "./memory-limit.ts";
 import { type Interpreter, QUICKJS_INITIAL_PAGES, startInterpreter } from "./module.ts";
 import { OpenHashes } from "./open-hashes.ts";
 import { preludeOf } from "./prelude.ts";
-import { readSource } from "./source.ts";
+import { markAsMain, readSource } from "./source.ts";
 
 /** The offset of the `Math.random` state in the QuickJS context. There is no setter, so a test pins this offset. */
 const RANDOM_STATE_OFFSET = 224;
@@ -209,7 +209,8 @@ class Run {
     };
     const started = start && context.callFunction(start, context.undefined);
     if (started?.error !== undefined) return uncaught(started.error);
-    const namespace = settle(context.evalCode(source, this.#input.manifest.program, { type: "module" }));
+    const code = hasCompatLayer(engine) ? markAsMain(source) : source;
+    const namespace = settle(context.evalCode(code, this.#input.manifest.program, { type: "module" }));
     if ("exitCode" in namespace) return namespace;
     // Run the program's queued jobs first, then flush its remaining output.
     const result = settle(context.callFunction(run, context.undefined, namespace));

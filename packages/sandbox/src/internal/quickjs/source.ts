@@ -7,6 +7,11 @@ export function readSource(bytes: Uint8Array): Uint8Array | undefined {
   return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;
 }
 
+/** Sets `import.meta.main` in a program that reads it. Its lines keep their numbers. */
+export function markAsMain(source: string): string {
+  return source.includes("import.meta.main") ? source.replace(/^(#![^\n]*\n)?/, "$&import.meta.main = true;") : source;
+}
+
 /** Whether bytes are valid UTF-8. */
 export function isUtf8(bytes: Uint8Array): boolean {
   try {
