@@ -8,8 +8,9 @@ import type { Engine } from "@quorate/core";
  * `wasi-p1` 1.0.0 and `quickjs` 0.32.0+1: their wrong answers are corrected, and host calls cost more fuel.
  */
 export const engines: readonly Engine[] = Object.freeze([
-  Object.freeze({ name: "wasi-p1", version: "1.3.0" }),
+  Object.freeze({ name: "wasi-p1", version: "1.4.0" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+9" }),
+  Object.freeze({ name: "wasi-p1", version: "1.3.0" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+8" }),
   Object.freeze({ name: "quickjs", version: "0.32.0+7" }),
   Object.freeze({ name: "wasi-p1", version: "1.2.0" }),
@@ -83,6 +84,11 @@ export function hasUnsignedBigInts(engine: Engine): boolean {
 /** Whether an engine's JavaScript has the Node compatibility layer in `quickjs/compat`. */
 export function hasCompatLayer(engine: Engine): boolean {
   return engine.name === "quickjs" && hasUnsignedBigInts(engine) && engine.version !== "0.32.0+8";
+}
+
+/** Whether an engine gives numpy a SIMD kernel for matrix products, which take less fuel with it. */
+export function hasNumpyKernel(engine: Engine): boolean {
+  return engine.name === "wasi-p1" && hasOrdinaryFolders(engine) && engine.version !== "1.3.0";
 }
 
 /** Whether `out` is listed once it has entries, and `/dev/null` works in a package with its own `dev` folder. */

@@ -38,14 +38,23 @@ export class DeterministicRandom {
   }
 }
 
-/** A package's random seed: the SHA-256 of everything that the program can see. */
-export async function randomSeed({ manifest, files, metered }: EngineInput): Promise<Uint8Array> {
-  const sha256 = async (bytes: Uint8Array): Promise<Uint8Array> =>
-    new Uint8Array(await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>));
+/** The SHA-256 of a package's program. */
+export async function hashProgram({ manifest, files, metered }: EngineInput): Promise<Uint8Array> {
+  return metered === undefined ? await sha256(files.get(manifest.program) as Uint8Array) : toBytes(metered.sha256);
+}
+
+/**
+ * A package's random seed: the SHA-256 of everything that the program can see.
+ *
+ * @param programHash From {@link hashProgram}, if the caller has it already.
+ */
+export async function randomSeed(input: EngineInput, programHash?: Uint8Array): Promise<Uint8Array> {
+  const { manifest, files } = input;
   const hashes: [string, number[]][] = [];
   for (const name of [...files.keys()].sort()) {
-    const isMetered = name === manifest.program && metered !== undefined;
-    hashes.push([name, [...(isMetered ? toBytes(metered.sha256) : await sha256(files.get(name) as Uint8Array))]]);
+    const hash =
+      name === manifest.program ? (programHash ?? hashProgram(input)) : sha256(files.get(name) as Uint8Array);
+    hashes.push([name, [...(await hash)]]);
   }
   const { engine, program, args, env, stdin, limits } = manifest;
   const facts = [
@@ -57,6 +66,10 @@ export async function randomSeed({ manifest, files, metered }: EngineInput): Pro
     hashes,
   ];
   return sha256(new TextEncoder().encode(JSON.stringify(facts)));
+}
+
+async function sha256(bytes: Uint8Array): Promise<Uint8Array> {
+  return new Uint8Array(await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>));
 }
 
 function toBytes(hex: string): Uint8Array {

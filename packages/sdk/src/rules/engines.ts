@@ -2,7 +2,7 @@
 import type { Engine } from "@quorate/core";
 
 /** Every other version has a known difference, if only in its random numbers. */
-const CURRENT_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+9" };
+const CURRENT_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.4.0", quickjs: "0.32.0+9" };
 
 /** These differ only in features that no ready program uses. */
 const READY_ENGINES: readonly string[] = [

@@ -1,4 +1,5 @@
 import type { Manifest } from "@quorate/core";
+import { NUMPY_INTERPRETER, NUMPY_PATCH } from "../../generated/numpy-patch.ts";
 import {
   DIAGNOSTICS_BYTES,
   type EngineInput,
@@ -8,8 +9,8 @@ import {
   NO_USAGE,
   PAGE_BYTES,
 } from "../engine.ts";
-import { isBare, isEarlier } from "../engines.ts";
-import { randomSeed } from "../random.ts";
+import { hasNumpyKernel, isBare, isEarlier } from "../engines.ts";
+import { hashProgram, randomSeed } from "../random.ts";
 import { buildResult } from "../result.ts";
 import { FuelExhausted, HostFailed, OutputExceeded, ProgramExit } from "../stops.ts";
 import { ModuleRejected } from "../wasm/bytes.ts";
@@ -21,6 +22,7 @@ import {
   STATE_EXPORT,
 } from "../wasm/instrument.ts";
 import { readFunctionNames } from "../wasm/names.ts";
+import { type ModulePatch, NO_PATCH } from "../wasm/patch.ts";
 import { HELD_PAGES_SHIFT, StateBit } from "../wasm/rewrite-function.ts";
 import { signatures } from "./abi.ts";
 import { WasiHost } from "./host.ts";
@@ -44,24 +46,36 @@ export async function runWasi(input: EngineInput): Promise<EngineResult> {
   const { manifest, files, metered } = input;
   const { memoryBytes, fuel } = manifest.limits;
   const program = metered?.code ?? (files.get(manifest.program) as Uint8Array);
+  const programHash = await hashProgram(input);
 
   const known = programs.get(program);
-  const compiled = known?.memoryBytes === memoryBytes ? known.compiled : await compile(program, input);
+  const key = `${manifest.engine.version} ${memoryBytes}`;
+  const compiled =
+    known?.key === key ? known.compiled : await compile(program, input, findPatch(manifest, programHash));
   if ("kind" in compiled) return compiled;
-  programs.set(program, { memoryBytes, compiled });
+  programs.set(program, { key, compiled });
 
-  const seed = await randomSeed(input);
+  const seed = await randomSeed(input, programHash);
   const run = (givenFuel: number): Promise<EngineResult> => execute(input, compiled.module, seed, givenFuel);
   return (await warmUp(compiled, input, run)) ?? run(fuel);
 }
 
-/** A package's tasks share one compiled program. The engine version is the same for the same bytes. */
-const programs = new WeakMap<Uint8Array, { readonly memoryBytes: number; readonly compiled: CompiledProgram }>();
+/** A package's tasks share one compiled program. The key has the settings that it was instrumented with. */
+const programs = new WeakMap<Uint8Array, { readonly key: string; readonly compiled: CompiledProgram }>();
+
+function findPatch({ engine }: Manifest, programHash: Uint8Array): ModulePatch {
+  const hex = Array.from(programHash, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return hasNumpyKernel(engine) && hex === NUMPY_INTERPRETER ? NUMPY_PATCH : NO_PATCH;
+}
 
 /** Instruments and compiles a program, or returns the run's result if that fails. */
-async function compile(program: Uint8Array, input: EngineInput): Promise<CompiledProgram | EngineResult> {
+async function compile(
+  program: Uint8Array,
+  input: EngineInput,
+  patch: ModulePatch,
+): Promise<CompiledProgram | EngineResult> {
   if (input.metered?.module !== undefined) return { module: input.metered.module };
-  const metered = input.metered === undefined ? meter(program, input) : { bytes: program, complexity: Infinity };
+  const metered = input.metered === undefined ? meter(program, input, patch) : { bytes: program, complexity: Infinity };
   if ("kind" in metered) return metered;
 
   try {
@@ -90,11 +104,15 @@ export function getMeteringPolicy({ engine, limits }: Manifest): InstrumentPolic
 }
 
 /** Instruments a program, or returns the run's result if that fails. */
-function meter(program: Uint8Array, { manifest, onMetered }: EngineInput): InstrumentedModule | EngineResult {
+function meter(
+  program: Uint8Array,
+  { manifest, onMetered }: EngineInput,
+  patch: ModulePatch,
+): InstrumentedModule | EngineResult {
   const metering = getMeteringPolicy(manifest);
   let module: InstrumentedModule;
   try {
-    module = instrumentModule(program, metering);
+    module = instrumentModule(program, metering, patch);
     checkInterface(module);
   } catch (error) {
     if (error instanceof ModuleRejected) return failed("ProgramInvalid", error.message);

@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, ModuleRejected } from "./bytes.ts";
 import { limit, moduleLimits } from "./limits.ts";
+import { decodeCode, type ModulePatch, NO_PATCH, patchBody } from "./patch.ts";
 import { FunctionRewriter } from "./rewrite-function.ts";
 import { I32, I64, readLimits, referenceType, valueType, valueTypes } from "./types.ts";
 
@@ -19,8 +20,12 @@ import { I32, I64, readLimits, referenceType, valueType, valueTypes } from "./ty
  * @param policy What to accept beside the instruction set.
  * @throws {ModuleRejected} If the module is malformed as far as it is read, or outside the subset.
  */
-export function instrumentModule(source: Uint8Array, policy: InstrumentPolicy): InstrumentedModule {
-  return new Instrumenter(source, policy).run();
+export function instrumentModule(
+  source: Uint8Array,
+  policy: InstrumentPolicy,
+  patch: ModulePatch = NO_PATCH,
+): InstrumentedModule {
+  return new Instrumenter(source, policy, patch).run();
 }
 
 /** Limits and options for instrumenting a module. */
@@ -75,6 +80,7 @@ type FunctionType = Pick<ImportedFunction, "params" | "results">;
 class Instrumenter {
   readonly #source: Uint8Array;
   readonly #policy: InstrumentPolicy;
+  readonly #patch: ModulePatch;
   readonly #out: ByteWriter;
   readonly #section = new ByteWriter(1 << 16);
 
@@ -91,9 +97,10 @@ class Instrumenter {
   #codeSeen = false;
   #complexity = 0;
 
-  constructor(source: Uint8Array, policy: InstrumentPolicy) {
+  constructor(source: Uint8Array, policy: InstrumentPolicy, patch: ModulePatch) {
     this.#source = source;
     this.#policy = policy;
+    this.#patch = patch;
     this.#out = new ByteWriter(Math.ceil(source.length * 1.5) + 1024);
   }
 
@@ -163,7 +170,7 @@ class Instrumenter {
         return false;
       case 3:
         this.#readFunctions(section);
-        return false;
+        return this.#appendFunctionTypes();
       case 4:
         this.#rewriteTables(section);
         return true;
@@ -242,6 +249,17 @@ class Instrumenter {
       this.#typeAt(type);
       this.#functionTypes.push(type);
     }
+  }
+
+  /** Rewrites the function section, and returns true, if the patch adds functions. */
+  #appendFunctionTypes(): boolean {
+    const added = this.#patch.functions.map(({ type }) => type);
+    if (added.length === 0) return false;
+
+    const types = [...this.#functionTypes.slice(this.#imports.length), ...added];
+    this.#section.u32(types.length);
+    for (const type of types) this.#section.u32(type);
+    return true;
   }
 
   #rewriteTables(section: ByteReader): void {
@@ -442,7 +460,7 @@ class Instrumenter {
       throw new ModuleRejected("functions and code do not match");
     }
     out.reserve(3 * (section.end - section.pos));
-    out.u32(count);
+    out.u32(count + this.#patch.functions.length);
     this.#codeSeen = true;
     const functions = new FunctionRewriter(
       {
@@ -455,12 +473,16 @@ class Instrumenter {
       },
       section.end - section.pos,
     );
-    for (let index = 0; index < count; index += 1) {
+    for (let index = this.#imports.length; index < this.#functionTypes.length; index += 1) {
       const size = section.u32();
       const start = section.pos;
       section.skip(size);
-      const type = this.#typeAt(this.#functionTypes[this.#imports.length + index] as number);
-      functions.rewrite(new ByteReader(section.bytes, start, start + size), type.params.length, out);
+      const type = this.#typeAt(this.#functionTypes[index] as number);
+      const body = patchBody(this.#patch, index, new ByteReader(section.bytes, start, start + size));
+      functions.rewrite(body, type.params.length, out);
+    }
+    for (const { type, body } of this.#patch.functions) {
+      functions.rewrite(new ByteReader(decodeCode(body)), this.#typeAt(type).params.length, out);
     }
     this.#complexity = functions.complexity;
   }
