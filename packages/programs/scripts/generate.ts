@@ -22,8 +22,12 @@ const published = new Map(
 /** Text between `// #region NAME` and `// #endregion` is that of `parts/NAME.js`, as it was when the program was published. */
 const REGION = /(?<=\/\/ #region ([\w-]+)\n)((?:.*\n)*?)(?=\/\/ #endregion)/g;
 
+function readPart(name: string): string {
+  return readFileSync(new URL(`parts/${name}.js`, programs), "utf8");
+}
+
 function withParts(text: string): string {
-  return text.replace(REGION, (_, name: string) => readFileSync(new URL(`parts/${name}.js`, programs), "utf8"));
+  return text.replace(REGION, (_, name: string) => readPart(name));
 }
 
 rmSync(generated, { recursive: true, force: true });
@@ -62,7 +66,9 @@ function sha256(text: string): string {
 function asFunction(text: string): string {
   const [, name] = /^export default function (\w+)\(/m.exec(text) ?? [];
   if (name === undefined) throw new Error("the program exports no function by default");
-  const body = text.replace("export default ", "");
+  // Browsers have no Keccak, so the interpreted one takes the place of the host's.
+  const portable = text.replace(REGION, (part, region) => (region === "host-hashes" ? readPart("keccak") : part));
+  const body = portable.replace("export default ", "");
   return `// @ts-nocheck\n${banner}export const run: (quorate: object, console: object) => unknown = (quorate, console) => {\n${body}\nreturn ${name}(quorate);\n};\n`;
 }
 
@@ -73,10 +79,13 @@ const SHARED_PARTS: Readonly<Record<string, Readonly<Record<string, string>>>> =
 };
 for (const [part, functions] of Object.entries(SHARED_PARTS)) {
   const type = Object.entries(functions).map(([name, signature]) => `${name}: ${signature}`);
-  const text = readFileSync(new URL(`parts/${part}.js`, programs), "utf8");
+  const text = readPart(part);
   const exported = `export const part: { ${type.join("; ")} } = { ${Object.keys(functions).join(", ")} };\n`;
   writeFileSync(new URL(`${part}.ts`, generated), `// @ts-nocheck\n${banner}${text}${exported}`);
 }
+
+/** The programs that `reward-proof.ts` runs. */
+const RUN_IN_PLACE = ["reward-root-1.0.js", "reward-root-1.2.js", "holder-rewards-1.0.js"];
 
 const entries: string[] = [];
 for (const file of readdirSync(programs).sort()) {
@@ -94,8 +103,7 @@ for (const file of readdirSync(programs).sort()) {
   published.set(file, hash);
   const module = file.replace(/js$/, "ts");
   writeFileSync(new URL(module, generated), asText(text));
-  if (["reward-root", "holder-rewards"].includes(name))
-    writeFileSync(new URL(`run-${module}`, generated), asFunction(text));
+  if (RUN_IN_PLACE.includes(file)) writeFileSync(new URL(`run-${module}`, generated), asFunction(text));
   entries.push(`  "${name}@${version}": { sha256: "${hash}", load: () => import("./${module}") },\n`);
 }
 writeFileSync(

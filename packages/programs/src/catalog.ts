@@ -13,12 +13,14 @@ import { stv, stvWithBlt } from "./descriptions/stv.ts";
 import { tender } from "./descriptions/tender.ts";
 import { totals } from "./descriptions/totals.ts";
 import { files } from "./generated/files.ts";
+import { MAX_LINES } from "./max-lines.ts";
 import type { Program } from "./program.ts";
 import type { ReadyDescription } from "./ready-description.ts";
 
 const descriptions: readonly ReadyDescription[] = [
   draw,
   weightedDraw,
+  { ...weightedDraw, version: "1.2" },
   stv,
   stvWithBlt,
   quadraticFunding,
@@ -27,6 +29,7 @@ const descriptions: readonly ReadyDescription[] = [
   retroFundingWithQuorum,
   rewardRoot,
   rewardRootWithPrevious,
+  { ...rewardRootWithPrevious, version: "1.2" },
   holderRewards,
   tender,
   withTotalLine(tender),
@@ -36,6 +39,7 @@ const descriptions: readonly ReadyDescription[] = [
   withTotalLine(priceIndex),
   totals,
   withTotalLine(totals),
+  { ...withTotalLine(totals), version: "1.2" },
   compare,
   withTotalLine(compare),
   statistics,
@@ -49,7 +53,10 @@ export const programs: readonly Program[] = descriptions.map((description) => {
   const { name, version } = description;
   const file = files[`${name}@${version}`];
   if (file === undefined) throw new Error(`${name}@${version} has no file`);
-  return { ...description, sha256: file.sha256, source: async () => (await file.load()).source };
+
+  const maxLines = MAX_LINES[`${name}@${version}`];
+  const program = { ...description, sha256: file.sha256, source: async () => (await file.load()).source };
+  return maxLines === undefined ? program : { ...program, maxLines };
 });
 
 /** The newest version of each program: what lists show. */

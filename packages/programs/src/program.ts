@@ -65,6 +65,8 @@ export type ProgramDescription = {
 export type Program = ProgramDescription & {
   /** Its file's SHA-256 in hex, as `sha256sum` prints it. */
   readonly sha256: string;
+  /** The most lines of data in a table. Only the newest version of a ready program states it. */
+  readonly maxLines?: number;
   /** Loads its file, which is JavaScript for the engine `quickjs`. */
   readonly source: () => Promise<string>;
 };

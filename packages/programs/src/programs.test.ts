@@ -43,6 +43,15 @@ test("the guide names every program by its title", () => {
   );
 });
 
+test("the guide states every program's largest table", () => {
+  const guide = readFileSync(new URL("../../../docs/use/programs.md", import.meta.url), "utf8");
+  const sizes = [...guide.slice(0, guide.indexOf("\n## ")).matchAll(/ ([\d,]+) \|$/gm)].map(([, size]) => size);
+  assert.deepEqual(
+    sizes,
+    newestPrograms.map(({ maxLines }) => maxLines?.toLocaleString("en-US")),
+  );
+});
+
 test("each description lists exactly the settings that its program accepts", async () => {
   for (const { name, options, source } of newestPrograms) {
     const [, accepted = ""] = /^ {2}acceptSettings\((.*)\);$/m.exec(await source()) ?? [];

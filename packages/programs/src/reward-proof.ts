@@ -20,7 +20,7 @@ export async function rewardOf(list: string, account: string, args: readonly str
   // The previous list doesn't affect the root, and isn't available here.
   const settings = [...args.filter((arg) => !/^(previous|for)=/.test(arg)), `for=${account}`];
   try {
-    return runOn(await import("./generated/run-reward-root-1.1.ts"), list, settings);
+    return runOn(await import("./generated/run-reward-root-1.2.ts"), list, settings);
   } catch (refusal) {
     // Roots from version 1.0 are still claimable, and it accepted lists that are now rejected.
     const first = await import("./generated/run-reward-root-1.0.ts");
@@ -49,7 +49,11 @@ function runOn({ run }: RewardRoot, list: string, args: readonly string[]): Rewa
   let message = "";
   const quorate = {
     args,
-    files: { names: () => ["the list"], text: () => list.replace(/^\uFEFF/, "") },
+    files: {
+      names: () => ["the list"],
+      text: () => list.replace(/^\uFEFF/, ""),
+      bytes: () => new TextEncoder().encode(list),
+    },
     exit: () => {
       throw new Error(message);
     },

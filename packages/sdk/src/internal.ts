@@ -11,6 +11,7 @@ export {
 export { type JobSettings, openJobClient } from "./connection/job-client.ts";
 export { createNetworkClient, toViemChain } from "./connection/public-client.ts";
 export { readHistory } from "./connection/read-history.ts";
+export { findLockedPackage } from "./draws/locked-version.ts";
 export { isDeclinedByUser } from "./internal/classify-wallet-error.ts";
 export { findMinedByNonce } from "./internal/is-replaced.ts";
 export { isSmartAccount } from "./internal/is-smart-account.ts";

@@ -30,6 +30,7 @@ export { readOfficeTable } from "./read-office-table.ts";
 export { type Cells, interpretCells, readCells, readTable } from "./read-table.ts";
 export { describeReport, type TableReport } from "./report.ts";
 export { selectColumns } from "./select-columns.ts";
+export { requireTableSize } from "./table-size.ts";
 export type {
   ColumnKind,
   DecidingOption,

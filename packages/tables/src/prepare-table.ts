@@ -1,8 +1,9 @@
 import { FatalError } from "@quorate/core";
-import { type ProgramColumn, type ProgramDescription, totalLineAsData } from "@quorate/programs";
+import { type Program, type ProgramColumn, type ProgramDescription, totalLineAsData } from "@quorate/programs";
 import type { Answers } from "./answers.ts";
 import { type ColumnChoice, sentColumns } from "./columns.ts";
 import { chooseColumns, wantedShape } from "./internal/choose-columns.ts";
+import { markCurrencies } from "./internal/currency-groups.ts";
 import type { Derived } from "./internal/derived-columns.ts";
 import { joinNames, parseJoined } from "./internal/full-names.ts";
 import { readsAlike, readValues, type Values, writeCopy } from "./internal/program-values.ts";
@@ -14,10 +15,12 @@ import { LEFT_OUT_REASONS } from "./left-out.ts";
 import type { Cells } from "./read-table.ts";
 import { createReport, type TableReport } from "./report.ts";
 import { requireValues, unusable } from "./select-columns.ts";
+import { requireLineCount } from "./table-size.ts";
 import type { Expected, TableDoubt } from "./types.ts";
 
 /** The parts of a ready program's description that are needed to read its table. */
-export type TableProgram = Pick<ProgramDescription, "name" | "columns" | "options">;
+export type TableProgram = Pick<ProgramDescription, "name" | "columns" | "options"> &
+  Partial<Pick<Program, "version" | "maxLines">>;
 
 /** Options of {@link prepareTable}. */
 export type PrepareOptions = Answers & {
@@ -68,6 +71,7 @@ export function expectTable({ columns }: TableProgram, settings: Readonly<Record
  */
 export function prepareTable(cells: Cells, program: TableProgram, options: PrepareOptions = {}): PreparedTable {
   const { source, rows } = cells;
+  requireLineCount(rows.length, program, options.name);
   const early = source.doubts.length > 0 ? source.doubts : source.rowDoubts;
   if (early.length > 0) return { choice: {}, doubts: early };
   if (rows.length === 0) throw unusable(options.name, "it has no lines of data");
@@ -103,7 +107,8 @@ function prepareRows(original: Cells, program: TableProgram, options: PrepareOpt
   );
 
   const values = readValues(derived.cells, program, used, options, settings.decimal);
-  if (values.table.doubts.length > 0) return { choice, doubts: values.table.doubts };
+  const { doubts, decimal, dates } = values.notation;
+  if (doubts.length > 0) return { choice, doubts };
 
   const empty = findEmptyLines(derived.cells, program, used, values.raw);
   const mayBeSent = options.alwaysCopy !== true && empty.length === 0 && derived.sources.length === 0;
@@ -112,7 +117,7 @@ function prepareRows(original: Cells, program: TableProgram, options: PrepareOpt
 
   const report = createReport(
     original,
-    values.table,
+    { decimal: decimal.find(Boolean), dates: dates.find(Boolean) },
     sources.map(({ column, as }) => ({ column, as })),
   );
   const leftOut = [...report.leftOut, ...empty.map((line) => ({ line, why: LEFT_OUT_REASONS.empty }))];
@@ -120,7 +125,7 @@ function prepareRows(original: Cells, program: TableProgram, options: PrepareOpt
     choice,
     doubts: [],
     input: {
-      bytes: isCopy ? writeCopy(used, values) : original.bytes,
+      bytes: isCopy ? writeCopy(markCurrencies(program, used, values), values) : original.bytes,
       isCopy,
       settings: original.source.tally.keptLines.length === 0 ? {} : totalLineAsData(program as ProgramDescription),
       report: { ...report, rows: report.rows - empty.length, leftOut: leftOut.sort((a, b) => a.line - b.line) },
@@ -157,7 +162,7 @@ function findEmptyLines(
   used: readonly UsedColumn[],
   raw: Values["raw"],
 ): readonly number[] {
-  const lines = rows.filter((_, at) => raw[at]?.every((cell) => cell === "")).map(({ line }) => line);
+  const lines = rows.filter((_, at) => raw.every((cells) => cells[at] === "")).map(({ line }) => line);
   const mayBeEmpty = expectTable(program).shape !== undefined || used.every(({ isNumber }) => isNumber);
   if (lines.length === 0 || mayBeEmpty) return lines;
 

@@ -1,7 +1,6 @@
 import { FatalError } from "@quorate/core";
-import { type DateOrder, dateReadings } from "./internal/dates.ts";
-import { createEvidence, type Notation } from "./internal/evidence.ts";
-import { type DecimalMark, numberIn } from "./internal/numbers.ts";
+import { createEvidence } from "./internal/evidence.ts";
+import { interpretCell } from "./internal/interpret-cell.ts";
 import { type RawRow, TableProblem } from "./internal/split-csv.ts";
 import { inspectTable, type OpenTable, refuseRowDoubts } from "./open-table.ts";
 import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
@@ -91,30 +90,6 @@ function interpretNotation(
     tally: source.tally,
     doubts: notation.doubts,
   };
-}
-
-function interpretCell({ cells, typed }: RawRow, n: number, { kinds, decimal, dates }: Notation): string {
-  const text = (cells[n] ?? "").trim();
-  const { kind, unit } = kinds[n] ?? {};
-  if (kind === "number") return writeNumber(text, typed?.[n] === true ? "." : decimal[n], unit);
-  return kind === "date" ? writeDate(text, dates[n]) : text;
-}
-
-function writeNumber(text: string, mark: DecimalMark | undefined, common: string | undefined): string {
-  const found = numberIn(text);
-  if (found === undefined) return text;
-  const { ".": point, ",": comma } = found.readings;
-  const value = mark === undefined ? (point ?? comma) : found.readings[mark];
-  // A doubt names it.
-  if (value === undefined || (mark === undefined && point !== undefined && comma !== undefined && point !== comma))
-    return text;
-  return found.unit === "" || found.unit === common ? value : `${value} ${found.unit}`;
-}
-
-function writeDate(text: string, order: DateOrder | undefined): string {
-  const { dmy, mdy } = dateReadings(text);
-  if (order !== undefined) return { dmy, mdy }[order] ?? text;
-  return dmy === undefined || mdy === undefined || dmy === mdy ? (dmy ?? mdy ?? text) : text;
 }
 
 /** Gives every column a unique name. */

@@ -1,7 +1,7 @@
 import { nameLines } from "./internal/line-numbers.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
 import type { Cells } from "./read-table.ts";
-import type { InterpretedTable, LeftOut, Tally, Understood } from "./types.ts";
+import type { LeftOut, ReadOptions, Tally, Understood } from "./types.ts";
 
 /** What was read of a file. Each of its lines is the heading, one of `rows`, blank, or in `leftOut`. */
 export type TableReport = Omit<Understood, "evidence" | "kinds"> &
@@ -18,7 +18,7 @@ export type TableReport = Omit<Understood, "evidence" | "kinds"> &
 /** Accounts for the lines and columns of a table. */
 export function createReport(
   { columns, rows, source }: Cells,
-  { understood: { decimal, dates } }: InterpretedTable,
+  { decimal, dates }: Pick<ReadOptions, "decimal" | "dates">,
   used: TableReport["used"],
 ): TableReport {
   const shown = rows.find(({ isHidden }) => isHidden !== true);

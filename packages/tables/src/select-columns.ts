@@ -28,7 +28,7 @@ export function selectColumns(
   const used = names.map((column) => ({ column, as: column }));
   return {
     table: { ...read, columns, rows, understood: { ...read.understood, kinds } },
-    report: createReport(cells, read, used),
+    report: createReport(cells, read.understood, used),
   };
 }
 

@@ -17,7 +17,10 @@ export function programCommand(command: Command): void {
         const own = await listAddedPrograms(home);
         const width = Math.max(...[...newestPrograms, ...own].map(({ name }) => name.length));
         output.result({ programs: [...newestPrograms, ...own].map(toJsonView) }, [
-          ...newestPrograms.map(({ name, title, version }) => `${name.padEnd(width)}  ${title} ${version}`),
+          ...newestPrograms.map(
+            ({ name, title, version, maxLines = 0 }) =>
+              `${name.padEnd(width)}  ${title} ${version}, up to ${formatLines(maxLines)}`,
+          ),
           ...own.map(({ name, title, version, author }) => `${name.padEnd(width)}  ${title} ${version}, by ${author}`),
           "",
           "What one does and what it needs: quorate program show NAME",
@@ -154,7 +157,7 @@ function toJsonView(program: Program | PublishedProgram): Omit<Program, "source"
 }
 
 function describe(program: Program | PublishedProgram): readonly string[] {
-  const { name, version, title, about, columns, options, example, sha256 } = program;
+  const { name, version, title, about, columns, options, example, sha256, maxLines } = program;
   const set = Object.entries(example.options).map(
     ([option, value]) => `${getSettingName(program, option)}=${shellWord(value)}`,
   );
@@ -167,6 +170,7 @@ function describe(program: Program | PublishedProgram): readonly string[] {
     "",
     "Columns of your table, saved as CSV:",
     ...columns.map((column) => `  ${column.name}: ${column.about}${column.isOptional ? " Optional." : ""}`),
+    ...(maxLines === undefined ? [] : [`It can have up to ${formatLines(maxLines)}.`]),
     "",
     "Settings:",
     ...options.map(({ name, about, otherwise, comesLater }) => {
@@ -187,4 +191,8 @@ function describe(program: Program | PublishedProgram): readonly string[] {
     "",
     `SHA-256 of the program: ${sha256}`,
   ];
+}
+
+function formatLines(count: number): string {
+  return `${count.toLocaleString("en-US")} lines`;
 }

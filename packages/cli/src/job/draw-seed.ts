@@ -1,6 +1,14 @@
 import { FatalError, programHashOf } from "@quorate/core";
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
-import { type DrawProgress, drawSeed, findNotedProgram, parseDrawName, toFixedDraw } from "@quorate/sdk";
+import {
+  type DrawProgress,
+  drawSeed,
+  findNotedProgram,
+  type MarketClient,
+  parseDrawName,
+  toFixedDraw,
+} from "@quorate/sdk";
+import { findLockedPackage } from "@quorate/sdk/internal";
 import { showSending } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 import { type DrawnSeed, getSeedSettings, type ReadyPackage } from "../package/load-package.ts";
@@ -47,10 +55,13 @@ export async function findLockedVersion(
   context: Context,
   program: string,
   pkg: ReadyPackage,
-  { label }: DrawOptions,
+  { announce: name, label }: DrawOptions,
 ): Promise<string | undefined> {
+  const client = await getDrawClient(context);
   const draw = toFixedDraw(pkg, []);
-  const hash = await findNotedProgram(await context.signer(), { list: draw.list, name: label });
+  const previous = await findLockedPackage(client, pkg, { name, label });
+  const hash = previous ? programHashOf(previous) : await findNotedProgram(client, { list: draw.list, name: label });
+
   const locked = hash === undefined || hash === draw.program ? undefined : programOfHash(hash);
   return locked?.name === program ? `${locked.name}@${locked.version}` : undefined;
 }
@@ -67,8 +78,8 @@ export async function commitAndAwaitSeed(
 ): Promise<DrawnSeed> {
   const { output, signal } = context;
   const { network } = context.network();
-  const { agreement = isLocal(network) ? 1 : 2, confirmations } = network;
-  const client = { ...(await context.signer()), agreement };
+  const { confirmations } = network;
+  const client = await getDrawClient(context);
   const draw = toFixedDraw(pkg, getSeedSettings(pkg));
   const { announce: name, label, seedFrom } = options;
   const beaconRelays = network.beaconRelays ?? (isLocal(network) ? network.relays : undefined);
@@ -90,6 +101,12 @@ export async function commitAndAwaitSeed(
   const { seed, source } = await drawing;
   output.step(`the seed is from ${source.replace(/, signature \w+$/, "")}`);
   return { number: seed, source };
+}
+
+async function getDrawClient(context: Context): Promise<MarketClient> {
+  const { network } = context.network();
+  const { agreement = isLocal(network) ? 1 : 2 } = network;
+  return { ...(await context.signer()), agreement };
 }
 
 function report({ output }: Context, progress: DrawProgress, list: string, { announce, seedFrom }: DrawOptions): void {

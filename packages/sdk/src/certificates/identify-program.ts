@@ -68,9 +68,9 @@ const MODULE_SYNTAX = /\b(import|require)\b|\bfrom\s*["'/]/;
  * Identifies the program that a package runs. Always use this to name a job's program: a hash alone doesn't show that
  * the file ran, or that it ran unchanged.
  *
- * Hidden files, origins and limits can't change a ready program. It loads no modules, reads no environment variables,
- * fails on unexpected files, and catches no errors, so a limit can only make it fail. identify-program.test.ts checks
- * this for every ready program.
+ * Hidden files, origins and limits can't change a ready program. It loads no file as a module, reads no environment
+ * variables, fails on unexpected files, and catches no errors, so a limit can only make it fail.
+ * identify-program.test.ts checks this for every ready program.
  *
  * @param pkg Shared files may be missing.
  */

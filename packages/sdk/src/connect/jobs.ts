@@ -3,6 +3,7 @@ import { FatalError, type Hex, isQuorateError, type Package, programHashOf, type
 import { getUnverifiedSeedSource, programOfHash } from "@quorate/programs";
 import { describeReport } from "@quorate/tables";
 import { drawSeed } from "../draws/draw-seed.ts";
+import { findLockedPackage } from "../draws/locked-version.ts";
 import { toFixedDraw } from "../draws/to-fixed-draw.ts";
 import { pickOptions } from "../internal/check-arguments.ts";
 import { requireDistinctFiles } from "../jobs/batch/files.ts";
@@ -294,9 +295,10 @@ async function withSeed(
   await previewWithLimits(client, { manifest, files }, localRun === false ? {} : autoLimits, signal);
   const isLocal = isLocalChain(network.chainId);
   const { agreement = isLocal ? 1 : 2, beaconRelays = isLocal ? network.relays : undefined, confirmations } = network;
-  const { seed, source } = await drawSeed(
-    { ...market, agreement },
-    { ...draw, draw: toFixedDraw(pkg, getSeedSettings(pkg)), label, beaconRelays, confirmations, signal },
-  );
-  return withDrawnSeed(pkg, { number: seed, source });
+  const drawer = { ...market, agreement };
+
+  const locked = program.includes("@") ? undefined : await findLockedPackage(drawer, pkg, { name: draw.name, label });
+  const fixed = toFixedDraw(locked ?? pkg, getSeedSettings(pkg));
+  const { seed, source } = await drawSeed(drawer, { ...draw, draw: fixed, label, beaconRelays, confirmations, signal });
+  return withDrawnSeed(locked ?? pkg, { number: seed, source });
 }

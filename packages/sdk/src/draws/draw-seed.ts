@@ -66,10 +66,7 @@ export async function drawSeed(client: MarketClient, parameters: DrawSeedParamet
   checkArguments("drawSeed", { parameters: [parameters, PARAMETERS] }, ["confirm"]);
 
   const { draw, name, label = "", seedFrom, onProgress } = parameters;
-  const id: DrawId =
-    name === undefined
-      ? { unnamed: sha256(stringToHex(`${draw.list} ${label}`)).slice(2, 18) }
-      : { name: parseDrawName(name) };
+  const id = getDrawId(parameters);
   if ((await findNotedProgram(client, { list: draw.list, name: label })) !== undefined)
     return await drawByNote(client, parameters);
   const { beaconRelays = isLocalChain(client.chainId) ? [] : DRAND_RELAYS } = parameters;
@@ -91,6 +88,12 @@ export async function drawSeed(client: MarketClient, parameters: DrawSeedParamet
     if (committed.seedTime === seedTime && committed.beacon === beacon)
       return { seed, source: formatSeedSource(source) };
   }
+}
+
+/** What a draw is registered under. Its program isn't part of that, so another version gives no second try. */
+export function getDrawId({ draw, name, label = "" }: Pick<DrawSeedParameters, "draw" | "name" | "label">): DrawId {
+  if (name !== undefined) return { name: parseDrawName(name) };
+  return { unnamed: sha256(stringToHex(`${draw.list} ${label}`)).slice(2, 18) };
 }
 
 async function drawByNote(client: MarketClient, parameters: DrawSeedParameters): Promise<DrawSeedReturnType> {

@@ -13,7 +13,7 @@ import { budgetTooLow, requireFunds } from "./engine/checks.ts";
 import { claimById, claimUnfinished, requireLock } from "./engine/claim.ts";
 import { withDefaultFee } from "./engine/default-fee.ts";
 import { drive } from "./engine/drive.ts";
-import { identifyJob } from "./engine/identity.ts";
+import { hasIdentity, identifyJob, joinIdentities } from "./engine/identity.ts";
 import { dropRequest, publishPart, readPartStatus } from "./engine/request.ts";
 import { loadState, saveState, toRun } from "./engine/saved-state.ts";
 import type { Session } from "./engine/session.ts";
@@ -23,6 +23,7 @@ import type { CheckedResult } from "./get-job-result.ts";
 import { adoptJob, createJobSession, hasLocalResult } from "./job-session.ts";
 import { previewWithLimits, requireOutput, requireSuccess } from "./local-run.ts";
 import { checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "./option-names.ts";
+import { toPreviousVersion } from "./previous-version.ts";
 import { resolveRunTerms } from "./prices.ts";
 import { findRun } from "./run-record.ts";
 import { getRuntime } from "./runtime.ts";
@@ -132,7 +133,10 @@ async function withJob<T>(
   const local: LocalState = { package: prepared.package, result: typeof localRun === "object" ? localRun : undefined };
 
   // Two local runs may choose different limits, and mustn't lead to two payments.
-  const identity = identifyJob(client, withLimits(prepared.package, autoLimits), options, parameters);
+  const unsized = withLimits(prepared.package, autoLimits);
+  const own = identifyJob(client, unsized, options, parameters);
+  const previous = await toPreviousVersion(unsized);
+  const identity = joinIdentities(own, previous && identifyJob(client, previous, options, parameters));
   const { key, saved, unlock } = await (id === undefined
     ? claimUnfinished(client, identity, parameters)
     : claimById(client, identity, id, signal));
@@ -143,7 +147,7 @@ async function withJob<T>(
       if (parameters.excluded) saved.excluded = uniqueAddresses([...(saved.excluded ?? []), ...parameters.excluded]);
       await saveState(client.runStore, saved);
       onEvent?.({ type: "resumed", jobId: (getCurrent(saved, 0) as Attempt).jobId, run: toRun(saved) });
-      return await use(await resumeSession(client, saved, local, call), prepared.package);
+      return await use(await resumeSession(client, saved, local, call, hasIdentity(saved, own)), prepared.package);
     }
 
     // A cancellation also ends the calls that were waiting for the same run.
@@ -195,12 +199,13 @@ function isNew({ state }: JobSession): boolean {
   return getCurrent(state, 0) === undefined;
 }
 
-/** Sets up the engine for a saved run, on the terms, the engine version and the limits that it began with. */
+/** Sets up the engine for a saved run, on the terms, the versions and the limits that it began with. */
 async function resumeSession(
   client: JobClient,
   state: RunState,
   given: LocalState,
   call: RunOptions,
+  isSameProgram = true,
 ): Promise<JobSession> {
   const first = state.parts[0]?.[0] as Attempt;
   const { request, requirements, label, localVote } = await requireRecord(getContext(client), first.jobId);
@@ -208,12 +213,12 @@ async function resumeSession(
 
   const { engine, limits } = requirements;
   const pkg = given.package;
-  const isSameEngine = pkg?.manifest.engine.version === engine.version;
-  if (pkg === undefined || (isSameEngine && isSameLimits(pkg.manifest.limits, limits)))
+  const isSameVersion = isSameProgram && pkg?.manifest.engine.version === engine.version;
+  if (pkg === undefined || (isSameVersion && isSameLimits(pkg.manifest.limits, limits)))
     return createJobSession(client, { ...job, local: given }, call);
 
   // A result from another version, or with other limits, proves nothing about this job.
-  const local = isSameEngine ? { package: withLimits(pkg, limits) } : {};
+  const local = isSameVersion ? { package: withLimits(pkg, limits) } : {};
   const verify = call.verify ?? (hasLocalResult(given) && localVote === undefined);
   return createJobSession(client, { ...job, local }, { ...call, verify });
 }

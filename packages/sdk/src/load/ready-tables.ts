@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
-import { FatalError, type Package } from "@quorate/core";
+import { FatalError, isQuorateError, type Package } from "@quorate/core";
 import { argumentsOf, extraFiles, nativeFormat, type Program, settingsOf } from "@quorate/programs";
-import { type Answers, expectTable, prepareTable, readCells } from "@quorate/tables";
+import { type Answers, expectTable, prepareTable, readCells, requireTableSize } from "@quorate/tables";
 import { changedOrigin } from "./add-origins.ts";
 import { SOURCE_SPELLING } from "./spelling.ts";
 import { type AmbiguityOptions, resolveAmbiguities } from "./table-ambiguities.ts";
@@ -28,6 +28,8 @@ export async function withPreparedTables(
   },
   { ask, spelling }: { readonly ask?: AskAboutTable | undefined; readonly spelling: OptionSpelling },
 ): Promise<LoadedProgram> {
+  requireSizes({ manifest, files }, program);
+
   const { data = [], table = {}, fixed = [] } = source;
   const settings = settingsOf(manifest.args);
   const typed: Answers = { ...table, columns: table.columns ?? {} };
@@ -84,4 +86,13 @@ export async function withPreparedTables(
     ...(notes.length === 0 ? {} : { notes }),
     ...(tables.length === 0 ? {} : { tables }),
   };
+}
+
+/** @throws FatalError `USAGE_FILE` for a table that is too large, before any is parsed. */
+function requireSizes({ manifest, files }: Package, program: Program): void {
+  try {
+    for (const [name, bytes] of files) if (name !== manifest.program) requireTableSize(bytes, program, name);
+  } catch (error) {
+    throw isQuorateError(error, "TABLE_UNREADABLE") ? refuse(error.message, { cause: error }) : error;
+  }
 }

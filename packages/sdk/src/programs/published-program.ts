@@ -103,7 +103,9 @@ export async function signProgram(
   source: string,
   signer: EnvelopeSigner,
 ): Promise<PublishedProgram> {
-  const checked = parse(descriptionSchema, description);
+  // A ready program's description may serve as a template, but its size is no part of a published one.
+  const { maxLines: _, ...own } = description as Partial<Program>;
+  const checked = parse(descriptionSchema, own);
   const signature: Hex = await signer.signTypedData(typedData(checked, source));
   const json = { type: "quorate-program", description: checked, source, author: signer.address, signature };
   return readProgram(JSON.stringify(json));

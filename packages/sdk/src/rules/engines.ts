@@ -4,7 +4,7 @@ import type { Engine } from "@quorate/core";
 /** Every other version has a known difference, if only in its random numbers. */
 const CURRENT_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.4.0", quickjs: "0.32.0+9" };
 
-/** These differ only in features that no ready program uses. */
+/** On these, a ready program gives its usual result, or fails for lack of a hash function. */
 const READY_ENGINES: readonly string[] = [
   "quickjs@0.32.0+6",
   "quickjs@0.32.0+7",

@@ -46,6 +46,7 @@ export function createBody(
   if (both !== undefined) throw new TableProblem(`line ${both} can't be both kept and skipped`);
   const judge = createRowClassifier(names, expected);
   const summaries = createSummaryFinder();
+  const mayRepeatHeading = headerLine > 0 && countFilledCells(names) > 1;
   /** Skipped lines that look like data. The end of the table must explain them. */
   const unexplained: number[] = [];
   const leftOut: LeftOut[] = [];
@@ -66,7 +67,7 @@ export function createBody(
 
   function settle(row: RawRow, role: Role | "title" | "title?"): void {
     const { line, cells } = row;
-    const kind = role.replace("?", "") as Kind | "data";
+    const kind = (role.endsWith("?") ? role.slice(0, -1) : role) as Kind | "data";
     if (kind === "data" || keep.has(line)) {
       if (keep.has(line)) keptLines.push(line);
       accept(row);
@@ -125,7 +126,7 @@ export function createBody(
   }
 
   function repeatsHeading({ line, cells }: RawRow): boolean {
-    if (headerLine === 0 || keep.has(line) || countFilledCells(names) < 2) return false;
+    if (!mayRepeatHeading || keep.has(line)) return false;
     // A ballot for the candidates 1 and 2 only looks like its heading.
     return names.every((name, n) => (cells[n] ?? "").trim() === name) && !/^[\d,]*$/.test(names.join());
   }

@@ -11,12 +11,20 @@ const ADDRESS = /^(?:0x[\da-f]{8,}|[^\s@]+@[^\s@]+\.[^\s@]+|@\w+|[a-z]+:\/\/\S+|
 /** Lowercase words within the names of people and companies. */
 const PARTICLE = /^(?:van|von|de[lnr]?|d[aiou]s?|l[ae]|te[nr]|zu|bin|bint|ibn|al|el|y|&|[a-z]{1,2}['’-]\p{Lu}.*)$/u;
 
+/** Anything longer is prose. */
+const MAX_LENGTH = 300;
+
+/** Whether a trimmed cell's shape is `number`, which is quicker to tell than its shape. */
+export function isNumberCell(text: string): boolean {
+  return text.length <= MAX_LENGTH && (numberIn(text) !== undefined || hasExponent(text));
+}
+
 /** Classifies a trimmed cell. */
 export function classifyCell(text: string): Shape {
   if (text === "") return "empty";
-  if (text.length > 300) return "other";
+  if (text.length > MAX_LENGTH) return "other";
   if (ADDRESS.test(text)) return "address";
-  if (numberIn(text) !== undefined || hasExponent(text)) return "number";
+  if (isNumberCell(text)) return "number";
   if (Object.keys(dateReadings(text)).length > 0) return "date";
   const words = text.split(/\s+/);
   if (words.length > 5 || /[:!?()=*#©]|\b(19|20)\d\d\b/.test(text) || !/[\p{L}\p{N}]/u.test(text)) return "other";

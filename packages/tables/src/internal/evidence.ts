@@ -40,8 +40,12 @@ export type Notation = {
  * Collects evidence for the decimal mark and date order from every cell of a table.
  *
  * @param names The column names.
+ * @param places Their indexes in a row. Default: the first ones.
  */
-export function createEvidence(names: readonly string[]): {
+export function createEvidence(
+  names: readonly string[],
+  places: readonly number[] = [...names.keys()],
+): {
   see(row: RawRow): void;
   end(said: { readonly decimal?: DecimalMark | undefined; readonly dates?: DateOrder | undefined }): Notation;
 } {
@@ -61,9 +65,10 @@ export function createEvidence(names: readonly string[]): {
     see({ line, cells, typed }) {
       for (let n = 0; n < columns.length; n += 1) {
         const column = columns[n] as Column;
-        const text = cells[n] ?? "";
+        const place = places[n] as number;
+        const text = cells[place] ?? "";
         if (column.isText || text === "") continue;
-        look(column, { line, text }, typed?.[n] === true);
+        look(column, { line, text }, typed?.[place] === true);
       }
     },
     end(said) {

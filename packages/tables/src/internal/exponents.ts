@@ -35,7 +35,8 @@ export function expandExponents(table: Cells, names: readonly string[], isPayout
     return { ...row, cells, typed };
   }
 
-  return { ...table, rows: table.rows.map(expandRow) };
+  const hasExponents = places.some((n) => table.rows.some(({ cells }) => EXPONENT.test(cells[n]?.trim() ?? "")));
+  return hasExponents ? { ...table, rows: table.rows.map(expandRow) } : table;
 }
 
 function expand(number: string): { readonly text: string; readonly isPadded: boolean } {

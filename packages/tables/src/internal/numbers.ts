@@ -21,11 +21,17 @@ export function isCurrency(text: string): boolean {
 const PLAIN = /^-?\d+$/;
 /** A point before three digits could mark thousands. */
 const WITH_POINT = /^-?\d+\.(?:\d{1,2}|\d{4,})$/;
+const WITH_COMMA = /^\d+,(?:\d{1,2}|\d{4,})$/;
+/** A letter that no unit has, or the start of a date or time. It saves parsing most text. */
+const NOT_A_NUMBER = /[a-jl-qsu-y]|^\d+[-/:]\d/;
 
 /** Parses a number in any common notation, but not text that merely contains digits, such as `Main St 5`. */
 export function numberIn(text: string): FoundNumber | undefined {
   if (PLAIN.test(text)) return { readings: { ".": text, ",": text }, unit: "" };
   if (WITH_POINT.test(text)) return { readings: { ".": text }, unit: "" };
+  if (NOT_A_NUMBER.test(text)) return undefined;
+  if (WITH_COMMA.test(text)) return { readings: { ",": text.replace(",", ".") }, unit: "" };
+
   // With a plus sign and spaces, it's a phone number.
   if (text.length > 60 || !/\d/.test(text) || /^\s*\+\d+ /.test(text)) return undefined;
   const readings: { [M in DecimalMark]?: string } = {};

@@ -13,10 +13,14 @@ const PATTERNS: Readonly<Record<DecimalMark, RegExp>> = {
   ".": /^(-?(?:\d+|[1-9]\d{0,2}(?:,\d{3})+))(?:\.(\d+))?$/,
   ",": /^(-?(?:\d+|[1-9]\d{0,2}(?:\.\d{3})+))(?:,(\d+))?$/,
 };
+/** Without three digits after it, a point can't group thousands. */
+const UNGROUPED = /^\d+(?:\.\d\d?)?$/;
 
 /** Whether a program reads a cell as a given number, and as no other. */
 export function readsAs(text: string, value: string, { hasSetting, mark }: Numbers): boolean {
   if (!hasSetting) return text === value;
+  if (text === value && mark !== "," && UNGROUPED.test(text)) return true;
+
   const readings = (mark === undefined ? ([".", ","] as const) : [mark]).flatMap((one) => {
     const [, whole, part] = PATTERNS[one].exec(text) ?? [];
     return whole === undefined ? [] : whole.replace(/[.,]/g, "") + (part === undefined ? "" : `.${part}`);
@@ -52,8 +56,10 @@ export function splitsAlike({ bytes, rows, source }: Cells): boolean {
   const own = said ?? [",", ";", "\t"].reduce((best, mark) => (count(mark) > count(best) ? mark : best));
   if (own !== delimiter && (source.names.length > 1 || text.includes(own) || text.includes(delimiter ?? "")))
     return false;
+
   // It joins a line that has an odd number of quotes with the next one.
+  const hasOddQuotes = (cell: string): boolean => cell.includes('"') && cell.split('"').length % 2 === 0;
   return !rows.some(({ cells }) =>
-    cells.some((cell) => cell.split('"').length % 2 === 0 && !text.includes(cell.replaceAll('"', '""'))),
+    cells.some((cell) => hasOddQuotes(cell) && !text.includes(cell.replaceAll('"', '""'))),
   );
 }

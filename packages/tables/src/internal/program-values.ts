@@ -1,22 +1,23 @@
 import { utf8 } from "@quorate/core";
 import type { ProgramDescription } from "@quorate/programs";
-import { type Cells, interpretCells } from "../read-table.ts";
-import { narrow } from "../select-columns.ts";
-import type { InterpretedTable, ReadOptions } from "../types.ts";
+import type { Cells } from "../read-table.ts";
+import type { ReadOptions } from "../types.ts";
 import { writeTable } from "../write-table.ts";
+import { createEvidence, type Notation } from "./evidence.ts";
 import { expandExponents } from "./exponents.ts";
+import { interpretCell } from "./interpret-cell.ts";
 import type { DecimalMark } from "./numbers.ts";
 import { type Numbers, readsAs, splitsAlike, writeFor } from "./plain-csv.ts";
 import { requireComparable, type UsedColumn } from "./require-comparable.ts";
 
-/** The cells of the used columns. */
+/** The cells of the used columns, column by column: an array for each row would take far more memory. */
 export type Values = {
   /** As written. */
   readonly raw: readonly (readonly string[])[];
   /** With one spelling for numbers and days. */
-  readonly rows: readonly (readonly string[])[];
-  /** The columns that were interpreted, with their doubts. */
-  readonly table: InterpretedTable;
+  readonly columns: readonly (readonly string[])[];
+  /** Of the columns that were interpreted, with their doubts. */
+  readonly notation: Notation;
   readonly numbers: Numbers;
 };
 
@@ -26,6 +27,7 @@ const MARKS = new Map<string, DecimalMark>([
 ]);
 /** Rows to sample for dates. */
 const SAMPLE = 200;
+const ROWS_PER_PIECE = 4_096;
 
 /**
  * Reads the values that a program gets.
@@ -39,8 +41,8 @@ export function readValues(
   { decimal, dates }: ReadOptions,
   decimalSetting = "",
 ): Values {
-  const names = used.map(({ column }) => column);
-  const raw = narrow(original, names).rows.map((row) => row.cells.map((cell) => cell.trim()));
+  const places = used.map(({ column }) => original.columns.indexOf(column));
+  const raw = places.map((place) => original.rows.map(({ cells }) => cells[place]?.trim() ?? ""));
   const numbers: Numbers = {
     hasSetting: program.options.some(({ name }) => name === "decimal"),
     mark: MARKS.get(decimalSetting),
@@ -52,34 +54,58 @@ export function readValues(
 
   // Names stay as they're written, even if they look like numbers. Days get one spelling, except in a draw.
   const isDraw = program.options.some(({ comesLater }) => comesLater !== undefined);
-  const { kinds } = interpretCells(narrow({ ...cells, rows: cells.rows.slice(0, SAMPLE) }, names), {}).understood;
-  const read = names.filter((_, n) => used[n]?.isNumber || (!isDraw && kinds[n]?.kind === "date"));
-  const table = interpretCells(narrow(cells, read), { decimal: decimal ?? numbers.mark, dates });
-  if (table.doubts.length === 0) requireComparable(cells, used);
+  const { kinds } = findNotation({ ...cells, rows: cells.rows.slice(0, SAMPLE) }, places, {});
+  const read = places.filter((_, n) => used[n]?.isNumber || (!isDraw && kinds[n]?.kind === "date"));
+  const notation = findNotation(cells, read, { decimal: decimal ?? numbers.mark, dates });
+  if (notation.doubts.length === 0) requireComparable(cells, used);
 
-  const places = names.map((name) => read.indexOf(name));
-  const rows = raw.map((row, at) => row.map((cell, n) => table.rows[at]?.[places[n] as number] ?? cell));
-  return { raw, rows, table, numbers };
+  const columns = places.map((place, n) => {
+    const index = read.indexOf(place);
+    return index < 0 ? (raw[n] as string[]) : cells.rows.map((row) => interpretCell(row, index, notation, place));
+  });
+  return { raw, columns, notation, numbers };
+}
+
+/** Finds the notation of some columns, whatever the others have. */
+function findNotation(
+  { columns, rows }: Cells,
+  places: readonly number[],
+  options: Pick<ReadOptions, "decimal" | "dates">,
+): Notation {
+  const evidence = createEvidence(
+    places.map((place) => columns[place] as string),
+    places,
+  );
+  for (const row of rows) evidence.see(row);
+  return evidence.end(options);
 }
 
 /** Whether the program would read these values from the file itself. */
-export function readsAlike(cells: Cells, used: readonly UsedColumn[], { raw, rows, numbers }: Values): boolean {
-  // Between commas, a program takes 1.125 for a decimal if its column also has 2.5.
-  const notations = used.map((_, n): Numbers => {
-    const hasPoints = raw.some((row) => /^-?\d+\.(\d\d?|\d{4,})$/.test(row[n] ?? ""));
-    const isClear = cells.source.known.delimiter === "," && hasPoints && !raw.some((row) => row[n]?.includes(","));
-    return isClear ? { ...numbers, mark: numbers.mark ?? "." } : numbers;
-  });
+export function readsAlike(cells: Cells, used: readonly UsedColumn[], { raw, columns, numbers }: Values): boolean {
+  const isSameColumn = (texts: readonly string[], n: number): boolean => {
+    const values = columns[n] as readonly string[];
+    if (!used[n]?.isNumber) return texts.every((text, at) => text === values[at]);
 
-  const isSameCell = (cell: string, value: string, n: number): boolean =>
-    used[n]?.isNumber ? readsAs(cell, value, notations[n] as Numbers) : cell === value;
-  const isSame = raw.every((row, at) => row.every((cell, n) => isSameCell(cell, rows[at]?.[n] as string, n)));
-  return isSame && splitsAlike(cells);
+    // Between commas, a program takes 1.125 for a decimal if its column also has 2.5.
+    const hasPoints = texts.some((text) => /^-?\d+\.(\d\d?|\d{4,})$/.test(text));
+    const isClear = cells.source.known.delimiter === "," && hasPoints && !texts.some((text) => text.includes(","));
+    const notation: Numbers = isClear ? { ...numbers, mark: numbers.mark ?? "." } : numbers;
+    return texts.every((text, at) => readsAs(text, values[at] as string, notation));
+  };
+  return raw.every(isSameColumn) && splitsAlike(cells);
 }
 
 /** Writes the values as CSV, under the program's headings. */
-export function writeCopy(used: readonly UsedColumn[], { rows, numbers }: Values): Uint8Array {
-  const filled = rows.filter((row) => row.some((cell) => cell !== ""));
-  const written = filled.map((row) => row.map((value, n) => (used[n]?.isNumber ? writeFor(value, numbers) : value)));
-  return utf8(writeTable([used.map(({ as }) => as), ...written]));
+export function writeCopy(used: readonly UsedColumn[], { columns, numbers }: Values): Uint8Array {
+  const count = columns[0]?.length ?? 0;
+  const writeCell = (value: string, n: number): string => (used[n]?.isNumber ? writeFor(value, numbers) : value);
+
+  const pieces = [writeTable([used.map(({ as }) => as)])];
+  for (let start = 0; start < count; start += ROWS_PER_PIECE) {
+    const length = Math.min(ROWS_PER_PIECE, count - start);
+    const rows = Array.from({ length }, (_, at) => columns.map((values) => values[start + at] as string));
+    const filled = rows.filter((row) => row.some((cell) => cell !== ""));
+    pieces.push(writeTable(filled.map((row) => row.map(writeCell))));
+  }
+  return utf8(pieces.join(""));
 }

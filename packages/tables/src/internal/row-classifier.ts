@@ -1,5 +1,5 @@
 import type { Expected } from "../types.ts";
-import { classifyCell, isHeadingWord, isMadeOfHeadingWords, type Shape } from "./cell-shapes.ts";
+import { classifyCell, isHeadingWord, isMadeOfHeadingWords, isNumberCell, type Shape } from "./cell-shapes.ts";
 import { countFilledCells } from "./layout.ts";
 import type { RawRow } from "./split-csv.ts";
 import { createSums } from "./sums.ts";
@@ -79,7 +79,7 @@ export function createRowClassifier(
 
   /** @returns Undefined if nothing points to a total. */
   function classifyTotal(row: RawRow, texts: readonly string[]): Verdict | undefined {
-    const label = texts.find((text) => /[\p{L}*∑]/u.test(text) && classifyCell(text) !== "number") ?? "";
+    const label = texts.find((text) => /[\p{L}*∑]/u.test(text) && !isNumberCell(text)) ?? "";
     const isKnown = seen.has(label);
     const [, group] = GROUP_TOTAL.exec(label) ?? [];
     const isSubtotal = SUBTOTAL.test(label) || (group !== undefined && above.includes(group));
@@ -100,7 +100,7 @@ export function createRowClassifier(
       return isSum && classifyCell(label) !== "address" ? ["data", "total?"] : undefined;
     }
     const isLabel = TOTAL_ALONE.test(label);
-    if (!texts.some((text) => classifyCell(text) === "number")) {
+    if (!texts.some(isNumberCell)) {
       if (isKnown || !(isCertain || isLabel || /\d/.test(label))) return undefined;
       // In a single column, its number is in the next line.
       if (width === 1 && sums.isNumeric(0)) sinceTotal = MAX_SUMMARY_ROWS - 1;
@@ -172,8 +172,7 @@ export function createRowClassifier(
       if (total !== undefined) return total;
       let verdict = DATA;
       const place = texts.findIndex((text) => text !== "");
-      const isNumber =
-        filled.length === 1 && sums.isNumeric(place) && classifyCell(texts[place] as string) === "number";
+      const isNumber = filled.length === 1 && sums.isNumeric(place) && isNumberCell(texts[place] as string);
       if (isNumber) verdict = DATA;
       else if (filled.length === 1)
         verdict = classifySingleCell(filled[0] as string, isAfterGap, !row.typed && texts.length === 1);

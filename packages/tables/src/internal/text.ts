@@ -2,6 +2,9 @@ import type { Doubt } from "../types.ts";
 import { createDecoder, createEncodingCheck, type FoundEncoding } from "./encodings.ts";
 import type { Bytes } from "./source.ts";
 
+/** The most to decode at once, so that a file in memory isn't held again as one text. */
+const PIECE_BYTES = 2 ** 20;
+
 /** A text file with a known encoding. */
 export type OpenText = {
   readonly encoding: string;
@@ -28,7 +31,10 @@ export async function openText(bytes: Bytes, encoding?: string): Promise<OpenTex
     doubts: listEncodingDoubts(found),
     async *pieces() {
       const decoder = createDecoder(found.encoding);
-      for await (const piece of bytes()) yield decoder.decode(piece);
+      for await (const piece of bytes()) {
+        for (let at = 0; at < piece.length; at += PIECE_BYTES)
+          yield decoder.decode(piece.subarray(at, at + PIECE_BYTES));
+      }
       yield decoder.end();
     },
   };

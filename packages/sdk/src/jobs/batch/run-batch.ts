@@ -1,4 +1,5 @@
 import { FatalError, MAX_TASKS, type TaskResult } from "@quorate/core";
+import { encodeFiles } from "../../internal/encode-files.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
 import type { JobClient } from "../client.ts";
 import { claim } from "../engine/claim.ts";
@@ -7,9 +8,11 @@ import { drive } from "../engine/drive.ts";
 import { identifyBatch } from "../engine/identity.ts";
 import { hasResult } from "../engine/plan.ts";
 import { DEFAULT_SAMPLE_RATE } from "../engine/sample.ts";
+import { loadState } from "../engine/saved-state.ts";
 import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
+import { toPreviousVersion } from "../previous-version.ts";
 import { resolveRunTerms } from "../prices.ts";
 import { agreeOnBatch } from "./agree.ts";
 import { createBatchEmitter, toBatchProblem } from "./events.ts";
@@ -39,18 +42,33 @@ export async function runBatch(
   requireValidSizes(parameters, options);
   requireDistinctFiles(parameters.package, parameters.tasks);
 
-  const identity = identifyBatch(client, parameters);
+  const work = await keepProgramVersion(client, parameters);
+  const identity = identifyBatch(client, work);
   const { saved, unlock } = await claim(client, identity.key, options.signal);
   try {
     const jobs =
       saved?.parts.length ?? Math.ceil(parameters.tasks.length / (parameters.perJob ?? DEFAULT_TASKS_PER_JOB));
-    const priced = await withDefaultFee(client, parameters, saved, jobs);
+    const priced = await withDefaultFee(client, work, saved, jobs);
 
     const state = await agreeOnBatch(client, { ...identity, saved }, priced, options);
     return await finishBatch(client, state, priced, options);
   } finally {
     await unlock();
   }
+}
+
+/** A batch that began before an update continues with the version of its ready program that it began with. */
+async function keepProgramVersion(client: JobClient, parameters: BatchParameters): Promise<BatchParameters> {
+  const { manifest, files } = parameters.package;
+  const previous = await toPreviousVersion({ manifest, files: encodeFiles(files) });
+  if (previous === undefined) return parameters;
+
+  const hasBegun = async (work: BatchParameters): Promise<boolean> => {
+    const { key, fingerprint } = identifyBatch(client, work);
+    return (await loadState(client.runStore, key))?.fingerprint === fingerprint;
+  };
+  const earlier = { ...parameters, package: previous };
+  return (await hasBegun(earlier)) && !(await hasBegun(parameters)) ? earlier : parameters;
 }
 
 async function finishBatch(

@@ -12,6 +12,7 @@ import { type RunTerms, resolveRunTerms } from "../prices.ts";
 import { RUN_PREFIX } from "../run-record.ts";
 import { getRequestOptions } from "../second-panel.ts";
 import type { RunParameters } from "../types.ts";
+import type { RunState } from "./state.ts";
 
 /** These stand for every version, because saved fingerprints include them. Never change them. */
 const HASHED_VERSIONS: Readonly<Record<Engine["name"], string>> = { "wasi-p1": "1.3.0", quickjs: "0.32.0+8" };
@@ -47,6 +48,20 @@ export function identifyJob(
     fingerprints,
     keyPrefixes: [toPrefix(hash(withoutPrice(terms), packageHash)), ...fingerprints.map(toPrefix)],
   };
+}
+
+/** Also finds the runs of a second identity. New runs use the first. */
+export function joinIdentities(own: JobIdentity, other: JobIdentity | undefined): JobIdentity {
+  return {
+    fingerprints: [...own.fingerprints, ...(other?.fingerprints ?? [])],
+    keyPrefixes: [...own.keyPrefixes, ...(other?.keyPrefixes ?? [])],
+  };
+}
+
+/** Whether a saved run has this identity. */
+export function hasIdentity(run: Pick<RunState, "key" | "fingerprint">, identity: JobIdentity): boolean {
+  const { fingerprints, keyPrefixes } = identity;
+  return fingerprints.includes(run.fingerprint) || keyPrefixes.some((prefix) => run.key.startsWith(prefix));
 }
 
 /** A batch's terms aren't part of its identity, because its remaining jobs may need a higher price. */

@@ -12,6 +12,7 @@ import {
   neededColumns,
   prepareTable,
   readCells,
+  requireTableSize,
   selectColumns,
   type TableReport,
   writeTable,
@@ -66,6 +67,7 @@ export async function openSheet(
   totalLine = "",
 ): Promise<OpenSheet> {
   const program = published === undefined ? findProgram(example) : await readProgram(published);
+  if (program !== undefined) requireTableSize(file.bytes, program, file.name);
   const rename = (name: string): string => safeFileNames([name])[0] ?? "table.csv";
   if (program === undefined || program.columns.length === 0 || nativeFormat(program, file.name, file.bytes)) {
     const sent = { data: [{ ...file, name: rename(file.name) }] };
