@@ -1,10 +1,12 @@
-// `npm run bench -- native`: the sandbox's CPU time, relative to running the same program natively.
+// `npm run bench -- native`: the sandbox's CPU time, relative to running the same program natively. It also
+// measures ready programs on large tables.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readOptions } from "../scripts/lib/check.ts";
 import { type DebianPackage, ensureDebianPackages, isCi } from "../scripts/test/debian.ts";
 import { type Comparison, compare, listPrograms } from "./lib/native.ts";
+import { measureReadyPrograms, type ReadyRun } from "./lib/ready-sizes.ts";
 
 const USAGE = `usage: npm run bench -- native [options]
 
@@ -33,18 +35,21 @@ if (missing !== undefined) {
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-native-"));
 const comparisons: Record<string, Comparison> = {};
+let ready: readonly ReadyRun[];
 try {
   for (const program of listPrograms(folder)) {
     if (only.length === 0 || only.includes(program.name)) comparisons[program.name] = await compare(program, folder);
   }
+  ready = await measureReadyPrograms(folder, only);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
 
 const entries = Object.entries(comparisons);
-const mismatches = entries.filter(([, { matches }]) => !matches).length;
+const mismatches = [...Object.values(comparisons), ...ready].filter(({ matches }) => !matches).length;
 const ratios = Object.fromEntries(entries.map(([name, { ratio }]) => [name, ratio]));
 
 console.table(comparisons);
-if (json) console.log(JSON.stringify({ native: { mismatches, ratios } }));
+console.table(ready);
+if (json) console.log(JSON.stringify({ native: { mismatches, ratios, ready } }));
 if (mismatches > 0) process.exitCode = 1;
