@@ -524,10 +524,9 @@ describe("lockfile", () => {
 });
 
 describe("web app bundle sizes", () => {
-  it("reports sizes that exceed or lack a limit", () => {
-    assert.deepEqual(checkSizes({ start: 2049, Jobs: 1024, New: 1 }, { start: 2, Jobs: 1 }), [
-      "start loads 2.0 KiB, its limit is 2 KiB",
-      "New has no limit: node scripts/web.ts --sizes --write",
+  it("reports each page that is over the budget", () => {
+    assert.deepEqual(checkSizes({ home: 587 * 1024, jobs: 588 * 1024 }), [
+      "jobs loads 588.0 KiB, and the budget is 587 KiB",
     ]);
   });
 });

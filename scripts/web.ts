@@ -1,8 +1,8 @@
-// Builds the web app if its sources changed, and checks each page's size against packages/web/bundle-limits.json.
+// Builds the web app if its sources changed, and checks each page's size against the budget.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { isMain, prettyJson, readOptions, reportFindings } from "./lib/check.ts";
+import { isMain, readOptions, reportFindings } from "./lib/check.ts";
 import { digestOf } from "./lib/files.ts";
 import { root } from "./lib/workspace.ts";
 
@@ -10,11 +10,12 @@ const USAGE = `usage: node scripts/web.ts [options]
 
 Builds packages/web into packages/web/site, once for each state of the sources.
 
-  --sizes   print what each page loads, gzipped, and exit with 1 if one is above its limit
-  --write   with --sizes: set the limits to the present sizes and a tenth more`;
+  --sizes   print what a first visit to each page downloads, gzipped, and exit with 1 if one is over the budget`;
+
+/** The most that a first visit to any page may download, in KiB. */
+const BUDGET_KIB = 587;
 
 const web = join(root, "packages/web");
-const limitsFile = join(web, "bundle-limits.json");
 
 /** Builds the app unless the existing build is current. `say` receives progress messages. */
 export async function ensureBuilt(say: (line: string) => void): Promise<void> {
@@ -41,10 +42,7 @@ type Chunk = {
   readonly css?: readonly string[];
 };
 
-/**
- * Gzipped bytes of the initial load and of each page on top of it, in the largest language. Excludes code loaded on
- * interaction.
- */
+/** Gzipped code and styles of a first visit to each page, in the largest language, without what loads on demand. */
 function pageSizes(): Readonly<Record<string, number>> {
   const manifest = JSON.parse(readFileSync(join(web, "site/chunks.json"), "utf8")) as Readonly<Record<string, Chunk>>;
   const filesOf = (name: string, seen: Set<string> = new Set()): ReadonlySet<string> => {
@@ -68,41 +66,33 @@ function pageSizes(): Readonly<Record<string, number>> {
     const start = filesOf(main, new Set(entry));
     const pages = names.filter((name) => name.endsWith(`-page.tsx${mark}`) && manifest[name]?.isDynamicEntry);
     return [
-      ["start", sum(start)] as const,
+      ["home", sum(start)] as const,
       ...pages.map((name) => {
-        const files = [...filesOf(name)].filter((file) => !start.has(file));
+        const files = new Set([...start, ...filesOf(name)]);
         return [basename(name, `-page.tsx${mark}`), sum(files)] as const;
       }),
     ];
   });
   // For duplicate names, the last one wins.
   sizes.sort(([, a], [, b]) => a - b);
-  const { start = 0, ...pages } = Object.fromEntries(sizes);
-  return { start, ...Object.fromEntries(Object.entries(pages).sort(([a], [b]) => a.localeCompare(b))) };
+  return Object.fromEntries(sizes);
 }
 
-/** Pages above their limit in KiB, and pages without one. */
-export function checkSizes(
-  sizes: Readonly<Record<string, number>>,
-  limits: Readonly<Record<string, number>>,
-): readonly string[] {
-  return Object.entries(sizes).flatMap(([page, bytes]) => {
-    const limit = limits[page];
-    if (limit === undefined) return [`${page} has no limit: node scripts/web.ts --sizes --write`];
-    return bytes > limit * 1024 ? [`${page} loads ${kib(bytes)} KiB, its limit is ${limit} KiB`] : [];
-  });
+/** The pages that are over the budget. */
+export function checkSizes(sizes: Readonly<Record<string, number>>): readonly string[] {
+  return Object.entries(sizes)
+    .filter(([, bytes]) => bytes > BUDGET_KIB * 1024)
+    .map(([page, bytes]) => `${page} loads ${kib(bytes)} KiB, and the budget is ${BUDGET_KIB} KiB`);
 }
 
 const kib = (bytes: number): string => (bytes / 1024).toFixed(1);
 
 if (isMain(import.meta.url)) {
-  const { sizes, write } = readOptions(USAGE, { sizes: { type: "boolean" }, write: { type: "boolean" } });
+  const { sizes } = readOptions(USAGE, { sizes: { type: "boolean" } });
   await ensureBuilt(console.error);
   if (sizes) {
     const found = pageSizes();
     for (const [page, bytes] of Object.entries(found)) console.log(`${page.padEnd(20)} ${kib(bytes).padStart(8)} KiB`);
-    const limits = Object.entries(found).map(([page, bytes]) => [page, Math.ceil((bytes / 1024) * 1.1)]);
-    if (write) writeFileSync(limitsFile, prettyJson(Object.fromEntries(limits)));
-    reportFindings(checkSizes(found, JSON.parse(readFileSync(limitsFile, "utf8"))));
+    reportFindings(checkSizes(found));
   }
 }

@@ -79,7 +79,7 @@ const config: UserConfig = defineConfig({
     manifest: "chunks.json",
     // License notices of the bundled code.
     license: { fileName: "licences.md" },
-    // bundle-limits.json limits the sizes instead.
+    // scripts/web.ts limits the sizes instead.
     chunkSizeWarningLimit: Number.POSITIVE_INFINITY,
     assetsInlineLimit: 0,
     rolldownOptions: firstScreenChunks,
