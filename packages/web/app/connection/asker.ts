@@ -3,6 +3,7 @@ import { useEffect, useMemo, useState } from "react";
 import type { Hex } from "viem";
 import { onChange } from "../data/db.ts";
 import { queryStore } from "../data/query-stores.ts";
+import { useAttention } from "../lib/attention.ts";
 import { useEachBlock } from "../market/index.ts";
 import { useQueryClient } from "./query-client.ts";
 import { useSession } from "./session-provider.tsx";
@@ -75,5 +76,6 @@ export function useOwnQuestion(queryId: Hex): {
       return { record, view: await (asker as Asker).resume(queryId) };
     },
   });
+  useAttention(query.data?.view.stage === "asking" || query.data?.view.stage === "pending");
   return { question: query.data ?? undefined, isLoaded: query.isFetched, error: query.error };
 }

@@ -1,4 +1,5 @@
 import { useState } from "react";
+import { useAttention } from "./attention.ts";
 
 /** Something that takes a while and may fail, one at a time. */
 export type Task = {
@@ -12,6 +13,7 @@ export type Task = {
 export function useTask(): Task {
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
+  useAttention(isBusy);
   const run = async (task: () => Promise<void>): Promise<void> => {
     setBusy(true);
     setError(undefined);

@@ -21,6 +21,7 @@ import {
   writeBatch,
 } from "../data/follower-store.ts";
 import { readSetting, writeSetting } from "../data/settings.ts";
+import { isAttended } from "../lib/attention.ts";
 import { tellChainIsBack } from "../lib/chain-is-back.ts";
 import { explain } from "../lib/explain.ts";
 import { countFirstVisitBlocks } from "./first-visit.ts";
@@ -86,7 +87,7 @@ export type HubOptions = {
 
 /** One tab follows and tells the others. */
 type Message =
-  | { readonly kind: "hello" }
+  | { readonly kind: "hello"; readonly isAttended?: boolean }
   | {
       readonly kind: "status";
       readonly head: Omit<Head, "heardAt"> | undefined;
@@ -104,6 +105,12 @@ type Message =
 const POLL_MS = 1_000;
 const LOOK_MS = 1_000;
 const TICK_MS = 1_000;
+/** How long a tab's word that it's being used holds. */
+const ATTENDED_MS = 3_000;
+/** An idle page may make one request per block, or per this time if blocks are faster. */
+const MIN_IDLE_STEP_MS = 2_000;
+/** An idle page polls once in so many steps, which leaves room for the reads that follow a poll. */
+const IDLE_STEPS = 20;
 /** Setting that says that all of the history was asked for. */
 const wholeHistory = (key: string): string => `whole-history/${key}`;
 
@@ -128,6 +135,9 @@ export class MarketHub {
   readonly #channel: BroadcastChannel;
   readonly #end = new AbortController();
   #isLeader = false;
+  #follower: Follower | undefined;
+  /** Until when some tab needs every block, in milliseconds of `performance.now()`. */
+  #attendedUntil = 0;
   /** The follower's error of before its last batch: it names that until its poll is over. */
   #overcome: unknown;
   /** Reads of the index run one after the other: two at a time would fold a log twice. */
@@ -151,8 +161,29 @@ export class MarketHub {
     void this.#read(0, false);
     this.#tell({ kind: "hello" });
     void this.#lead();
-    const ticking = setInterval(() => this.#set({}), TICK_MS);
+    const ticking = setInterval(() => this.#tick(), TICK_MS);
     this.#end.signal.addEventListener("abort", () => clearInterval(ticking));
+  }
+
+  #tick(): void {
+    this.#set({});
+
+    // A tab that nobody sees needs no newest block.
+    const isSeen = globalThis.document?.hidden !== true || isLocalChain(this.options.chainId);
+    if (!isSeen || !isAttended()) return;
+
+    if (this.#isLeader) this.#attend();
+    else this.#tell({ kind: "hello", isAttended: true });
+  }
+
+  #attend(): void {
+    if (this.#isIdle()) this.#follower?.wake();
+    this.#attendedUntil = performance.now() + ATTENDED_MS;
+  }
+
+  #isIdle(): boolean {
+    const { isCurrent, problem } = this.#state;
+    return isCurrent && problem === undefined && performance.now() > this.#attendedUntil;
   }
 
   stop(): void {
@@ -273,8 +304,8 @@ export class MarketHub {
       pollIntervalMs: pollMs,
       filter: this.#filter(),
       sparse: true,
-      // A tab that nobody sees needs no newest block.
-      isCalm: () => !isLocalChain(chainId) && globalThis.document?.hidden === true,
+      isCalm: () => this.#isIdle(),
+      calmPollIntervalMs: () => IDLE_STEPS * Math.max(MIN_IDLE_STEP_MS, follower.status().blockMs ?? 0),
       store: {
         load: () => store.load(),
         commit: async (update, deliver) => {
@@ -291,13 +322,11 @@ export class MarketHub {
         batch = next;
       },
     });
+    this.#follower = follower;
     const watch = setInterval(() => this.#look(follower), LOOK_MS);
-    const wake = (): void => follower.wake();
-    globalThis.document?.addEventListener("visibilitychange", wake);
     try {
       await follower.run(signal);
     } finally {
-      globalThis.document?.removeEventListener("visibilitychange", wake);
       clearInterval(watch);
     }
   }
@@ -331,7 +360,8 @@ export class MarketHub {
     const cursor = blocks.at(-1)?.number ?? rollback?.toBlock ?? this.#state.cursor;
     this.#set({
       head: { number: head.number, timestamp: head.timestamp, heardAt: performance.now() },
-      isCurrent: caughtUp,
+      // An idle follower leaves out the newest blocks on purpose.
+      isCurrent: caughtUp || this.#isIdle(),
       problem: undefined,
     });
     void this.#read(cursor, rollback !== undefined);
@@ -340,7 +370,8 @@ export class MarketHub {
 
   #hear(message: Message): void {
     if (message.kind === "hello") {
-      if (this.#isLeader) this.#announce();
+      if (this.#isLeader && message.isAttended) this.#attend();
+      else if (this.#isLeader) this.#announce();
       return;
     }
     if (this.#isLeader) return;

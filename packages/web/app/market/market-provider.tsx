@@ -1,5 +1,13 @@
-import { hashKey, type UseQueryOptions, type UseQueryResult, useQuery, useQueryClient } from "@tanstack/react-query";
+import {
+  hashKey,
+  type UseQueryOptions,
+  type UseQueryResult,
+  useIsMutating,
+  useQuery,
+  useQueryClient,
+} from "@tanstack/react-query";
 import { createContext, type ReactNode, use, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
+import { useAttention } from "../lib/attention.ts";
 import { readEachBlock } from "./each-block.ts";
 import { type HubOptions, type HubState, MarketHub } from "./hub.ts";
 
@@ -21,7 +29,16 @@ export function MarketProvider({
     hub.start();
     return () => hub.stop();
   }, [hub]);
-  return <MarketContext value={hub}>{children}</MarketContext>;
+  return (
+    <MarketContext value={hub}>
+      <MutationWatch />
+      {children}
+    </MarketContext>
+  );
+}
+
+function MutationWatch(): undefined {
+  useAttention(useIsMutating() > 0);
 }
 
 /** What follows the market, for those who want it read again. */

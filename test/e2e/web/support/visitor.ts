@@ -19,6 +19,8 @@ export type VisitorOptions = {
   readonly size?: keyof typeof sizes;
   /** A touch screen instead of a mouse. */
   readonly hasTouch?: boolean;
+  /** Nobody moves the mouse, so the app slows down whenever it waits for nothing. */
+  readonly isIdle?: boolean;
   /** The browser's language. Default: English. */
   readonly language?: string;
   /** Console errors and warnings that the test provokes. Any other fails it. */
@@ -94,6 +96,8 @@ export async function createVisitor(
   options: VisitorOptions,
 ): Promise<Visitor> {
   const wallet = await installWallet(context, market, options);
+  if (options.isIdle !== true)
+    await context.addInitScript(() => void setInterval(() => dispatchEvent(new Event("pointermove")), 2_000));
   const page = await context.newPage();
   const openIn = async (tab: Page, fragment: string): Promise<void> => {
     const address = new URL(fragment, market.url).href;
