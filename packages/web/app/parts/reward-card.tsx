@@ -1,5 +1,5 @@
 import { getChainTimeouts } from "@quorate/chain";
-import type { Package } from "@quorate/core";
+import { FatalError, type Package } from "@quorate/core";
 import type { Reward } from "@quorate/programs";
 import { getToken, previewRewardClaim, type RewardClaimPreview } from "@quorate/sdk";
 import { useMutation, useQuery } from "@tanstack/react-query";
@@ -113,7 +113,7 @@ function Claim({ reward }: { readonly reward: Reward }): ReactNode {
       const event = parseEventLogs({ abi: distributorAbi, logs }).find(
         ({ address, args }) => isAddressEqual(address, distributor) && isAddressEqual(args.account, reward.account),
       );
-      if (event === undefined) throw new Error("The contract refused the claim.");
+      if (event === undefined) throw new FatalError("TRANSACTION_REVERTED", "The contract refused the claim.");
       return event.args.amount;
     },
     onSettled: () => preview.refetch(),

@@ -4,7 +4,7 @@ import { useProfiles, useSession } from "../connection/index.ts";
 import { count } from "../lib/format.ts";
 import { useHub, useMarket } from "../market/index.ts";
 import { routes } from "../routes.ts";
-import { Button, ButtonLink, Moment, Note, Progress } from "../ui/index.ts";
+import { Button, ButtonLink, ErrorDetails, Moment, Note, Progress } from "../ui/index.ts";
 
 /** Banners above every page: an unreachable chain, a wallet on the wrong network, and sync progress. */
 export function Notices(): ReactNode {
@@ -45,10 +45,12 @@ function ChainNotice(): ReactNode {
         be out of date. The app keeps trying.
       </p>
       {navigator.onLine ? (
-        <p className="soft small">
-          {network.rpc.join(", ")}: {problem.message} <code>{problem.code}</code>{" "}
-          <a href={routes.settings}>Use another endpoint</a>
-        </p>
+        <>
+          <a className="small" href={routes.settings}>
+            Use another endpoint
+          </a>
+          <ErrorDetails code={problem.code} message={`${network.rpc.join(", ")}: ${problem.message}`} />
+        </>
       ) : (
         <p>You're offline. Check your connection.</p>
       )}

@@ -1,4 +1,5 @@
 import { type ReactNode, useState } from "react";
+import { copyText } from "../lib/clipboard.ts";
 import { Button, type ButtonKind } from "./button.tsx";
 
 /** A labeled copy button, for when copying is the next step. */
@@ -19,7 +20,7 @@ export function CopyTextButton({
     <Button
       kind={kind}
       onPress={() => {
-        void navigator.clipboard.writeText(text).then(() => setCopied(true));
+        void copyText(text).then(setCopied);
       }}
     >
       <span aria-live="polite">{isCopied ? done : label}</span>

@@ -88,18 +88,27 @@ export function Disclosure({
   title,
   children,
   isOpenAtFirst = false,
+  isOpen,
+  onToggle,
   onOpen,
 }: {
   readonly title: string;
   readonly children: ReactNode;
   readonly isOpenAtFirst?: boolean;
+  /** Lets the parent decide, together with `onToggle`. */
+  readonly isOpen?: boolean;
+  readonly onToggle?: (isOpen: boolean) => void;
   readonly onOpen?: () => void;
 }): ReactNode {
   return (
     <AriaDisclosure
       className={styles.disclosure ?? ""}
       defaultExpanded={isOpenAtFirst}
-      onExpandedChange={(isOpen) => isOpen && onOpen?.()}
+      {...(isOpen !== undefined && { isExpanded: isOpen })}
+      onExpandedChange={(isExpanded) => {
+        onToggle?.(isExpanded);
+        if (isExpanded) onOpen?.();
+      }}
     >
       <Button slot="trigger" className={styles.trigger ?? ""}>
         <ChevronRight size={16} aria-hidden />

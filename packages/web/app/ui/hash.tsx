@@ -1,6 +1,7 @@
 import { Check, Copy } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Button } from "react-aria-components";
+import { copyText } from "../lib/clipboard.ts";
 import { shortHex } from "../lib/format.ts";
 import styles from "./hash.module.css";
 
@@ -14,8 +15,8 @@ export function CopyButton({ text, label }: { readonly text: string; readonly la
       className={styles.copy ?? ""}
       aria-label={isCopied ? "Copied" : label}
       onPress={() => {
-        void navigator.clipboard.writeText(text).then(() => {
-          setCopied(true);
+        void copyText(text).then((isDone) => {
+          setCopied(isDone);
           setTimeout(() => setCopied(false), SHOWN_MS);
         });
       }}

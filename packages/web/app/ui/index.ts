@@ -5,7 +5,7 @@ export { Dialog, Disclosure, Tabs } from "./dialog.tsx";
 export { Checkbox, Choices, FileDrop, Select, TextField } from "./field.tsx";
 export { CopyButton, Hash } from "./hash.tsx";
 export { LongTable } from "./long-table.tsx";
-export { Badge, Empty, ErrorNote, Note, Progress, type Tone, Wait } from "./note.tsx";
+export { Badge, Empty, ErrorDetails, ErrorNote, Note, Progress, type Tone, Wait } from "./note.tsx";
 export { type Step, Stepper } from "./stepper.tsx";
 export { Sums } from "./sums.tsx";
 export { type Column, Table } from "./table.tsx";

@@ -2,7 +2,9 @@ import { CircleAlert, CircleCheck, Info, TriangleAlert } from "lucide-react";
 import { type ReactNode, useEffect } from "react";
 import { ProgressBar } from "react-aria-components";
 import { whenChainIsBack } from "../lib/chain-is-back.ts";
+import { findSentence } from "../lib/error-sentences.ts";
 import { explain } from "../lib/explain.ts";
+import { locale } from "../lib/locale.ts";
 import { Button } from "./button.tsx";
 import styles from "./note.module.css";
 
@@ -22,7 +24,7 @@ export function Note({ tone = "info", children }: { readonly tone?: Tone; readon
   );
 }
 
-/** Shows an error with its code and a retry button. If the chain was unreachable, it retries once the chain is back. */
+/** Shows an error as a sentence, with a retry button. If the chain was unreachable, it retries once the chain is back. */
 export function ErrorNote({
   error,
   onRetry,
@@ -37,10 +39,13 @@ export function ErrorNote({
 }): ReactNode {
   const { code, message, isRejection } = explain(error);
   useEffect(() => (code === "NODE_UNREACHABLE" && onRetry ? whenChainIsBack(onRetry) : undefined), [code, onRetry]);
+
+  const sentence = findSentence(error, code, locale);
+  const hasDetails = !isRejection && code !== "SHARED_TEXT_INVALID";
   return (
     <Note tone={isRejection ? "warn" : "bad"}>
-      <p>{message}</p>
-      {isRejection || code === "SHARED_TEXT_INVALID" ? undefined : <code className="soft small">{code}</code>}
+      <p>{sentence ?? message}</p>
+      {hasDetails && <ErrorDetails code={code} message={sentence === undefined ? "" : message} />}
       <div className="row">
         {onRetry === undefined ? undefined : (
           <Button isSmall onPress={onRetry}>
@@ -50,6 +55,18 @@ export function ErrorNote({
         {children}
       </div>
     </Note>
+  );
+}
+
+/** An error's code and raw text, folded. */
+export function ErrorDetails({ code, message }: { readonly code: string; readonly message: string }): ReactNode {
+  return (
+    <details className="small">
+      <summary>Details</summary>
+      <p lang="en">
+        {message} <code>{code}</code>
+      </p>
+    </details>
   );
 }
 
@@ -65,9 +82,16 @@ export function Badge({
 }
 
 /** A spinner with a label. */
-export function Wait({ children }: { readonly children: ReactNode }): ReactNode {
+export function Wait({
+  children,
+  isBrief = false,
+}: {
+  readonly children: ReactNode;
+  /** Usually over at once, so it appears only after a moment. */
+  readonly isBrief?: boolean;
+}): ReactNode {
   return (
-    <div className={styles.wait} role="status">
+    <div className={isBrief ? `${styles.wait} ${styles.brief}` : styles.wait} role="status">
       <span className={styles.spinner} aria-hidden="true" />
       <span>{children}</span>
     </div>

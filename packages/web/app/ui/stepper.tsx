@@ -15,17 +15,9 @@ export type Step = {
 const words = { done: "done", current: "now", ahead: "ahead", failed: "failed" } as const;
 
 /** Shows progress through a sequence of steps. */
-export function Stepper({
-  label,
-  steps,
-  isVertical = false,
-}: {
-  readonly label: string;
-  readonly steps: readonly Step[];
-  readonly isVertical?: boolean;
-}): ReactNode {
+export function Stepper({ label, steps }: { readonly label: string; readonly steps: readonly Step[] }): ReactNode {
   return (
-    <ol className={isVertical ? styles.vertical : styles.steps} aria-label={label}>
+    <ol className={styles.steps} aria-label={label}>
       {steps.map(({ title, state, note, href }, index) => (
         <li
           key={title}
