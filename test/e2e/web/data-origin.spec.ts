@@ -43,7 +43,7 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await chooseFile(page, honest);
   const verdict = page.getByRole("region", { name: "Verdict" });
   const origin = page.getByRole("region", { name: "Origin of the data" });
-  await expect(verdict).toContainText("the requester chose the settings (total=50, decimals=6)");
+  await expect(verdict).toContainText("The requester chose the settings (total=50, decimals=6)");
   await page.getByRole("button", { name: "Compare with the announcement" }).click();
   await page.getByLabel("Announced settings").fill("total=500\ndecimals=6");
   await page.getByRole("button", { name: "Compare", exact: true }).click();
@@ -52,9 +52,7 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await page.getByLabel("Announced settings").clear();
   await page.getByLabel("Rules hash").fill(hashRules(announced).hash);
   await page.getByRole("button", { name: "Compare", exact: true }).click();
-  await expect(verdict).toContainText(
-    "Holder rewards 1.0, but the data's origin wasn't checked, so holders may be missing",
-  );
+  await expect(verdict).toContainText("The data's origin wasn't checked, so holders may be missing");
   await expect(origin).toContainText("An archive endpoint is needed");
   await assertAccessible(page, "unchecked origin");
   await savePicture(page, "origin-unchecked");
@@ -62,7 +60,7 @@ test("a holder sees whether a reward list was made from what the chain held", as
   await page.getByRole("button", { name: "Check again" }).click();
   await expect(origin).toContainText(/The data is what the chain held at block \d+\./);
   await expect(origin).toContainText(new RegExp(`contract ${token.address} .* from block ${token.block} `, "i"));
-  await expect(verdict).toHaveText(/as the result of Holder rewards 1\.0\.$/);
+  await expect(page.getByText("Verified", { exact: true })).toBeVisible();
   await expect(origin).toContainText("total supply and a sample of balances match");
   await savePicture(page, "origin-checked");
   await page.getByLabel("Your address").fill(holders[1]);

@@ -49,6 +49,28 @@ test("a job is paid from a Safe in a frame, once its second owner has confirmed"
   await safe.execute();
   await expect(app.getByText(AGREED)).toBeVisible();
   expect(safe.proposals).toHaveLength(2);
+
+  // The frame has no permission for the clipboard, and can't open the print dialog.
+  await app.getByRole("button", { name: "Share" }).click();
+  await app.getByRole("button", { name: "Copy the link" }).click();
+  await expect(app.getByRole("button", { name: /^Copied/ })).toBeVisible();
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toContain("#/certificate/");
+
+  await app.getByRole("link", { name: "Open the certificate" }).click();
+  await app.evaluate(() => {
+    const openWindow = window.open;
+    window.open = () => {
+      const copy = openWindow() as Window;
+      copy.print = () => Object.assign(copy.document, { title: `printed in ${copy.origin}` });
+      return copy;
+    };
+  });
+  const opening = page.context().waitForEvent("page");
+  await app.getByRole("button", { name: "Print" }).click();
+  const copy = await opening;
+  await expect(copy).toHaveTitle(`printed in ${new URL(site.url).origin}`);
+  await expect(copy.getByRole("article")).toContainText("Accepted by 3 of 3 providers");
+  await expect(copy.getByRole("article")).toHaveCSS("border-top-width", "4px");
   await leave();
 });
 

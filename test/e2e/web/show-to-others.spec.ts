@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
+import type { Locator, Page } from "@playwright/test";
 import { realDraw } from "../../integration/sdk/unfair-jobs.ts";
 import { chooseFile } from "./support/files.ts";
 import { expect, test } from "./support/fixtures.ts";
@@ -7,7 +8,12 @@ import { assertAccessible, checkPage, savePicture, sizes } from "./support/looks
 import { readCode } from "./support/read-code.ts";
 import { seedRequester } from "./support/seed.ts";
 
-const ACCEPTED = /^Accepted by 3 of 3 providers on /;
+const ACCEPTED = /^Accepted by 3 of 3 providers\./;
+
+/** A status line of a certificate. */
+function getLine(page: Page, title: string): Locator {
+  return page.getByRole("region", { name: "Verdict" }).locator(`[data-tone]:has(> dt:text-is("${title}"))`);
+}
 
 test("a stranger checks a certificate from a link or a file, and gets the same result in their browser", async ({
   visit,
@@ -28,7 +34,11 @@ test("a stranger checks a certificate from a link or a file, and gets the same r
 
   const stranger = await visit();
   await stranger.open(link);
-  await expect(stranger.page.getByText(ACCEPTED)).toContainText("but the program is hidden");
+  await expect(getLine(stranger.page, "Program")).toContainText(
+    "The program is hidden and could have printed anything.",
+  );
+  await expect(getLine(stranger.page, "Program")).toHaveAttribute("data-tone", "warn");
+  await expect(stranger.page.getByText("Read the notes before you rely on it")).toBeVisible();
   await expect(
     stranger.page.getByRole("region", { name: "Result: stocks" }).getByRole("row").filter({ hasText: "AAPL" }),
   ).toBeVisible();
@@ -90,7 +100,8 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   await expect(page.getByRole("button", { name: /^Copied/ })).toBeVisible();
   const stranger = await visit();
   await stranger.open(new URL(await page.evaluate(() => navigator.clipboard.readText())).hash);
-  await expect(stranger.page.getByText(ACCEPTED)).toContainText("the data is hidden");
+  await expect(getLine(stranger.page, "Data")).toContainText("The data is hidden.");
+  await expect(getLine(stranger.page, "Data")).toHaveAttribute("data-tone", "info");
   await expect(stranger.page.getByText(winners)).toBeVisible();
   await assertAccessible(page, "the share dialog");
 
@@ -103,13 +114,13 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   const link = await readCode(page.getByRole("img", { name: "QR code of the link" }));
   await stranger.open(new URL(link).hash);
   const verdict = stranger.page.getByRole("region", { name: "Verdict" });
-  await expect(verdict.getByText(ACCEPTED)).toContainText(
-    /Fair draw 1\.\d, but .*typed the seed.*none of the providers/,
-  );
+  await expect(getLine(stranger.page, "Program")).toContainText(/Fair draw 1\.\d/);
+  await expect(getLine(stranger.page, "Randomness")).toContainText("The organizer typed the seed");
+  await expect(getLine(stranger.page, "Randomness")).toHaveAttribute("data-tone", "warn");
   await expect(stranger.page.getByText("Title from the sender, not checked: <b>Spring</b> raffle")).toBeVisible();
   await expect(verdict).not.toContainText("raffle");
   const signers = stranger.page.getByRole("list", { name: "Signed by" });
-  await expect(signers.getByText("Not on your list")).toHaveCount(3);
+  await expect(signers.getByText("a founding provider")).toHaveCount(3);
   await expect(signers.getByRole("img")).toHaveCount(0);
   await checkPage(stranger.page, "certificate-draw");
 
@@ -119,9 +130,22 @@ test("a draw leads with who agreed and who won, is shared in two clicks, and pri
   await expect(paper).toHaveCSS("background-color", "rgb(255, 255, 255)");
   await expect(stranger.page.getByRole("button")).toHaveCount(0);
   await expect(verdict).toBeVisible();
-  await expect(paper.getByRole("list", { name: "What it doesn't prove" })).toContainText("that the data is true");
+  await expect(paper).toContainText("that the data is true");
   expect(await readCode(paper.getByRole("img", { name: "QR code of the link" }))).toBe(link);
   await savePicture(stranger.page, "certificate-print");
+  const pdf = await stranger.page.pdf({
+    format: "Letter",
+    margin: { top: "1cm", bottom: "1cm", left: "1cm", right: "1cm" },
+  });
+  expect(pdf.toString("latin1").match(/\/Type \/Page\b/g), "printed pages").toHaveLength(1);
+
+  // Where they founded nothing, the same providers are strangers, whatever they call themselves.
+  const elsewhere = await visit();
+  const networks = [{ ...market.network, foundingProviders: undefined }];
+  await elsewhere.context.route("**/config.json", (route) => route.fulfill({ json: { version: 1, networks } }));
+  await elsewhere.open(new URL(link).hash);
+  await expect(getLine(elsewhere.page, "Providers")).toContainText("None of them is a founding provider");
+  await expect(elsewhere.page.getByText("Not on your list")).toHaveCount(3);
 });
 
 test("a script that imitates a draw is shown as printed, and not as a draw", async ({ visit, market }) => {
@@ -151,7 +175,7 @@ test("a script that imitates a draw is shown as printed, and not as a draw", asy
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByText("Result and program").click();
   await page.getByRole("link", { name: "Open the certificate" }).click();
-  await expect(page.getByText(ACCEPTED)).toContainText("the program is custom code");
+  await expect(getLine(page, "Program")).toContainText("The program is custom code");
   await expectPlainTable();
   await savePicture(page, "certificate-as-printed");
 });

@@ -1,5 +1,4 @@
 import { ReportCode, Verdict, visibleText } from "@quorate/core";
-import { programOfHash } from "@quorate/programs";
 import {
   type Certificate,
   type CertificateProvider,
@@ -8,19 +7,19 @@ import {
   type PackageRunner,
   parseCertificate,
 } from "@quorate/sdk";
-import { type CertificateWording, certificateWording } from "@quorate/sdk/certificate-wording";
 import { useQuery } from "@tanstack/react-query";
-import { Printer } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useId, useMemo, useState } from "react";
-import { isAddressEqual } from "viem";
+import { type Address, isAddressEqual } from "viem";
 import type { NetworkConfig } from "../../src/config.ts";
 import { networkKey, useNames, useSession, useTrustPolicy } from "../connection/index.ts";
-import { locale } from "../lib/locale.ts";
 import { toAppUrl } from "../lib/share.ts";
 import { routes } from "../routes.ts";
 import { Badge, Button, Disclosure, ErrorNote, Facts, Moment, Note, Wait } from "../ui/index.ts";
 import type { Announcement } from "./announcement-form.tsx";
+import { needsAction, StatusLines } from "./certificate-status.tsx";
 import styles from "./certificate-view.module.css";
+import { wording } from "./certificate-wording.ts";
+import { PrintButton } from "./print-button.tsx";
 import { settingTitle } from "./program-words.ts";
 import { summarize } from "./result.ts";
 import { Answer, DownloadButton, ResultView } from "./result-view.tsx";
@@ -31,21 +30,14 @@ const RewardCard = lazy(() => import("./reward-card.tsx"));
 const AnnouncementForm = lazy(() => import("./announcement-form.tsx"));
 const OriginNote = lazy(() => import("./origin-note.tsx"));
 
-const wording: CertificateWording = {
-  ...certificateWording,
-  locale,
-  // The SDK's catalog has the English titles.
-  readyProgram: ({ sha256, title, version }) => `${programOfHash(sha256)?.title ?? title} ${version}`,
-};
-
 /** Checks a certificate against the chain. `checkCertificate` makes the whole verdict: this page adds no claim of its own. */
 export function CertificateView({ text }: { readonly text: string }): ReactNode {
   const [announced, setAnnounced] = useState<Announcement>({});
   const given = useMemo(() => tryParse(text), [text]);
   return (
     <>
-      <Suspense>{typeof given === "string" ? undefined : <AnnouncementForm onCheck={setAnnounced} />}</Suspense>
       <CheckedView text={text} given={given} announced={announced} />
+      <Suspense>{typeof given === "string" ? undefined : <AnnouncementForm onCheck={setAnnounced} />}</Suspense>
     </>
   );
 }
@@ -63,7 +55,11 @@ function CheckedView({
   const network = findNetwork(given, networks.all) ?? selected;
   const { chainId, market, rpc, name } = network;
   const trust = useTrustPolicy(networkKey(network));
-  const knownProviders = trust.policy.allow.map(({ provider }) => provider);
+  const trusted = trust.policy.allow.map(({ provider }) => provider);
+  const founders = (network.foundingProviders ?? []).filter(
+    ({ provider }) => !trust.policy.deny.some((blocked) => isAddressEqual(blocked.provider, provider)),
+  );
+  const knownProviders = [...trusted, ...founders.map(({ provider }) => provider)];
   const [runs, setRuns] = useState(0);
   const [extra, setExtra] = useState({ endpoint: "", tries: 0 });
   const originRpc = (chain: number): readonly string[] => [
@@ -104,6 +100,7 @@ function CheckedView({
     <CertificateDocument
       checked={checked}
       networkName={name}
+      known={{ trusted, founders }}
       link={part !== undefined && part.length <= MAX_QR_LENGTH ? toAppUrl(routes.certificate(part)) : undefined}
       isRunning={query.isFetching}
       onRunAgain={() => setRuns(runs + 1)}
@@ -149,16 +146,15 @@ function runHere(signal: AbortSignal): PackageRunner {
 }
 
 function VerdictNote({
-  checked: { verdict, sentence, caveats, explanation },
+  checked: { verdict, sentence, explanation },
   onRetry,
 }: {
   readonly checked: CheckedCertificate;
   readonly onRetry?: () => void;
 }): ReactNode {
-  const isGood = verdict === "accepted" && caveats.length === 0;
   return (
     <section aria-label="Verdict">
-      <Note tone={isGood ? "good" : verdict === "refused" ? "bad" : "warn"}>
+      <Note tone={verdict === "refused" ? "bad" : "warn"}>
         <p>
           <strong>{sentence}</strong>
         </p>
@@ -174,10 +170,17 @@ function VerdictNote({
   );
 }
 
+/** The providers that a reader knows by address. */
+type KnownProviders = {
+  readonly trusted: readonly Address[];
+  readonly founders: NonNullable<NetworkConfig["foundingProviders"]>;
+};
+
 /** An accepted certificate, for screen and paper. */
 function CertificateDocument({
   checked,
   networkName,
+  known,
   link,
   isRunning,
   onRunAgain,
@@ -185,11 +188,12 @@ function CertificateDocument({
 }: {
   readonly checked: CheckedCertificate;
   readonly networkName: string;
+  readonly known: KnownProviders;
   /** Printed as a QR code. */
   readonly link: string | undefined;
   readonly isRunning: boolean;
   readonly onRunAgain: () => void;
-  /** Shown below the verdict. */
+  /** Explains where the data came from. */
   readonly children: ReactNode;
 }): ReactNode {
   const { certificate, title, facts, program, package: shown, shows, steps, caveats, settlement, jobId } = checked;
@@ -197,27 +201,29 @@ function CertificateDocument({
   if (certificate === undefined || jobId === undefined) return undefined;
   const isWhole = shown !== undefined && shows === "everything";
   const again = steps.find(({ id }) => id === "again");
-  const origin = steps.find(({ isOrigin }) => isOrigin);
-  const passed = steps
-    .filter(({ state, words }) => state === "passed" && !caveats.some((caveat) => caveat.words === words))
-    .map(({ words }) => words);
   const { providers = [], settledAt } = settlement ?? {};
   const signers = providers.filter(({ verdict }) => verdict === Verdict.Aligned);
   return (
     <>
       <article className={styles.document}>
+        <div className={styles.paperOnly}>
+          {link && <LinkCode text={link} label="QR code of the link" />}
+          <p>A printout proves nothing by itself. Check the certificate's link or file in the app.</p>
+        </div>
         <header className="row-apart">
           <div>
             <p className={styles.issuer}>Quorate · {networkName}</p>
             <h2>Certificate of a result</h2>
           </div>
-          <Button isSmall onPress={() => window.print()}>
-            <Printer size={16} aria-hidden />
-            Print
-          </Button>
+          <div className="row">
+            {caveats.some(needsAction) ? (
+              <Badge tone="warn">Read the notes before you rely on it</Badge>
+            ) : (
+              <Badge tone="good">Verified</Badge>
+            )}
+            <PrintButton isSmall />
+          </div>
         </header>
-        <VerdictNote checked={checked} />
-        {children}
         <Section title="Result">
           {title === undefined ? undefined : (
             <p>
@@ -226,6 +232,10 @@ function CertificateDocument({
           )}
           {summary && <Answer summary={summary} />}
           <ResultView bytes={certificate.result} name="result" summary={summary} />
+        </Section>
+        <Section title="What was checked">
+          <StatusLines checked={checked} trusted={known.trusted} origin={children} />
+          <p className="soft small">{checked.explanation.at(-1)}</p>
         </Section>
         <Section title="How it was computed">
           <Facts
@@ -271,17 +281,12 @@ function CertificateDocument({
             </div>
           )}
         </Section>
-        <Providers title="Signed by" providers={signers} />
-        <Providers title="Also on this job" providers={providers.filter((each) => !signers.includes(each))} />
-        <Statements title="What was checked" items={passed.filter((each) => each !== origin?.words)} />
-        <Statements
-          title="What it doesn't prove"
-          items={checked.explanation.filter((each) => !passed.includes(each))}
+        <Providers title="Signed by" providers={signers} known={known} />
+        <Providers
+          title="Also on this job"
+          providers={providers.filter((each) => !signers.includes(each))}
+          known={known}
         />
-        <footer className={styles.paperOnly}>
-          <p>A printout proves nothing by itself. Check the certificate's link or file in the app.</p>
-          {link && <LinkCode text={link} label="QR code of the link" />}
-        </footer>
       </article>
       {isWhole && program?.kind === "ready" && ["reward-root", "holder-rewards"].includes(program.name) ? (
         <Suspense>
@@ -311,25 +316,15 @@ function Section({ title, children }: { readonly title: string; readonly childre
   );
 }
 
-function Statements({ title, items }: { readonly title: string; readonly items: readonly string[] }): ReactNode {
-  return (
-    <Section title={title}>
-      <ul className={styles.statements} aria-label={title}>
-        {items.map((words) => (
-          <li key={words}>{words}</li>
-        ))}
-      </ul>
-    </Section>
-  );
-}
-
 /** Each with its whole address, since anyone can take any name. */
 function Providers({
   title,
   providers,
+  known,
 }: {
   readonly title: string;
   readonly providers: readonly CertificateProvider[];
+  readonly known: KnownProviders;
 }): ReactNode {
   const getName = useNames();
   if (providers.length === 0) return;
@@ -338,17 +333,20 @@ function Providers({
       <ul className={styles.signers} aria-label={title}>
         {providers.map(({ provider, verdict, isKnown }) => {
           const { name, proof } = getName(provider);
+          const founder = known.founders.find((each) => isAddressEqual(each.provider, provider));
+          const isTrusted = known.trusted.some((each) => isAddressEqual(each, provider));
+          const isSelfNamed = founder === undefined && (proof === "signed" || proof === "claimed");
           return (
             <li key={provider}>
               <a href={routes.provider(provider)}>
                 <code>{provider}</code>
               </a>
               <p className="row">
-                {proof === "signed" || proof === "claimed" ? <span>Calls itself “{name}”</span> : undefined}
+                {founder && <span>{founder.name}, a founding provider</span>}
+                {isSelfNamed && <span>Calls itself “{name}”</span>}
                 {verdict === Verdict.Aligned ? undefined : <span>{verdictWords[verdict].text}</span>}
-                {isKnown ? (
-                  <Badge tone="good">Trusted by you</Badge>
-                ) : (
+                {isTrusted && <Badge tone="good">Trusted by you</Badge>}
+                {!isKnown && (
                   <span className={styles.screenOnly}>
                     <Badge>Not on your list</Badge>
                   </span>

@@ -1,7 +1,6 @@
 import { personLike } from "@quorate/proofs";
 import { isHandoverSecret } from "@quorate/wire";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
-import { Printer } from "lucide-react";
 import { lazy, type ReactNode, useMemo, useState } from "react";
 import { type Address, isHex } from "viem";
 import { useParams } from "wouter";
@@ -14,6 +13,7 @@ import { useSetting } from "../../data/settings.ts";
 import { explain } from "../../lib/explain.ts";
 import { readShared, toLinkPart } from "../../lib/share.ts";
 import { findPapersProblem, noPapers } from "../../parts/papers-fields.tsx";
+import { PrintButton } from "../../parts/print-button.tsx";
 import { receiveReceipt } from "../../parts/receipt-link.ts";
 import { routes } from "../../routes.ts";
 import {
@@ -283,12 +283,7 @@ function OnNetwork({
         A printout proves nothing by itself. Check the receipt's link or file in the app.
       </p>
       <div className={`row ${styles.screenOnly}`}>
-        {receipt && (
-          <Button onPress={() => window.print()}>
-            <Printer size={16} aria-hidden />
-            Print
-          </Button>
-        )}
+        {receipt && <PrintButton />}
         <ButtonLink href={routes.check}>Check something else</ButtonLink>
       </div>
     </>

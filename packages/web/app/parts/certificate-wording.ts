@@ -1,0 +1,32 @@
+import { programOfHash } from "@quorate/programs";
+import { type CertificateWording, certificateWording } from "@quorate/sdk/certificate-wording";
+import { locale } from "../lib/locale.ts";
+
+const { caveats } = certificateWording;
+
+/** A ready program's title in the reader's language, with its version. */
+export function nameProgram({ sha256, title, version }: Record<"sha256" | "title" | "version", string>): string {
+  return `${programOfHash(sha256)?.title ?? title} ${version}`;
+}
+
+/** The SDK's wording, for a reader who knows the founding providers as well as those they trust. */
+export const wording: CertificateWording = {
+  ...certificateWording,
+  locale,
+  readyProgram: nameProgram,
+  caveats: {
+    ...caveats,
+    providersUnknown: (known) => ({
+      ...caveats.providersUnknown(known),
+      clause:
+        known === 0
+          ? "none of them is a founding provider or on your trust list"
+          : `founding providers and those on your trust list make up only ${known} of them`,
+    }),
+    knownDissent: {
+      ...caveats.knownDissent,
+      clause: "a founding provider or one on your trust list gave a different answer",
+      words: "The other providers outvoted it. Run the program again before you rely on the result.",
+    },
+  },
+};
