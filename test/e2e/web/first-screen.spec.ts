@@ -17,14 +17,14 @@ test("the first screen needs only a few small files, and waits for no font, chai
   );
   await page.addInitScript(() => {
     const observer = new MutationObserver(() => {
-      if (![...document.querySelectorAll("button")].some((each) => each.textContent === "Draw the winners")) return;
+      if (![...document.querySelectorAll("button")].some((each) => each.textContent === "Add it up")) return;
       performance.mark("usable");
       observer.disconnect();
     });
     observer.observe(document, { childList: true, subtree: true });
   });
   await page.goto(market.url, { waitUntil: "commit" });
-  await expect(page.getByRole("button", { name: "Draw the winners" })).toBeEnabled();
+  await expect(page.getByRole("button", { name: "Add it up" })).toBeEnabled();
 
   const sizes = await page.evaluate(() => {
     const [usable] = performance.getEntriesByName("usable") as [PerformanceEntry];
@@ -51,12 +51,19 @@ test("the first screen shows jobs and questions, each with its price and an exam
   await expect(questions.getByText(/^0\.25\stUSD a question$/)).toBeInViewport();
   await expect(page.getByRole("figure", { name: "How it works" })).toBeInViewport({ ratio: 1 });
 
-  await questions.getByRole("button", { name: "At least 100,000?" }).click();
-  await expect(questions.getByText("Yes, it's at least 100,000.")).toBeVisible();
-  await questions.getByRole("button", { name: "At least 150,000?" }).click();
-  await expect(questions.getByText("No, it's below 150,000.")).toBeVisible();
-  await jobs.getByRole("button", { name: "Draw the winners" }).click();
-  await expect(jobs.getByText("Ada, Fola and Chloe win.")).toBeVisible();
+  const loading = page.waitForRequest(/check-sample/);
+  await questions.getByRole("button", { name: "Check the proof" }).click();
+  await loading;
+  await expect(questions.getByText("The proof is valid.")).toBeVisible();
+  await expect(questions.getByText(/the person is made up, and it uses test keys/)).toBeVisible();
+  await questions.getByRole("button", { name: "Flip the answer" }).click();
+  await expect(questions.getByText("The proof fails.")).toBeVisible();
+  await questions.getByRole("button", { name: "Flip the answer" }).click();
+  await expect(questions.getByText("The proof is valid.")).toBeVisible();
+
+  await jobs.getByRole("button", { name: "Add it up" }).press("Enter");
+  await expect(jobs.getByText("East wins with 265.")).toBeVisible();
+  await expect(jobs.locator(":focus")).toHaveCount(1);
   await checkPage(page, "home-tried");
 });
 

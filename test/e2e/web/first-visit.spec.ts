@@ -25,13 +25,11 @@ for (const look of looks({ size: "phone", colorScheme: "light" })) {
     visit,
   }) => {
     const { page, press, sees } = await arrive(visit, look);
-    await press("button", "Draw the winners");
-    await expect(page.getByText("Ada, Fola and Chloe win.")).toBeVisible();
+    await press("button", "Add it up");
+    await expect(page.getByText("East wins with 265.")).toBeVisible();
     await sees("example");
     await press("link", "Let three providers check it");
-    await expect(page.getByRole("region", { name: "Result: winners" }).getByText("Fola")).toBeVisible();
-    await expect(page.getByText("The random number was typed.")).toBeVisible();
-    await expect(page.getByText("typed by the organizer, not checked: an example").first()).toBeVisible();
+    await expect(page.getByRole("region", { name: "Result: groups" }).getByText("265")).toBeVisible();
   });
 }
 
@@ -54,7 +52,7 @@ for (const look of looks({ size: "phone", colorScheme: "dark" })) {
     await sees("price");
     await press("button", "Trust the founding providers");
     await press("button", "Use a test wallet");
-    await press("button", /^Pay up to .* and start$/);
+    await press("button", /^Pay .+ and start$/);
     await expect(page.getByText(AGREED)).toBeVisible();
     await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
     await expect(total).toBeVisible();
@@ -101,15 +99,15 @@ test("a browser that asks for German gets it, and can switch to English for good
   const { page } = visitor;
   await visitor.open("#/");
   expect(await page.locator("html").getAttribute("lang")).toBe("de");
-  await page.getByRole("button", { name: "Gewinner auslosen" }).click();
-  await expect(page.getByText("Ada, Fola und Chloe gewinnen.")).toBeVisible();
+  await page.getByRole("button", { name: "Zusammenzählen" }).click();
+  await expect(page.getByText("East gewinnt mit 265.")).toBeVisible();
   await page.getByRole("link", { name: "Von drei Anbietern prüfen lassen" }).click();
-  await expect(page.getByRole("region", { name: "Ergebnis: winners" }).getByText("Fola")).toBeVisible();
+  await expect(page.getByRole("region", { name: "Ergebnis: groups" }).getByText("265")).toBeVisible();
 
   await page.getByRole("button", { name: "English" }).click();
-  await expect(page.getByRole("region", { name: "Result: winners" }).getByText("Fola")).toBeVisible();
+  await expect(page.getByRole("region", { name: "Result: groups" }).getByText("265")).toBeVisible();
   await visitor.open("#/");
-  await expect(page.getByRole("button", { name: "Draw the winners" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Add it up" })).toBeVisible();
   expect(await page.locator("html").getAttribute("lang")).toBe("en");
 });
 

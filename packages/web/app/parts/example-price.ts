@@ -4,7 +4,7 @@ import { engines } from "@quorate/sandbox";
 import { listProviders, type TrustPolicy } from "@quorate/sdk";
 import { estimateCost, JOB_DEFAULTS, resolveLimits, suggestMaxPrice, suggestSettlementFee } from "@quorate/sdk/jobs";
 import type { Session } from "../connection/index.ts";
-import { story, storyTable } from "./story.ts";
+import { story } from "./story.ts";
 import { filterSelected, getSupply, listCandidates, listPrices, listSelected, selectProviders } from "./supply.ts";
 
 /** Prices the home page's example for the providers that the checkout card preselects. */
@@ -20,7 +20,7 @@ export async function priceExample(
   const program = `${story.program}.js`;
   const args = [...argumentsOf(story.settings)];
   const manifest: Manifest = { version: 1, engine, program, args, env: {}, limits: resolveLimits() };
-  const files = new Map([[program, utf8(source)]]).set(story.file, utf8(storyTable));
+  const files = new Map([[program, utf8(source)]]).set(story.file, utf8(story.table));
   const supply = getSupply(await listProviders(relays, { signal }), policy, { manifest, files });
   const { seats } = JOB_DEFAULTS;
   const selection = selectProviders(supply, { policy, founders: network.foundingProviders, chosen: undefined, seats });

@@ -5,9 +5,9 @@ import { programWords } from "../../parts/program-words.ts";
 import { useQuestionPrice } from "../../parts/use-question-price.ts";
 import { routes } from "../../routes.ts";
 import { Card, Wait } from "../../ui/index.ts";
-import { DrawExample } from "./draw-example.tsx";
 import styles from "./home.module.css";
 import { HowItWorks } from "./how-it-works.tsx";
+import { JobExample } from "./job-example.tsx";
 import { QuestionExample } from "./question-example.tsx";
 
 const MarketNow = lazy(() => import("./market-now.tsx"));
@@ -39,7 +39,7 @@ export default function HomePage(): ReactNode {
               A provider is a company that runs your program. Those that agree on the result are paid, and the rest of
               your money comes back.
             </p>
-            <DrawExample />
+            <JobExample />
             <p className="row-apart">
               <span className="soft">
                 {token === undefined || jobPrice === undefined ? (

@@ -4,7 +4,7 @@ import type { ChosenProvider } from "../../connection/index.ts";
 import type { TaskRun } from "../../data/task-runs.ts";
 import { programWords } from "../../parts/program-words.ts";
 import type { Headings } from "../../parts/result.ts";
-import { story, storyTable } from "../../parts/story.ts";
+import { stories } from "../../parts/story.ts";
 import type { LaterSettings } from "./fixed-list.ts";
 
 /** A file that goes into the package. */
@@ -161,15 +161,18 @@ export function isEmptyForm({ draft, files }: { readonly draft: RequestDraft; re
   return program === undefined && data.length === 0 && each.length === 0 && draft.args === "" && draft.label === "";
 }
 
-/** Whether a form holds none of the user's work: it's empty, or has the home page's example. */
+/** Whether a form holds none of the user's work: it's empty, or has an example. */
 export function isDisposable(form: { readonly draft: RequestDraft; readonly files: DraftFiles }): boolean {
-  const [table, ...others] = form.files.data;
-  const isExample =
-    form.draft.label === story.label &&
-    others.length === 0 &&
-    table !== undefined &&
-    equalBytes(table.bytes, utf8(storyTable));
-  return isExample || isEmptyForm(form);
+  return isExample(form) || isEmptyForm(form);
+}
+
+/** Whether a form has an example's data, and no other. */
+export function isExample({ draft, files }: { readonly draft: RequestDraft; readonly files: DraftFiles }): boolean {
+  const [table, ...others] = files.data;
+  const story = stories.find(({ label }) => label === draft.label);
+  if (story === undefined || table === undefined || others.length > 0) return false;
+
+  return equalBytes(table.bytes, utf8(story.table));
 }
 
 /** Reads a draft that an earlier version of the app may have stored. */

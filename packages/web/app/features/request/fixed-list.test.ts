@@ -3,7 +3,7 @@ import { it } from "node:test";
 import { utf8 } from "@quorate/core";
 import { findProgram } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
-import { storyTable } from "../../parts/story.ts";
+import { stories } from "../../parts/story.ts";
 import { buildParts } from "./build-parts.ts";
 import { emptyDraft } from "./draft.ts";
 import { getExampleSettings, hasMatchingSeed, settingsOfDraw } from "./fixed-list.ts";
@@ -52,5 +52,6 @@ it("the example of the first page is a draw from its own list, which another lis
     const built = buildParts(draft, await prepareFiles({ draft, files }), engines);
     return built.problems === undefined && hasMatchingSeed(draw, draft.later, built);
   };
-  assert.deepEqual([await isDrawn(storyTable), await isDrawn(storyTable.replace("Gus", "Gil"))], [true, false]);
+  const table = stories.find(({ program }) => program === "draw")?.table ?? "";
+  assert.deepEqual([await isDrawn(table), await isDrawn(table.replace("Gus", "Gil"))], [true, false]);
 });

@@ -2,7 +2,7 @@ import { FatalError, toDenseLinkPart, utf8 } from "@quorate/core";
 import type { Program } from "@quorate/programs";
 import { readProgram } from "@quorate/sdk";
 import { readShared } from "../../lib/share.ts";
-import { story, storyTable } from "../../parts/story.ts";
+import { stories } from "../../parts/story.ts";
 import { type DraftFile, emptyDraft, noFiles, once, type RequestDraft } from "./draft.ts";
 import { getExampleSettings } from "./fixed-list.ts";
 import { getDefaultLimits } from "./limits.ts";
@@ -98,13 +98,14 @@ export async function parseLink(query: URLSearchParams): Promise<Draft | undefin
   const settings = (query.get("settings") ?? "")
     .split("\n")
     .filter((line) => program.options.some((option) => !option.comesLater && line.startsWith(`${option.name}=`)));
-  if (query.get("example") !== "yes" || name !== story.program)
+  const story = stories.find((each) => each.program === name);
+  if (query.get("example") !== "yes" || story === undefined)
     return { ...form, draft: { ...form.draft, args: settings.join("\n") } };
-  const bytes = utf8(storyTable);
+  const bytes = utf8(story.table);
   return {
     draft: {
       ...form.draft,
-      ...getExampleSettings(program, story.settings, bytes),
+      ...(program.options.some(({ comesLater }) => comesLater) && getExampleSettings(program, story.settings, bytes)),
       label: story.label,
     },
     files: { ...form.files, data: [{ name: story.file, bytes }] },

@@ -1,16 +1,18 @@
-import { utf8 } from "@quorate/core";
+import { FatalError, utf8 } from "@quorate/core";
 import { argumentsOf, findProgram } from "@quorate/programs";
 import { engines } from "@quorate/sandbox";
-import { story, storyTable } from "../../parts/story.ts";
+import { story } from "../../parts/story.ts";
 import { run } from "../../workers/run.ts";
 
+type Total = { readonly group: string; readonly total: string };
+
 /**
- * Draws the winners of the home page's example in this browser, with the engine that providers use.
+ * Runs the home page's example in this browser, with the engine that providers use.
  *
- * @returns Their names, in the order of the draw.
- * @throws Error when this browser can't run it.
+ * @returns The largest total.
+ * @throws FatalError `WORKER_FAILED` if this browser can't run it.
  */
-export async function runDraw(signal: AbortSignal): Promise<readonly string[]> {
+export async function runExample(signal: AbortSignal): Promise<Total | undefined> {
   const program = findProgram(story.program);
   const engine = engines.find(({ name }) => name === "quickjs");
   if (program === undefined || engine === undefined) throw new TypeError("the example has no program");
@@ -27,14 +29,14 @@ export async function runDraw(signal: AbortSignal): Promise<readonly string[]> {
       },
       files: new Map([
         [file, utf8(await program.source())],
-        [story.file, utf8(storyTable)],
+        [story.file, utf8(story.table)],
       ]),
     },
     signal,
   );
-  if (ended.kind !== "ok") throw new Error("This browser couldn't run the example. Try it in another one.");
-  const { winners } = JSON.parse(new TextDecoder().decode(ended.output)) as {
-    readonly winners: readonly { readonly name: string }[];
-  };
-  return winners.map(({ name }) => name);
+  if (ended.kind !== "ok")
+    throw new FatalError("WORKER_FAILED", "This browser couldn't run the example. Try it in another one.");
+
+  const { groups } = JSON.parse(new TextDecoder().decode(ended.output)) as { readonly groups: Total[] };
+  return groups.sort((a, b) => Number(b.total) - Number(a.total))[0];
 }
