@@ -13,6 +13,7 @@ export { createNetworkClient, toViemChain } from "./connection/public-client.ts"
 export { readHistory } from "./connection/read-history.ts";
 export { findLockedPackage } from "./draws/locked-version.ts";
 export { isDeclinedByUser } from "./internal/classify-wallet-error.ts";
+export { findLogs } from "./internal/find-log.ts";
 export { findMinedByNonce } from "./internal/is-replaced.ts";
 export { isSmartAccount } from "./internal/is-smart-account.ts";
 export {

@@ -12,6 +12,8 @@ export const routes = {
   program: (name: string, isExample = false): string => `#/request?program=${name}${isExample ? "&example=yes" : ""}`,
   /** A batch: one program with many inputs. */
   tasks: (id: string): string => `#/tasks/${id}`,
+  order: (orderId: Hex): string => `#/orders/${orderId}`,
+  search: (text: string): string => `#/search?${new URLSearchParams({ q: text })}`,
   providers: "#/providers",
   provider: (provider: Address): string => `#/providers/${provider}`,
   ask: "#/ask",

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 import { fuelFor } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
 import { getAccount, makePackage, type PreparedPackage } from "@quorate/sdk";
+import { readTable } from "@quorate/tables";
 import { type Address, erc20Abi, parseUnits } from "viem";
 import { privateKeyToAddress } from "viem/accounts";
 import { expect, test } from "./support/fixtures.ts";
@@ -27,11 +29,13 @@ test("the ledger adds up to the chain's balance after a job with a refund, a fai
   await open("#/account");
   await expect(page.getByText(MATCHES)).toBeVisible();
 
-  const forJob = (jobId: string) => ["From your wallet", "Payment", "Refund"].map((type) => [type, `#/jobs/${jobId}`]);
-  const forQuestion = ["From your wallet", "Payment"].map((type) => [type, `#/questions/${answered}`]);
   await expect
     .poll(async () => (await readLedger(page)).map(({ type, link }) => [type, link]))
-    .toStrictEqual([...forJob(done), ...forJob(failed), ...forQuestion]);
+    .toStrictEqual([
+      ["Job", `#/jobs/${done}`],
+      ["Job", `#/jobs/${failed}`],
+      ["Question", `#/questions/${answered}`],
+    ]);
   const rows = await readLedger(page);
   const balance = await readBalance(market, account);
   expect(balance, "the last refund").toBeGreaterThan(0n);
@@ -51,6 +55,13 @@ test("the ledger adds up to the chain's balance after a job with a refund, a fai
   expect(await readFigure("Available to spend")).toBe(wallet + balance);
   expect(await readFigure("Spent so far"), "the wallet got 5,100").toBe(parseUnits("5100", 6) - wallet - balance);
   await checkPage(page, "ledger");
+
+  const saving = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Export as CSV" }).click();
+  const exported = await readTable(readFileSync(await (await saving).path()), { decimal: "." });
+  expect(exported.rows.map(([, , , id, amount = ""]) => [id, parseUnits(amount, 6)])).toStrictEqual(
+    [done, failed, answered].map((id, index) => [id, rows[index]?.amount]),
+  );
 
   // The other side of the same payments: earnings, fees and bonds.
   for (const contract of [market.providers[0]?.provider, market.network.demo?.provider]) {
@@ -99,17 +110,23 @@ test("the ledger has an opening balance if old blocks weren't read, and says whe
     ),
   ).toBe(opening);
   await requester.settleJob();
-  await expect(recent.getByRole("cell", { name: "Refund", exact: true })).toBeVisible();
+  await expect(recent.getByRole("cell", { name: "Job", exact: true })).toBeVisible();
   const balance = await readBalance(market, account);
   expect(addUp(await readLedger(recent), opening)).toBe(balance);
 
   await recent.getByRole("button", { name: "Read the whole history" }).click();
   await expect(recent.getByText(MATCHES)).toBeVisible();
-  await expect(recent.getByRole("cell", { name: "Refund", exact: true })).toHaveCount(2);
+  await expect(recent.getByRole("cell", { name: "Job", exact: true })).toHaveCount(2);
   expect(addUp(await readLedger(recent), 0n)).toBe(balance);
 });
 
-type Row = { readonly type: string; readonly link: string; readonly amount: bigint; readonly balance: bigint };
+type Row = {
+  readonly type: string;
+  readonly link: string;
+  readonly amount: bigint;
+  readonly fromWallet: bigint;
+  readonly balance: bigint;
+};
 
 /** The rows on screen, oldest first. */
 async function readLedger(page: Page): Promise<readonly Row[]> {
@@ -119,21 +136,23 @@ async function readLedger(page: Page): Promise<readonly Row[]> {
     .evaluateAll((all) =>
       all.map((row) => ({
         cells: [...row.children].map((cell) => cell.textContent),
+        note: row.querySelector("p")?.textContent ?? "",
         link: row.querySelector("a")?.getAttribute("href") ?? "",
       })),
     );
-  return rows.reverse().map(({ cells, link }) => ({
+  return rows.reverse().map(({ cells, link, note }) => ({
     type: cells[0] ?? "",
     link,
     amount: parseAmount(cells.at(-2)),
+    fromWallet: parseAmount(/([\d,.]+\stUSD) from your wallet/.exec(note)?.[1] ?? "0.00 tUSD"),
     balance: parseAmount(cells.at(-1)),
   }));
 }
 
 /** Adds up the rows, and checks each running balance on the way. */
 function addUp(rows: readonly Row[], opening: bigint): bigint {
-  return rows.reduce((before, { type, amount, balance }) => {
-    expect(balance, `the balance after "${type}"`).toBe(before + amount);
+  return rows.reduce((before, { type, amount, fromWallet, balance }) => {
+    expect(balance, `the balance after "${type}"`).toBe(before + fromWallet + amount);
     return balance;
   }, opening);
 }

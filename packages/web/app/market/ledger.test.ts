@@ -35,7 +35,6 @@ test("holds a running job's escrow, then shows it as a payment and a refund", ()
     ["refund", 3_000n],
     ["withdrawn", -1_000n],
   ]);
-  assert.equal(read(done, requester)[1]?.cost, ESCROW - 3_000n);
   assert.equal(sumEntries(read(done, requester)), 2_000n);
 });
 

@@ -26,8 +26,6 @@ export type Entry = Position & {
   readonly account: Address;
   /** Base units, negative when money leaves. */
   readonly amount: bigint;
-  /** Of a payment: what it cost after its refund. */
-  readonly cost?: bigint | undefined;
   /** A question's `id` is its query, as in its page's address. */
   readonly subject?: { readonly kind: "job" | "question"; readonly id: Hex } | undefined;
 };
@@ -76,8 +74,8 @@ const bondKinds = { returned: "bondPosted", quarantined: "bondHeld", burnt: "bon
 function listJobEntries({ facts, events }: MarketJob): Entry[] {
   const { terms, settled, request, openings } = facts;
   const subject = { kind: "job", id: facts.jobId } as const;
-  const entry = (when: Position | undefined, kind: EntryKind, account: Address, amount: bigint, cost?: bigint) =>
-    when === undefined ? [] : [{ ...when, kind, account, amount, cost, subject }];
+  const entry = (when: Position | undefined, kind: EntryKind, account: Address, amount: bigint) =>
+    when === undefined ? [] : [{ ...when, kind, account, amount, subject }];
   const [opened] = events;
   const ended = events.find(({ event }) => event.eventName === "JobSettled");
   const escrow = getJobEscrow(facts);
@@ -97,7 +95,7 @@ function listJobEntries({ facts, events }: MarketJob): Entry[] {
   });
   if (settled === undefined) return [...entry(opened, "escrow", request.requester, -escrow), ...forProviders];
   return [
-    ...entry(opened, "payment", request.requester, -escrow, escrow - settled.refunded),
+    ...entry(opened, "payment", request.requester, -escrow),
     ...forProviders,
     ...entry(ended, "fee", settled.carrier, terms.carrierFee),
     ...entry(ended, "refund", request.requester, settled.refunded),
@@ -106,23 +104,22 @@ function listJobEntries({ facts, events }: MarketJob): Entry[] {
 
 function listQuestionEntries({ asker, provider, quote: { query, price, bond }, asked, end }: MarketQuestion): Entry[] {
   const subject = { kind: "question", id: toHex(query, { size: 32 }) } as const;
-  const entry = (when: Position, kind: EntryKind, account: Address, amount: bigint, cost?: bigint): Entry => ({
+  const entry = (when: Position, kind: EntryKind, account: Address, amount: bigint): Entry => ({
     ...when,
     kind,
     account,
     amount,
-    cost,
     subject,
   });
   if (end === undefined) return [entry(asked, "escrow", asker, -price), entry(asked, "bondLocked", provider, -bond)];
   return end.kind === "expired"
     ? [
-        entry(asked, "payment", asker, -price, 0n),
+        entry(asked, "payment", asker, -price),
         entry(asked, "bondLost", provider, -bond),
         entry(end, "refund", asker, price),
       ]
     : [
-        entry(asked, "payment", asker, -price, price),
+        entry(asked, "payment", asker, -price),
         entry(asked, "bondPosted", provider, -bond),
         entry(end, "bondReturned", provider, bond),
         entry(end, "earning", provider, price),

@@ -23,6 +23,7 @@ import { KeysCard } from "./keys-card.tsx";
 import { RunMoney } from "./run-money.tsx";
 import { Transfers } from "./transfer.tsx";
 import { useLedger } from "./use-ledger.ts";
+import { useOrderFunds } from "./use-order-funds.ts";
 
 /** The connected account's balance and ledger, and the keys in this browser. */
 export default function AccountPage(): ReactNode {
@@ -78,15 +79,23 @@ function Money({ token, account }: { readonly token: Address; readonly account: 
   const { balances, error } = useBalances(account.address, token);
   const spendable = useSpendable(token);
   const ledger = useLedger(account.address, token);
+  const orders = useOrderFunds(account.address, token);
   const isPartial = useIsHistoryPartial();
   const { isConfigured } = useToken(token);
   const show = (value: bigint | undefined) => (value === undefined ? "…" : <Amount value={value} token={token} />);
   const { wallet, jobs, questions } = balances ?? {};
+  const sumOrders = (kind: "escrow" | "payment"): bigint =>
+    orders.rows.reduce((sum, row) => (row.kind === kind ? sum + row.amount : sum), 0n);
   const others = [
     { label: "Held for running jobs and questions", value: -sumEntries(ledger.entries, "escrow") },
     { label: "Set aside for runs with many inputs", value: ledger.check?.inBatches },
     { label: "Locked in bonds", value: jobs && jobs.locked + (questions?.locked ?? 0n) },
-    { label: isPartial ? "Spent recently" : "Spent so far", value: -sumEntries(ledger.entries, "payment", "refund") },
+    { label: "Balance for orders", value: orders.balance },
+    { label: "Held for running orders", value: -sumOrders("escrow") },
+    {
+      label: isPartial ? "Spent recently" : "Spent so far",
+      value: -sumEntries(ledger.entries, "payment", "refund") - sumOrders("payment"),
+    },
   ];
   return (
     <>
@@ -123,7 +132,7 @@ function Money({ token, account }: { readonly token: Address; readonly account: 
         </div>
       </Card>
       <HeldBonds token={token} provider={account.address} />
-      <Activity ledger={ledger} token={token} />
+      <Activity ledger={ledger} orders={orders} token={token} />
     </>
   );
 }

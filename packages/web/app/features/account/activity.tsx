@@ -1,19 +1,23 @@
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import type { Address, Hex } from "viem";
-import { Amount } from "../../connection/index.ts";
+import { Amount, useToken } from "../../connection/index.ts";
 import { shortHex } from "../../lib/format.ts";
 import { useHub, useIsHistoryPartial } from "../../market/index.ts";
-import { type Entry, type EntryKind, sumEntries } from "../../market/ledger.ts";
+import { sumEntries } from "../../market/ledger.ts";
 import { JobLink } from "../../parts/job-table.tsx";
 import { routes } from "../../routes.ts";
 import { Button, Card, type Column, Empty, ErrorNote, Hash, LongTable, Moment, Note, Wait } from "../../ui/index.ts";
 import styles from "./account.module.css";
+import { type LedgerRow, toRows } from "./ledger-rows.ts";
 import type { Ledger } from "./use-ledger.ts";
+import type { OrderFunds } from "./use-order-funds.ts";
 
-const titles: Readonly<Record<EntryKind, string>> = {
+const titles: Readonly<Record<LedgerRow["kind"], string>> = {
   deposited: "Deposited",
   withdrawn: "Withdrawal",
+  orderDeposit: "Deposited",
+  orderWithdrawal: "Withdrawal",
   escrow: "Held by the contract",
   payment: "Payment",
   refund: "Refund",
@@ -28,10 +32,12 @@ const titles: Readonly<Record<EntryKind, string>> = {
   burnt: "Lost a bond that was on hold",
 };
 
-type Row = Entry & { readonly index: number; readonly token: Address; readonly balance: bigint | undefined };
+const purchaseTitles = { job: "Job", question: "Question", order: "Order" } as const;
 
-const columns: readonly Column<Row>[] = [
-  { title: "Type", cell: ({ kind, subject }) => (kind === "deposited" && subject ? "From your wallet" : titles[kind]) },
+type Row = LedgerRow & { readonly index: number; readonly token: Address };
+
+const orderColumns: readonly Column<Row>[] = [
+  { title: "Type", cell: describeType },
   { title: "For", cell: (row) => <Subject row={row} /> },
   { title: "Date", cell: ({ at }) => <Moment at={at} /> },
   { title: "Transaction", cell: ({ transaction }) => <Hash value={transaction} label="transaction hash" /> },
@@ -39,12 +45,16 @@ const columns: readonly Column<Row>[] = [
     title: "Amount",
     isNumber: true,
     cell: ({ kind, amount, token }) => (
-      <span className={amount > 0n && kind !== "deposited" ? styles.credit : undefined}>
+      <span className={amount > 0n && kind !== "deposited" && kind !== "orderDeposit" ? styles.credit : undefined}>
         {amount > 0n && "+"}
         <Amount value={amount} token={token} />
       </span>
     ),
   },
+];
+
+const columns: readonly Column<Row>[] = [
+  ...orderColumns,
   {
     title: "Market balance",
     isNumber: true,
@@ -52,25 +62,44 @@ const columns: readonly Column<Row>[] = [
   },
 ];
 
-/** The ledger, newest entry first, with a running balance and whether it matches the chain. */
-export function Activity({ ledger, token }: { readonly ledger: Ledger; readonly token: Address }): ReactNode {
+function describeType({ kind, subject }: Row): string {
+  if (kind === "payment" && subject) return purchaseTitles[subject.kind];
+  return kind === "deposited" && subject ? "From your wallet" : titles[kind];
+}
+
+/** The ledger, newest row first, with a running balance and whether it matches the chain. */
+export function Activity({
+  ledger,
+  orders,
+  token,
+}: {
+  readonly ledger: Ledger;
+  readonly orders: OrderFunds;
+  readonly token: Address;
+}): ReactNode {
   const { entries, check, error } = ledger;
   const isPartial = useIsHistoryPartial();
   const { readAll } = useHub();
+  const unit = useToken(token);
+
   // Unread blocks can only hide money that came in, so a negative difference is never an opening balance.
   const opening = isPartial ? check && (check.difference > 0n ? check.difference : 0n) : 0n;
-  let balance = opening;
-  const rows = entries.map((entry, index): Row => {
-    if (balance !== undefined) balance += entry.amount;
-    return { ...entry, index, token, balance };
-  });
+  const rows = toRows(entries, opening);
+  const show = (all: readonly LedgerRow[]): Row[] => all.map((row, index) => ({ ...row, index, token })).reverse();
+
+  const all = [...rows, ...orders.rows];
+  const download = all.length > 0 && (
+    <Button isSmall onPress={() => void import("./ledger-csv.ts").then(({ saveLedger }) => saveLedger(all, unit))}>
+      Export as CSV
+    </Button>
+  );
   const readAgain = (
     <Button isSmall onPress={() => void readAll()}>
       Read the whole history
     </Button>
   );
   return (
-    <Card isPlain title="Activity">
+    <Card isPlain title="Activity" aside={download}>
       <div className={`stack ${styles.ledger}`}>
         {check === undefined || check.difference === opening ? undefined : (
           <Note tone="warn">
@@ -86,11 +115,11 @@ export function Activity({ ledger, token }: { readonly ledger: Ledger; readonly 
           <LongTable
             label="Ledger"
             columns={columns}
-            rows={rows.reverse()}
+            rows={show(rows)}
             keyOf={({ index }) => String(index)}
             moreLabel={() => "Show older entries"}
           />
-        ) : check === undefined || isPartial ? undefined : (
+        ) : check === undefined || isPartial || all.length > 0 ? undefined : (
           <Empty>Nothing yet. Payments and refunds for your jobs and questions will show up here.</Empty>
         )}
         {error ? (
@@ -108,21 +137,40 @@ export function Activity({ ledger, token }: { readonly ledger: Ledger; readonly 
         ) : check.difference === 0n && rows.length > 0 ? (
           <p className="soft small">These entries add up to your market balance on the chain.</p>
         ) : undefined}
+        {orders.error ? <ErrorNote error={orders.error} /> : undefined}
+        {orders.rows.length > 0 && (
+          <>
+            <h3>Orders</h3>
+            <LongTable
+              label="Ledger of orders"
+              columns={orderColumns}
+              rows={show(orders.rows)}
+              keyOf={({ index }) => String(index)}
+              moreLabel={() => "Show older entries"}
+            />
+            <p className="soft small">Orders are public, and are paid from a balance of their own.</p>
+          </>
+        )}
       </div>
     </Card>
   );
 }
 
-function Subject({ row: { subject, cost, amount, token } }: { readonly row: Row }): ReactNode {
+function Subject({ row: { subject, fromWallet = 0n, refunded = 0n, token } }: { readonly row: Row }): ReactNode {
   if (subject === undefined) return;
+
+  const [deposit, refund] = [fromWallet, refunded].map((value) => <Amount key="amount" value={value} token={token} />);
   return (
     <>
-      {subject.kind === "job" ? <JobLink jobId={subject.id} /> : <QuestionLink id={subject.id} />}
-      {cost === undefined || cost === -amount ? undefined : (
-        <p className="soft small">
-          <Amount value={cost} token={token} /> after the refund
-        </p>
+      {subject.kind === "job" && <JobLink jobId={subject.id} />}
+      {subject.kind === "question" && <QuestionLink id={subject.id} />}
+      {subject.kind === "order" && (
+        <a href={routes.order(subject.id)}>
+          <code>{shortHex(subject.id)}</code>
+        </a>
       )}
+      {fromWallet > 0n && <p className="soft small">{deposit} from your wallet</p>}
+      {refunded > 0n && <p className="soft small">{refund} came back</p>}
     </>
   );
 }

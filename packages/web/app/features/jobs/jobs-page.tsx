@@ -8,19 +8,7 @@ import { useMarket } from "../../market/index.ts";
 import { Age, JobLink, JobTable } from "../../parts/job-table.tsx";
 import { listSeatedProviders } from "../../parts/seats.ts";
 import { routes } from "../../routes.ts";
-import {
-  Badge,
-  Button,
-  ButtonLink,
-  Card,
-  Checkbox,
-  Empty,
-  ErrorNote,
-  Page,
-  Select,
-  TextField,
-  Wait,
-} from "../../ui/index.ts";
+import { Badge, Button, ButtonLink, Card, Checkbox, Empty, ErrorNote, Page, Select, Wait } from "../../ui/index.ts";
 import { filterJobs, type JobFilter, PAGE_SIZE, readFilter, type StatusFilter, writeFilter } from "./job-list.ts";
 import styles from "./jobs.module.css";
 import { useOwnRequests } from "./use-own-requests.ts";
@@ -51,7 +39,7 @@ export default function JobsPage(): ReactNode {
   return (
     <Page
       title="Jobs"
-      lead="Anyone can see a job and its price. Its data and result aren't public."
+      lead="Anyone can see a job and its price. Its data and result are private, unless it's a contract's order or was made public."
       actions={
         <ButtonLink kind="primary" href={routes.request}>
           New job
@@ -127,7 +115,6 @@ function Filters({
   };
   return (
     <div className={styles.filters}>
-      <TextField label="ID contains" value={filter.text} onChange={(text) => onChange({ text })} placeholder="0x…" />
       <Select
         label="Status"
         value={filter.status}
@@ -227,8 +214,8 @@ function OwnRequests(): ReactNode {
   if (error) return <ErrorNote error={error} />;
   if (requests.length === 0) return;
   return (
-    <Card title="Waiting for offers, or for you">
-      <ul className="stack-tight" aria-label="Waiting for offers, or for you">
+    <Card title="Not paid yet">
+      <ul className="stack-tight" aria-label="Not paid yet">
         {requests.map(({ jobId, createdAt, publishedAt }) => (
           <li key={jobId} className="row-apart">
             <JobLink jobId={jobId} />

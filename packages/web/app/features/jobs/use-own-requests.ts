@@ -12,6 +12,7 @@ export function useOwnRequests(): { readonly requests: readonly JobRecord[]; rea
   const requests = records
     .filter(
       (record) =>
+        record.canceledAt === undefined &&
         record.chainId === network.chainId &&
         record.market.toLowerCase() === market &&
         !model.jobs.has(record.jobId.toLowerCase() as `0x${string}`),

@@ -3,7 +3,9 @@ import type { JobView } from "@quorate/sdk";
 import { getJobCost, getJobOutcome } from "@quorate/sdk/jobs";
 import type { ReactNode } from "react";
 import { Amount } from "../../../connection/index.ts";
-import { Card, Disclosure } from "../../../ui/index.ts";
+import { useOrderOfJob } from "../../../parts/order-of-job.ts";
+import { routes } from "../../../routes.ts";
+import { ButtonLink, Card, Disclosure, Note } from "../../../ui/index.ts";
 import { Agreement } from "./agreement.tsx";
 import { FailedCard } from "./failed-card.tsx";
 import { FindKeys } from "./find-keys.tsx";
@@ -26,6 +28,7 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
   const { current: known, run } = page;
   const { record, job, jobId } = known;
   const program = useProgram(record);
+  const { isOrdered, order } = useOrderOfJob(job);
   const isOver = isSettled(view.status);
   const end = getEnd(page);
   const isLate = view.status === JobStatus.Settleable || view.help.length > 0;
@@ -39,7 +42,7 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
       ) : record === undefined ? (
         <>
           {job?.facts.settled && getJobOutcome(job.facts.settled) === "result" ? <Agreement view={view} /> : undefined}
-          <FindKeys jobId={jobId} requester={job?.facts.request.requester} />
+          {isOrdered ? undefined : <FindKeys jobId={jobId} requester={job?.facts.request.requester} />}
         </>
       ) : end === undefined || end.outcome === "result" ? (
         <ResultCard record={record} page={page} view={view} program={program} />
@@ -50,6 +53,16 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
           <RoundOutcome end={end} trust={page.trust} />
         </Card>
       )}
+      {isOrdered ? (
+        <Note>
+          <p>A smart contract ordered this job, so its program, input and result are public.</p>
+          {order && (
+            <ButtonLink isSmall href={routes.order(order.orderId)}>
+              See the order and its result
+            </ButtonLink>
+          )}
+        </Note>
+      ) : undefined}
       {mayRepair && record && end && end.outcome !== "result" && end.outcome !== "failed" ? (
         <SecondRound page={page} record={record} end={end} />
       ) : undefined}
