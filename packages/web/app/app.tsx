@@ -4,8 +4,10 @@ import { I18nProvider } from "react-aria-components";
 import { Route, Router, Switch } from "wouter";
 import { NamesProvider, SessionProvider, useNetworks } from "./connection/index.ts";
 import HomePage from "./features/market/home-page.tsx";
+import { Drivers } from "./lib/drivers.tsx";
 import { locale } from "./lib/locale.ts";
 import { usePagePath } from "./lib/location.ts";
+import { Activity, type ActivityItems } from "./shell/activity.tsx";
 import { ErrorBoundary } from "./shell/error-boundary.tsx";
 import { Shell } from "./shell/shell.tsx";
 import { useTheme } from "./shell/theme.ts";
@@ -18,6 +20,8 @@ const pages: readonly (readonly [path: string, page: ComponentType])[] = [
   ["/tasks/:id", lazy(() => import("./features/request/tasks/tasks-page.tsx"))],
   ["/jobs/:id", lazy(() => import("./features/request/job/job-page.tsx"))],
   ["/jobs", lazy(() => import("./features/jobs/jobs-page.tsx"))],
+  ["/orders/:id", lazy(() => import("./features/orders/order-page.tsx"))],
+  ["/search", lazy(() => import("./features/search/search-page.tsx"))],
   ["/providers", lazy(() => import("./features/providers/providers-page.tsx"))],
   ["/providers/:address", lazy(() => import("./features/providers/provider-page.tsx"))],
   ["/account", lazy(() => import("./features/account/account-page.tsx"))],
@@ -34,6 +38,11 @@ const pages: readonly (readonly [path: string, page: ComponentType])[] = [
   ["/certificate/:certificate", lazy(() => import("./features/certificate/certificate-page.tsx"))],
   ["/check/:receipt?", lazy(() => import("./features/check/check-page.tsx"))],
 ];
+
+const activityItems: ActivityItems = {
+  job: lazy(() => import("./features/request/job/job-activity.tsx")),
+  batch: lazy(() => import("./features/request/tasks/batch-activity.tsx")),
+};
 
 const queries = new QueryClient({
   defaultOptions: { queries: { retry: 1, staleTime: 5_000, refetchOnWindowFocus: false } },
@@ -75,7 +84,8 @@ function Start(): ReactNode {
     <SessionProvider networks={networks}>
       <NamesProvider>
         <Router hook={usePagePath}>
-          <Shell>
+          <Drivers />
+          <Shell activity={<Activity items={activityItems} />}>
             <Pages />
           </Shell>
         </Router>
@@ -88,7 +98,7 @@ function Pages(): ReactNode {
   const [location] = usePagePath();
   return (
     <ErrorBoundary key={location}>
-      <Suspense fallback={<Wait>Loading the page</Wait>}>
+      <Suspense fallback={<Wait isBrief>Loading the page</Wait>}>
         <Switch>
           {pages.map(([path, Page]) => (
             <Route key={path} path={path}>

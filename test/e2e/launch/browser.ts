@@ -67,7 +67,7 @@ export async function payInBrowser({ id: chainId, anvil }: Chain, link: string):
 
     await page.goto(new URL("/#/request?program=draw&example=yes", link).href);
     await press(page, "Trust the founding providers");
-    await press(page, /^Pay up to .* and start$/);
+    await press(page, /^Pay .+ and start$/);
     await page.getByText("3 of 3 providers agreed").first().waitFor();
     await page.getByText("Ada, Fola and Chloe win.").waitFor();
   });

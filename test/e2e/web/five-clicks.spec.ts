@@ -3,9 +3,10 @@ import { jobMarketAbi } from "@quorate/abi";
 import { getFunds } from "@quorate/sdk";
 import { parseUnits } from "viem";
 import { DECIMALS, dollars } from "../../../packages/devnet/src/organizations.ts";
+import { estimateOpeningGas } from "../../../packages/web/app/features/request/terms/opening-gas.ts";
 import { expect, test } from "./support/fixtures.ts";
 import { assertAccessible, assertFits, checkPage, savePicture } from "./support/looks.ts";
-import { AGREED, getCheckout, getPayButton, jobOfPage, selectProviders } from "./support/request-form.ts";
+import { AGREED, getCheckout, getPayButton, jobOfPage, openDetails, selectProviders } from "./support/request-form.ts";
 
 /** Every amount in an element's text, in base units. */
 async function readAmounts(element: Locator): Promise<bigint[]> {
@@ -24,40 +25,38 @@ for (const size of ["desktop", "phone"] as const) {
       const count = (): void => sessionStorage.setItem("clicks", `${Number(sessionStorage.getItem("clicks")) + 1}`);
       addEventListener("click", ({ isTrusted }) => isTrusted && count(), { capture: true });
     });
+    if (size === "desktop") await page.setViewportSize({ width: 1280, height: 800 });
     const pressInView = async (button: Locator): Promise<void> => {
       await expect(button).toBeInViewport({ ratio: 1 });
       expect(await page.evaluate(() => scrollY), "nobody had to scroll").toBe(0);
       await button.click();
     };
     await open("#/");
-    await page.getByRole("button", { name: "Draw the winners" }).click();
+    await page.getByRole("button", { name: "Add it up" }).click();
     await expect(page.getByRole("main")).toContainText(/0\.2825\stUSD/);
     await page.getByRole("link", { name: "Let three providers check it" }).click();
 
     // 8 + 9 + 10 cents, 5% of 11 for the spare, and 5% of the price limit of 14 for settling: the home page's figure.
     const checkout = getCheckout(page);
     const likely = parseUnits("0.2825", DECIMALS);
-    await expect(checkout.getByText(/^Likely price/)).toContainText("0.2825");
     await pressInView(checkout.getByRole("button", { name: "Trust the founding providers" }));
     await pressInView(checkout.getByRole("button", { name: "Use a test wallet" }));
     await expect(getPayButton(page)).toBeEnabled();
 
-    const selected = checkout.getByRole("list", { name: "Selected providers" });
-    await expect(selected).toContainText(/Spare: 0\.11\stUSD if it steps in/);
-    const providers = await readAmounts(selected.locator("li > .numeric"));
-    const fee = await readAmounts(checkout.getByRole("region", { name: "Likely price" }).getByRole("definition"));
-    expect(sum([...providers, ...fee]), "the lines above the likely price").toBe(likely);
-    const lines = await readAmounts(checkout.getByRole("region", { name: "Maximum" }).getByRole("definition"));
-    expect(lines).toHaveLength(4);
-    expect(await readAmounts(checkout.getByText(/^Maximum/))).toStrictEqual([sum(lines)]);
-    expect(await readAmounts(getPayButton(page))).toStrictEqual([sum(lines)]);
-    const [held, returned] = await readAmounts(checkout.getByText(/^The contract holds/));
+    const amounts = checkout.getByRole("region", { name: "Amounts" });
+    const [held = 0n, returned = 0n] = await readAmounts(amounts);
+    expect(held - returned, "what is taken, less what comes back").toBe(likely);
+    expect(await readAmounts(getPayButton(page))).toStrictEqual([held]);
+    const gas = Number(/Around ([\d.]+)\sETH/.exec((await amounts.getByText(/ETH$/).textContent()) ?? "")?.[1]);
+    expect(gas).toBeGreaterThan(0);
+    await expect(checkout).toContainText("Preview: 6 lines in 3 groups, with a total of 780.");
+    if (size === "desktop") await expect(checkout).toBeInViewport({ ratio: 1 });
     await savePicture(page, `checkout-ready-${size}`);
     await pressInView(getPayButton(page));
 
     const jobId = await jobOfPage(page);
     await expect(page.getByText(AGREED).first()).toBeVisible();
-    await expect(page.getByText("Fola").first()).toBeVisible();
+    await expect(page.getByRole("cell", { name: "265" })).toBeVisible();
     expect(await page.evaluate(() => sessionStorage.getItem("clicks"))).toBe("5");
 
     const { client, token, network } = market;
@@ -68,18 +67,41 @@ for (const size of ["desktop", "phone"] as const) {
       args: { jobId },
       fromBlock: 0n,
     });
+    const { gasUsed } = await client.getTransactionReceipt({ hash: opened?.transactionHash ?? "0x" });
+    expect(Number(estimateOpeningGas(4)) / Number(gasUsed), "the estimate of gas, over what it took").toBeCloseTo(
+      1,
+      0.5,
+    );
     const reader = { public: client, chainId: network.chainId, market: network.market };
     const { wallet, free } = await getFunds(reader, { token, account: opened?.args.requester ?? "0x" });
     expect(dollars(5_000) - wallet, "what the contract took").toBe(held);
     expect(free, "what came back").toBe(returned);
     expect(dollars(5_000) - wallet - free, "what the job cost").toBe(likely);
 
-    await expect(page.getByText("Ada, Fola and Chloe win.")).toBeInViewport();
+    await expect(page.getByText("6 lines in 3 groups")).toBeInViewport();
     await expect(page.getByRole("button", { name: "Share" })).toBeInViewport();
     await expect(page.getByRole("banner")).toContainText("4,999.7175");
+
+    // A stranger's browser passes its certificate without a warning.
+    await page.getByRole("button", { name: "Share" }).click();
+    const link = await page.getByRole("link", { name: "Open the certificate" }).getAttribute("href");
+    const stranger = await visit({ size });
+    await stranger.open(link ?? "");
+    const certificate = stranger.page.getByRole("article");
+    await expect(certificate.getByText("Verified", { exact: true })).toBeVisible();
+    await expect(certificate.locator("[data-tone=good] > dt")).toHaveText([
+      "Chain",
+      "Providers",
+      "Program",
+      "Data",
+      "Randomness",
+    ]);
+    await expect(certificate.getByText(/, a founding provider$/)).toHaveCount(4);
+    await savePicture(stranger.page, `certificate-example-${size}`);
+
     const path = process.env.QUORATE_README_PICTURE;
     if (path && size === "desktop")
-      await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1212 } });
+      await stranger.page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1280, height: 1100 } });
   });
 }
 
@@ -92,10 +114,22 @@ test("the checkout card is accessible, and can't be paid with too few providers"
       .getByText("Fola")
       .first(),
   ).toBeVisible();
+  await expect(page.getByText("The random number was typed.")).toBeVisible();
   await expect(page.getByRole("button", { name: "Trust the founding providers" })).toBeVisible();
   await checkPage(page, "checkout");
   await connect();
   await expect(getPayButton(page)).toHaveCount(0);
+
+  const checkout = getCheckout(page);
+  await openDetails(page);
+  const selected = checkout.getByRole("list", { name: "Selected providers" });
+  await expect(selected).toContainText(/Spare: 0\.11\stUSD if it steps in/);
+  const providers = await readAmounts(selected.locator("li > .numeric"));
+  const fee = await readAmounts(checkout.getByRole("region", { name: "Likely price" }).getByRole("definition"));
+  expect(await readAmounts(checkout.getByText(/^Likely price/))).toStrictEqual([sum([...providers, ...fee])]);
+  const lines = await readAmounts(checkout.getByRole("region", { name: "Maximum" }).getByRole("definition"));
+  expect(lines).toHaveLength(4);
+  expect(await readAmounts(checkout.getByText(/^Maximum/))).toStrictEqual([sum(lines)]);
 
   await selectProviders(page, ["Ember Grid", "Cirrus Cloud"]);
   await expect(page.getByRole("button", { name: "Choose 1 more provider" })).toBeDisabled();
@@ -103,8 +137,8 @@ test("the checkout card is accessible, and can't be paid with too few providers"
   // 9 + 11 + 12 cents without a spare, and 5% of the price limit of 15.
   await expect(getCheckout(page).getByText(/^Likely price/)).toContainText("0.3275");
   await page.getByRole("button", { name: "Advanced" }).click();
-  await page.getByText("No second round").click();
-  await expect(getPayButton(page)).toContainText("0.465");
+  await page.getByText("Allow a second round").click();
+  await expect(checkout.getByText(/^Maximum/)).toContainText("0.465");
   await assertFits(page, "the options");
   await assertAccessible(page, "the options");
   await savePicture(page, "checkout-options");

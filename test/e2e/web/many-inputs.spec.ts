@@ -6,7 +6,7 @@ import { file, fillBatch } from "./support/batch-form.ts";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { checkPage, sizes } from "./support/looks.ts";
-import { getPayButton, TRUSTED } from "./support/request-form.ts";
+import { getPayButton, openDetails, TRUSTED } from "./support/request-form.ts";
 import { seedRequester } from "./support/seed.ts";
 import { setWalletMode } from "./support/wallet.ts";
 
@@ -50,10 +50,19 @@ test("a Python program runs for each line of a table, is paid for once, and surv
   await expect(page.getByText("If you started this over WalletConnect")).toHaveCount(0);
   await storeAsReleased(page);
   await expect(page.getByText("If you started this over WalletConnect")).toBeVisible();
+  // Opening the page pays for nothing, so unpaid jobs need a press.
+  if (await page.getByText(/of 2 jobs (is|are) open/).isVisible())
+    await page.getByRole("button", { name: "Continue" }).click();
   await expect(page.getByText(/Looking for providers and paying them|Providers are working on it/)).toBeVisible();
   await page.reload();
   await expect(page.getByText("4 of 4")).toBeVisible();
   await expect(page.getByText(/This browser checked [12] of 2 jobs/)).toBeVisible();
+  const agreement = page.getByRole("region", { name: "Agreement" });
+  await expect(agreement).toContainText(/^Providers agreed on each of 2 jobs.*Dune Data/);
+  await agreement.getByRole("button", { name: "Share the results" }).click();
+  await agreement.getByRole("button", { name: "Share", exact: true }).first().click();
+  await expect(page.getByRole("link", { name: "Open the certificate" })).toBeVisible();
+  await page.getByRole("button", { name: "Close" }).click();
   const results = page.getByRole("region", { name: "Results" });
   await expect(results.getByText("could not convert string to float: 'much'").first()).toBeVisible();
   const [download] = await Promise.all([
@@ -137,6 +146,7 @@ async function balanceOf({ client, token: address }: WebMarket, account: Address
 async function fillIn(page: Page): Promise<void> {
   await fillBatch(page);
   // The requester trusts them already.
+  await openDetails(page);
   const selected = page.getByRole("list", { name: "Selected providers" }).getByRole("listitem");
   await expect(selected).toContainText([...TRUSTED]);
 }

@@ -5,6 +5,7 @@ import {
   CHOSEN,
   fillInRequest,
   jobOfPage,
+  openDetails,
   publishRequest,
   selectProviders,
   setPriceLimit,
@@ -36,7 +37,7 @@ test("a job is tried in the browser, paid for with two prompts and watched until
 
   // Whoever says no to the wallet is where they were.
   await setWalletMode(page, "reject");
-  const start = page.getByRole("button", { name: /^Pay up to .* and start$/ });
+  const start = page.getByRole("button", { name: /^Pay .+ and start$/ });
   await start.click();
   await expect(page.getByText("You declined in the wallet.")).toBeVisible();
   await setWalletMode(page, "accept");
@@ -80,6 +81,7 @@ test("a job is tried in the browser, paid for with two prompts and watched until
   await visitor.open("#/request");
   await takeExample(page, "A year of weather in Seattle");
   await setPriceLimit(page, "150");
+  await openDetails(page);
   await expect(page.getByRole("list", { name: "Selected providers" })).toContainText("Dune Data");
   await selectProviders(page, ["Ember Grid", "Aurora Compute"]);
   await publishRequest(page);

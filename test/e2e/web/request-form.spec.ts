@@ -1,5 +1,6 @@
 // The pay button appears only for content that has run in this browser.
 import { expect, test } from "./support/fixtures.ts";
+import { checkPage } from "./support/looks.ts";
 import { holdRequests } from "./support/network.ts";
 import { getPayButton } from "./support/request-form.ts";
 
@@ -54,4 +55,23 @@ test("a table of inputs can't be paid while it's being read, and the card then s
   await page.getByRole("button", { name: "Run the free preview first" }).click();
   await expect(page.getByText("2 runs, in 1 job")).toBeVisible();
   await expect(getPayButton(page)).toBeEnabled();
+});
+
+test("the editor stands beside its result and logs, and an empty result isn't sold unasked", async ({ visit }) => {
+  const { page, open } = await visit({ wallet: { isConnected: true } });
+  await open("#/request");
+  await page.getByRole("button", { name: "Write a program" }).click();
+  await page.getByRole("button", { name: "Trust the founding providers" }).click();
+
+  const editor = page.getByRole("textbox", { name: "Source of program.js" });
+  const logs = page.getByRole("region", { name: "Logs" });
+  await expect(page.getByRole("cell", { name: "2653" })).toBeVisible();
+  await expect(logs).toContainText("Files:");
+  const [code, output] = await Promise.all([editor.boundingBox(), logs.boundingBox()]);
+  expect(output?.x).toBeGreaterThan((code?.x ?? 0) + (code?.width ?? 0));
+  await checkPage(page, "editor");
+
+  await editor.fill('console.error("only a log");');
+  await expect(logs).toContainText("only a log");
+  await expect(page.getByRole("button", { name: "The result is empty" })).toBeDisabled();
 });

@@ -35,7 +35,7 @@ test("a request that is interrupted at each step continues, and is paid once", a
   await duringPrompt(page, "eth_signTypedData_v4", () => page.getByRole("button", { name: "Ask for offers" }).click());
   await reload();
   await visitor.open("#/jobs");
-  await page.getByRole("list", { name: "Waiting for offers, or for you" }).getByRole("link").click();
+  await page.getByRole("list", { name: "Not paid yet" }).getByRole("link").click();
   await expect(page.getByText("This job didn't reach anybody")).toBeVisible();
   await page.getByRole("button", { name: "Discard it and go to the form" }).click();
   await page.getByRole("button", { name: "Ask for offers" }).click();
@@ -46,16 +46,13 @@ test("a request that is interrupted at each step continues, and is paid once", a
   await reload();
   await expect(page.getByText(CHOSEN)).toBeVisible();
 
-  // The permit is held: a reload leads back to the offers.
+  // The permit is held: after a reload, the wallet is asked again without another press.
   await setWalletMode(page, "hold");
-  const open = (): Promise<void> => page.getByRole("button", { name: "Pay and start" }).click();
-  await duringPrompt(page, "eth_signTypedData_v4", open);
-  await reload();
-  await expect(page.getByText(CHOSEN)).toBeVisible();
+  await duringPrompt(page, "eth_signTypedData_v4", () => page.getByRole("button", { name: "Pay and start" }).click());
+  await page.addInitScript(() => Object.assign(window.testWallet, { mode: "hold" }));
+  await duringPrompt(page, "eth_signTypedData_v4", reload);
 
   // The transaction is held after the permit: whether the wallet sent is not known to the page.
-  await setWalletMode(page, "hold");
-  await duringPrompt(page, "eth_signTypedData_v4", open);
   await duringPrompt(page, "eth_sendTransaction", () =>
     page.evaluate(() => {
       window.testWallet.release();
@@ -64,6 +61,7 @@ test("a request that is interrupted at each step continues, and is paid once", a
   );
   await reload();
   await expect(page.getByText("Your wallet was asked to pay, and its answer was lost.")).toBeVisible();
+  await setWalletMode(page, "accept");
   await page.getByRole("button", { name: "Check again and continue" }).click();
   await chain.pauseAfterNextTransaction(page);
   await page.getByRole("button", { name: "My wallet shows nothing pending: send again" }).click();

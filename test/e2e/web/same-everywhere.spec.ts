@@ -143,8 +143,8 @@ async function runInBrowser(visit: Visit, { program, data, trusted }: Job): Prom
   await page.getByRole("button", { name: "Advanced" }).click();
   const suggestedMaxPrice = parseAmount(await page.getByLabel("Maximum price per provider").inputValue());
   const likelyCost = findAmount(await page.getByText(/^Likely price/).textContent(), "Likely price");
-  const start = page.getByRole("button", { name: /^Pay up to .* and start$/ });
-  const maxTotal = findAmount(await start.textContent(), "Pay up to");
+  const start = page.getByRole("button", { name: /^Pay .+ and start$/ });
+  const maxTotal = findAmount(await page.getByRole("region", { name: "Maximum" }).textContent(), "Maximum");
   await start.click();
   const cost = findAmount(await page.getByText(/^You paid \d/).textContent(), "You paid");
   await expect(page.getByRole("region", { name: /^Result/ })).toContainText(/1\D?234/);

@@ -32,9 +32,9 @@ test("a colluding majority is caught, and a second panel gives the right result"
   await expect(page.getByRole("region", { name: "Maximum" })).toContainText(
     /Larger second round, only if needed0\.7575/,
   );
-  await page.getByRole("button", { name: "Advanced" }).click();
+  await expect(page.getByRole("checkbox", { name: /^Allow a second round.* 0\.7575\stUSD more/ })).toBeChecked();
   await savePicture(page, "second-round-price");
-  await page.getByRole("button", { name: /^Pay up to 1\.215\stUSD and start$/ }).click();
+  await page.getByRole("button", { name: /^Pay 0\.3075\stUSD and start$/ }).click();
 
   // The wrong result is neither shown nor certified, and the wallet stays quiet until a press.
   const result = page.getByRole("region", { name: "Result: stocks" });

@@ -10,14 +10,17 @@ import { useHub, useMarket } from "../market/index.ts";
 import { routes } from "../routes.ts";
 import { Button, Moment } from "../ui/index.ts";
 import { Connect } from "./connect.tsx";
+import { ErrorBoundary } from "./error-boundary.tsx";
+import { keepFocus } from "./keep-focus.ts";
 import { chooseLanguage, languages } from "./language.ts";
 import { Notices } from "./notices.tsx";
+import { SearchBox } from "./search-box.tsx";
 import styles from "./shell.module.css";
 import { useTheme } from "./theme.ts";
 
 const links: readonly { readonly href: string; readonly title: string; readonly under: readonly string[] }[] = [
   { href: routes.request, title: "New job", under: ["/request"] },
-  { href: routes.jobs, title: "Jobs", under: ["/jobs", "/tasks"] },
+  { href: routes.jobs, title: "Jobs", under: ["/jobs", "/tasks", "/orders"] },
   { href: routes.questions, title: "Questions", under: ["/ask", "/questions", "/consent", "/records"] },
   { href: routes.check, title: "Check", under: ["/check", "/certificate"] },
   { href: routes.providers, title: "Providers", under: ["/providers", "/trust"] },
@@ -26,11 +29,18 @@ const links: readonly { readonly href: string; readonly title: string; readonly 
 ];
 
 /** The header, notices and footer around every page. */
-export function Shell({ children }: { readonly children: ReactNode }): ReactNode {
+export function Shell({
+  activity,
+  children,
+}: {
+  readonly activity: ReactNode;
+  readonly children: ReactNode;
+}): ReactNode {
   const [location] = usePagePath();
   const [isMenuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
   const isFirst = useRef(true);
+  useEffect(keepFocus, []);
   useEffect(() => {
     setMenuOpen(false);
     if (isFirst.current) {
@@ -66,6 +76,7 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactNode
                 {title}
               </a>
             ))}
+            <SearchBox />
           </nav>
           <div className={styles.tools}>
             <Funds />
@@ -83,6 +94,7 @@ export function Shell({ children }: { readonly children: ReactNode }): ReactNode
             </span>
           </div>
         </div>
+        <ErrorBoundary>{activity}</ErrorBoundary>
       </header>
       <main className={styles.main} ref={main} tabIndex={-1}>
         <div className={styles.notices}>

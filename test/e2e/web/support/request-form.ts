@@ -17,7 +17,7 @@ export function getCheckout(page: Page | Frame): Locator {
 
 /** The card's button, once nothing else is missing. */
 export function getPayButton(page: Page | Frame): Locator {
-  return page.getByRole("button", { name: /^Pay up to .* and start$/ });
+  return page.getByRole("button", { name: /^Pay .+ and start$/ });
 }
 
 /** Fills in the form with the stock example, and calls {@link setPriceLimit}. */
@@ -40,8 +40,15 @@ export async function setPriceLimit(page: Page | Frame, ceiling: string): Promis
   await page.getByLabel("Spare providers", { exact: true }).fill("0");
 }
 
+/** Unfolds the checkout's providers and the parts of its price. */
+export async function openDetails(page: Page | Frame): Promise<void> {
+  const trigger = getCheckout(page).getByRole("button", { name: /providers must agree$/ });
+  if ((await trigger.getAttribute("aria-expanded")) === "false") await trigger.click();
+}
+
 /** Selects exactly these providers in the checkout card, and leaves its list open. */
 export async function selectProviders(page: Page | Frame, names: readonly string[] = TRUSTED): Promise<void> {
+  await openDetails(page);
   const list = page.getByRole("list", { name: "Providers that are online" });
   const change = getCheckout(page).getByRole("button", { name: "Change" });
   await expect(list.or(change)).toBeVisible();

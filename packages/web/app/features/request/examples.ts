@@ -2,8 +2,6 @@ import { FatalError } from "@quorate/core";
 import weatherUrl from "vega-datasets/data/seattle-weather.csv?url";
 import stocksUrl from "vega-datasets/data/stocks.csv?url";
 import type { DraftFile } from "./draft.ts";
-import stocksSource from "./programs/stocks.js?raw";
-import weatherSource from "./programs/weather.js?raw";
 
 /** A job that works as it is, on public data. */
 export type Example = {
@@ -11,7 +9,7 @@ export type Example = {
   readonly title: string;
   readonly note: string;
   readonly program: string;
-  readonly source: string;
+  readonly loadSource: () => Promise<{ readonly default: string }>;
   readonly args: readonly string[];
   readonly data: readonly { readonly name: string; readonly url: string }[];
 };
@@ -23,7 +21,7 @@ export const examples: readonly Example[] = [
     title: "Risk and return of five stocks",
     note: "Ten years of monthly prices of AAPL, AMZN, GOOG, IBM and MSFT: volatility, worst drawdown, correlation.",
     program: "stocks.js",
-    source: stocksSource,
+    loadSource: () => import("./programs/stocks.js?raw"),
     args: ["MSFT"],
     data: [{ name: "stocks.csv", url: stocksUrl }],
   },
@@ -32,7 +30,7 @@ export const examples: readonly Example[] = [
     title: "A year of weather in Seattle",
     note: "Daily measurements of 2012 to 2015: rain and temperatures of each month of one year.",
     program: "weather.js",
-    source: weatherSource,
+    loadSource: () => import("./programs/weather.js?raw"),
     args: ["2015"],
     data: [{ name: "seattle-weather.csv", url: weatherUrl }],
   },
@@ -61,5 +59,7 @@ export async function loadExample(
       }
     }),
   );
-  return { program: { name: example.program, bytes: new TextEncoder().encode(example.source) }, data };
+
+  const { default: source } = await example.loadSource();
+  return { program: { name: example.program, bytes: new TextEncoder().encode(source) }, data };
 }

@@ -10,17 +10,28 @@ export function isTable({ name }: DraftFile): boolean {
 /** What the editor begins with, by the name that the program gets. */
 export const BLANK_PROGRAMS = {
   "program.py": `# What it prints is the result.
-import os
+import os, sys
 
-for name in sorted(os.listdir()):
-    print(name, "has", sum(1 for line in open(name)), "lines")
+def balance(year):
+    return round(1000 * 1.05**year, 2)
+
+print("year,balance")
+for year in (1, 5, 10, 20):
+    print(f"{year},{balance(year)}")
+
+# Logs are only for you.
+print("Files:", os.listdir(), file=sys.stderr)
 `,
   "program.js": `// What it returns is the result.
-export default function ({ files, args }) {
-  return files.names().map((name) => {
-    const [head, ...lines] = files.text(name).trim().split("\\n");
-    return { file: name, columns: head, lines: lines.length };
-  });
+export default function ({ files }) {
+  // Logs are only for you.
+  console.error("Files:", files.names());
+
+  // 1,000 at 5% interest a year.
+  return [1, 5, 10, 20].map((year) => ({
+    year,
+    balance: Math.round(1000 * 1.05 ** year),
+  }));
 }
 `,
 } as const;

@@ -18,10 +18,13 @@ type Written = keyof typeof BLANK_PROGRAMS;
 export function OwnProgram({
   stored,
   onEdit,
+  preview,
 }: {
   readonly stored: StoredDraft;
   /** Copies the program into the editor. */
   readonly onEdit: () => void;
+  /** Stands beside the editor. */
+  readonly preview: ReactNode;
 }): ReactNode {
   const { draft, files, change, changeFiles } = stored;
   const { program } = files;
@@ -29,6 +32,8 @@ export function OwnProgram({
   const language = runtimeOf(program.name)?.name ?? "javascript";
   const isWritten = draft.source === "editor";
   const isUntouched = isWritten && Object.values(BLANK_PROGRAMS).includes(textOf(program) as never);
+  const engine = describeEngine(program.name, new Map([[program.name, program.bytes]]));
+  const fileRow = <FileRow file={program} note={engine} icon={<FileCode2 size={18} aria-hidden />} />;
   return (
     <div className="stack">
       {isUntouched ? (
@@ -45,24 +50,24 @@ export function OwnProgram({
           ]}
         />
       ) : undefined}
-      {draft.source === "ready" ? undefined : (
-        <FileRow
-          file={program}
-          note={describeEngine(program.name, new Map([[program.name, program.bytes]]))}
-          icon={<FileCode2 size={18} aria-hidden />}
-        />
-      )}
-      {!isSource(program.name) ? undefined : isWritten ? (
+      {draft.source === "ready" || isWritten ? undefined : fileRow}
+      {isWritten ? (
         <>
-          <Suspense fallback={<Wait>Loading the editor</Wait>}>
-            <Editor
-              key={program.name}
-              language={language}
-              label={`Source of ${program.name}`}
-              text={textOf(program)}
-              onChange={(text) => changeFiles({ ...files, program: written(text, program.name) })}
-            />
-          </Suspense>
+          <div className={styles.workbench}>
+            <div className="stack-tight">
+              {fileRow}
+              <Suspense fallback={<Wait>Loading the editor</Wait>}>
+                <Editor
+                  key={program.name}
+                  language={language}
+                  label={`Source of ${program.name}`}
+                  text={textOf(program)}
+                  onChange={(text) => changeFiles({ ...files, program: written(text, program.name) })}
+                />
+              </Suspense>
+            </div>
+            {preview}
+          </div>
           <Disclosure title="What a program can use">
             <ul className="stack-tight">
               {getHints(language).map(({ code, about }) => (
@@ -77,7 +82,8 @@ export function OwnProgram({
             The result is secret, but everybody can see if your program fails. Write a yes or no as output instead.
           </p>
         </>
-      ) : (
+      ) : undefined}
+      {isWritten || !isSource(program.name) ? undefined : (
         <Disclosure title="Read the program">
           <div className="stack">
             {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keyboard */}

@@ -11,11 +11,11 @@ import { getDefaultLimits, getLimitsForTime } from "./limits.ts";
 import { chooseProgram } from "./open-link.ts";
 import { OwnProgram, written } from "./own-program.tsx";
 import { getCustomProgramFiles, type Prepared } from "./table/prepare.ts";
-import { HowOften } from "./tasks/how-often.tsx";
 import type { KnownTasks } from "./tasks/use-tasks.ts";
 import type { StoredDraft } from "./use-draft.ts";
 import type { Ready } from "./use-ready.ts";
 
+const HowOften = lazy(() => import("./tasks/how-often.tsx"));
 const ReadyProgram = lazy(() => import("./ready-program.tsx"));
 
 const NO_STDIN = "-";
@@ -27,12 +27,15 @@ export function ProgramSection({
   ready,
   prepared,
   problems,
+  preview,
 }: {
   readonly stored: StoredDraft;
   readonly known: KnownTasks;
   readonly ready: Ready | undefined;
   readonly prepared: Prepared;
   readonly problems: PartProblems | undefined;
+  /** Stands beside the editor. */
+  readonly preview: ReactNode;
 }): ReactNode {
   const { draft, files, change, changeFiles } = stored;
   const loading = useTask();
@@ -124,12 +127,14 @@ export function ProgramSection({
               {ready === undefined ? undefined : <ReadyProgram stored={stored} ready={ready} prepared={prepared} />}
             </Suspense>
           ) : undefined}
-          <OwnProgram stored={stored} onEdit={edit} />
+          <OwnProgram stored={stored} onEdit={edit} preview={preview} />
           {files.program === undefined || draft.source === "ready" ? undefined : (
             <>
               <Disclosure title="Run it for each line or file" isOpenAtFirst={draft.each !== undefined}>
                 <div className="stack">
-                  <HowOften stored={stored} known={known} />
+                  <Suspense>
+                    <HowOften stored={stored} known={known} />
+                  </Suspense>
                 </div>
               </Disclosure>
               <Options stored={stored} problems={problems} />

@@ -1,12 +1,12 @@
 import { engines } from "@quorate/sandbox";
 import { DEFAULT_TASKS_PER_JOB } from "@quorate/sdk/tasks";
 import { type ReactNode, useMemo } from "react";
-import { useTask } from "../../lib/use-task.ts";
 import { Button, ErrorNote } from "../../ui/index.ts";
 import { buildParts } from "./build-parts.ts";
 import { Advanced } from "./checkout/advanced.tsx";
 import { Checkout } from "./checkout/checkout.tsx";
 import type { Order } from "./checkout/order.ts";
+import { useSubmission } from "./checkout/use-submission.ts";
 import { getHeadings, isEmptyForm } from "./draft.ts";
 import { ProgramSection } from "./program-section.tsx";
 import styles from "./request.module.css";
@@ -62,7 +62,7 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     if (key !== undefined) change({ tried: { key, how: "ran", plan } });
   });
   const terms = useTerms(stored, parts);
-  const paying = useTask();
+  const paying = useSubmission();
   const hasProgram = stored.files.program !== undefined;
   const isIncomplete = waitsFor !== undefined || key === undefined;
   const order: Order = {
@@ -76,23 +76,33 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     setSkipped: (isSkipped) => change({ tried: isSkipped && key !== undefined ? { key, how: "skipped" } : undefined }),
     paying,
   };
+  const isEditing = draft.source === "editor";
+  const preview = hasProgram && (
+    <ResultPane
+      headings={getHeadings(draft)}
+      parts={parts}
+      tasks={tasks}
+      hasRun={tried === "ran"}
+      isTrial={ready?.isTrial === true}
+      isEditing={isEditing}
+      waitsFor={waitsFor}
+      live={live}
+      onLimits={(raised) => change({ limits: raised })}
+    />
+  );
   return (
-    <div className={styles.layout}>
+    <div className={styles.layout} data-editing={isEditing}>
       <div className={styles.form} inert={paying.isBusy}>
         {stored.error === undefined ? undefined : <ErrorNote error={stored.error} />}
-        <ProgramSection stored={stored} known={known} ready={ready} prepared={prepared} problems={built?.problems} />
-        {hasProgram ? (
-          <ResultPane
-            headings={getHeadings(draft)}
-            parts={parts}
-            tasks={tasks}
-            hasRun={tried === "ran"}
-            isTrial={ready?.isTrial === true}
-            waitsFor={waitsFor}
-            live={live}
-            onLimits={(raised) => change({ limits: raised })}
-          />
-        ) : undefined}
+        <ProgramSection
+          stored={stored}
+          known={known}
+          ready={ready}
+          prepared={prepared}
+          problems={built?.problems}
+          preview={isEditing && preview}
+        />
+        {!isEditing && preview}
         {hasProgram && terms !== undefined ? (
           <Advanced key={terms.context.token} order={order} terms={terms} />
         ) : undefined}

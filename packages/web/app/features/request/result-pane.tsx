@@ -2,7 +2,7 @@ import { findScriptWarnings, runtimeOf } from "@quorate/runtimes";
 import { hitLimit, identifyProgram } from "@quorate/sdk";
 import type { Tasks } from "@quorate/sdk/tasks";
 import { Play, Square } from "lucide-react";
-import { type ReactNode, useMemo } from "react";
+import { lazy, type ReactNode, Suspense, useMemo } from "react";
 import { formatBytes, formatInteger } from "../../lib/format.ts";
 import { type Headings, summarize } from "../../parts/result.ts";
 import { ResultView } from "../../parts/result-view.tsx";
@@ -10,11 +10,13 @@ import { Badge, Button, Card, Disclosure, ErrorNote, Facts, Note, Wait } from ".
 import type { TriedRun } from "../../workers/run.ts";
 import type { DraftLimits, Parts } from "./draft.ts";
 import { formatLimits } from "./limits.ts";
+import { Logs } from "./logs.tsx";
 import { NeededLimits } from "./needed-limits.tsx";
 import styles from "./request.module.css";
-import { TriedTasks } from "./tasks/tried-tasks.tsx";
 import { describePreview } from "./try-words.ts";
 import type { useLiveRun } from "./use-live-run.ts";
+
+const TriedTasks = lazy(() => import("./tasks/tried-tasks.tsx"));
 
 /** The free run in this browser. */
 export function ResultPane({
@@ -22,6 +24,7 @@ export function ResultPane({
   tasks,
   hasRun,
   isTrial,
+  isEditing,
   waitsFor,
   live,
   headings,
@@ -34,6 +37,8 @@ export function ResultPane({
   readonly hasRun: boolean;
   /** A draw with an old number. */
   readonly isTrial: boolean;
+  /** The program is in the editor, so its logs are shown even while there are none. */
+  readonly isEditing: boolean;
   /** What is missing before it can run, in words. */
   readonly waitsFor: string | undefined;
   readonly live: ReturnType<typeof useLiveRun>;
@@ -92,13 +97,16 @@ export function ResultPane({
               ))}
               {state.kind === "failed" ? <ErrorNote error={state.error} onRetry={start} /> : undefined}
               {state.kind !== "done" ? undefined : state.tried !== undefined && tasks !== undefined ? (
-                <TriedTasks tasks={tasks} tried={state.tried} />
+                <Suspense>
+                  <TriedTasks tasks={tasks} tried={state.tried} />
+                </Suspense>
               ) : (
                 <Tried
                   headings={headings}
                   parts={parts}
                   run={state.run}
                   isTrial={isTrial}
+                  isEditing={isEditing}
                   outputLimit={parts.manifest.limits.outputBytes}
                 />
               )}
@@ -120,6 +128,7 @@ function needsMore(run: TriedRun): boolean {
 function Tried({
   run: ended,
   isTrial,
+  isEditing,
   outputLimit,
   headings,
   parts,
@@ -128,18 +137,13 @@ function Tried({
   readonly parts: Parts;
   readonly run: TriedRun;
   readonly isTrial: boolean;
+  readonly isEditing: boolean;
   readonly outputLimit: number;
 }): ReactNode {
   const { tone, title, text } = describePreview(ended);
   const program = useMemo(() => (ended.kind === "ok" ? identifyProgram(parts) : undefined), [ended, parts]);
   const summary = useMemo(() => (ended.kind === "ok" ? summarize(program, ended.output) : undefined), [ended, program]);
-  const said = "diagnostics" in ended ? ended.diagnostics.trim() : "";
-  const output =
-    said === "" ? undefined : (
-      <section className={styles.source} aria-label="What the program said">
-        <pre>{said}</pre>
-      </section>
-    );
+  const logs = "diagnostics" in ended ? ended.diagnostics.trim() : "";
   return (
     <>
       {ended.kind === "ok" ? (
@@ -160,28 +164,23 @@ function Tried({
           <ResultView bytes={ended.output} name="result" headings={headings} summary={summary} />
         </>
       ) : (
-        <>
-          <Note tone={tone}>
-            <p>
-              <strong>{title}.</strong> {text}
-            </p>
-          </Note>
-          {output}
-        </>
+        <Note tone={tone}>
+          <p>
+            <strong>{title}.</strong> {text}
+          </p>
+        </Note>
       )}
+      {logs !== "" || isEditing ? <Logs text={logs} /> : undefined}
       {"usage" in ended ? (
         <Disclosure title="How it ran">
-          <div className="stack">
-            <Facts
-              rows={[
-                ["Time here", `${formatInteger(Math.round(ended.usage.elapsedMs))} ms`],
-                ["Memory", formatBytes(ended.usage.memoryBytes)],
-                ["Output", `${formatBytes(ended.usage.outputBytes)} of ${formatBytes(outputLimit)}`],
-                ["Computing", `${formatInteger(ended.usage.fuel)} steps`],
-              ]}
-            />
-            {ended.kind === "ok" ? output : undefined}
-          </div>
+          <Facts
+            rows={[
+              ["Time here", `${formatInteger(Math.round(ended.usage.elapsedMs))} ms`],
+              ["Memory", formatBytes(ended.usage.memoryBytes)],
+              ["Output", `${formatBytes(ended.usage.outputBytes)} of ${formatBytes(outputLimit)}`],
+              ["Computing", `${formatInteger(ended.usage.fuel)} steps`],
+            ]}
+          />
         </Disclosure>
       ) : undefined}
     </>

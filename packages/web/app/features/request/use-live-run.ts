@@ -72,6 +72,7 @@ export function useLiveRun(
       if (
         stopper.current !== controller ||
         ended.kind !== "ok" ||
+        ended.output.length === 0 ||
         tried?.some(({ result }) => result.kind === "failed")
       )
         return;
@@ -98,7 +99,8 @@ export function useLiveRun(
     stop: () => stopper.current?.abort(),
     getResult(wanted) {
       if (shown?.parts !== wanted || shown.tasks !== undefined || shown.state.kind !== "done") return undefined;
-      return shown.state.run.kind === "ok" ? shown.state.run : undefined;
+      const ended = shown.state.run;
+      return ended.kind === "ok" && ended.output.length > 0 ? ended : undefined;
     },
   };
 }

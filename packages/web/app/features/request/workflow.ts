@@ -1,2 +1,2 @@
 // Imported on demand, so that no page loads the workflows before it needs them.
-export { resumeRun, runBatch, startRun } from "@quorate/sdk/jobs";
+export { cancelJob, resumeRun, runBatch, startRun } from "@quorate/sdk/jobs";

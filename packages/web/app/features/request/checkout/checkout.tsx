@@ -1,47 +1,39 @@
-import { type ReactNode, useRef } from "react";
+import { type ReactNode, useRef, useState } from "react";
 import { useBalances, useSession } from "../../../connection/index.ts";
-import { count, formatAmount, formatDuration } from "../../../lib/format.ts";
+import { formatAmount } from "../../../lib/format.ts";
 import { filterSelected } from "../../../parts/supply.ts";
 import { TokenChoice } from "../../../parts/token-choice.tsx";
-import { Button, Note, Wait } from "../../../ui/index.ts";
+import { Button, Disclosure, Note, Wait } from "../../../ui/index.ts";
 import { useNeedsPurse } from "../tasks/paying.ts";
-import { getQuote, type Quote } from "../terms/quote.ts";
+import { getQuote, type Quote, withPrepayment } from "../terms/quote.ts";
 import { switchToken, type TermsContext } from "../terms/read-terms.ts";
 import type { Terms } from "../terms/use-terms.ts";
 import { listWarnings } from "../terms/warnings.ts";
 import styles from "./checkout.module.css";
+import { Item } from "./item.tsx";
 import { NextStep } from "./next-step.tsx";
 import type { Order } from "./order.ts";
-import { Price } from "./price.tsx";
+import { Amounts, PriceDetails } from "./price.tsx";
 import { Providers } from "./providers.tsx";
+import { SecondRoundChoice } from "./second-round-choice.tsx";
 
-/** Who runs the job and what it costs, above a button that stays in view. */
+/** The item, its preview and three amounts, above a button that stays in view. */
 export function Checkout({ order, terms }: { readonly order: Order; readonly terms: Terms | undefined }): ReactNode {
-  const { stored, batch, paying } = order;
+  const { stored, paying } = order;
   const { draft, change } = stored;
   const card = useRef<HTMLDivElement>(null);
-  const jobs = batch?.jobs ?? 1;
-  const runs = batch?.tasks.tasks.length ?? 0;
-  const selected = terms === undefined ? [] : filterSelected(terms.candidates, terms.selection);
-  const quote = terms?.options && getQuote(selected, { options: terms.options, secondPanel: draft.secondPanel, jobs });
+  const quote = useQuote(order, terms);
   return (
     <aside className={styles.checkout} aria-label="Checkout">
       <div className={styles.card} ref={card} inert={paying.isBusy}>
-        {terms === undefined || quote === undefined ? (
-          <h2>Have providers check it</h2>
-        ) : (
+        <Item order={order} />
+        {terms === undefined || quote === undefined ? undefined : (
           <>
-            <Providers stored={stored} terms={terms} quote={quote} />
-            <Price quote={quote} unit={terms.context} />
+            <Amounts quote={quote} unit={terms.context} />
+            <SecondRoundChoice stored={stored} terms={terms} quote={quote} />
             <Warnings quote={quote} context={terms.context} />
+            <Details stored={stored} terms={terms} quote={quote} />
           </>
-        )}
-        {batch === undefined ? undefined : (
-          <p className="soft small">
-            {batch.seconds === undefined
-              ? `${count(runs, "run")}. The preview shows how many jobs they need.`
-              : `${count(runs, "run")}, in ${count(jobs, "job")} of about ${formatDuration(batch.seconds)} each.`}
-          </p>
         )}
         {terms === undefined ? undefined : (
           <TokenChoice
@@ -61,21 +53,64 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
                   : `Likely ${formatAmount(quote.likelyCost, terms.context)}`}
               </span>
               <Button kind="quiet" isSmall onPress={() => card.current?.scrollIntoView()}>
-                Providers and price
+                See the amounts
               </Button>
             </p>
             <NextStep order={order} terms={terms} quote={quote} />
           </>
-        ) : terms !== undefined ? (
-          <p className="soft">Correct the marked fields under Advanced to see the price.</p>
-        ) : order.parts === undefined ? (
-          <p className="soft">The price appears once your program and data are complete.</p>
         ) : (
-          <Wait>Asking providers for their prices</Wait>
+          <NoPrice order={order} terms={terms} />
         )}
       </div>
     </aside>
   );
+}
+
+function useQuote({ stored, batch }: Order, terms: Terms | undefined): Quote | undefined {
+  const hasOwnAccount = useNeedsPurse();
+  if (terms?.options === undefined) return undefined;
+
+  const jobs = batch?.jobs ?? 1;
+  const selected = filterSelected(terms.candidates, terms.selection);
+  const quote = getQuote(selected, { options: terms.options, secondPanel: stored.draft.secondPanel, jobs });
+  return batch !== undefined && hasOwnAccount(jobs) ? withPrepayment(quote) : quote;
+}
+
+/** The providers and the price's parts. They unfold when the user has to choose providers. */
+function Details({
+  stored,
+  terms,
+  quote,
+}: {
+  readonly stored: Order["stored"];
+  readonly terms: Terms;
+  readonly quote: Quote;
+}): ReactNode {
+  const { quorum, seats } = quote.options;
+  const isShort = quote.panel.length < seats;
+
+  const [isOpen, setOpen] = useState(false);
+  const [wasShort, setWasShort] = useState(false);
+  if (isShort !== wasShort) {
+    setWasShort(isShort);
+    if (isShort) setOpen(true);
+  }
+
+  return (
+    <Disclosure title={`${quorum} of ${seats} providers must agree`} isOpen={isOpen} onToggle={setOpen}>
+      <div className={styles.details}>
+        <Providers stored={stored} terms={terms} quote={quote} />
+        <PriceDetails quote={quote} unit={terms.context} />
+      </div>
+    </Disclosure>
+  );
+}
+
+function NoPrice({ order, terms }: { readonly order: Order; readonly terms: Terms | undefined }): ReactNode {
+  if (terms !== undefined) return <p className="soft">Correct the marked fields under Advanced to see the price.</p>;
+  if (order.parts === undefined)
+    return <p className="soft">The price appears once your program and data are complete.</p>;
+  return <Wait>Asking providers for their prices</Wait>;
 }
 
 function Warnings({ quote, context }: { readonly quote: Quote; readonly context: TermsContext }): ReactNode {

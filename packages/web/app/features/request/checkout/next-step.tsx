@@ -1,12 +1,13 @@
 import type { ReactNode } from "react";
 import { useSecret, useSession, useTrust } from "../../../connection/index.ts";
-import { count, formatAmount } from "../../../lib/format.ts";
+import { count, formatAmount, type Unit } from "../../../lib/format.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { WalletButtons } from "../../../shell/connect.tsx";
 import { Button, Checkbox, ErrorNote, Wait } from "../../../ui/index.ts";
 import { useStartBatch } from "../tasks/use-start-batch.ts";
 import type { Quote } from "../terms/quote.ts";
 import type { Terms } from "../terms/use-terms.ts";
+import type { LiveRun } from "../use-live-run.ts";
 import type { Order } from "./order.ts";
 import { listNames } from "./providers.tsx";
 import { useStartJob } from "./use-start-job.ts";
@@ -52,7 +53,7 @@ export function NextStep({ order, terms, quote }: Props): ReactNode {
       ) : undefined}
       {tried === undefined ? (
         <Button kind="primary" isDisabled={kind !== "idle"} onPress={live.start}>
-          {kind === "idle" ? "Run the free preview first" : hasEnded ? "The preview failed" : "Waiting for the preview"}
+          {describePreview(live.state)}
         </Button>
       ) : account === undefined ? (
         <WalletButtons />
@@ -61,6 +62,20 @@ export function NextStep({ order, terms, quote }: Props): ReactNode {
       )}
     </>
   );
+}
+
+/** Why there's no successful preview. */
+function describePreview(state: LiveRun): string {
+  if (state.kind === "idle") return "Run the free preview first";
+  if (state.kind === "loading" || state.kind === "running") return "Waiting for the preview";
+
+  const isEmpty = state.kind === "done" && state.run.kind === "ok" && state.run.output.length === 0;
+  return isEmpty ? "The result is empty" : "The preview failed";
+}
+
+function describePayment({ takenNow, isTakenKnown }: Quote, unit: Unit): string {
+  const amount = formatAmount(takenNow, unit);
+  return isTakenKnown ? `Pay ${amount} and start` : `Pay up to ${amount} and start`;
 }
 
 function Pay({
@@ -91,7 +106,7 @@ function Pay({
         isDisabled={!isConnected || needsSecret || paying.isBusy}
         onPress={() => void paying.run(start)}
       >
-        {isReviewing ? "Ask for offers" : `Pay up to ${formatAmount(quote.maxTotal, terms.context)} and start`}
+        {isReviewing ? "Ask for offers" : describePayment(quote, terms.context)}
       </Button>
       {paying.isBusy ? (
         <>
@@ -110,7 +125,10 @@ function Pay({
               ? "You pay nothing until you accept the offers."
               : isPolicyOpen
                 ? "Any provider that your trust settings accept may get your program and data."
-                : "Only providers that you trust or chose can read your program and data."}
+                : "Only providers that you trust or chose can read your program and data."}{" "}
+          {!isReviewing && quote.maxCost > quote.takenNow
+            ? `If their offers are higher than listed, up to ${formatAmount(quote.maxCost, terms.context)} is taken.`
+            : undefined}
         </p>
       )}
     </>

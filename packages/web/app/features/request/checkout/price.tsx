@@ -1,15 +1,42 @@
 import type { ReactNode } from "react";
-import { count, formatAmount, type Unit } from "../../../lib/format.ts";
+import { useSession } from "../../../connection/index.ts";
+import { formatAmount, type Unit } from "../../../lib/format.ts";
 import { Sums } from "../../../ui/index.ts";
 import type { Quote } from "../terms/quote.ts";
 import styles from "./checkout.module.css";
+import { useGasEstimate } from "./use-gas.ts";
 
-/** The likely price, the maximum with its parts, and what comes back. */
-export function Price({ quote, unit }: { readonly quote: Quote; readonly unit: Unit }): ReactNode {
-  const { options, jobs, likelyCost, parts, maxTotal, max } = quote;
+type Props = { readonly quote: Quote; readonly unit: Unit };
+
+/** What is taken now, what likely comes back, and gas. */
+export function Amounts({ quote, unit }: Props): ReactNode {
+  const { options, jobs, likelyCost, takenNow } = quote;
+  const { account, network } = useSession();
+  const gas = useGasEstimate(options, jobs);
+
+  const returned = likelyCost === undefined ? "What providers don't earn" : formatAmount(takenNow - likelyCost, unit);
+  const isSponsored = account?.takesPaymaster === true && network.paymaster !== undefined;
+  const ownGas = gas === undefined ? "–" : `Around ${gas}`;
+
+  return (
+    <section className={styles.amounts} aria-label="Amounts">
+      <Sums
+        rows={[
+          [quote.isTakenKnown ? "Taken now" : "Taken now, at most", formatAmount(takenNow, unit)],
+          ["Likely comes back", returned],
+          ["Gas", isSponsored ? `${ownGas}, unless sponsored` : ownGas],
+        ]}
+      />
+    </section>
+  );
+}
+
+/** The likely price and the maximum, each with its parts. */
+export function PriceDetails({ quote, unit }: Props): ReactNode {
+  const { options, jobs, likelyCost, maxTotal, max } = quote;
   const format = (amount: bigint): string => formatAmount(amount, unit);
+
   const ceiling = format(options.priceCeiling);
-  const [held, returned] = parts === undefined ? [] : [parts.escrow, parts.escrow - parts.total].map(format);
   const lines = [
     [`${options.seats * jobs} × ${ceiling} price limit`, max.seats],
     ["Standby fee at that limit", max.standby],
@@ -17,6 +44,7 @@ export function Price({ quote, unit }: { readonly quote: Quote; readonly unit: U
     ["Settlement fee", max.settlementFee],
     ["Larger second round, only if needed", max.secondPanel],
   ] as const;
+
   return (
     <>
       <section className={styles.likely} aria-label="Likely price">
@@ -25,11 +53,8 @@ export function Price({ quote, unit }: { readonly quote: Quote; readonly unit: U
           Likely price <strong>{likelyCost === undefined ? "–" : format(likelyCost)}</strong>
         </p>
         <p className="soft small">
-          {jobs > 1
-            ? `That's for ${count(jobs, "job")}. You get back what providers don't earn.`
-            : parts === undefined || parts.escrow === parts.total
-              ? "The contract holds your money until the job ends. You get back what providers don't earn."
-              : `The contract holds ${held}, as if each charged the highest price above. If all agree, ${returned} comes back.`}
+          The contract holds your money until the job ends, as if each provider charged the highest of their prices. You
+          get back what they don't earn.
         </p>
       </section>
       <section className={styles.maximum} aria-label="Maximum">

@@ -24,7 +24,7 @@ export function Providers({
   const trust = useTrust();
   const { run, error } = useTask();
   const [wantsList, setWantsList] = useState(false);
-  const { seats, quorum, token } = options;
+  const { seats, token } = options;
   const { agreed } = selection;
   const isShort = panel.length < seats;
   // A batch has no selection of its own, so changes go to the trust list.
@@ -54,9 +54,7 @@ export function Providers({
   return (
     <div className="stack-tight">
       <div className="row-apart">
-        <h2>
-          {quorum} of {seats} providers must agree
-        </h2>
+        <h3>Providers</h3>
         {isShort ? undefined : (
           <Button kind="quiet" isSmall aria-expanded={wantsList} onPress={() => setWantsList(!wantsList)}>
             {wantsList ? "Done" : "Change"}

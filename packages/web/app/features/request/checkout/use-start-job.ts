@@ -1,21 +1,22 @@
 import { FatalError } from "@quorate/core";
 import type { RunAttempt } from "@quorate/sdk/jobs";
-import { navigate } from "wouter/use-hash-location";
 import { chooseFor, useJobClient, useSession } from "../../../connection/index.ts";
+import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
 import { routes } from "../../../routes.ts";
 import { getJobName, MAX_NAME_LENGTH, type Parts } from "../draft.ts";
 import { hasMatchingSeed } from "../fixed-list.ts";
-import { agreedEscrows, forgetUnsent } from "../job/begun.ts";
+import { forgetUnsent } from "../job/forget-unsent.ts";
 import type { Quote } from "../terms/quote.ts";
 import { deleteDraft, saveJobForm } from "../use-draft.ts";
 import type { Order } from "./order.ts";
+import { showPurchase } from "./use-submission.ts";
 
 type StartJob = (parts: Parts, quote: Quote, isReviewing: boolean) => Promise<void>;
 
-/** Publishes the request and opens the job's page. That page pays by itself, unless the user reviews the offers. */
+/** Publishes the request, and lets this tab pay for it unless the user reviews the offers. */
 export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
   const { draft } = stored;
-  const { account, jobs } = useSession();
+  const { account, jobs, networkKey } = useSession();
   const client = useJobClient({ hasRandomKeys: !draft.derivedKeys });
   return async (parts, { options, secondPanel, maxCost, maxTotal }, isReviewing) => {
     if (draft.source === "ready" && !(ready && hasMatchingSeed(ready.program, draft.later, parts))) {
@@ -43,8 +44,11 @@ export function useStartJob({ stored, ready, live, tried }: Order): StartJob {
       await saveJobForm(jobId, stored);
       await stored.flush();
       await deleteDraft();
-      if (!isReviewing) agreedEscrows.set(jobId, maxCost);
-      navigate(routes.job(jobId).slice(1));
+
+      const allowance = isReviewing ? undefined : { escrow: maxCost };
+      setConfirmed(jobId, !isReviewing);
+      await savePurchase(networkKey, { kind: "job", id: jobId, allowance });
+      showPurchase(routes.job(jobId));
     } catch (error) {
       await forgetUnsent(label, startedAt);
       throw error;

@@ -5,7 +5,7 @@ import type { Hex } from "viem";
 import { Card, Note, Wait } from "../../../ui/index.ts";
 import { run } from "../../../workers/run.ts";
 import { buildParts } from "../build-parts.ts";
-import styles from "../request.module.css";
+import { Logs } from "../logs.tsx";
 import { prepareFiles } from "../table/prepare.ts";
 import { describeCause } from "../try-words.ts";
 import { RunAgain } from "./run-again.tsx";
@@ -23,7 +23,7 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
       if (form === undefined || form.draft.each !== undefined) return null;
       const built = buildParts(form.draft, await prepareFiles(form), engines);
       const ended = built.problems === undefined ? await run(built, signal) : undefined;
-      return ended?.kind === "failed" ? { said: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
+      return ended?.kind === "failed" ? { logs: ended.diagnostics.trim(), cause: describeCause(ended.cause) } : null;
     },
   });
   return (
@@ -35,11 +35,7 @@ export function FailedCard({ jobId }: { readonly jobId: Hex }): ReactNode {
           </p>
         </Note>
         {isPending ? <Wait>Finding out why</Wait> : undefined}
-        {data?.said ? (
-          <section className={styles.source} aria-label="What the program said">
-            <pre>{data.said}</pre>
-          </section>
-        ) : undefined}
+        {data?.logs ? <Logs text={data.logs} /> : undefined}
         <RunAgain jobId={jobId} label="Edit and run again" />
       </div>
     </Card>

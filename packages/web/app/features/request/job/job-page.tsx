@@ -1,21 +1,25 @@
 import { type AttemptOutcome, getJobOutcome } from "@quorate/sdk/jobs";
-import type { ReactNode } from "react";
+import { type ReactNode, useEffect } from "react";
 import { type Hex, isHash } from "viem";
 import { useParams } from "wouter";
 import { useSession } from "../../../connection/index.ts";
+import { removePurchase } from "../../../data/purchases.ts";
 import { shortHex } from "../../../lib/format.ts";
 import { useHub, useMarket } from "../../../market/index.ts";
 import { useNews } from "../../../parts/use-news.tsx";
 import type { Word } from "../../../parts/verdicts.ts";
 import { routes } from "../../../routes.ts";
 import { Badge, Button, ButtonLink, Empty, ErrorNote, Note, Page, Wait } from "../../../ui/index.ts";
+import { CanceledView } from "./cancel.tsx";
 import { DraftedView } from "./drafted-view.tsx";
 import { FirstRound } from "./first-round.tsx";
+import { useDrivenRun } from "./job-driver.tsx";
 import { OffersView } from "./offers-view.tsx";
 import { OpeningView } from "./opening-view.tsx";
+import { ProgressCard } from "./progress-card.tsx";
 import type { PageStage } from "./stage.ts";
 import { useJobView } from "./use-job.ts";
-import { getEnd, type PageRun, useRun } from "./use-run.ts";
+import { getEnd, type PageRun } from "./use-run.ts";
 import { WatchView } from "./watch-view.tsx";
 
 /** One job, by its stage. */
@@ -31,25 +35,33 @@ export default function JobPage(): ReactNode {
       </Page>
     );
   }
-  return <Job key={jobId} jobId={jobId} />;
+  return <LoadedJob key={jobId} jobId={jobId} />;
 }
 
-const leads: Readonly<Partial<Record<PageStage, string>>> = {
-  published: "Providers are sending their prices. You pay once enough of those you chose have answered.",
-};
+function LoadedJob({ jobId }: { readonly jobId: Hex }): ReactNode {
+  const page = useDrivenRun(jobId);
+  return page === undefined ? <Wait isBrief>Loading the job</Wait> : <Job jobId={jobId} page={page} />;
+}
 
-function Job({ jobId }: { readonly jobId: Hex }): ReactNode {
-  const page = useRun(jobId);
+function Job({ jobId, page }: { readonly jobId: Hex; readonly page: PageRun }): ReactNode {
+  const { networkKey } = useSession();
   const { stage, record, error } = page.current;
   const title = record?.label ?? `Job ${shortHex(jobId)}`;
   const word = getBadge(page);
-  const news = useNews(title, getNews(page));
+  const state = getNews(page);
+  const news = useNews(title, state);
+
+  const firstId = page.first.jobId;
+  const hasEnded = state === "done" || state === "failed";
+  useEffect(() => {
+    if (hasEnded) void removePurchase(networkKey, firstId);
+  }, [hasEnded, networkKey, firstId]);
+
   return (
     <Page
       width="narrow"
       title={title}
       tab={news.tab}
-      lead={leads[stage]}
       actions={
         <>
           {word === undefined ? undefined : <Badge tone={word.tone}>{word.text}</Badge>}
@@ -76,7 +88,7 @@ function getNews({ current, consent, output, error, plan }: PageRun): Parameters
 
 const stageWords: Readonly<Partial<Record<PageStage, Word>>> = {
   drafted: { text: "Not sent", tone: "warn" },
-  published: { text: "Asking providers", tone: "info" },
+  published: { text: "Not paid yet", tone: "info" },
   opening: { text: "Paying", tone: "info" },
   open: { text: "Running", tone: "info" },
 };
@@ -91,6 +103,7 @@ const outcomeWords: Readonly<Record<AttemptOutcome, Word>> = {
 
 function getBadge(page: PageRun): Word | undefined {
   const { stage, record, job } = page.current;
+  if (record?.canceledAt !== undefined) return { text: "Canceled", tone: "neutral" };
   if (stage === "open" && page.current !== page.first) return { text: "Second round running", tone: "info" };
   if (stage !== "settled") return stageWords[stage];
   // The requester knows more than the chain once the result is compared with their own run.
@@ -101,9 +114,13 @@ function getBadge(page: PageRun): Word | undefined {
 function Stage({ page }: { readonly page: PageRun }): ReactNode {
   const { stage, record } = page.current;
   const { network } = useSession();
+  if (record?.canceledAt !== undefined && stage !== "open" && stage !== "settled") {
+    return <CanceledView jobId={record.jobId} />;
+  }
+
   switch (stage) {
     case "reading":
-      return <Wait>Reading the job from the chain</Wait>;
+      return <Wait isBrief>Reading the job from the chain</Wait>;
     case "unknown":
       return <Unknown />;
     case "unread":
@@ -146,7 +163,9 @@ function Open({ page }: { readonly page: PageRun }): ReactNode {
         <WatchView page={page} view={view} />
       ) : current.stage === "open" && canSend ? (
         // The contract may report the job as open before its events arrive, even before the payment's receipt does.
-        <Wait>Your payment went through. Loading the job</Wait>
+        <ProgressCard step="work" title="Starting your job">
+          <Wait>Your payment went through. Loading the job</Wait>
+        </ProgressCard>
       ) : (
         <Wait>Reading the job's history from the chain</Wait>
       )}

@@ -1,17 +1,19 @@
 import type { JobRecord } from "@quorate/sdk";
 import { type ReactNode, useMemo } from "react";
 import { AddressName, useNames, useProfiles, useToken } from "../../../connection/index.ts";
+import { useIsLocked } from "../../../data/use-lock.ts";
 import { count, formatAmount, shortHex } from "../../../lib/format.ts";
 import { useTask } from "../../../lib/use-task.ts";
 import { useChainTime } from "../../../market/index.ts";
 import { hasProvider } from "../../../parts/supply.ts";
-import { Card, Countdown, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
+import { Countdown, Disclosure, ErrorNote, Wait } from "../../../ui/index.ts";
 import { ProviderRow } from "../checkout/provider-row.tsx";
-import { agreedEscrows } from "./begun.ts";
+import { Cancel } from "./cancel.tsx";
 import { Diagnoses } from "./offers/diagnoses.tsx";
 import { OfferPayment } from "./offers/offer-payment.tsx";
 import { getOffersState, type OfferRow } from "./offers/offers.ts";
 import { useOffers } from "./offers/use-offers.ts";
+import { ProgressCard } from "./progress-card.tsx";
 import type { PageRun } from "./use-run.ts";
 import { sentence } from "./words.ts";
 
@@ -33,7 +35,10 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
   const getLabel = useNames();
   const choosing = useTask();
   const isExpired = now !== undefined && now >= request.expiry;
-  const isPaying = !isExpired && (page.consent !== undefined || (page.canSend && agreedEscrows.has(jobId)));
+  const isPayingHere = page.consent !== undefined || (page.canSend && page.isConfirmed);
+  const isPaying = !isExpired && (isPayingHere || page.canceling.isBusy);
+  const isPayingElsewhere = useIsLocked(`spend/${jobId}`) && !isPaying && page.error === undefined;
+  const isSelected = page.event?.type === "selected";
   const failure = choosing.error ?? error;
 
   const toggle = ({ received: { offer } }: OfferRow, isOn: boolean): Promise<void> => {
@@ -69,48 +74,52 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
     </ul>
   );
   return (
-    <Card
+    <ProgressCard
+      step={isPaying && isSelected ? "payment" : "offers"}
       title={isPaying ? "Starting your job" : "Offers"}
+      hasFailed={isExpired}
       aside={
-        <span className="soft small">
-          <Countdown until={request.expiry} now={now} over="Time's up" />
-        </span>
+        isPaying ? undefined : (
+          <span className="soft small">
+            Time to pay: <Countdown until={request.expiry} now={now} over="Time's up" />
+          </span>
+        )
       }
     >
-      <div className="stack">
-        {failure === undefined ? undefined : <ErrorNote error={failure} />}
-        {state.selection.complete || isExpired ? undefined : <Diagnoses record={record} received={state.judged} />}
-        {isPaying ? (
-          <>
-            <Wait>
-              {page.event?.type === "selected" ? "Preparing the payment" : "Waiting for your providers to confirm"}
-            </Wait>
-            <Disclosure title="Offers so far">{offers}</Disclosure>
-          </>
-        ) : (
-          <>
-            {state.rows.length > 0 ? (
-              offers
-            ) : isExpired || !isListening ? (
-              <p className="soft">Nobody made an offer.</p>
-            ) : (
-              <Wait>Waiting for providers to answer</Wait>
-            )}
-            <OfferPayment record={record} selection={state.selection} page={page} isExpired={isExpired} />
-          </>
-        )}
-        {state.unusable.length === 0 ? undefined : (
-          <Disclosure title={`${count(state.unusable.length, "message")} that can't be used`}>
-            <ul className="stack-tight">
-              {state.unusable.map(({ sender, code, reason }) => (
-                <li key={`${sender}${code}${reason}`}>
-                  <AddressName address={sender} /> <span className="soft">{reason}</span>
-                </li>
-              ))}
-            </ul>
-          </Disclosure>
-        )}
-      </div>
-    </Card>
+      {isPayingElsewhere ? <Wait>Another tab is paying for this job</Wait> : undefined}
+      {failure === undefined ? undefined : <ErrorNote error={failure} />}
+      {state.selection.complete || isExpired ? undefined : <Diagnoses record={record} received={state.judged} />}
+      {isPaying ? (
+        <>
+          {page.canceling.isBusy ? undefined : (
+            <Wait>{isSelected ? "Preparing the payment" : "Waiting for your providers to confirm"}</Wait>
+          )}
+          <Disclosure title="Offers so far">{offers}</Disclosure>
+        </>
+      ) : (
+        <>
+          {state.rows.length > 0 ? (
+            offers
+          ) : isExpired || !isListening ? (
+            <p className="soft">Nobody made an offer.</p>
+          ) : (
+            <Wait>Waiting for providers to answer</Wait>
+          )}
+          <OfferPayment record={record} selection={state.selection} page={page} isExpired={isExpired} />
+        </>
+      )}
+      {isExpired ? undefined : <Cancel page={page} />}
+      {state.unusable.length === 0 ? undefined : (
+        <Disclosure title={`${count(state.unusable.length, "message")} that can't be used`}>
+          <ul className="stack-tight">
+            {state.unusable.map(({ sender, code, reason }) => (
+              <li key={`${sender}${code}${reason}`}>
+                <AddressName address={sender} /> <span className="soft">{reason}</span>
+              </li>
+            ))}
+          </ul>
+        </Disclosure>
+      )}
+    </ProgressCard>
   );
 }

@@ -6,15 +6,10 @@ import { Amount, useSession } from "../../../connection/index.ts";
 import { PaymentWait } from "../../../parts/chain-waits.tsx";
 import { SlowTransaction } from "../../../parts/slow-transaction.tsx";
 import { Connect } from "../../../shell/connect.tsx";
-import { Button, Card, ErrorNote, Facts, Hash, Note, type Step, Stepper, Wait } from "../../../ui/index.ts";
-import { type OpeningStep, openingSteps } from "./stage.ts";
+import { Button, ErrorNote, Facts, Hash, Note, Wait } from "../../../ui/index.ts";
+import { Cancel } from "./cancel.tsx";
+import { ProgressCard } from "./progress-card.tsx";
 import type { Consent, PageRun } from "./use-run.ts";
-
-const titles: Readonly<Record<OpeningStep["id"], string>> = {
-  allow: "Your wallet allows the payment",
-  send: "Your wallet pays",
-  confirm: "The chain confirms it",
-};
 
 const purposes = { approve: "Approval", deposit: "Deposit", open: "Payment" } as const;
 
@@ -36,92 +31,79 @@ export function OpeningView({ record, page }: { readonly record: JobRecord; read
   // A call that sends something new no longer waits for what was sent before it.
   const isAwaited =
     isSent && (consent?.pay === undefined || consent.pendingPayment?.onlyLook || waiting.sentAt >= startedAt);
-  const steps = openingSteps({ record, isOpen: isPaid, hasFailed: error !== undefined });
   const escrow = selection && getSelectionCost(request, selection).escrow;
   const pay = (pendingPayment: Consent["pendingPayment"]): void =>
     page.resume({ pay: { escrow: escrow ?? 0n }, secondPanel: page.current !== page.first, pendingPayment });
 
   return (
-    <Card title="Paying">
-      <div className="stack">
-        {escrow === undefined ? undefined : (
-          <Facts
-            rows={[
-              ["At most", <Amount key="escrow" value={escrow} token={request.token} />],
-              ...transactions.map(
-                ({ purpose, hash }) =>
-                  [
-                    purposes[purpose],
-                    <Hash key={hash} value={hash} label={`${purposes[purpose]} transaction`} />,
-                  ] as const,
-              ),
-            ]}
-          />
-        )}
-        <Stepper
-          isVertical
-          label="Steps of the payment"
-          steps={steps.map(
-            ({ id, state }): Step => ({
-              title: titles[id],
-              state,
-              ...(state === "current" && isRunning ? { note: "Waiting for it" } : {}),
-            }),
-          )}
+    <ProgressCard step={isPaid ? "work" : "payment"} title="Starting your job" hasFailed={error !== undefined}>
+      {escrow === undefined ? undefined : (
+        <Facts
+          rows={[
+            ["Taken now", <Amount key="escrow" value={escrow} token={request.token} />],
+            ...transactions.map(
+              ({ purpose, hash }) =>
+                [
+                  purposes[purpose],
+                  <Hash key={hash} value={hash} label={`${purposes[purpose]} transaction`} />,
+                ] as const,
+            ),
+          ]}
         />
-        {isRunning && !isPaid ? <PaymentWait isSent={isSent} /> : undefined}
-        {isPaid ? <Wait>Your payment went through. Loading the job</Wait> : undefined}
-        {isAwaited && canSend && (isRunning || isUnknown) ? (
-          <SlowTransaction sentAt={waiting.sentAt} onRaise={() => pay({ onlyLook: true, raiseFee: true })} />
-        ) : undefined}
-        {isReplaced ? (
-          <Note tone="warn">
-            <p>
-              <strong>This transaction was canceled or replaced in your wallet.</strong> The job hasn't started, and you
-              haven't paid for it. You can send it again.
-            </p>
-          </Note>
-        ) : error === undefined || isUnknown ? undefined : (
-          <ErrorNote error={error} />
-        )}
-        {mayBeQueued ? (
-          <Note>
-            <p>
-              <strong>The payment may be waiting in your wallet.</strong> If this account has several owners, they have
-              to confirm and execute it there before the offers expire. You pay only once.
-            </p>
-          </Note>
-        ) : isUnanswered || (isUnknown && !isSent) ? (
-          <Note tone="warn">
-            <p>
-              <strong>Your wallet was asked to pay, and its answer was lost.</strong> Look at the wallet's own history.
-              If a transaction is pending there, wait for it and continue. You pay only once.
-            </p>
-          </Note>
-        ) : undefined}
-        {isRunning ? undefined : account === undefined ? (
-          <Connect kind="primary" />
-        ) : (
-          <div className="row">
-            <Button
-              kind={isPaid ? "secondary" : "primary"}
-              isDisabled={!canSend}
-              onPress={() => pay({ onlyLook: isSent && isUnknown })}
-            >
-              {isReplaced ? "Send it again" : "Check again and continue"}
+      )}
+      {isRunning && !isPaid ? <PaymentWait isSent={isSent} /> : undefined}
+      {isPaid ? <Wait>Your payment went through. Loading the job</Wait> : undefined}
+      {isAwaited && canSend && (isRunning || isUnknown) ? (
+        <SlowTransaction sentAt={waiting.sentAt} onRaise={() => pay({ onlyLook: true, raiseFee: true })} />
+      ) : undefined}
+      {isReplaced ? (
+        <Note tone="warn">
+          <p>
+            <strong>This transaction was canceled or replaced in your wallet.</strong> The job hasn't started, and you
+            haven't paid for it. You can send it again.
+          </p>
+        </Note>
+      ) : error === undefined || isUnknown ? undefined : (
+        <ErrorNote error={error} />
+      )}
+      {mayBeQueued ? (
+        <Note>
+          <p>
+            <strong>The payment may be waiting in your wallet.</strong> If this account has several owners, they have to
+            confirm and execute it there before the offers expire. You pay only once.
+          </p>
+        </Note>
+      ) : isUnanswered || (isUnknown && !isSent) ? (
+        <Note tone="warn">
+          <p>
+            <strong>Your wallet was asked to pay, and its answer was lost.</strong> Look at the wallet's own history. If
+            a transaction is pending there, wait for it and continue. You pay only once.
+          </p>
+        </Note>
+      ) : undefined}
+      {isRunning ? undefined : account === undefined ? (
+        <Connect kind="primary" />
+      ) : (
+        <div className="row">
+          <Button
+            kind={isPaid ? "secondary" : "primary"}
+            isDisabled={!canSend}
+            onPress={() => pay({ onlyLook: isSent && isUnknown })}
+          >
+            {isReplaced ? "Send it again" : "Check again and continue"}
+          </Button>
+          {isUnanswered || isUnknown ? (
+            <Button isDisabled={!canSend} onPress={() => pay({ nothingIsPending: true })}>
+              My wallet shows nothing pending: send again
             </Button>
-            {isUnanswered || isUnknown ? (
-              <Button isDisabled={!canSend} onPress={() => pay({ nothingIsPending: true })}>
-                My wallet shows nothing pending: send again
-              </Button>
-            ) : undefined}
-          </div>
-        )}
-        {account !== undefined && !isOwner ? (
-          <p className="soft small">Connect the account that requested the job to continue.</p>
-        ) : undefined}
-        <p className="soft small">You can close this page and come back later.</p>
-      </div>
-    </Card>
+          ) : undefined}
+        </div>
+      )}
+      {account !== undefined && !isOwner ? (
+        <p className="soft small">Connect the account that requested the job to continue.</p>
+      ) : undefined}
+      {isPaid ? undefined : <Cancel page={page} />}
+      <p className="soft small">You can close this page and come back later.</p>
+    </ProgressCard>
   );
 }

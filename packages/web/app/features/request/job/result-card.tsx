@@ -1,5 +1,5 @@
 import { safeFileNames } from "@quorate/core";
-import type { IdentifiedProgram, JobRecord, JobView } from "@quorate/sdk";
+import type { CertificateShows, IdentifiedProgram, JobRecord, JobView } from "@quorate/sdk";
 import { Share2 } from "lucide-react";
 import { lazy, type ReactNode, Suspense, useMemo, useState } from "react";
 import { AddressName } from "../../../connection/index.ts";
@@ -78,7 +78,7 @@ export function ResultCard({
           <ShareDialog
             jobId={output.jobId}
             jobName={record.label ?? ""}
-            isReadyProgram={program.kind === "ready"}
+            shownAtFirst={chooseShown(program, page)}
             onClose={() => setSharing(false)}
           />
         </Suspense>
@@ -95,6 +95,12 @@ export function ResultCard({
       <Dissenters providers={getEnd(page)?.dishonest ?? []} trust={page.trust} />
     </>
   );
+}
+
+/** A ready program is no secret, and without it a check can't tell its result from a made-up one. */
+function chooseShown({ kind }: IdentifiedProgram, { isExample }: PageRun): CertificateShows {
+  if (kind !== "ready") return "result";
+  return isExample ? "everything" : "program";
 }
 
 function ResultWait({ page }: { readonly page: PageRun }): ReactNode {

@@ -1,3 +1,4 @@
+import { FatalError } from "@quorate/core";
 import { useMutation } from "@tanstack/react-query";
 import { RotateCcw } from "lucide-react";
 import type { ReactNode } from "react";
@@ -19,7 +20,7 @@ export function RunAgain({
   const again = useMutation({
     mutationFn: async () => {
       const form = await findForm(jobId);
-      if (form === undefined) throw new Error("This job's program can't be opened here.");
+      if (form === undefined) throw new FatalError("FORM_INCOMPLETE", "This job's program can't be opened here.");
       await storeDraft(form);
       location.hash = routes.request;
     },

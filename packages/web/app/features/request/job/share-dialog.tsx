@@ -38,17 +38,16 @@ const MAX_LINK_LENGTH = 7_400;
 export default function ShareDialog({
   jobId,
   jobName,
-  isReadyProgram,
+  shownAtFirst,
   onClose,
 }: {
   readonly jobId: Hex;
   readonly jobName: string;
-  readonly isReadyProgram: boolean;
+  readonly shownAtFirst: CertificateShows;
   readonly onClose: () => void;
 }): ReactNode {
   const requester = useRequester();
-  // A ready program is no secret, and without it a check can't tell its result from a made-up one.
-  const [shows, setShows] = useState<CertificateShows>(isReadyProgram ? "program" : "result");
+  const [shows, setShows] = useState(shownAtFirst);
   const [title, setTitle] = useState(jobName.length <= MAX_CERTIFICATE_TITLE ? jobName : "");
   const { data, error, refetch } = useQuery({
     queryKey: ["certify", jobId, shows],

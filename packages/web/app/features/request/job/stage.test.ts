@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import type { JobRecord } from "@quorate/sdk";
-import { getPageStage, openingSteps } from "./stage.ts";
+import { getPageStage } from "./stage.ts";
 
 const market = `0x${"ab".repeat(20)}` as const;
 const from = `0x${"cd".repeat(20)}` as const;
@@ -38,23 +38,4 @@ describe("the stage of a job", () => {
   ];
   for (const [name, input, expected] of cases)
     it(`${name}: ${expected}`, () => assert.equal(getPageStage(input), expected));
-});
-
-describe("the steps of an opening", () => {
-  const at = (changes: Partial<JobRecord>, isOpen = false, hasFailed = false): string =>
-    openingSteps({ record: { ...record, ...changes }, isOpen, hasFailed })
-      .map(({ state }) => state)
-      .join(" ");
-
-  it("follow what was stored, so that a reload does not change them", () => {
-    assert.equal(at({}), "current ahead ahead");
-    assert.equal(at({ askedWalletAt: 1 }), "done current ahead");
-    assert.equal(at({ transactions: [sent("approve")], askedWalletAt: 1 }), "current ahead ahead");
-    assert.equal(at({ transactions: [sent("deposit"), sent("open")] }), "done done current");
-    assert.equal(at({ transactions: [sent("open")] }, true), "done done done");
-  });
-
-  it("say where it failed", () => {
-    assert.equal(at({ transactions: [sent("open")] }, false, true), "done done failed");
-  });
 });

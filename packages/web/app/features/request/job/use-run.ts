@@ -3,20 +3,30 @@ import type { ChainWait, JobView } from "@quorate/sdk";
 import type { Run, RunAttempt, RunEvent, RunOptions, RunOutput, RunProposal, SecondPanelPlan } from "@quorate/sdk/jobs";
 import { useQuery } from "@tanstack/react-query";
 import { useEffect, useRef, useState } from "react";
-import { type Address, type Hex, isAddressEqual } from "viem";
+import { type Hex, isAddressEqual } from "viem";
 import { useJobClient, useJobTrust, useSession } from "../../../connection/index.ts";
+import {
+  type Allowance,
+  isConfirmed,
+  savePurchase,
+  setConfirmed,
+  useIsConfirmed,
+  usePurchases,
+} from "../../../data/purchases.ts";
 import { jobStore } from "../../../data/stores.ts";
+import { useAttention } from "../../../lib/attention.ts";
+import { type Task, useTask } from "../../../lib/use-task.ts";
 import { spending } from "../../../market/index.ts";
 import { useOwnRuns } from "../../../parts/own-runs.ts";
-import type { RequestDraft } from "../draft.ts";
+import { isExample, type RequestDraft } from "../draft.ts";
 import { loadJobForm } from "../use-draft.ts";
-import { agreedEscrows, forgetUnsent } from "./begun.ts";
+import { forgetUnsent } from "./forget-unsent.ts";
 import { type KnownJob, useKnownJob } from "./use-job.ts";
 
 /** What a press allows. Without one, the run is only followed, and a wallet that prompts is asked for nothing. */
 export type Consent = Pick<RunOptions, "pendingPayment" | "redelivery"> & {
-  /** Pay for the first job: at most this much, and only these providers if the page showed them. */
-  readonly pay?: { readonly escrow: bigint; readonly providers?: readonly Address[] | undefined };
+  /** Pay for the first job. */
+  readonly pay?: Allowance;
   /** Request a second panel, and pay for it within the run's total. */
   readonly secondPanel?: boolean;
 };
@@ -52,6 +62,8 @@ export type PageRun = Progress & {
   readonly current: KnownJob;
   /** The form, if the run was started in this browser. */
   readonly draft: RequestDraft | undefined;
+  /** Its data is an example's, so it's no secret. */
+  readonly isExample: boolean;
   /** Who may read the data, in both jobs. */
   readonly trust: ReturnType<typeof useJobTrust>;
   /** Whether the connected wallet is the requester's, and ready. */
@@ -60,11 +72,14 @@ export type PageRun = Progress & {
   readonly setHelping: (isHelping: boolean) => void;
   /** Continues the run. It ends an earlier call, whose transactions stay sent. */
   readonly resume: (consent?: Consent) => void;
+  /** Whether Pay was pressed in this tab, and the run hasn't stopped since. */
+  readonly isConfirmed: boolean;
+  readonly canceling: Omit<Task, "run"> & { readonly start: () => void };
 };
 
-/** Shows the run that a job belongs to, and continues it with the SDK's `resumeRun`, in one tab at a time. */
+/** Reads the run that a job belongs to, and continues it with the SDK's `resumeRun`, in one tab at a time. */
 export function useRun(jobId: Hex): PageRun {
-  const { account, jobs, relays } = useSession();
+  const { account, jobs, relays, networkKey } = useSession();
   const { isRead, findRun } = useOwnRuns();
   const run = findRun(jobId);
   const firstId = run?.attempts[0]?.jobId ?? jobId;
@@ -79,17 +94,22 @@ export function useRun(jobId: Hex): PageRun {
   const form = useQuery({
     queryKey: ["draft of", firstId],
     networkMode: "always",
-    queryFn: async () => (await loadJobForm(firstId))?.draft ?? null,
+    async queryFn() {
+      const stored = await loadJobForm(firstId);
+      return { draft: stored?.draft, isExample: stored !== undefined && isExample(stored) };
+    },
   });
-  const draft = form.data ?? undefined;
+  const draft = form.data?.draft;
   const trust = useJobTrust(firstId);
   const [isHelping = account?.isBurner === true, setHelping] = useState<boolean>();
   const client = useJobClient({ trustPolicy: trust.policy, hasRandomKeys: draft?.derivedKeys !== true, isHelping });
   const isRequester = record !== undefined && account && isAddressEqual(account.address, record.request.requester);
   const canSend = isRequester === true && jobs.wallet !== undefined && account?.isContract !== undefined;
 
+  const isConfirmedHere = useIsConfirmed(firstId);
+  const allowance = usePurchases(networkKey).find(({ id }) => id === firstId)?.allowance;
+
   const call = useRef<AbortController>(undefined);
-  const hasAsked = useRef(false);
   const resume = (consent: Consent = {}): void => {
     call.current?.abort();
     const controller = new AbortController();
@@ -108,16 +128,12 @@ export function useRun(jobId: Hex): PageRun {
       redelivery: consent.redelivery ?? account?.isBurner === true,
       waitForSpares: false,
       onWait: (wait) => show({ wait }),
-      confirm(proposal) {
-        agreedEscrows.delete(firstId);
-        return isCovered(proposal, consent);
-      },
+      confirm: (proposal) => isCovered(proposal, consent),
       confirmSecondPanel(plan) {
         if (plan.obstacle === "budget") return true;
         // A run without its form came from a backup, and the browser that started it may have paid for a second panel.
-        const isAutomatic = account?.isBurner === true && draft !== undefined && !hasAsked.current;
+        const isAutomatic = account?.isBurner === true && draft !== undefined && isConfirmed(firstId);
         if (plan.options !== undefined && canSend && (consent.secondPanel === true || isAutomatic)) return true;
-        hasAsked.current = true;
         show({ plan });
         return false;
       },
@@ -148,14 +164,38 @@ export function useRun(jobId: Hex): PageRun {
     })
       .then(
         (output) => show({ output, consent: undefined }),
-        (error: unknown) => {
-          if (!signal.aborted) agreedEscrows.delete(firstId);
-          show({ error, consent: undefined });
-        },
+        (error: unknown) => show({ error, consent: undefined }),
       )
       .finally(() => {
-        if (call.current === controller) call.current = undefined;
+        if (call.current !== controller) return;
+        call.current = undefined;
+        setConfirmed(firstId, false);
       });
+  };
+  const stop = (): void => {
+    if (call.current === undefined) return;
+    call.current.abort();
+    call.current = undefined;
+    setProgress({});
+  };
+
+  const resumeOnPress = (consent: Consent = {}): void => {
+    resume(consent);
+    if (consent.pay === undefined && consent.secondPanel !== true) return;
+
+    setConfirmed(firstId, true);
+    // The payment goes on even if the header can't show it.
+    const allowed = stage === "published" ? consent.pay : allowance;
+    savePurchase(networkKey, { kind: "job", id: firstId, allowance: allowed }).catch(() => {});
+  };
+
+  const canceling = useTask();
+  const cancel = async (): Promise<void> => {
+    setConfirmed(firstId, false);
+    stop();
+
+    const { cancelJob } = await import("../workflow.ts");
+    await cancelJob(client, firstId);
   };
 
   // What was sent is only looked for, so this needs no press.
@@ -163,23 +203,27 @@ export function useRun(jobId: Hex): PageRun {
   const isFollowed = stage === "open" || stage === "settled" || (stage === "opening" && isSent === true && canSend);
   const isLoaded = isRead && trust.isLoaded && !form.isPending && record !== undefined;
   const settings = [trust.policy, jobs, relays, isHelping];
-  useEffect(
-    () => () => {
-      if (call.current === undefined) return;
-      call.current.abort();
-      call.current = undefined;
-      setProgress({});
-    },
-    // biome-ignore lint/correctness/useExhaustiveDependencies: a call can't go on with other settings
-    settings,
-  );
+  const mayPay = stage === "published" && canSend && isConfirmedHere && allowance !== undefined;
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a call can't go on with other settings
+  useEffect(() => stop, settings);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a failed call starts again only when something has changed
   useEffect(() => {
     if (!isLoaded || call.current !== undefined || progress.output !== undefined) return;
-    const escrow = agreedEscrows.get(firstId);
     if (isFollowed) resume();
-    else if (stage === "published" && canSend && escrow !== undefined) resume({ pay: { escrow } });
-  }, [isLoaded, isFollowed, first.stage, last.stage === "open" || last.stage === "settled", canSend, ...settings]);
+    else if (mayPay) resume({ pay: allowance });
+    // A reload has interrupted the wallet, so the user has to say how to go on.
+    else if (stage === "opening" && canSend) setConfirmed(firstId, false);
+  }, [
+    isLoaded,
+    isFollowed,
+    mayPay,
+    first.stage,
+    last.stage === "open" || last.stage === "settled",
+    canSend,
+    ...settings,
+  ]);
+
+  useAttention(stage === "opening" || stage === "open" || progress.consent !== undefined);
 
   const isWaitingForPress = progress.plan !== undefined && isQuorateError(progress.error, "RUN_DECLINED");
   return {
@@ -189,11 +233,14 @@ export function useRun(jobId: Hex): PageRun {
     first,
     current: isRead ? current : { ...current, stage: "reading" },
     draft,
+    isExample: form.data?.isExample === true,
     trust,
     canSend,
     isHelping,
     setHelping,
-    resume,
+    resume: resumeOnPress,
+    isConfirmed: isConfirmedHere,
+    canceling: { ...canceling, start: () => void canceling.run(cancel) },
   };
 }
 

@@ -13,7 +13,13 @@ import type { KnownTasks } from "./use-tasks.ts";
 const ALL = "all cells";
 
 /** Whether the program runs once, or for each line of a table or each file. */
-export function HowOften({ stored, known }: { readonly stored: StoredDraft; readonly known: KnownTasks }): ReactNode {
+export default function HowOften({
+  stored,
+  known,
+}: {
+  readonly stored: StoredDraft;
+  readonly known: KnownTasks;
+}): ReactNode {
   const { draft, files, latest, change, changeFiles } = stored;
   const { each = [] } = files;
   const choose = (next: Each | "once"): void => {

@@ -10,7 +10,6 @@ import {
   saveProgress,
   type TaskRun,
 } from "../../../data/task-runs.ts";
-import { explain } from "../../../lib/explain.ts";
 import { GAS_PER_JOB } from "./paying.ts";
 
 /** The current step of a batch. */
@@ -33,8 +32,10 @@ export type RunPorts = {
   readonly signal: AbortSignal;
   readonly formatAmount: (amount: bigint) => string;
   readonly onStep: (step: RunStep) => void;
+  /** Called before a second panel is requested. */
+  readonly onSecondPanel: () => void;
   /** Told why a job gave no results; the others go on. */
-  readonly onProblem: (words: string) => void;
+  readonly onProblem: (error: unknown) => void;
 };
 
 /**
@@ -82,10 +83,13 @@ export async function runTasks(id: string, ports: RunPorts): Promise<void> {
         cache: getResultCache(id),
         onProgress: (now) => saveProgress(network, id, now),
         onWait: ({ reason }) => onStep(reason === "finality" ? "finality" : "working"),
-        onEvent: ({ type }) => onStep(type === "localRun" ? "checking" : "working"),
+        onEvent({ type }) {
+          onStep(type === "localRun" ? "checking" : "working");
+          if (type === "secondPanel") ports.onSecondPanel();
+        },
       },
     );
-    for (const { error } of problems) ports.onProblem(explain(error).message);
+    for (const { error } of problems) ports.onProblem(error);
   }
   const ended = await readRun(network, id);
   if (purse === undefined || ended === undefined || !isComplete(ended)) return;

@@ -1,7 +1,8 @@
-import { type ReactNode, useMemo } from "react";
+import { type ReactNode, useEffect, useMemo } from "react";
 import { useParams } from "wouter";
 import { navigate } from "wouter/use-hash-location";
-import { AddressName, Amount, useSession, useTrust } from "../../../connection/index.ts";
+import { AddressName, Amount, useSession } from "../../../connection/index.ts";
+import { removePurchase } from "../../../data/purchases.ts";
 import {
   countJobs,
   forgetRun,
@@ -9,6 +10,7 @@ import {
   type TaskRun,
   useTaskRuns,
 } from "../../../data/task-runs.ts";
+import { useDriver, useDriverState } from "../../../lib/drivers.tsx";
 import { count } from "../../../lib/format.ts";
 import { FinalityWait } from "../../../parts/chain-waits.tsx";
 import { JobLink } from "../../../parts/job-table.tsx";
@@ -28,22 +30,26 @@ import {
   Wait,
 } from "../../../ui/index.ts";
 import { RunAgain } from "../job/run-again.tsx";
+import { BatchAgreement } from "./batch-agreement.tsx";
+import { BatchDriver } from "./batch-driver.tsx";
 import { ResultsCard } from "./results-card.tsx";
 import { estimateRest, type RunStep } from "./run-tasks.ts";
 import { useBatchCost } from "./use-batch-cost.ts";
 import { useResults } from "./use-results.ts";
-import { type Running, useRunning } from "./use-running.ts";
+import type { Running } from "./use-running.ts";
 
 /** One program over many inputs: its progress, and one table of all results. */
 export default function TasksPage(): ReactNode {
   const { id } = useParams<{ id: string }>();
   const { networkKey } = useSession();
   const { isLoaded, value = [] } = useTaskRuns(networkKey);
-  const trust = useTrust();
   const run = value.find((each) => each.id === id);
-  // A run goes on at once, with the providers that are trusted by then.
-  if (!isLoaded || !trust.isLoaded) return <Wait>Looking for it in this browser</Wait>;
-  if (run !== undefined) return <Run key={run.id} run={run} />;
+
+  useDriver(run?.id, BatchDriver);
+  const running = useDriverState<Running>(run?.id);
+
+  if (run !== undefined && running !== undefined) return <Run key={run.id} run={run} running={running} />;
+  if (run !== undefined || !isLoaded) return <Wait isBrief>Looking for it in this browser</Wait>;
   return (
     <Page title="This run isn't in this browser">
       <Empty>
@@ -54,18 +60,23 @@ export default function TasksPage(): ReactNode {
   );
 }
 
-function Run({ run }: { readonly run: TaskRun }): ReactNode {
+function Run({ run, running }: { readonly run: TaskRun; readonly running: Running }): ReactNode {
   const { networkKey } = useSession();
-  const running = useRunning(run);
   const { data, error } = useResults(networkKey, run);
   const isDone = hasAllResults(run);
   const news = useNews(run.label, isDone ? "done" : running.step && "running");
+
+  const hasEnded = isDone && running.step === undefined && run.purseState !== "full";
+  useEffect(() => {
+    if (hasEnded) void removePurchase(networkKey, run.id);
+  }, [hasEnded, networkKey, run.id]);
+
   const [jobId] = Object.values(run.jobs);
   const progress = <ProgressCard run={run} running={running} />;
   return (
     <Page title={run.label} tab={news.tab} actions={news.button} lead={`One program, run ${count(run.count, "time")}.`}>
       <div className="stack-wide">
-        {isDone ? undefined : progress}
+        {isDone ? <BatchAgreement run={run} /> : progress}
         {error ? <ErrorNote error={error} /> : undefined}
         <Checks run={run} />
         {data === undefined ? undefined : <ResultsCard run={run} all={data} />}
@@ -128,7 +139,11 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
   const hasMoney = run.purse !== undefined && run.purseState !== "empty";
   const mayBeExposed = run.purse !== undefined && run.isPursePrivate !== true;
   const isAtRisk = !isDone && mayBeExposed && account?.isBurner !== true;
-  const forget = (): void => void forgetRun(networkKey, run).then(() => navigate(routes.jobs.slice(1)));
+  const forget = async (): Promise<void> => {
+    await removePurchase(networkKey, run.id);
+    await forgetRun(networkKey, run);
+    navigate(routes.jobs.slice(1));
+  };
   const { step, problems, error } = running;
   return (
     <Card title="Progress">
@@ -142,13 +157,17 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
           <p className="soft">
             {opened === jobs
               ? "Everything is paid for. You may close this page, and come back for the results."
-              : `${opened} of ${count(jobs, "job")} ${opened === 1 ? "is" : "are"} open. Keep this page open until all are. If you close it, you can continue later without paying twice.`}
+              : `${opened} of ${count(jobs, "job")} ${opened === 1 ? "is" : "are"} open. Keep this tab open until all are. If you close it, you can continue later without paying twice.`}
           </p>
         )}
-        {problems.map((words) => (
-          <Note key={words} tone="warn">
-            <p>{words}</p>
-          </Note>
+        {step === undefined || step === "returning" || opened === jobs ? undefined : (
+          <div className="row">
+            <Button onPress={running.stop}>Stop paying</Button>
+            <span className="soft small">Jobs that are paid for go on.</span>
+          </div>
+        )}
+        {[...problems].map(([message, problem]) => (
+          <ErrorNote key={message} error={problem} />
         ))}
         {error === undefined ? undefined : <ErrorNote error={error} />}
         {step !== undefined || opened === jobs ? undefined : (
@@ -168,7 +187,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
           <div className="row">
             {isDone ? undefined : (
               <Button kind="primary" onPress={running.start}>
-                {problems.length > 0 || error !== undefined ? "Try again" : "Continue"}
+                {problems.size > 0 || error !== undefined ? "Try again" : "Continue"}
               </Button>
             )}
             {hasMoney ? <Button onPress={running.takeBack}>Send back what's left</Button> : undefined}
@@ -197,7 +216,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
           </div>
         )}
         {Object.keys(run.jobs).length + replaced.length === 0 ? undefined : (
-          <Disclosure title={`Its ${count(jobs + replaced.length, "job")}`}>
+          <Disclosure title={jobs + replaced.length === 1 ? "Its job" : `Its ${count(jobs + replaced.length, "job")}`}>
             <div className="stack">
               <ul className="stack-tight">
                 {Object.entries(run.jobs).map(([number, jobId]) => (

@@ -6,7 +6,7 @@ import styles from "../request.module.css";
 import { TaskTable } from "./task-table.tsx";
 
 /** What became of the tasks that ran here. */
-export function TriedTasks({
+export default function TriedTasks({
   tasks,
   tried,
 }: {

@@ -1,34 +1,31 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
 import { getPurseClient, useJobClient, useSession, useToken, useTrust } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
+import { isConfirmed, savePurchase, setConfirmed, useIsConfirmed } from "../../../data/purchases.ts";
 import { countJobs, isComplete, type TaskRun } from "../../../data/task-runs.ts";
+import { useAttention } from "../../../lib/attention.ts";
+import { explain } from "../../../lib/explain.ts";
 import { formatAmount } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
 import { emptyPurse, type RunPorts, type RunStep, runTasks } from "./run-tasks.ts";
-
-/** Runs that somebody started on this page: their wallet may be asked. */
-const begun = new Set<string>();
-
-/** Lets the page of a run begin at once. */
-export function begin(id: string): void {
-  begun.add(id);
-}
 
 /** The work on a run, as its page sees it. */
 export type Running = {
   /** Undefined while nothing is done. */
   readonly step: RunStep | undefined;
-  /** Why jobs gave no results since the work began. */
-  readonly problems: readonly string[];
+  /** Why jobs gave no results since the work began, by message. */
+  readonly problems: ReadonlyMap<string, unknown>;
   readonly error: unknown;
   /** Whether there is an account that can sign. */
   readonly canStart: boolean;
   readonly start: () => void;
+  /** Pays for no more jobs. Those that are paid for go on. */
+  readonly stop: () => void;
   /** Sends back what the run's own account has left. */
   readonly takeBack: () => void;
 };
 
-/** Works on a run while its page is open, one tab at a time. */
+/** Works on a run, one tab at a time. It pays only after a press in this tab. */
 export function useRunning(run: TaskRun): Running {
   const { id, purse: key, owner, purseState, wishes } = run;
   const { jobs: wallet, networkKey: network, account } = useSession();
@@ -38,21 +35,27 @@ export function useRunning(run: TaskRun): Running {
   const { isCurrent } = useMarket("isCurrent");
   const unit = useToken(wishes.token);
   const [step, setStep] = useState<RunStep>();
-  const [problems, setProblems] = useState<readonly string[]>([]);
+  useAttention(step !== undefined);
+  const [problems, setProblems] = useState<Running["problems"]>(new Map());
   const [error, setError] = useState<unknown>();
   const stopper = useRef<AbortController>(undefined);
   const isOwner = wallet.wallet !== undefined && account?.address.toLowerCase() === owner.toLowerCase();
   const isFull = purse !== undefined && purseState === "full";
   const canStart = isFull || isOwner;
-  const ports = useRef<Omit<RunPorts, "signal" | "mayAsk" | "retry">>(undefined);
+  const ports = useRef<Omit<RunPorts, "signal" | "onStep" | "mayAsk" | "retry">>(undefined);
+  const stop = (): void => {
+    stopper.current?.abort();
+    setConfirmed(id, false);
+    setStep(undefined);
+  };
   ports.current = {
     network,
     client,
     purse,
     wallet,
-    onStep: setStep,
+    onSecondPanel: () => void (isConfirmed(id) || stop()),
     formatAmount: (amount) => formatAmount(amount, unit),
-    onProblem: (words) => setProblems((before) => [...new Set([...before, words])]),
+    onProblem: (problem) => setProblems((before) => new Map(before).set(explain(problem).message, problem)),
   };
   const work = useCallback(
     (task: (all: Omit<RunPorts, "mayAsk" | "retry">) => Promise<void>, first: RunStep): void => {
@@ -61,16 +64,19 @@ export function useRunning(run: TaskRun): Running {
       stopper.current?.abort();
       stopper.current = controller;
       setStep(first);
-      setProblems([]);
+      setProblems(new Map());
       setError(undefined);
       exclusively(`tasks/${id}`, async () => {
-        if (!signal.aborted && ports.current !== undefined) await task({ ...ports.current, signal });
+        const onStep = (next: RunStep): void => void (signal.aborted || setStep(next));
+        if (!signal.aborted && ports.current !== undefined) await task({ ...ports.current, onStep, signal });
       })
         .catch((thrown: unknown) => {
           if (!signal.aborted) setError(thrown);
         })
         .finally(() => {
-          if (!signal.aborted) setStep(undefined);
+          if (signal.aborted) return;
+          setStep(undefined);
+          setConfirmed(id, false);
         });
     },
     [id],
@@ -82,24 +88,29 @@ export function useRunning(run: TaskRun): Running {
   );
   const { all, paid } = countJobs(run);
   const isOver = isComplete(run) && (purse === undefined || purseState === "empty");
-  // The wallet prompts only after the user pressed a button.
-  const isSilent = isFull || account?.isBurner === true || paid === all;
+  const mayPay = useIsConfirmed(id);
   const canJudge = policy.accept !== "history" || isCurrent;
-  const mayStart = canStart && canJudge && !isOver && (isSilent || begun.has(id));
+  const mayStart = canStart && canJudge && !isOver && (mayPay || paid === all);
   const hasStarted = useRef(false);
   useEffect(() => {
     if (!mayStart || hasStarted.current) return;
     hasStarted.current = true;
-    begun.delete(id);
     start(false, false);
-  }, [mayStart, id, start]);
+  }, [mayStart, start]);
   useEffect(() => () => stopper.current?.abort(), []);
   return {
     step,
     problems,
     error,
     canStart,
-    start: () => start(isOwner, true),
+    start() {
+      hasStarted.current = true;
+      setConfirmed(id, true);
+      // The batch goes on even if the header can't show it.
+      savePurchase(network, { kind: "batch", id }).catch(() => {});
+      start(isOwner, true);
+    },
+    stop,
     takeBack: () => work(async (all) => purse && emptyPurse(run, purse, all), "returning"),
   };
 }

@@ -1,20 +1,20 @@
 import type { Hex } from "viem";
-import { navigate } from "wouter/use-hash-location";
 import { type ConnectedAccount, newPurse, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
+import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
 import { addRun, readRuns, readWork, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
 import { count } from "../../../lib/format.ts";
 import { routes } from "../../../routes.ts";
+import { showPurchase } from "../checkout/use-submission.ts";
 import type { Parts } from "../draft.ts";
 import type { Quote } from "../terms/quote.ts";
 import { deleteDraft, type StoredDraft } from "../use-draft.ts";
 import { useNeedsPurse } from "./paying.ts";
-import { begin } from "./use-running.ts";
 
 type Batch = { readonly tasks: Pick<TaskWork, "rows" | "tasks">; readonly perJob: number };
 type StartBatch = (owner: ConnectedAccount, parts: Parts, batch: Batch, quote: Quote) => Promise<void>;
 
-/** Stores the batch, and opens the page that works on it. */
+/** Stores the batch, and lets this tab pay for it. */
 export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
   const { jobs, networkKey } = useSession();
   const needsPurse = useNeedsPurse();
@@ -53,8 +53,10 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
       addRun(networkKey, { ...run, purse: await createPurse() }, { ...work, form: draft }),
     );
     await deleteDraft();
-    begin(id);
-    navigate(routes.tasks(id).slice(1));
+
+    setConfirmed(id, true);
+    await savePurchase(networkKey, { kind: "batch", id });
+    showPurchase(routes.tasks(id));
   };
 }
 

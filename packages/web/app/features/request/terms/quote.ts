@@ -7,6 +7,9 @@ export type Quote = CostEstimate & {
   readonly panel: readonly (Candidate & { readonly role: "seat" | "spare" | "shadow" })[];
   /** Selected providers that take part only in place of another, or in a second panel. */
   readonly reserve: readonly Candidate[];
+  /** What the contract holds for the first panels: at the providers' listed prices if they're known, else at most. */
+  readonly takenNow: bigint;
+  readonly isTakenKnown: boolean;
   /** These add up to `maxTotal`. */
   readonly max: Readonly<Record<"seats" | "standby" | "shadows" | "settlementFee" | "secondPanel", bigint>>;
 };
@@ -37,6 +40,8 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
       };
     }),
     reserve: able.slice(size),
+    takenNow: estimate.parts === undefined ? estimate.maxCost : estimate.parts.escrow * jobs,
+    isTakenKnown: estimate.parts !== undefined,
     max: {
       seats: priceCeiling * BigInt(seats) * jobs,
       standby: bound.standby * jobs,
@@ -45,4 +50,9 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
       secondPanel: estimate.maxTotal - estimate.maxCost,
     },
   };
+}
+
+/** The quote of a batch that first moves its most into an account of its own. */
+export function withPrepayment(quote: Quote): Quote {
+  return { ...quote, takenNow: quote.maxTotal, isTakenKnown: true };
 }

@@ -39,7 +39,7 @@ export function OfferPayment({
   const free = balances?.jobs.free;
   const totals = [
     ["If all agree", cost?.total],
-    ["You pay at most", cost?.escrow],
+    ["Taken now", cost?.escrow],
     ["With a second round, at most", run?.secondPanel ? run.maxTotal : undefined],
   ] as const;
   return (

@@ -2,7 +2,8 @@ import { JobStatus } from "@quorate/core";
 import type { JobView } from "@quorate/sdk";
 import type { ReactNode } from "react";
 import { useChainTime } from "../../../../market/index.ts";
-import { Card, Countdown } from "../../../../ui/index.ts";
+import { Countdown } from "../../../../ui/index.ts";
+import { ProgressCard } from "../progress-card.tsx";
 import { LanesView } from "./lanes-view.tsx";
 
 /** A running job. */
@@ -11,7 +12,8 @@ export function LiveCard({ view }: { readonly view: JobView }): ReactNode {
   const { status, revealAt = 0, revealDeadline = 0, terms } = view;
   const isCommitting = status === JobStatus.Committing;
   return (
-    <Card
+    <ProgressCard
+      step="work"
       title="They're working on it"
       aside={
         <span className="soft small">
@@ -19,19 +21,17 @@ export function LiveCard({ view }: { readonly view: JobView }): ReactNode {
         </span>
       }
     >
-      <div className="stack">
-        <p className="soft">
-          {isCommitting
-            ? "Each provider runs the program alone and locks in its answer, so nobody can copy."
-            : status === JobStatus.Revealing
-              ? "The answers are locked in. Now the providers reveal them."
-              : "Somebody still has to finish the job on the chain, and earns a fee for that."}
-        </p>
-        <LanesView view={view} />
-        <p className="soft small">
-          {terms?.quorum} of {terms?.seats} must agree. The job goes on if you close this page.
-        </p>
-      </div>
-    </Card>
+      <p className="soft">
+        {isCommitting
+          ? "Each provider runs the program alone and locks in its answer, so nobody can copy."
+          : status === JobStatus.Revealing
+            ? "The answers are locked in. Now the providers reveal them."
+            : "Somebody still has to finish the job on the chain, and earns a fee for that."}
+      </p>
+      <LanesView view={view} />
+      <p className="soft small">
+        {terms?.quorum} of {terms?.seats} must agree. The job goes on if you close this page.
+      </p>
+    </ProgressCard>
   );
 }

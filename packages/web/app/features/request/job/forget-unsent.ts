@@ -1,12 +1,5 @@
 import type { JobRecord } from "@quorate/sdk";
-import type { Hex } from "viem";
 import { jobStore } from "../../../data/stores.ts";
-
-/**
- * Jobs whose form was sent from this page with a press on "Pay", with the most that their first panel may cost. A
- * reload forgets them.
- */
-export const agreedEscrows: Map<Hex, bigint> = new Map();
 
 /**
  * Forgets the requests of a job that never reached anybody, for example because the wallet didn't sign. Nothing was

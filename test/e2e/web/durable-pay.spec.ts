@@ -1,0 +1,125 @@
+// One press on Pay leads to one payment, wherever the user goes next. Opening a page leads to none.
+import type { Locator, Page } from "@playwright/test";
+import { jobMarketAbi } from "@quorate/abi";
+import type { Hex } from "viem";
+import { expect, test, type Visit } from "./support/fixtures.ts";
+import type { WebMarket } from "./support/local-market.ts";
+import { checkPage, savePicture } from "./support/looks.ts";
+import { holdCalls } from "./support/network.ts";
+import { AGREED, getPayButton, jobOfPage } from "./support/request-form.ts";
+import type { Visitor } from "./support/visitor.ts";
+
+const EXAMPLE = "#/request?program=totals&example=yes";
+
+const getPurchases = (page: Page): Locator => page.getByRole("banner").getByRole("list", { name: "Your purchases" });
+
+/** Opens the example's checkout. Without `wallet`, it uses the test wallet, which signs without asking. */
+async function openCheckout(visit: Visit, wallet?: "funded"): Promise<Visitor> {
+  const visitor = await visit({ isIdle: true, ...(wallet && { wallet: { isConnected: true } }) });
+  const { page } = visitor;
+  await visitor.open("#/help");
+  await visitor.open(EXAMPLE);
+  await page.getByRole("button", { name: "Trust the founding providers" }).click();
+  if (wallet === undefined) await page.getByRole("button", { name: "Use a test wallet" }).click();
+  await expect(getPayButton(page)).toBeEnabled();
+  return visitor;
+}
+
+/** Presses Pay, and keeps the payment from being sent until the returned function is called. */
+async function payAndHold(page: Page): Promise<{ jobId: Hex; release: () => void }> {
+  const release = await holdCalls(page, "eth_estimateGas");
+  await getPayButton(page).click();
+  const jobId = await jobOfPage(page);
+  await expect(page.getByRole("heading", { name: "Starting your job" })).toBeVisible();
+  return { jobId, release };
+}
+
+async function countPayments({ client, network }: WebMarket, jobId: Hex): Promise<number> {
+  const filter = { address: network.market, abi: jobMarketAbi, args: { jobId }, fromBlock: 0n };
+  return (await client.getContractEvents({ ...filter, eventName: "JobOpened" })).length;
+}
+
+test("a job goes on after Back and a reload, and the header shows it on every page", async ({ visit, market }) => {
+  const { page, open } = await openCheckout(visit);
+  const { jobId, release } = await payAndHold(page);
+  await checkPage(page, "job-starting");
+
+  await page.goBack();
+  await expect(getPurchases(page)).toContainText("Starting");
+  await open("#/providers");
+  await page.reload();
+  await expect(getPurchases(page)).toContainText("Starting");
+  expect(await countPayments(market, jobId)).toBe(0);
+
+  release();
+  await expect(getPurchases(page)).toContainText("Finished");
+  await expect(page).toHaveURL(/#\/providers$/);
+  await savePicture(page, "header-finished");
+
+  await getPurchases(page).getByRole("link").click();
+  await expect(page.getByText("It matches your own run in this browser.")).toBeVisible();
+  await expect(getPurchases(page)).toBeHidden();
+  expect(await countPayments(market, jobId)).toBe(1);
+});
+
+test("leaving the form right after Pay neither stops the job nor pulls the user back", async ({ visit }) => {
+  const { page, open } = await openCheckout(visit, "funded");
+  await page.evaluate(() => Object.assign(window.testWallet, { mode: "hold" }));
+  await getPayButton(page).click();
+  await expect(getPurchases(page)).toContainText("Sending");
+
+  await page.goBack();
+  await open("#/request");
+  await expect(getPayButton(page)).toBeDisabled();
+  await open("#/jobs");
+
+  await page.evaluate(() => window.testWallet.release());
+  await expect(getPurchases(page)).toContainText("Finished");
+  await expect(page).toHaveURL(/#\/jobs$/);
+});
+
+test("a second tab shows the purchase, and pays only after a press of its own", async ({ visit, market }) => {
+  const { page, tab } = await openCheckout(visit);
+  const { jobId } = await payAndHold(page);
+
+  const second = await tab(`#/jobs/${jobId}`);
+  await expect(second.getByText("Another tab is paying for this job")).toBeVisible();
+  await page.close();
+  await expect(getPurchases(second)).toContainText("Not paid yet");
+
+  await second.reload();
+  await expect(second.getByText("4 providers will see your data:")).toBeVisible();
+  await expect(second.getByRole("button", { name: "Pay and start" })).toBeEnabled();
+  await savePicture(second, "job-unpaid");
+  expect(await countPayments(market, jobId)).toBe(0);
+
+  await second.getByRole("button", { name: "Pay and start" }).click();
+  await expect(second.getByText(AGREED).first()).toBeVisible();
+  expect(await countPayments(market, jobId)).toBe(1);
+});
+
+test("a canceled job isn't paid for, even if the wallet signs afterwards", async ({ visit, market }) => {
+  const { page, tab, prompts } = await openCheckout(visit, "funded");
+  await page.evaluate(() => Object.assign(window.testWallet, { mode: "hold" }));
+  await getPayButton(page).click();
+  await expect.poll(prompts).toHaveLength(1);
+  await page.evaluate(() => {
+    window.testWallet.release();
+    window.testWallet.mode = "hold";
+  });
+  const jobId = await jobOfPage(page);
+  await expect.poll(prompts, { message: "the request, then the permit" }).toHaveLength(2);
+
+  await page.getByRole("button", { name: "Cancel the job" }).click();
+  await expect(page.getByText("If your wallet is still asking you, decline there")).toBeVisible();
+  await page.evaluate(() => window.testWallet.release());
+  await expect(page.getByRole("heading", { name: "You canceled this job" })).toBeVisible();
+  await expect(getPurchases(page)).toBeHidden();
+  await savePicture(page, "job-canceled");
+  expect(await prompts()).not.toContain("eth_sendTransaction");
+  expect(await countPayments(market, jobId)).toBe(0);
+
+  const second = await tab(`#/jobs/${jobId}`);
+  await second.getByRole("button", { name: "Back to the form" }).click();
+  await expect(getPayButton(second)).toBeEnabled();
+});
