@@ -116,13 +116,15 @@ function isMoney(cell: string): boolean {
 
 /** Whether a column says which token each row is about. */
 function hasTokens(heading: string, cells: readonly string[]): boolean {
-  const values = [...new Set(cells)].filter((cell) => cell !== "");
+  const isAll = (test: (cell: string) => boolean): boolean => cells.every((cell) => cell === "" || test(cell));
   const isAboutTokens = TOKEN_HEADING.test(heading);
-  if (values.every((cell) => /^0x[\da-f]{40}$/i.test(cell))) return isAboutTokens || CONTRACT_HEADING.test(heading);
+  if (isAll((cell) => /^0x[\da-f]{40}$/i.test(cell))) return isAboutTokens || CONTRACT_HEADING.test(heading);
 
-  const names = values.filter((cell) => TOKEN_NAME.test(cell));
-  if (isAboutTokens) return names.length > values.length / 2;
+  if (isAboutTokens) {
+    const values = [...new Set(cells)].filter((cell) => cell !== "");
+    return values.filter((cell) => TOKEN_NAME.test(cell)).length > values.length / 2;
+  }
 
-  const hasSymbols = values.every((cell) => SYMBOL.test(cell) || KNOWN_TOKEN.test(cell));
-  return hasSymbols && (SYMBOL_HEADING.test(heading) || values.some((cell) => KNOWN_TOKEN.test(cell)));
+  const hasSymbols = isAll((cell) => SYMBOL.test(cell) || KNOWN_TOKEN.test(cell));
+  return hasSymbols && (SYMBOL_HEADING.test(heading) || cells.some((cell) => KNOWN_TOKEN.test(cell)));
 }
