@@ -14,6 +14,8 @@ test("totals by token or currency have no grand total, unless the amounts were c
 
   assert.deepEqual(await addUp(`Token,Amount\n${rows("Pepe", "Shiba")}`), [undefined, "6", "70"]);
   assert.deepEqual(await addUp(`Paid in,Amount\n${rows("KES", "UGX")}`), [undefined, "6", "70"]);
+  for (const heading of ["Valeur", "Amount (USD or EUR)"])
+    assert.equal((await addUp(`Token,${heading}\n${rows("Pepe", "Shiba")}`))[0], undefined, heading);
   assert.deepEqual(await addUp(`Token,Value (USD)\n${rows("Pepe", "Shiba")}`), ["76", "6", "70"]);
   assert.deepEqual(await addUp(`Token holder,Amount\n${rows("Ada", "Bela")}`), ["76", "6", "70"]);
 });

@@ -1,11 +1,9 @@
 import { isCurrency } from "./numbers.ts";
 import type { Values } from "./program-values.ts";
-import type { UsedColumn } from "./require-comparable.ts";
+import { namesOneCurrency, type UsedColumn } from "./require-comparable.ts";
 
 const CURRENCY_HEADING =
   /(?:token|currency|währung|coin|ticker|symbol)(?:[ _-]?(?:symbol|ticker|name|code|address|contract))?$|^asset$/i;
-/** A list of several tokens may give each one's value in dollars. */
-const CONVERTED_HEADING = /USD(?![CT])|EUR(?!C)|\p{Sc}/iu;
 /** These versions of `totals` only read the heading `group`. */
 const EARLIER_VERSIONS: readonly (string | undefined)[] = ["1.0", "1.1", undefined];
 
@@ -23,5 +21,5 @@ export function markCurrencies(
     return used;
 
   const hasCurrencies = CURRENCY_HEADING.test(group.column) || groups.every(isCurrency);
-  return hasCurrencies && !CONVERTED_HEADING.test(amount.column) ? [{ ...group, as: "currency" }, amount] : used;
+  return hasCurrencies && !namesOneCurrency(amount.column) ? [{ ...group, as: "currency" }, amount] : used;
 }

@@ -88,7 +88,7 @@ export function requireComparable({ columns, rows }: Cells, used: readonly UsedC
   const hasSigns = amounts.some((column) => cellsOf(column).some((cell) => /^[-−(]|-$/.test(cell)));
   // A list of several tokens may give each one's value in dollars.
   const isConverted = amounts.every(
-    (column) => /USD(?![CT])|EUR(?!C)|\p{Sc}/u.test(column) || cellsOf(column).some((cell) => /\p{Sc}/u.test(cell)),
+    (column) => namesOneCurrency(column) || cellsOf(column).some((cell) => /\p{Sc}/u.test(cell)),
   );
   for (const column of unused) {
     const cells = cellsOf(column);
@@ -108,6 +108,13 @@ export function requireComparable({ columns, rows }: Cells, used: readonly UsedC
         `by the column "${column}", one of ${directions} is a debit and one a credit; give the amounts their signs, or delete that column to count all as positive`,
       );
   }
+}
+
+/** Whether a heading such as `Value (USD)` or `ValueUSD` says that all of its amounts are in one currency. */
+export function namesOneCurrency(heading: string): boolean {
+  const words = heading.replace(/(?<=\p{Ll})(?=\p{Lu})|(?<=USD|EUR)(?=\p{Lu}\p{Ll})/gu, " ").toUpperCase();
+  const found = words.match(/(?<!\p{L})(?:USD|EURO?)(?!\p{L})|\p{Sc}/gu) ?? [];
+  return new Set(found).size === 1;
 }
 
 function isMoney(cell: string): boolean {
