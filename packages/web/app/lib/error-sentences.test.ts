@@ -8,8 +8,8 @@ import { findSentence } from "./error-sentences.ts";
 const describeIn = (language: string, error: FatalError | RetryableError) => findSentence(error, error.code, language);
 
 it("builds a sentence from an error's code and details", () => {
-  const error = new RetryableError("TOO_FEW_OFFERS", "Found 0 of 3", { details: { jobId: "0x01", seats: 3 } });
-  assert.match(describeIn("en", error) ?? "", /^This job needs 3 providers/);
+  const error = new RetryableError("TOO_FEW_OFFERS", "Found 2 of 3", { details: { jobId: "0x01", seats: 2 } });
+  assert.match(describeIn("en", error) ?? "", /^The job got offers from 2 providers/);
 });
 
 it("shows an unlisted SDK message only to those who read English", () => {

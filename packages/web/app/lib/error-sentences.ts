@@ -9,7 +9,7 @@ const sentences: readonly Sentence[] = [
   {
     codes:
       /^(RELAYS?_(UNREACHABLE|PUBLISH_FAILED|TIMEOUT|SLOW|BAD_RESPONSE)|PACKAGE_NOT_STORED|REQUEST_NOT_PUBLISHED)$/,
-    text: "The relays, which carry messages to providers, can't be reached. Check your connection, and try again.",
+    text: "The relays, which carry messages to providers, didn't answer or refused. Check your connection, and try again.",
   },
   {
     codes: /^(RELAY_(BUSY|FULL)|RATE_LIMITED|(SENDER|SOURCE)_QUOTA_EXCEEDED|TOPIC_FULL|DOMAIN_BUSY)$/,
@@ -25,7 +25,7 @@ const sentences: readonly Sentence[] = [
   },
   {
     codes: /^(NODES_DISAGREE|SOURCES_DISAGREE|SOURCE_LIED|RESULT_DISPUTED)$/,
-    text: "Your RPC endpoints contradict each other. Don't rely on this page until they agree.",
+    text: "The answers from the blockchain contradict each other. Don't rely on them, and choose another RPC endpoint in the settings.",
   },
   {
     codes: /^DOMAIN_(UNREACHABLE|TIMEOUT|BAD_RESPONSE)$/,
@@ -43,8 +43,8 @@ const sentences: readonly Sentence[] = [
     codes: /^(TOO_FEW_OFFERS|SELECTION_INCOMPLETE)$/,
     text: ({ seats }) =>
       typeof seats === "number"
-        ? `This job needs ${count(seats, "provider")}, and fewer of those you chose have made an offer. Wait, or choose more.`
-        : "Too few of the providers you chose have made an offer. Wait, or choose more.",
+        ? `The job got offers from ${count(seats, "provider")} that you chose, which is too few. You haven't paid for it. The details say why.`
+        : "The job got too few offers from providers that you chose. You haven't paid for it. The details say why.",
   },
   {
     codes: /^(OFFERS_REFUSED|OFFER_DOUBTFUL)$/,
@@ -71,7 +71,7 @@ const sentences: readonly Sentence[] = [
     codes: /^WALLET_NOT_DETERMINISTIC$/,
     text: "Your wallet signs differently each time, so no key can be made from its signature.",
   },
-  { codes: /^(RUN_LOCKED|ACCOUNT_BUSY)$/, text: "Another tab is working on this. Let it finish, or close it." },
+  { codes: /^RUN_LOCKED$/, text: "Another tab is working on this. Let it finish, or close it." },
   {
     codes: /^(RESULT_NOT_DELIVERED|RESULT_MISMATCH)$/,
     text: "The agreed result hasn't arrived from any provider yet. Look again, or ask them to send it again.",

@@ -90,13 +90,14 @@ function Line({
   );
 }
 
-function addCaveats(status: Status, { caveats, steps }: CheckedCertificate, topic: Topic): Status {
+function addCaveats(status: Status, { caveats, steps, origins }: CheckedCertificate, topic: Topic): Status {
   const own = caveats.filter(({ id }) => topics[id] === topic);
   if (own.length === 0) return status;
 
-  // The note about the data's origin has its own explanation.
-  const hasOriginNote = steps.some(({ isOrigin }) => isOrigin);
-  const explained = own.filter(({ id }) => !(hasOriginNote && id.startsWith("origin")));
+  // The note about the data's origin has these texts already.
+  const inNote =
+    origins === undefined ? steps.filter(({ isOrigin }) => isOrigin) : own.filter(({ id }) => id === "originPartial");
+  const explained = own.filter(({ words }) => !inNote.some((shown) => shown.words === words));
   const sentences = own.map(({ clause }) => `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`);
   return {
     tone: own.some(needsAction) ? "warn" : "info",
@@ -126,12 +127,13 @@ function describeProviders({ settlement }: CheckedCertificate, trusted: readonly
   return { tone: "good", text, notes: [note] };
 }
 
-function describeProgram({ program, steps }: CheckedCertificate): Status {
+function describeProgram({ program, steps, caveats }: CheckedCertificate): Status {
   const notes = steps.filter(({ id }) => id === "here").map(({ words }) => words);
   if (program?.kind === "ready") return { tone: "good", text: `${nameProgram(program)}, unchanged.`, notes };
 
-  // Any other program has a caveat, unless the reader required it.
-  return { tone: "good", text: program?.kind === "custom" ? `${program.file}.` : "", notes };
+  // Any other program has a caveat, unless the reader required it. Its file's name could be worded like a verdict.
+  const isRequired = !caveats.some(({ id }) => id.startsWith("program"));
+  return { tone: "good", text: isRequired ? "It's the program that you required." : "", notes };
 }
 
 function describeData({ shows }: CheckedCertificate): Status {

@@ -216,11 +216,7 @@ function CertificateDocument({
             <h2>Certificate of a result</h2>
           </div>
           <div className="row">
-            {caveats.some(needsAction) ? (
-              <Badge tone="warn">Read the notes before you rely on it</Badge>
-            ) : (
-              <Badge tone="good">Verified</Badge>
-            )}
+            <Summary caveats={caveats} />
             <PrintButton isSmall />
           </div>
         </header>
@@ -295,6 +291,11 @@ function CertificateDocument({
       ) : undefined}
     </>
   );
+}
+
+function Summary({ caveats }: Pick<CheckedCertificate, "caveats">): ReactNode {
+  if (caveats.some(needsAction)) return <Badge tone="warn">Read the notes before you rely on it</Badge>;
+  return caveats.length === 0 ? <Badge tone="good">Verified</Badge> : <Badge>Verified, but the data is hidden</Badge>;
 }
 
 function toSettingRow(program: string, arg: string): readonly [string, ReactNode] {

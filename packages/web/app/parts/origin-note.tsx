@@ -17,7 +17,7 @@ export default function OriginNote({
 }): ReactNode {
   const [typed, setTyped] = useState(endpoint);
   const url = typed.trim();
-  const partial = caveats.find(({ id }) => id === "originPartial");
+  const partial = caveats.filter(({ id }) => id === "originPartial");
   const endpointField = (
     <div className={styles.screenOnly}>
       <TextField
@@ -48,7 +48,7 @@ export default function OriginNote({
           {shows === "everything" && shown !== undefined && hasOrigins(shown.manifest) ? endpointField : undefined}
         </Note>
       ) : (
-        <Note tone={partial === undefined ? "good" : "warn"}>
+        <Note tone={partial.length === 0 ? "good" : "warn"}>
           {origins.map(({ origin, sentence, description }) => (
             <div key={origin.file}>
               <p>
@@ -57,8 +57,10 @@ export default function OriginNote({
               <p className="small">{description}</p>
             </div>
           ))}
-          {partial === undefined ? undefined : <p>{partial.words}</p>}
-          {partial !== undefined && isForHolders && isFromChain ? endpointField : undefined}
+          {partial.map(({ words }) => (
+            <p key={words}>{words}</p>
+          ))}
+          {partial.length > 0 && isForHolders && isFromChain ? endpointField : undefined}
         </Note>
       )}
     </section>

@@ -88,8 +88,9 @@ export function Activity({
   const show = (all: readonly LedgerRow[]): Row[] => all.map((row, index) => ({ ...row, index, token })).reverse();
 
   const all = [...rows, ...orders.rows];
+  const save = async (): Promise<void> => (await import("./ledger-csv.ts")).saveLedger(all, unit, isPartial);
   const download = all.length > 0 && (
-    <Button isSmall onPress={() => void import("./ledger-csv.ts").then(({ saveLedger }) => saveLedger(all, unit))}>
+    <Button isSmall isDisabled={orders.isLoading || check === undefined} onPress={() => void save()}>
       Export as CSV
     </Button>
   );
@@ -135,7 +136,10 @@ export function Activity({
             {readAgain}
           </div>
         ) : check.difference === 0n && rows.length > 0 ? (
-          <p className="soft small">These entries add up to your market balance on the chain.</p>
+          <p className="soft small">
+            <span>These entries add up to your market balance on the chain.</span>{" "}
+            <span>A refund counts in its purchase's row, even if it came after later rows.</span>
+          </p>
         ) : undefined}
         {orders.error ? <ErrorNote error={orders.error} /> : undefined}
         {orders.rows.length > 0 && (

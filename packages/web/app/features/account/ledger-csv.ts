@@ -5,10 +5,14 @@ import { saveBytes } from "../../lib/save.ts";
 import { toCsv } from "../../parts/result.ts";
 import type { LedgerRow } from "./ledger-rows.ts";
 
-const HEADINGS = "date,type,for,id,amount,from_wallet,refunded,market_balance,token,transaction".split(",");
+const HEADINGS = "date,type,for,id,amount,from_wallet,refunded,running_balance,token,transaction".split(",");
 
-/** Downloads the ledger, oldest row first. The file is the same in every language. */
-export function saveLedger(rows: readonly LedgerRow[], { decimals, symbol }: Unit): void {
+/**
+ * Downloads the ledger, oldest row first. The file is the same in every language.
+ *
+ * @param isPartial - Only recent blocks were read. The file's name says so.
+ */
+export function saveLedger(rows: readonly LedgerRow[], { decimals, symbol }: Unit, isPartial: boolean): void {
   const format = (amount: bigint | undefined): string => (amount === undefined ? "" : formatUnits(amount, decimals));
 
   const lines = rows
@@ -22,5 +26,5 @@ export function saveLedger(rows: readonly LedgerRow[], { decimals, symbol }: Uni
       symbol,
       transaction,
     ]);
-  saveBytes("ledger.csv", utf8(toCsv([HEADINGS, ...lines])));
+  saveBytes(isPartial ? "ledger-recent-only.csv" : "ledger.csv", utf8(toCsv([HEADINGS, ...lines])));
 }

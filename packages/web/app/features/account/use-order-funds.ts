@@ -10,6 +10,7 @@ const balanceAbi = parseAbi(["function balanceOf(address token, address account)
 export type OrderFunds = {
   readonly balance: bigint | undefined;
   readonly rows: readonly LedgerRow[];
+  readonly isLoading: boolean;
   readonly error: unknown;
 };
 
@@ -44,5 +45,10 @@ export function useOrderFunds(account: Address, token: Address): OrderFunds {
     },
   });
 
-  return { balance, rows: rows.data ?? [], error: error ?? rows.error };
+  return {
+    balance,
+    rows: rows.data ?? [],
+    isLoading: (hasOrders && balance === undefined) || rows.isFetching,
+    error: error ?? rows.error,
+  };
 }

@@ -117,7 +117,7 @@ export function estimateRest(run: TaskRun): ReturnType<typeof estimateCost> {
 }
 
 /** A wallet that can't cover second panels too pays in what the first ones need. */
-async function fill(run: TaskRun, purse: MarketClient, { wallet, signal }: RunPorts): Promise<void> {
+async function fill(run: TaskRun, purse: MarketClient, { wallet, signal, mayAsk }: RunPorts): Promise<void> {
   const { token } = run.wishes;
   const { jobs, maxCost, maxTotal } = estimateRest(run);
   const { maxFeePerGas } = await wallet.public.estimateFeesPerGas();
@@ -128,8 +128,8 @@ async function fill(run: TaskRun, purse: MarketClient, { wallet, signal }: RunPo
     token,
     amount: funds.wallet >= maxTotal ? maxTotal : maxCost,
     gas: GAS_PER_JOB * maxFeePerGas * BigInt(jobs),
-    // The wallet asks before it pays again, and a surplus comes back when the batch ends.
-    nothingIsPending: true,
+    // After a reload, an earlier prompt may still be open. Only a press repeats it, and a surplus comes back at the end.
+    nothingIsPending: mayAsk,
     signal,
   });
 }
