@@ -87,7 +87,7 @@ test("a frame of another origin is refused, also on a host that sends no headers
     route.fulfill({ contentType: "text/html", body: await (await route.fetch()).text() }),
   );
   const app = await openFramed(page, stranger.origin, site.url);
-  await expect(app.getByText("SITE_FRAME_REFUSED")).toBeVisible();
+  await expect(app.getByText("This app doesn't run inside another site's page")).toBeVisible();
   await expect(app.getByRole("button", { name: "Connect a wallet" })).toHaveCount(0);
   await leave();
 });

@@ -1,11 +1,12 @@
 import { languages } from "@quorate/runtimes";
 import { SquarePen } from "lucide-react";
-import type { ReactNode } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { programWords } from "../../parts/program-words.ts";
 import { Button, Disclosure } from "../../ui/index.ts";
 import { type Example, examples } from "./examples.ts";
-import { FindProgram } from "./find-program.tsx";
 import styles from "./request.module.css";
+
+const FindProgram = lazy(() => import("./find-program.tsx"));
 
 type Entry = { readonly key: string; readonly title: string; readonly note: string; readonly onPress: () => void };
 
@@ -22,6 +23,7 @@ export function ChooseProgram({
   readonly onExample: (example: Example) => void;
   readonly onWrite: () => void;
 }): ReactNode {
+  const [isSearching, setSearching] = useState(false);
   const listEntries = (isForOthers: boolean): readonly Entry[] =>
     programWords
       .filter((words) => words.isForOthers === isForOthers)
@@ -52,8 +54,8 @@ export function ChooseProgram({
           }))}
         />
       </Disclosure>
-      <Disclosure title="A program that somebody else published">
-        <FindProgram onTake={(_, file) => onPublished(file)} />
+      <Disclosure title="A program that somebody else published" onOpen={() => setSearching(true)}>
+        <Suspense>{isSearching && <FindProgram onTake={(_, file) => onPublished(file)} />}</Suspense>
       </Disclosure>
     </div>
   );

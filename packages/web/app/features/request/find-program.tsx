@@ -6,7 +6,7 @@ import { AddressName, useSession } from "../../connection/index.ts";
 import { Button, ErrorNote, Note, TextField, Wait } from "../../ui/index.ts";
 
 /** Finds programs that others published, by their name. */
-export function FindProgram({
+export default function FindProgram({
   onTake,
 }: {
   /** Gets the program, and the text of its signed file. */

@@ -5,7 +5,7 @@ import { Button, ErrorNote, Wait } from "../../ui/index.ts";
 import { runInWorker } from "../../workers/run.ts";
 
 /** Runs a program that hit a limit again with higher ones, on request, and passes on those that are enough. */
-export function NeededLimits({
+export default function NeededLimits({
   pkg,
   onFound,
 }: {

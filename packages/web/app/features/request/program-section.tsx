@@ -1,4 +1,4 @@
-import { lazy, type ReactNode, Suspense } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, Disclosure, ErrorNote, Note, Select, TextField, Wait } from "../../ui/index.ts";
 import type { PartProblems } from "./build-parts.ts";
@@ -39,6 +39,7 @@ export function ProgramSection({
 }): ReactNode {
   const { draft, files, change, changeFiles } = stored;
   const loading = useTask();
+  const [isAskedForBatch, setAskedForBatch] = useState(draft.each !== undefined);
   const takeExample = async (example: Example): Promise<void> => {
     changeFiles(await loadExample(example));
     change({
@@ -130,10 +131,14 @@ export function ProgramSection({
           <OwnProgram stored={stored} onEdit={edit} preview={preview} />
           {files.program === undefined || draft.source === "ready" ? undefined : (
             <>
-              <Disclosure title="Run it for each line or file" isOpenAtFirst={draft.each !== undefined}>
+              <Disclosure
+                title="Run it for each line or file"
+                isOpenAtFirst={draft.each !== undefined}
+                onOpen={() => setAskedForBatch(true)}
+              >
                 <div className="stack">
                   <Suspense>
-                    <HowOften stored={stored} known={known} />
+                    {(isAskedForBatch || draft.each !== undefined) && <HowOften stored={stored} known={known} />}
                   </Suspense>
                 </div>
               </Disclosure>

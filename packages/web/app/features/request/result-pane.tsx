@@ -11,11 +11,11 @@ import type { TriedRun } from "../../workers/run.ts";
 import type { DraftLimits, Parts } from "./draft.ts";
 import { formatLimits } from "./limits.ts";
 import { Logs } from "./logs.tsx";
-import { NeededLimits } from "./needed-limits.tsx";
 import styles from "./request.module.css";
 import { describePreview } from "./try-words.ts";
 import type { useLiveRun } from "./use-live-run.ts";
 
+const NeededLimits = lazy(() => import("./needed-limits.tsx"));
 const TriedTasks = lazy(() => import("./tasks/tried-tasks.tsx"));
 
 /** The free run in this browser. */
@@ -111,7 +111,9 @@ export function ResultPane({
                 />
               )}
               {state.kind === "done" && tasks === undefined && needsMore(state.run) ? (
-                <NeededLimits pkg={parts} onFound={(limits) => onLimits(formatLimits(limits))} />
+                <Suspense>
+                  <NeededLimits pkg={parts} onFound={(limits) => onLimits(formatLimits(limits))} />
+                </Suspense>
               ) : undefined}
             </>
           )}
