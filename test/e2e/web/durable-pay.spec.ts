@@ -5,33 +5,36 @@ import type { Hex } from "viem";
 import { expect, test, type Visit } from "./support/fixtures.ts";
 import type { WebMarket } from "./support/local-market.ts";
 import { checkPage, savePicture } from "./support/looks.ts";
-import { holdCalls } from "./support/network.ts";
 import { AGREED, getPayButton, jobOfPage } from "./support/request-form.ts";
 import type { Visitor } from "./support/visitor.ts";
+import { setWalletMode } from "./support/wallet.ts";
 
 const EXAMPLE = "#/request?program=totals&example=yes";
 
 const getPurchases = (page: Page): Locator => page.getByRole("banner").getByRole("list", { name: "Your purchases" });
 
-/** Opens the example's checkout. Without `wallet`, it uses the test wallet, which signs without asking. */
-async function openCheckout(visit: Visit, wallet?: "funded"): Promise<Visitor> {
-  const visitor = await visit({ isIdle: true, ...(wallet && { wallet: { isConnected: true } }) });
+/** Opens the example's checkout, and has the wallet hold its next prompt. */
+async function openCheckout(visit: Visit): Promise<Visitor> {
+  const visitor = await visit({ isIdle: true, wallet: { isConnected: true } });
   const { page } = visitor;
   await visitor.open("#/help");
   await visitor.open(EXAMPLE);
   await page.getByRole("button", { name: "Trust the founding providers" }).click();
-  if (wallet === undefined) await page.getByRole("button", { name: "Use a test wallet" }).click();
   await expect(getPayButton(page)).toBeEnabled();
+  await setWalletMode(page, "hold");
   return visitor;
 }
 
-/** Presses Pay, and keeps the payment from being sent until the returned function is called. */
-async function payAndHold(page: Page): Promise<{ jobId: Hex; release: () => void }> {
-  const release = await holdCalls(page, "eth_estimateGas");
+/** Presses Pay and signs the request. The wallet then holds the permit. */
+async function payUntilPermit({ page, prompts }: Visitor): Promise<Hex> {
   await getPayButton(page).click();
-  const jobId = await jobOfPage(page);
-  await expect(page.getByRole("heading", { name: "Starting your job" })).toBeVisible();
-  return { jobId, release };
+  await expect.poll(prompts).toHaveLength(1);
+  await page.evaluate(() => {
+    window.testWallet.release();
+    window.testWallet.mode = "hold";
+  });
+  await expect.poll(prompts, { message: "the request, then the permit" }).toHaveLength(2);
+  return await jobOfPage(page);
 }
 
 async function countPayments({ client, network }: WebMarket, jobId: Hex): Promise<number> {
@@ -40,18 +43,21 @@ async function countPayments({ client, network }: WebMarket, jobId: Hex): Promis
 }
 
 test("a job goes on after Back and a reload, and the header shows it on every page", async ({ visit, market }) => {
-  const { page, open } = await openCheckout(visit);
-  const { jobId, release } = await payAndHold(page);
+  const visitor = await openCheckout(visit);
+  const { page, open, prompts } = visitor;
+  const jobId = await payUntilPermit(visitor);
   await checkPage(page, "job-starting");
 
   await page.goBack();
   await expect(getPurchases(page)).toContainText("Starting");
   await open("#/providers");
+  await page.addInitScript(() => Object.assign(window.testWallet, { mode: "hold" }));
   await page.reload();
   await expect(getPurchases(page)).toContainText("Starting");
+  await expect.poll(prompts, { message: "the permit, once more" }).toHaveLength(3);
   expect(await countPayments(market, jobId)).toBe(0);
 
-  release();
+  await page.evaluate(() => window.testWallet.release());
   await expect(getPurchases(page)).toContainText("Finished");
   await expect(page).toHaveURL(/#\/providers$/);
   await savePicture(page, "header-finished");
@@ -63,8 +69,7 @@ test("a job goes on after Back and a reload, and the header shows it on every pa
 });
 
 test("leaving the form right after Pay neither stops the job nor pulls the user back", async ({ visit }) => {
-  const { page, open } = await openCheckout(visit, "funded");
-  await page.evaluate(() => Object.assign(window.testWallet, { mode: "hold" }));
+  const { page, open } = await openCheckout(visit);
   await getPayButton(page).click();
   await expect(getPurchases(page)).toContainText("Sending");
 
@@ -79,8 +84,9 @@ test("leaving the form right after Pay neither stops the job nor pulls the user 
 });
 
 test("a second tab shows the purchase, and pays only after a press of its own", async ({ visit, market }) => {
-  const { page, tab } = await openCheckout(visit);
-  const { jobId } = await payAndHold(page);
+  const visitor = await openCheckout(visit);
+  const { page, tab } = visitor;
+  const jobId = await payUntilPermit(visitor);
 
   const second = await tab(`#/jobs/${jobId}`);
   await expect(second.getByText("Another tab is paying for this job")).toBeVisible();
@@ -91,6 +97,7 @@ test("a second tab shows the purchase, and pays only after a press of its own", 
   await expect(second.getByText("4 providers will see your data:")).toBeVisible();
   await expect(second.getByRole("button", { name: "Pay and start" })).toBeEnabled();
   await savePicture(second, "job-unpaid");
+  expect(await second.evaluate(() => window.testWallet.prompts())).toStrictEqual([]);
   expect(await countPayments(market, jobId)).toBe(0);
 
   await second.getByRole("button", { name: "Pay and start" }).click();
@@ -99,16 +106,9 @@ test("a second tab shows the purchase, and pays only after a press of its own", 
 });
 
 test("a canceled job isn't paid for, even if the wallet signs afterwards", async ({ visit, market }) => {
-  const { page, tab, prompts } = await openCheckout(visit, "funded");
-  await page.evaluate(() => Object.assign(window.testWallet, { mode: "hold" }));
-  await getPayButton(page).click();
-  await expect.poll(prompts).toHaveLength(1);
-  await page.evaluate(() => {
-    window.testWallet.release();
-    window.testWallet.mode = "hold";
-  });
-  const jobId = await jobOfPage(page);
-  await expect.poll(prompts, { message: "the request, then the permit" }).toHaveLength(2);
+  const visitor = await openCheckout(visit);
+  const { page, tab, prompts } = visitor;
+  const jobId = await payUntilPermit(visitor);
 
   await page.getByRole("button", { name: "Cancel the job" }).click();
   await expect(page.getByText("If your wallet is still asking you, decline there")).toBeVisible();

@@ -68,9 +68,9 @@ for (const size of ["desktop", "phone"] as const) {
       fromBlock: 0n,
     });
     const { gasUsed } = await client.getTransactionReceipt({ hash: opened?.transactionHash ?? "0x" });
-    expect(Number(estimateOpeningGas(4)) / Number(gasUsed), "the estimate of gas, over what it took").toBeCloseTo(
-      1,
-      0.5,
+    // The gas depends on which storage slots are already in use.
+    expect(Math.abs(Number(estimateOpeningGas(4)) / Number(gasUsed) - 1), "the gas estimate's error").toBeLessThan(
+      0.35,
     );
     const reader = { public: client, chainId: network.chainId, market: network.market };
     const { wallet, free } = await getFunds(reader, { token, account: opened?.args.requester ?? "0x" });

@@ -26,7 +26,7 @@ for (const look of looks({ size: "desktop", colorScheme: "dark" })) {
     await page.waitForFunction(() => document.title.startsWith("✓ Done: "));
     await sees("answer");
     await open("#/account");
-    const spent = page.getByRole("region", { name: "Ledger" }).getByRole("row").filter({ hasText: "Payment" });
+    const spent = page.getByRole("region", { name: "Ledger" }).getByRole("row").filter({ hasText: "Question" });
     const asked = spent.getByRole("link", { name: /^About .*: Is it true that annual income is at least 100/ });
     await expect(asked).toBeVisible();
     await sees("spending");

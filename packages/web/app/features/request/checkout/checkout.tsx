@@ -23,6 +23,7 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
   const { draft, change } = stored;
   const card = useRef<HTMLDivElement>(null);
   const quote = useQuote(order, terms);
+  const details = useDetails(quote);
   return (
     <aside className={styles.checkout} aria-label="Checkout">
       <div className={styles.card} ref={card} inert={paying.isBusy}>
@@ -32,7 +33,12 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
             <Amounts quote={quote} unit={terms.context} />
             <SecondRoundChoice stored={stored} terms={terms} quote={quote} />
             <Warnings quote={quote} context={terms.context} />
-            <Details stored={stored} terms={terms} quote={quote} />
+            <Disclosure title={`${quote.options.quorum} of ${quote.options.seats} providers must agree`} {...details}>
+              <div className={styles.details}>
+                <Providers stored={stored} terms={terms} quote={quote} />
+                <PriceDetails quote={quote} unit={terms.context} />
+              </div>
+            </Disclosure>
           </>
         )}
         {terms === undefined ? undefined : (
@@ -76,18 +82,12 @@ function useQuote({ stored, batch }: Order, terms: Terms | undefined): Quote | u
   return batch !== undefined && hasOwnAccount(jobs) ? withPrepayment(quote) : quote;
 }
 
-/** The providers and the price's parts. They unfold when the user has to choose providers. */
-function Details({
-  stored,
-  terms,
-  quote,
-}: {
-  readonly stored: Order["stored"];
-  readonly terms: Terms;
-  readonly quote: Quote;
-}): ReactNode {
-  const { quorum, seats } = quote.options;
-  const isShort = quote.panel.length < seats;
+/** Whether the providers and the price's parts are shown. They unfold when the user has to choose providers. */
+function useDetails(quote: Quote | undefined): {
+  readonly isOpen: boolean;
+  readonly onToggle: (isOpen: boolean) => void;
+} {
+  const isShort = quote !== undefined && quote.panel.length < quote.options.seats;
 
   const [isOpen, setOpen] = useState(false);
   const [wasShort, setWasShort] = useState(false);
@@ -96,14 +96,7 @@ function Details({
     if (isShort) setOpen(true);
   }
 
-  return (
-    <Disclosure title={`${quorum} of ${seats} providers must agree`} isOpen={isOpen} onToggle={setOpen}>
-      <div className={styles.details}>
-        <Providers stored={stored} terms={terms} quote={quote} />
-        <PriceDetails quote={quote} unit={terms.context} />
-      </div>
-    </Disclosure>
-  );
+  return { isOpen, onToggle: setOpen };
 }
 
 function NoPrice({ order, terms }: { readonly order: Order; readonly terms: Terms | undefined }): ReactNode {

@@ -3,6 +3,7 @@ import type { Hex } from "viem";
 import { useSession } from "../../../connection/index.ts";
 import { removePurchase, useIsConfirmed } from "../../../data/purchases.ts";
 import { useIsLocked } from "../../../data/use-lock.ts";
+import { useAttention } from "../../../lib/attention.ts";
 import { useDriver } from "../../../lib/drivers.tsx";
 import { shortHex } from "../../../lib/format.ts";
 import { useChainTime } from "../../../market/index.ts";
@@ -23,6 +24,7 @@ export default function JobActivity({ id }: { readonly id: string }): ReactNode 
   const isConfirmed = useIsConfirmed(id);
   const isBusy = useIsLocked(`spend/${id}`) || isConfirmed;
   useDriver(isConfirmed ? id : undefined, JobDriver);
+  useAttention(job.stage === "open");
 
   const now = useChainTime("calm") ?? 0;
   const isAbandoned = job.jobId === firstId && canNeverStart(job, now);
