@@ -1,7 +1,7 @@
 import { decodeMarketLog } from "@quorate/chain";
 import { getJob } from "@quorate/sdk";
 import { decodeOrderLog, getOrderState } from "@quorate/sdk/orders";
-import { type Hex, isAddressEqual, type Log, TransactionReceiptNotFoundError } from "viem";
+import { type Hex, isAddressEqual, type TransactionReceipt, TransactionReceiptNotFoundError } from "viem";
 import type { Session } from "../../connection/index.ts";
 import { jobStore } from "../../data/stores.ts";
 
@@ -33,12 +33,14 @@ export async function findId(session: Session, id: Hex): Promise<Found> {
   return { jobIds: isJob ? [id] : [], orderIds: isOrder ? [id] : [], isTransaction: false };
 }
 
-function listSubjects({ network }: Session, logs: readonly Log[]): Pick<Found, "jobIds" | "orderIds"> {
+function listSubjects({ network }: Session, logs: TransactionReceipt["logs"]): Pick<Found, "jobIds" | "orderIds"> {
   const jobIds = new Set<Hex>();
   const orderIds = new Set<Hex>();
 
   for (const log of logs) {
-    const ofMarket = isAddressEqual(log.address, network.market) ? decodeMarketLog(log)?.args : undefined;
+    const ofMarket = isAddressEqual(log.address, network.market)
+      ? decodeMarketLog({ ...log, blockNumber: Number(log.blockNumber) })?.args
+      : undefined;
     if (ofMarket !== undefined && "jobId" in ofMarket) jobIds.add(ofMarket.jobId);
 
     const isOfOrders = network.jobOrders !== undefined && isAddressEqual(log.address, network.jobOrders);
