@@ -4,6 +4,8 @@ import fc from "fast-check";
 import type { Hex } from "viem";
 import { bloomHoldsLog, bloomMayMatch, bloomOf, logMatches } from "./bloom.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const word = fc
   .uint8Array({ minLength: 32, maxLength: 32 })
   .map((bytes): Hex => `0x${Buffer.from(bytes).toString("hex")}`);

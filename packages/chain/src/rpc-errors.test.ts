@@ -4,6 +4,8 @@ import fc from "fast-check";
 import { planFees } from "./fees.ts";
 import { classifyBroadcastError, revertData, revertDataIn } from "./rpc-errors.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const gwei = 10n ** 9n;
 
 test("planned fees stay within the cap, cover the base fee, and bump a replacement by more than 10%", () => {

@@ -3,6 +3,8 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { isSameUnit, numberReadings, readAmount, readNumber, writeNumber } from "./number-input.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const dollars = { symbol: "tUSD", decimals: 6 };
 
 for (const [text, value] of [

@@ -17,6 +17,8 @@ import { assertCode } from "@quorate/testkit";
 import fc from "fast-check";
 import { AT_LEAST, CARD, INCOME, income, NOW } from "./testing/fixture.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const MAX = (1n << 64n) - 1n;
 const now = { now: NOW, history: false };
 const card = (clauses: readonly Clause[], cutoff: number, over: object = {}): ScorecardStatement => {

@@ -5,6 +5,8 @@ import { assertCode } from "@quorate/testkit";
 import fc from "fast-check";
 import { createTree, loadTree, pathRoot } from "./tree.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 /** Computes the root naively, over all slots. */
 function rootByDefinition(leaves: readonly bigint[], depth: number): bigint {
   let nodes = Array.from({ length: 8 ** depth }, (_, n) => leaves[n] ?? 0n);

@@ -5,6 +5,8 @@ import fc from "fast-check";
 import type { AttributeDefinition } from "./dataset.ts";
 import { decodeValue, encodeValue } from "./value.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const INCOME: AttributeDefinition = {
   name: "yearly income",
   unit: "EUR",

@@ -19,6 +19,8 @@ import {
 import { agent, bodies, draftOf, jobId, kinds, nowS, otherDomain, requester } from "./fixtures/drafts.ts";
 import { MAX_CLOCK_SKEW_S } from "./limits.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const signed = new Map<string, Envelope>();
 for (const kind of kinds) signed.set(kind, await signEnvelope(draftOf(kind), requester, testDomain));
 const of = (kind: string): Envelope => signed.get(kind) as Envelope;

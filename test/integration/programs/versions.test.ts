@@ -8,6 +8,8 @@ import fc from "fast-check";
 import { getAddress } from "viem";
 import { getResult, run } from "./run.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const SEED = [`seed=${"5".repeat(64)}`, "from=a test"];
 const RUNS = { numRuns: 3_000 };
 

@@ -22,6 +22,8 @@ import {
 } from "../../../packages/sandbox/src/testing/build.ts";
 import { hostileChild } from "../../../packages/sandbox/src/testing/hostile-child-path.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const isolations = await availableIsolations();
 
 function assertReport(result: RunResult, code: ReportCode, detail: RegExp): void {

@@ -12,6 +12,8 @@ import { MAX_ATTEMPTS } from "./job-view.ts";
 import { getJournalStep, type JournalEntry, journalSteps } from "./journal-entry.ts";
 import type { Horizons } from "./state.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 /** All commitments are final on chain, and the agent's vote is recorded. */
 function revealing(world: World = new World()): TestAgent {
   const subject = seated(world);

@@ -7,6 +7,8 @@ import { CONFIRMATIONS, FINALITY, seated, TestAgent } from "../testing/test-agen
 import { World, type WorldOptions } from "../testing/world.ts";
 import { dutyOrder } from "./rotation.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 /** The commit window of all jobs here, in seconds. Sets get the first half. */
 const WINDOW = 400;
 

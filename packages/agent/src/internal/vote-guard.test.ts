@@ -9,6 +9,8 @@ import { assertCode, testAddress, testDomain, testHash } from "@quorate/testkit"
 import fc from "fast-check";
 import { assertFixed, assertFixedSet, createVoteGuard, type FixedVote, type VoteGuard } from "./vote-guard.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const secret = new Uint8Array(32).fill(7);
 const provider = testAddress(5);
 const job = testHash(1);

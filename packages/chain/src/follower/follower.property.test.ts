@@ -6,6 +6,8 @@ import { memoryStore } from "../memory-store.ts";
 import { FakeChain, type Faults, fakeSource, fakeTime, filter, StrictConsumer } from "../testing/fake-chain.ts";
 import { createFollower, type Follower } from "./follower.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 type Move =
   | { readonly do: "mine"; readonly logs: readonly number[] }
   | { readonly do: "reorg"; readonly depth: number; readonly logs: readonly number[] }

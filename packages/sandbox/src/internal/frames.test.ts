@@ -5,6 +5,8 @@ import { quickjsPackage } from "../testing/build.ts";
 import type { EngineResult } from "./engine.ts";
 import { decodeInput, decodeResult, encodeInput, encodeResult, frameLength } from "./frames.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const usage = { fuel: 1, memoryBytes: 2, outputBytes: 0 };
 
 function forged(header: string, body: Uint8Array = new Uint8Array(0)): Uint8Array {

@@ -21,6 +21,8 @@ import type { JobOptions } from "./job-options.ts";
 import { makePackage } from "./make-package.ts";
 import { previewPackage } from "./preview-package.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const prepared = makePackage({ manifest: buildManifest(), files: { "main.js": 'print("42")' } });
 
 function makeRequest(wishes: Partial<JobOptions> = {}): ReturnType<typeof buildRequest> {

@@ -9,6 +9,8 @@ import { planReplication } from "./plan-replication.ts";
 import { parseTrustPolicy, type TrustPolicy } from "./policy.ts";
 import { type JudgedOffer, selectOffers } from "./select-offers.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const ALL = Role.Seat | Role.Spare | Role.Shadow;
 const provider = (index: number): `0x${string}` => testAddress(0x1000 + index);
 const noHistory = (account: `0x${string}`): ProviderHistory => getProviderHistory(new Map(), account);
@@ -249,8 +251,13 @@ test("selection ignores offer order, never seats a provider twice, and respects 
       fc.nat(2),
       fc.infiniteStream(fc.nat()),
       (items, spares, shadows, random) => {
-        const offers = items.map(({ index, price, roles, organization, signature }) =>
-          judged(index, { offer: { price, signature: testHash(signature) }, roles, organization }),
+        // Different offers never share a signature.
+        const offers = items.map(({ index, price, roles, organization, signature }, place) =>
+          judged(index, {
+            offer: { price, signature: testHash(signature * items.length + place) },
+            roles,
+            organization,
+          }),
         );
         const selection = select(offers, { spares, shadows });
         const shuffled = offers

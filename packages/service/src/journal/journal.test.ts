@@ -13,6 +13,8 @@ import { openDatabase } from "../database/open.ts";
 import { decodeState, encodeState } from "./codec.ts";
 import { createJournal, type Journal } from "./journal.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const directory = mkdtempSync(join(tmpdir(), "quorate-journal-"));
 after(() => rmSync(directory, { recursive: true, force: true }));
 let files = 0;

@@ -7,6 +7,8 @@ import { runPackage } from "../../run-package.ts";
 import { type PackageOptions, quickjsPackage } from "../../testing/build.ts";
 import { OutputBuffer } from "../output.ts";
 
+fc.configureGlobal({ seed: Number(process.env.SEED ?? 1) });
+
 const run = (source: string, options: PackageOptions = {}): Promise<RunResult> =>
   runPackage(quickjsPackage(source, options));
 
