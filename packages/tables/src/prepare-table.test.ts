@@ -115,6 +115,7 @@ describe("unambiguous input needs no question", () => {
     "numbers beside IDs": ["statistics", "ID,Salary|17,52000|4,61000|", "value|52000|61000|"],
     "amounts by year": ["totals", "Year,Revenue|2024,455|2025,520|", "group,amount|2024,455|2025,520|"],
     "dollars in thousands": ["totals", 'group,amount|N,"$1,200"|S,"$3,450"|', "group,amount|N,1200|S,3450|"],
+    "an accounting zero": ["totals", "group,amount|N,$12.50|S, $-   |W,$3.25|", "group,amount|N,12.50|S,0|W,3.25|"],
     "euros in thousands": ["totals", "group;amount|N;1.200 €|S;980 €|", "group,amount|N,1200|S,980|"],
     "tokens valued in dollars": ["statistics", "Token,ValueUSD|ETH,5|USDC,7|", "value|5|7|"],
     exponents: ["statistics", "value|1.5|1e-05|-2.50E+3|1.25e+1|", "value|1.5|0.00001|-2500|12.5|"],

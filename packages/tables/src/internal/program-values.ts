@@ -3,6 +3,7 @@ import type { ProgramDescription } from "@quorate/programs";
 import type { Cells } from "../read-table.ts";
 import type { ReadOptions } from "../types.ts";
 import { writeTable } from "../write-table.ts";
+import { expandAccountingZeros } from "./accounting-zeros.ts";
 import { createEvidence, type Notation } from "./evidence.ts";
 import { expandExponents } from "./exponents.ts";
 import { interpretCell } from "./interpret-cell.ts";
@@ -50,7 +51,7 @@ export function readValues(
 
   const numeric = used.filter(({ isNumber }) => isNumber).map(({ column }) => column);
   const isPayout = program.columns.some(({ holds }) => holds === "address");
-  const cells = expandExponents(original, numeric, isPayout);
+  const cells = expandExponents(expandAccountingZeros(original, numeric), numeric, isPayout);
 
   // Names stay as they're written, even if they look like numbers. Days get one spelling, except in a draw.
   const isDraw = program.options.some(({ comesLater }) => comesLater !== undefined);
