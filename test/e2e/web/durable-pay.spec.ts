@@ -83,6 +83,19 @@ test("leaving the form right after Pay neither stops the job nor pulls the user 
   await expect(page).toHaveURL(/#\/jobs$/);
 });
 
+test("a reload before the request is signed says that nothing was sent, and keeps the form", async ({ visit }) => {
+  const { page, prompts } = await openCheckout(visit);
+  await getPayButton(page).click();
+  await expect.poll(prompts).toHaveLength(1);
+
+  await page.goBack();
+  await page.reload();
+  await getPurchases(page).getByRole("link", { name: "Not sent" }).click();
+  await expect(page.getByText("The page was reloaded before your job was sent.")).toBeVisible();
+  await expect(getPayButton(page)).toBeEnabled();
+  expect(await prompts()).toHaveLength(1);
+});
+
 test("a second tab shows the purchase, and pays only after a press of its own", async ({ visit, market }) => {
   const visitor = await openCheckout(visit);
   const { page, tab } = visitor;

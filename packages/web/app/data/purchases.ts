@@ -1,5 +1,6 @@
 // A purchase lasts from the press on Pay until its result has been seen. Every tab shows it, but only the tab in which
 // Pay was pressed may pay for it.
+import { FatalError } from "@quorate/core";
 import type { Address } from "viem";
 import { createStore, type Store, useStore } from "../lib/store.ts";
 import { exclusively } from "./db.ts";
@@ -16,32 +17,44 @@ export type Purchase = {
   readonly allowance?: Allowance | undefined;
 };
 
-/** The form on its way to the relays, or why it didn't get there. */
-export const submission: Store<{ readonly isBusy: boolean; readonly error?: unknown }> = createStore({
-  isBusy: false as boolean,
-});
+type Submission = { readonly isBusy: boolean; readonly error?: unknown };
+
+/** What a tab was doing when it was left. */
+type Handover = { readonly ids?: readonly string[]; readonly wasSending?: boolean; readonly leftAt?: number };
 
 const RELOAD_KEY = "quorate.paying";
 /** A browser may restore a tab much later, and report that as a reload. */
 const MAX_RELOAD_MS = 60_000;
 
-const confirmed = createStore(takeOverFromReload());
+const handover = takeOverFromReload();
+const confirmed = createStore(handover.ids ?? []);
 
-addEventListener("pagehide", () => {
-  const ids = confirmed.get();
-  if (ids.length > 0) sessionStorage.setItem(RELOAD_KEY, JSON.stringify({ ids, leftAt: Date.now() }));
+/** The form on its way to the relays, or why it didn't get there. */
+export const submission: Store<Submission> = createStore<Submission>({
+  isBusy: false,
+  ...(handover.wasSending && {
+    error: new FatalError(
+      "FORM_INCOMPLETE",
+      "The page was reloaded before your job was sent. You haven't paid. Pay again.",
+    ),
+  }),
 });
 
-function takeOverFromReload(): readonly string[] {
+addEventListener("pagehide", () => {
+  const left: Handover = { ids: confirmed.get(), wasSending: submission.get().isBusy, leftAt: Date.now() };
+  if (left.ids?.length || left.wasSending) sessionStorage.setItem(RELOAD_KEY, JSON.stringify(left));
+});
+
+function takeOverFromReload(): Handover {
   try {
-    const { ids, leftAt } = JSON.parse(sessionStorage.getItem(RELOAD_KEY) ?? "{}");
+    const left: Handover = JSON.parse(sessionStorage.getItem(RELOAD_KEY) ?? "{}");
     sessionStorage.removeItem(RELOAD_KEY);
 
     const [navigation] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-    return navigation?.type === "reload" && Date.now() - leftAt < MAX_RELOAD_MS ? ids : [];
+    return navigation?.type === "reload" && Date.now() - (left.leftAt ?? 0) < MAX_RELOAD_MS ? left : {};
   } catch {
     // Without storage, the user presses Pay again.
-    return [];
+    return {};
   }
 }
 
