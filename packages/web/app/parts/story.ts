@@ -20,7 +20,7 @@ export const collections: readonly (readonly [team: string, amount: number])[] =
 /** The home page's example. It has no settings and no random number, so its certificate needs no caveat. */
 export const story: Story = {
   program: "totals",
-  label: "Which team raised the most?",
+  label: "How much did each team raise?",
   file: "collected.csv",
   table: `group,amount\n${collections.join("\n")}\n`,
   settings: {},

@@ -160,10 +160,13 @@ export function Activity({
   );
 }
 
-function Subject({ row: { subject, fromWallet = 0n, refunded = 0n, token } }: { readonly row: Row }): ReactNode {
+function Subject({ row: { subject, amount, fromWallet, refunded = 0n, token } }: { readonly row: Row }): ReactNode {
   if (subject === undefined) return;
 
-  const [deposit, refund] = [fromWallet, refunded].map((value) => <Amount key="amount" value={value} token={token} />);
+  const fromBalance = fromWallet === undefined ? 0n : refunded - amount - fromWallet;
+  const [deposit, rest, refund] = [fromWallet ?? 0n, fromBalance, refunded].map((value) => (
+    <Amount key="amount" value={value} token={token} />
+  ));
   return (
     <>
       {subject.kind === "job" && <JobLink jobId={subject.id} />}
@@ -173,7 +176,8 @@ function Subject({ row: { subject, fromWallet = 0n, refunded = 0n, token } }: { 
           <code>{shortHex(subject.id)}</code>
         </a>
       )}
-      {fromWallet > 0n && <p className="soft small">{deposit} from your wallet</p>}
+      {fromWallet ? <p className="soft small">{deposit} from your wallet</p> : undefined}
+      {fromBalance > 0n && <p className="soft small">{rest} from your market balance</p>}
       {refunded > 0n && <p className="soft small">{refund} came back</p>}
     </>
   );

@@ -16,7 +16,7 @@ export function JobExample(): ReactNode {
 
   return (
     <div className={styles.example}>
-      <h3>Which team raised the most?</h3>
+      <h3>How much did each team raise?</h3>
       <ul className={styles.names} aria-label="Amounts that were collected">
         {collections.map(([team, amount]) => (
           <li key={amount} data-won={team === winner?.group}>
