@@ -4,7 +4,7 @@ import { type Hex, hex, jobIdOf, sealAad, sealTo } from "@quorate/core";
 import { ContractRefused } from "@quorate/sdk";
 import { type Keeper, type KeeperCall, keepOrder, type PlacedOrder } from "@quorate/sdk/orders";
 import { decodeFunctionData, encodeFunctionData } from "viem";
-import { sendCall } from "../../packages/sdk/src/internal/send-call.ts";
+import { sendCall } from "../../packages/sdk/src/internal/sending/send-call.ts";
 import { withOrderErrors } from "../../packages/sdk/src/orders/order-errors.ts";
 import { encodeNumber } from "./order-samples.ts";
 

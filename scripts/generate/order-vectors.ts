@@ -2,7 +2,7 @@
 import { contentHashOf, derivePackageKeys, encodePackage, type Package, utf8 } from "@quorate/core";
 import { getAddress, keccak256, slice, toHex } from "viem";
 import { listProgramFiles, toOrderProgram, withOrderInput } from "../../packages/sdk/src/orders/program.ts";
-import { deriveJobKeys, publicSecret } from "../../packages/sdk/src/requester/derive-job-keys.ts";
+import { deriveJobKeys, publicSecret } from "../../packages/sdk/src/requester/storage/derive-job-keys.ts";
 import { banner } from "./abi.ts";
 
 /** The numbers of parts: the fewest that run, and both sides of each size that the list of hashes is padded to. */

@@ -1,20 +1,9 @@
 export { longestLock, type Prices, priceOf, type TokenTerms as TokenPolicy } from "@quorate/core";
 export { agentHoldings, factsOf, gasMoneyOfDay, placeOf, pricesOf, readOutlook, stepOf, turnOf } from "./deprecated.ts";
 export { type Agent, createAgent } from "./internal/agent.ts";
-export type { AgentPorts, OrderPorts } from "./internal/agent-ports.ts";
-export type { AgentStatus, JobPhase, KeeperStatus, RunningJob } from "./internal/agent-status.ts";
-export type { AnswerPhase, SandboxPort, WorkersPort } from "./internal/answer.ts";
-export { type Authorization, type ChainReader, createChainReader } from "./internal/chain-reader.ts";
-export { reportTime } from "./internal/committing.ts";
-export { type AgentConfig, agentConfigSchema } from "./internal/config.ts";
-export { REDELIVERY_PAUSE_SECONDS } from "./internal/delivering.ts";
-export type { EarningsOfWeek, TokenEarnings } from "./internal/earnings.ts";
-export type { Effect, MarketCall } from "./internal/effect.ts";
-export { wantedEffects } from "./internal/effects.ts";
-export { examplePolicy } from "./internal/example-policy.ts";
-export { type Explanation, explainJob } from "./internal/explain.ts";
-export { estimateDailyGasCost } from "./internal/gas-watch.ts";
-export { MAX_ATTEMPTS } from "./internal/job-view.ts";
+export { type AgentConfig, agentConfigSchema } from "./internal/config/config.ts";
+export { examplePolicy } from "./internal/config/example-policy.ts";
+export { type Policy, policySchema } from "./internal/config/policy.ts";
 export {
   type ChainFact,
   type CloseReason,
@@ -29,34 +18,8 @@ export {
   journalSteps,
   type OfferRecord,
   type TransactionDuty,
-} from "./internal/journal-entry.ts";
-export type { Reason } from "./internal/judge-panel.ts";
-export { judgePanel, type PanelJudgement } from "./internal/judge-panel.ts";
-export {
-  escrowBound,
-  judgeRequest,
-  type RequestFacts,
-  type RequestJudgement,
-} from "./internal/judge-request.ts";
-export {
-  judgeOnce,
-  type KnownJob,
-  listKnownJobs,
-  readAgentAddresses,
-  readEarnings,
-  readExplanation,
-  readKeptOrders,
-  readOpenWork,
-  readPendingCalls,
-} from "./internal/offline.ts";
-export { getKeeperLimits, type KeeperLimits } from "./internal/orders/judge-order.ts";
-export { type Policy, policySchema } from "./internal/policy.ts";
-export { getProfilePrices } from "./internal/presence.ts";
-export { applyMessage, type Message, reduce } from "./internal/reduce.ts";
-export type { Refusal, Refusals } from "./internal/refusals.ts";
-export type { WouldTake } from "./internal/request-queue.ts";
-export { type Duty, dutyOrder, getTurnTime } from "./internal/rotation.ts";
-export { getAgentStorage, type RunAgentPorts, runAgent } from "./internal/run-agent.ts";
+} from "./internal/journal/journal-entry.ts";
+export { applyMessage, type Message, reduce } from "./internal/journal/reduce.ts";
 export type {
   AgentState,
   BlockRef,
@@ -68,8 +31,20 @@ export type {
   SignedSet,
   TransactionRecord,
   VoteRecord,
-} from "./internal/state.ts";
-export { emptyState, findPlace, getJobFacts } from "./internal/state.ts";
+} from "./internal/journal/state.ts";
+export { emptyState, findPlace, getJobFacts } from "./internal/journal/state.ts";
+export type { EarningsOfWeek, TokenEarnings } from "./internal/monitoring/earnings.ts";
+export { type Explanation, explainJob } from "./internal/monitoring/explain.ts";
+export {
+  escrowBound,
+  judgeRequest,
+  type RequestFacts,
+  type RequestJudgement,
+} from "./internal/offers/judge-request.ts";
+export type { Refusal, Refusals } from "./internal/offers/refusals.ts";
+export type { WouldTake } from "./internal/offers/request-queue.ts";
+export { getKeeperLimits, type KeeperLimits } from "./internal/orders/judge-order.ts";
+export type { AnswerPhase, SandboxPort, WorkersPort } from "./internal/performing/answer.ts";
 export {
   type Answer,
   assertFixed,
@@ -78,5 +53,30 @@ export {
   type FixedSet,
   type FixedVote,
   type VoteGuard,
-} from "./internal/vote-guard.ts";
-export { type RunTasksOptions, runTasks } from "./internal/workers.ts";
+} from "./internal/performing/vote-guard.ts";
+export { reportTime } from "./internal/planning/committing.ts";
+export { REDELIVERY_PAUSE_SECONDS } from "./internal/planning/delivering.ts";
+export type { Effect, MarketCall } from "./internal/planning/effect.ts";
+export { wantedEffects } from "./internal/planning/effects.ts";
+export { MAX_ATTEMPTS } from "./internal/planning/job-view.ts";
+export type { Reason } from "./internal/planning/judge-panel.ts";
+export { judgePanel, type PanelJudgement } from "./internal/planning/judge-panel.ts";
+export type { AgentPorts, OrderPorts } from "./internal/runtime/agent-ports.ts";
+export type { AgentStatus, JobPhase, KeeperStatus, RunningJob } from "./internal/runtime/agent-status.ts";
+export { type Authorization, type ChainReader, createChainReader } from "./internal/runtime/chain-reader.ts";
+export { estimateDailyGasCost } from "./internal/runtime/gas-watch.ts";
+export {
+  judgeOnce,
+  type KnownJob,
+  listKnownJobs,
+  readAgentAddresses,
+  readEarnings,
+  readExplanation,
+  readKeptOrders,
+  readOpenWork,
+  readPendingCalls,
+} from "./internal/runtime/offline.ts";
+export { getProfilePrices } from "./internal/runtime/presence.ts";
+export { type Duty, dutyOrder, getTurnTime } from "./internal/runtime/rotation.ts";
+export { getAgentStorage, type RunAgentPorts, runAgent } from "./internal/runtime/run-agent.ts";
+export { type RunTasksOptions, runTasks } from "./internal/runtime/workers.ts";

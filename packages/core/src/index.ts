@@ -1,16 +1,8 @@
-export * from "./amounts.ts";
-export * from "./block.ts";
+export * from "./async/clock.ts";
+export * from "./async/mutex.ts";
+export * from "./async/semaphore.ts";
+export * from "./async/waiting.ts";
 export * from "./bytes.ts";
-export * from "./canonical-json.ts";
-export * from "./clock.ts";
-export * from "./commitment.ts";
-export * from "./content-hash.ts";
-export * from "./date-input.ts";
-export { isDiskFull } from "./disk-full.ts";
-export * from "./errors.ts";
-export * from "./facts.ts";
-export * from "./failure.ts";
-export { type FileRoot, MAX_LEAVES } from "./file-root.ts";
 export {
   checkEncryptionKey,
   type EncryptionKeyPair,
@@ -26,15 +18,23 @@ export {
   type SealPurpose,
   sealAad,
   sealTo,
-} from "./hpke.ts";
-export * from "./job.ts";
-export type * from "./job-facts.ts";
-export * from "./keys.ts";
-export * from "./link-part.ts";
+} from "./crypto/hpke.ts";
+export * from "./crypto/keys.ts";
+export * from "./crypto/sealed-note.ts";
+export * from "./crypto/signature-privacy.ts";
+export * from "./crypto/signer.ts";
+export type { StructOf } from "./crypto/struct.ts";
+export * from "./crypto/typed-data.ts";
+export * from "./crypto/typed-digest.ts";
+export * from "./crypto/xeddsa.ts";
+export * from "./errors.ts";
+export { isDiskFull } from "./files/disk-full.ts";
 export * from "./logger.ts";
-export * from "./manifest.ts";
-export * from "./mutex.ts";
-export * from "./number-input.ts";
+export * from "./packaging/block.ts";
+export * from "./packaging/content-hash.ts";
+export * from "./packaging/failure.ts";
+export { type FileRoot, MAX_LEAVES } from "./packaging/file-root.ts";
+export * from "./packaging/manifest.ts";
 export {
   decodePackage,
   encodePackage,
@@ -43,27 +43,27 @@ export {
   MAX_PACKAGE_BYTES,
   ownFiles,
   type Package,
-} from "./package.ts";
-export * from "./package-cipher.ts";
-export * from "./program-result.ts";
-export * from "./provider-terms.ts";
-export * from "./quote.ts";
-export * from "./request.ts";
-export * from "./sealed-note.ts";
-export * from "./semaphore.ts";
-export * from "./settings.ts";
-export * from "./settlement.ts";
-export * from "./shared-file.ts";
-export * from "./shell-word.ts";
-export * from "./signature-privacy.ts";
-export * from "./signer.ts";
-export * from "./standing.ts";
-export * from "./status.ts";
-export type { StructOf } from "./struct.ts";
-export * from "./task-results.ts";
-export * from "./terms.ts";
-export * from "./text-input.ts";
-export * from "./typed-data.ts";
-export * from "./typed-digest.ts";
-export * from "./waiting.ts";
-export * from "./xeddsa.ts";
+} from "./packaging/package.ts";
+export * from "./packaging/package-cipher.ts";
+export * from "./packaging/program-result.ts";
+export * from "./packaging/shared-file.ts";
+export * from "./packaging/task-results.ts";
+export * from "./parsing/amounts.ts";
+export * from "./parsing/canonical-json.ts";
+export * from "./parsing/date-input.ts";
+export * from "./parsing/link-part.ts";
+export * from "./parsing/number-input.ts";
+export * from "./parsing/settings.ts";
+export * from "./parsing/shell-word.ts";
+export * from "./parsing/text-input.ts";
+export * from "./protocol/commitment.ts";
+export * from "./protocol/facts.ts";
+export * from "./protocol/job.ts";
+export type * from "./protocol/job-facts.ts";
+export * from "./protocol/provider-terms.ts";
+export * from "./protocol/quote.ts";
+export * from "./protocol/request.ts";
+export * from "./protocol/settlement.ts";
+export * from "./protocol/standing.ts";
+export * from "./protocol/status.ts";
+export * from "./protocol/terms.ts";

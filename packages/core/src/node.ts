@@ -5,9 +5,9 @@ export {
   syncDirectory,
   writeFileAtomic,
   writeFileAtomicSync,
-} from "./atomic-files.ts";
-export { type FileLock, lockFile, tryLock } from "./file-lock.ts";
-export { type FileSendingStore, fileSendingStore } from "./file-sending-store.ts";
-export * from "./find-files.ts";
-export * from "./jsonc.ts";
-export { explainSqliteError, lockWithSqlite } from "./sqlite-lock.ts";
+} from "./files/atomic-files.ts";
+export { type FileLock, lockFile, tryLock } from "./files/file-lock.ts";
+export { type FileSendingStore, fileSendingStore } from "./files/file-sending-store.ts";
+export * from "./files/find-files.ts";
+export { explainSqliteError, lockWithSqlite } from "./files/sqlite-lock.ts";
+export * from "./parsing/jsonc.ts";

@@ -1,7 +1,6 @@
 export { domainHoldings } from "./deprecated.ts";
-export type { DomainEarnings } from "./internal/accounts.ts";
-export type { AnswerStep, ProverPort } from "./internal/answerer.ts";
-export type { ChainDataset } from "./internal/chain-reader.ts";
+export type { DomainEarnings } from "./internal/chain/accounts.ts";
+export type { ChainDataset } from "./internal/chain/chain-reader.ts";
 export {
   type DomainConfig,
   type DomainLimits,
@@ -48,7 +47,8 @@ export {
   type StateAccess,
 } from "./internal/offline.ts";
 export type { AuditLogEntry, RegisteredSubject, StateSummary } from "./internal/operations.ts";
-export { signDomainProfile } from "./internal/profile.ts";
-export type { QuestionPhase } from "./internal/questions.ts";
 export { type RunDomainPorts, runDomain } from "./internal/run-domain.ts";
-export { proofTasks } from "./internal/workers.ts";
+export type { AnswerStep, ProverPort } from "./internal/serving/answerer.ts";
+export { signDomainProfile } from "./internal/serving/profile.ts";
+export { proofTasks } from "./internal/serving/workers.ts";
+export type { QuestionPhase } from "./internal/storage/questions.ts";

@@ -25,12 +25,12 @@ export { runBatch } from "./jobs/batch/run-batch.ts";
 export type { BatchEvent, BatchOptions, BatchOutput, BatchParameters } from "./jobs/batch/types.ts";
 export { cancelJob } from "./jobs/cancel-job.ts";
 export { createJobClient, type JobClient, type JobClientOptions } from "./jobs/client.ts";
-export { type EstimateParameters, estimateJob, type JobEstimate } from "./jobs/estimate.ts";
+export { type EstimateParameters, estimateJob, type JobEstimate } from "./jobs/pricing/estimate.ts";
 export { resumeRun, runJob, startRun } from "./jobs/run-job.ts";
-export { listRuns } from "./jobs/run-record.ts";
-export { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "./jobs/run-series.ts";
+export { runSeries, type SeriesOptions, type SeriesOutput, type SeriesParameters } from "./jobs/series/run-series.ts";
+export { listRuns } from "./jobs/storage/run-record.ts";
 export type { Run, RunEvent, RunOptions, RunOutput, RunParameters, RunProposal } from "./jobs/types.ts";
-export type { JobOptions } from "./requester/job-options.ts";
+export type { JobOptions } from "./requester/request/job-options.ts";
 
 // Errors.
 
@@ -63,14 +63,18 @@ export { domainOf, getMarketDomain, type MarketClient, type Paymaster, type Sign
 export { type EthersSigner, fromEthersSigner } from "./ethers.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
-  isDeclinedByUser,
-} from "./internal/classify-wallet-error.ts";
+  findMinedByNonce,
+} from "./internal/sending/is-replaced.ts";
+export type { ProviderSigner } from "./internal/verify-signer.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
-  findMinedByNonce,
-} from "./internal/is-replaced.ts";
-export type { ProviderSigner } from "./internal/verify-signer.ts";
-export { canBatchCalls, getWalletCapabilities, type WalletCapabilities } from "./internal/wallet-capabilities.ts";
+  isDeclinedByUser,
+} from "./internal/wallets/classify-wallet-error.ts";
+export {
+  canBatchCalls,
+  getWalletCapabilities,
+  type WalletCapabilities,
+} from "./internal/wallets/wallet-capabilities.ts";
 export { isContractAccount } from "./is-contract-account.ts";
 export {
   type FoundingProvider,
@@ -464,7 +468,17 @@ export {
 
 // The single steps of a job, as in `sdk/steps`.
 
-export { browserKeyStore } from "./requester/browser-key-store.ts";
+export type { KeeperFallback, RequesterContract, SelfHelp } from "./requester/context.ts";
+export {
+  type CallOptions,
+  createRequester,
+  type Requester,
+  type RequesterOptions,
+} from "./requester/create-requester.ts";
+export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./requester/offers/collect-offers.ts";
+export type { ProviderFacts, ReceivedOffer } from "./requester/offers/examine-offer.ts";
+export { filterTrusted, type KnownProvider, listProviders, trustedAmong } from "./requester/offers/list-providers.ts";
+export type { OpenedJob, OpenSelectedJobOptions } from "./requester/payment/open-selected-job.ts";
 export {
   type BuildRequestParameters,
   buildRequest,
@@ -473,8 +487,7 @@ export {
   escrowBoundOf,
   getMaxEscrow,
   type JobWishes,
-} from "./requester/build-request.ts";
-export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./requester/collect-offers.ts";
+} from "./requester/request/build-request.ts";
 export {
   compareTerms,
   describeChange,
@@ -483,24 +496,40 @@ export {
   type TermsAnswer,
   type TermsChange,
   type TermsComparison,
-} from "./requester/compare-terms.ts";
-export type { KeeperFallback, RequesterContract, SelfHelp } from "./requester/context.ts";
+} from "./requester/request/compare-terms.ts";
 export {
-  type CallOptions,
-  createRequester,
-  type Requester,
-  type RequesterOptions,
-} from "./requester/create-requester.ts";
-export type { DeliveryProblem, JobResult } from "./requester/deliveries.ts";
+  type MakePackageParameters,
+  makePackage,
+  type PackageMaker,
+  type PreparedPackage,
+} from "./requester/request/make-package.ts";
+export type { MapOptions, MapParameters, MappedJob } from "./requester/request/map-tasks.ts";
+export { hitLimit, type MeasuredLimits, measureLimits } from "./requester/request/measure-limits.ts";
+export { type PackageRunner, previewPackage } from "./requester/request/preview-package.ts";
+export type { PublishVia } from "./requester/request/publish.ts";
+export type { RequestedJob, RequestJobParameters } from "./requester/request/request-job.ts";
+export type { DeliveryProblem, JobResult } from "./requester/results/deliveries.ts";
+export type { FetchResultOptions } from "./requester/results/fetch-result.ts";
+export { type OpenedResult, openResult, type SealedResult } from "./requester/results/open-result.ts";
+export type { ChainWait } from "./requester/results/wait-for-finality.ts";
+export { browserKeyStore } from "./requester/storage/browser-key-store.ts";
 export {
   deriveJobKeys,
   deriveRequesterSecret,
   deriveRequesterSecrets,
   type JobKeys,
   publicSecret,
-} from "./requester/derive-job-keys.ts";
-export type { ProviderFacts, ReceivedOffer } from "./requester/examine-offer.ts";
-export type { FetchResultOptions } from "./requester/fetch-result.ts";
+} from "./requester/storage/derive-job-keys.ts";
+export { memoryKeyStore, type RequesterKeyStore } from "./requester/storage/key-store.ts";
+export {
+  decodeJobRecord,
+  encodeJobRecord,
+  type JobRecord,
+  /** @deprecated Only meant for the command line and the web app. */
+  MAX_LABEL,
+  type SentTransaction,
+  type StoredSelection,
+} from "./requester/storage/record.ts";
 export {
   buildJobView,
   type HelpView,
@@ -512,35 +541,10 @@ export {
   type SeatView,
   /** @deprecated Only meant for the command line and the web app. */
   statusNames,
-} from "./requester/job-view.ts";
-export { memoryKeyStore, type RequesterKeyStore } from "./requester/key-store.ts";
-export { filterTrusted, type KnownProvider, listProviders, trustedAmong } from "./requester/list-providers.ts";
-export {
-  type MakePackageParameters,
-  makePackage,
-  type PackageMaker,
-  type PreparedPackage,
-} from "./requester/make-package.ts";
-export type { MapOptions, MapParameters, MappedJob } from "./requester/map-tasks.ts";
-export { hitLimit, type MeasuredLimits, measureLimits } from "./requester/measure-limits.ts";
-export { type OpenedResult, openResult, type SealedResult } from "./requester/open-result.ts";
-export type { OpenedJob, OpenSelectedJobOptions } from "./requester/open-selected-job.ts";
-export { type PackageRunner, previewPackage } from "./requester/preview-package.ts";
-export type { PublishVia } from "./requester/publish.ts";
-export { type ReadJobsParameters, readJobs } from "./requester/read-jobs.ts";
-export {
-  decodeJobRecord,
-  encodeJobRecord,
-  type JobRecord,
-  /** @deprecated Only meant for the command line and the web app. */
-  MAX_LABEL,
-  type SentTransaction,
-  type StoredSelection,
-} from "./requester/record.ts";
-export type { RequestedJob, RequestJobParameters } from "./requester/request-job.ts";
-export type { ResumedJob } from "./requester/resume-job.ts";
-export type { ChainWait } from "./requester/wait-for-finality.ts";
-export type { WatchJobOptions } from "./requester/watch-job.ts";
+} from "./requester/tracking/job-view.ts";
+export { type ReadJobsParameters, readJobs } from "./requester/tracking/read-jobs.ts";
+export type { ResumedJob } from "./requester/tracking/resume-job.ts";
+export type { WatchJobOptions } from "./requester/tracking/watch-job.ts";
 export {
   buildHistory,
   getProviderHistory,

@@ -12,10 +12,10 @@ export { type JobSettings, openJobClient } from "./connection/job-client.ts";
 export { createNetworkClient, toViemChain } from "./connection/public-client.ts";
 export { readHistory } from "./connection/read-history.ts";
 export { findLockedPackage } from "./draws/locked-version.ts";
-export { isDeclinedByUser } from "./internal/classify-wallet-error.ts";
-export { findLogs } from "./internal/find-log.ts";
-export { findMinedByNonce } from "./internal/is-replaced.ts";
-export { isSmartAccount } from "./internal/is-smart-account.ts";
+export { findLogs } from "./internal/reading/find-log.ts";
+export { findMinedByNonce } from "./internal/sending/is-replaced.ts";
+export { isDeclinedByUser } from "./internal/wallets/classify-wallet-error.ts";
+export { isSmartAccount } from "./internal/wallets/is-smart-account.ts";
 export {
   type FittedRun,
   findExceededLimit,
@@ -25,15 +25,15 @@ export {
 } from "./jobs/fit-limits.ts";
 export { getAutoLimits } from "./jobs/limits.ts";
 export { EMPTY_RESULT, requireOutput } from "./jobs/local-run.ts";
+export { findTermsProblem, termsNotTaken } from "./jobs/pricing/takers.ts";
 export { isUnpaid } from "./jobs/run-job.ts";
-export { parseRun, RUN_PREFIX } from "./jobs/run-record.ts";
-export { checkRunKey } from "./jobs/run-store.ts";
 export { needsSecondPanel } from "./jobs/second-panel.ts";
-export { findTermsProblem, termsNotTaken } from "./jobs/takers.ts";
+export { parseRun, RUN_PREFIX } from "./jobs/storage/run-record.ts";
+export { checkRunKey } from "./jobs/storage/run-store.ts";
 export { judgeJob } from "./jobs/verify-job.ts";
 export { requireOriginBlocks } from "./origins/recipe.ts";
 export { hasOrigins } from "./origins/variables.ts";
-export { statusNames } from "./requester/job-view.ts";
-export { keepNewestOffers } from "./requester/newest-offers.ts";
-export { MAX_LABEL } from "./requester/record.ts";
+export { keepNewestOffers } from "./requester/offers/newest-offers.ts";
+export { MAX_LABEL } from "./requester/storage/record.ts";
+export { statusNames } from "./requester/tracking/job-view.ts";
 export { buildTrialPackage, findErrorLine, fitTasks, readTrialResults, sampleTasks } from "./tasks/trial.ts";

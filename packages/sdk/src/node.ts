@@ -23,7 +23,7 @@ export type {
   WithWarnings,
 } from "./connect/job-request.ts";
 export { ContractRefused } from "./errors.ts";
-export { type FileRunStoreOptions, fileRunStore } from "./jobs/file-run-store.ts";
+export { type FileRunStoreOptions, fileRunStore } from "./jobs/storage/file-run-store.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
   cacheFolder,
@@ -66,11 +66,11 @@ export {
   /** @deprecated Only meant for the command line and the web app. */
   findUnsetValues,
 } from "./load/warnings.ts";
-export { type FileQueryStoreOptions, fileQueryStore } from "./queries/file-query-store.ts";
-export { fileSubjectStore } from "./queries/file-subject-store.ts";
+export { type FileQueryStoreOptions, fileQueryStore } from "./queries/storage/file-query-store.ts";
+export { fileSubjectStore } from "./queries/storage/file-subject-store.ts";
 export {
   type FileKeyStore,
   type FileKeyStoreOptions,
   fileKeyStore,
   type JobSummary,
-} from "./requester/file-key-store.ts";
+} from "./requester/storage/file-key-store.ts";

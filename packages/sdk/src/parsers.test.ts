@@ -1,7 +1,7 @@
 import { test } from "node:test";
 import { subjectFromSecret } from "@quorate/proofs";
 import { assertParser, testAddress, testDomain, testHash } from "@quorate/testkit";
-import { parseConsentFile, parseSubjectCard } from "./queries/handover.ts";
+import { parseConsentFile, parseSubjectCard } from "./queries/subject/handover.ts";
 import { parseTrustPolicy } from "./trust/policy.ts";
 
 test("a trust policy round-trips, or is rejected with its error code", () => {

@@ -1,6 +1,6 @@
 import { shellWord } from "@quorate/core";
 import type { ColumnChoice } from "./columns.ts";
-import { toRanges } from "./internal/line-numbers.ts";
+import { toRanges } from "./internal/rows/line-numbers.ts";
 import type { ReadOptions, TableDoubt } from "./types.ts";
 
 /** All of the user's answers about a table. */

@@ -1,4 +1,4 @@
-import { isSameColumn } from "./internal/cell-shapes.ts";
+import { isSameColumn } from "./internal/cells/cell-shapes.ts";
 import type { Table } from "./types.ts";
 import { writeTable } from "./write-table.ts";
 

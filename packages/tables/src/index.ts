@@ -7,13 +7,13 @@ export {
   sentColumns,
   tableFor,
 } from "./columns.ts";
-export { isSameColumn } from "./internal/cell-shapes.ts";
-export { type DateOrder, type DateReadings, dateReadings, hasDots } from "./internal/dates.ts";
-export { createEvidence, type Notation } from "./internal/evidence.ts";
-export { type DecimalMark, type FoundNumber, isCurrency, numberIn } from "./internal/numbers.ts";
-export type { Bytes } from "./internal/source.ts";
-export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/split-csv.ts";
-export { type OpenText, openText } from "./internal/text.ts";
+export { isSameColumn } from "./internal/cells/cell-shapes.ts";
+export { type DateOrder, type DateReadings, dateReadings, hasDots } from "./internal/cells/dates.ts";
+export { type DecimalMark, type FoundNumber, isCurrency, numberIn } from "./internal/cells/numbers.ts";
+export { createEvidence, type Notation } from "./internal/columns/evidence.ts";
+export type { Bytes } from "./internal/formats/source.ts";
+export { CsvSplitter, MAX_ROW_LENGTH, type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
+export { type OpenText, openText } from "./internal/formats/text.ts";
 export { LEFT_OUT_REASONS } from "./left-out.ts";
 export { inspectTable, type OpenTable, openTable } from "./open-table.ts";
 export {

@@ -1,9 +1,9 @@
-import { createBody } from "./internal/body.ts";
-import { openCsv } from "./internal/csv-source.ts";
-import { findLayout } from "./internal/heading.ts";
-import { openSheet } from "./internal/sheet-source.ts";
-import type { Bytes, Source } from "./internal/source.ts";
-import { type RawRow, TableProblem } from "./internal/split-csv.ts";
+import { openCsv } from "./internal/formats/csv-source.ts";
+import { openSheet } from "./internal/formats/sheet-source.ts";
+import type { Bytes, Source } from "./internal/formats/source.ts";
+import { type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
+import { createBody } from "./internal/rows/body.ts";
+import { findLayout } from "./internal/rows/heading.ts";
 import type { Aside, Doubt, LeftOut, ReadOptions, TableDoubt, Tally, Understood } from "./types.ts";
 
 /** A table with known columns, whose rows are streamed on demand. */

@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
-import { createEvidence } from "./internal/evidence.ts";
-import { interpretCell } from "./internal/interpret-cell.ts";
-import { type RawRow, TableProblem } from "./internal/split-csv.ts";
+import { interpretCell } from "./internal/cells/interpret-cell.ts";
+import { createEvidence } from "./internal/columns/evidence.ts";
+import { type RawRow, TableProblem } from "./internal/formats/split-csv.ts";
 import { inspectTable, type OpenTable, refuseRowDoubts } from "./open-table.ts";
 import type { InterpretedTable, ReadOptions, Table } from "./types.ts";
 

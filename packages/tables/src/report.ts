@@ -1,4 +1,4 @@
-import { nameLines } from "./internal/line-numbers.ts";
+import { nameLines } from "./internal/rows/line-numbers.ts";
 import { LEFT_OUT_REASONS } from "./left-out.ts";
 import type { Cells } from "./read-table.ts";
 import type { LeftOut, ReadOptions, Tally, Understood } from "./types.ts";

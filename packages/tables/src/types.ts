@@ -1,6 +1,6 @@
-import type { DateOrder } from "./internal/dates.ts";
-import type { DecimalMark } from "./internal/numbers.ts";
-import type { RawRow } from "./internal/split-csv.ts";
+import type { DateOrder } from "./internal/cells/dates.ts";
+import type { DecimalMark } from "./internal/cells/numbers.ts";
+import type { RawRow } from "./internal/formats/split-csv.ts";
 
 /** Options for reading a table. Omitted ones are detected. */
 export type ReadOptions = {

@@ -10,7 +10,7 @@ import { startRelay } from "@quorate/relay";
 import { startHealthServer } from "@quorate/service";
 import { testDomain } from "@quorate/testkit";
 import { defaultDomainLimits } from "../../../packages/domain/src/internal/config.ts";
-import { createDomainApp, listen } from "../../../packages/domain/src/internal/http.ts";
+import { createDomainApp, listen } from "../../../packages/domain/src/internal/serving/http.ts";
 import { World } from "../../../packages/domain/src/testing/world.ts";
 
 /** Where the servers are, and what a data provider's callers need. */

@@ -6,7 +6,7 @@ import { suggestMaxPrice, suggestSettlementFee } from "@quorate/sdk/jobs";
 import { convertGasCost } from "@quorate/service";
 import { until } from "@quorate/testkit";
 import { numberToHex, parseGwei } from "viem";
-import { getPublicTerms } from "../../../packages/agent/src/internal/presence.ts";
+import { getPublicTerms } from "../../../packages/agent/src/internal/runtime/presence.ts";
 import { createToken } from "../../../packages/cli/src/chain/token.ts";
 import { createDefaultTerms } from "../../../packages/cli/src/provider/tokens.ts";
 import { startLocalAgent } from "./in-process.ts";

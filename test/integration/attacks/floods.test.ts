@@ -20,11 +20,11 @@ import {
   testHash,
   until,
 } from "@quorate/testkit";
-import { judgeRequest, type RequestJudgement } from "../../../packages/agent/src/internal/judge-request.ts";
-import { applyMessage } from "../../../packages/agent/src/internal/reduce.ts";
-import { collectRequestFacts } from "../../../packages/agent/src/internal/request-facts.ts";
-import { createRequestQueue } from "../../../packages/agent/src/internal/request-queue.ts";
-import { type AgentState, emptyState } from "../../../packages/agent/src/internal/state.ts";
+import { applyMessage } from "../../../packages/agent/src/internal/journal/reduce.ts";
+import { type AgentState, emptyState } from "../../../packages/agent/src/internal/journal/state.ts";
+import { judgeRequest, type RequestJudgement } from "../../../packages/agent/src/internal/offers/judge-request.ts";
+import { collectRequestFacts } from "../../../packages/agent/src/internal/offers/request-facts.ts";
+import { createRequestQueue } from "../../../packages/agent/src/internal/offers/request-queue.ts";
 import { buildPolicy, FakeRelays, fakeReader } from "../../../packages/agent/src/testing/ports.ts";
 
 const FLOOD = 2_100;

@@ -22,11 +22,11 @@ import { fileKeyStore } from "@quorate/sdk/node";
 import { assertCode, buildManifest, buildRequest, testAddress, testDomain, testHash } from "@quorate/testkit";
 import { hexToBytes } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import type { Effect } from "../../../packages/agent/src/internal/effect.ts";
-import { createPerformer } from "../../../packages/agent/src/internal/perform.ts";
-import type { PerformPorts } from "../../../packages/agent/src/internal/perform-ports.ts";
-import { emptyJob } from "../../../packages/agent/src/internal/state.ts";
-import { createAgentStore } from "../../../packages/agent/src/internal/store.ts";
+import { emptyJob } from "../../../packages/agent/src/internal/journal/state.ts";
+import { createAgentStore } from "../../../packages/agent/src/internal/journal/store.ts";
+import { createPerformer } from "../../../packages/agent/src/internal/performing/perform.ts";
+import type { PerformPorts } from "../../../packages/agent/src/internal/performing/perform-ports.ts";
+import type { Effect } from "../../../packages/agent/src/internal/planning/effect.ts";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "../../../packages/agent/src/testing/ports.ts";
 
 const JOB = testHash(0x10b);

@@ -16,11 +16,11 @@ import type { Envelope } from "@quorate/wire";
 import { createTestAgent, settledJob, subscribeTo } from "../testing/agent.ts";
 import { buildPolicy, FakeRelays, fakeReader, fakeSource, memoryDb } from "../testing/ports.ts";
 import { World } from "../testing/world.ts";
-import { awaitsFinality } from "./archiving.ts";
-import type { AgentOutbox } from "./perform-ports.ts";
-import { replay } from "./reduce.ts";
-import { getJobFacts } from "./state.ts";
-import { createAgentStore } from "./store.ts";
+import { awaitsFinality } from "./journal/archiving.ts";
+import { replay } from "./journal/reduce.ts";
+import { getJobFacts } from "./journal/state.ts";
+import { createAgentStore } from "./journal/store.ts";
+import type { AgentOutbox } from "./performing/perform-ports.ts";
 
 const requirements = requirementsOf(buildManifest());
 const createRequest = (nonce: bigint) => buildRequest({ requirementsHash: hashRequirements(requirements), nonce });

@@ -4,8 +4,8 @@ import { testAddress, testDomain, testHash } from "@quorate/testkit";
 import { type Envelope, REQUESTS_TOPIC, type RelayClient, type Subscription } from "@quorate/wire";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { type Agent, createAgent } from "../internal/agent.ts";
-import type { AgentPorts } from "../internal/agent-ports.ts";
-import type { JournalEntry } from "../internal/journal-entry.ts";
+import type { JournalEntry } from "../internal/journal/journal-entry.ts";
+import type { AgentPorts } from "../internal/runtime/agent-ports.ts";
 import { buildPolicy, FakeRelays, fakeReader, memoryDb } from "./ports.ts";
 import type { World } from "./world.ts";
 

@@ -3,8 +3,8 @@ import type { BlockHeader, BlockSource } from "@quorate/chain";
 import { FatalError, RetryableError } from "@quorate/core";
 import { testAddress, testHash } from "@quorate/testkit";
 import type { Envelope, PublishReport, RelayClient } from "@quorate/wire";
-import type { ChainReader } from "../internal/chain-reader.ts";
-import { type Policy, policySchema } from "../internal/policy.ts";
+import { type Policy, policySchema } from "../internal/config/policy.ts";
+import type { ChainReader } from "../internal/runtime/chain-reader.ts";
 
 /** A policy that accepts the testkit's request. */
 export function buildPolicy(changes: Record<string, unknown> = {}): Policy {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { type Hex, Outcome } from "@quorate/core";
 import { testHash } from "@quorate/testkit";
-import type { Effect } from "../internal/effect.ts";
-import type { JournalEntry } from "../internal/journal-entry.ts";
-import { type Message, reduce, replay } from "../internal/reduce.ts";
-import { type AgentState, emptyState, type Horizons } from "../internal/state.ts";
+import type { JournalEntry } from "../internal/journal/journal-entry.ts";
+import { type Message, reduce, replay } from "../internal/journal/reduce.ts";
+import { type AgentState, emptyState, type Horizons } from "../internal/journal/state.ts";
+import type { Effect } from "../internal/planning/effect.ts";
 import { type EventDraft, World } from "./world.ts";
 
 /** Confirmations that the test agent waits for. */

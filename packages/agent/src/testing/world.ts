@@ -16,8 +16,8 @@ import {
   ZERO_HASH,
 } from "@quorate/core";
 import { buildManifest, buildPlaces, buildRequest, testDomain, testHash } from "@quorate/testkit";
-import type { ChainFact, JournalEntry } from "../internal/journal-entry.ts";
-import { getJobFacts, type ReducerSettings } from "../internal/state.ts";
+import type { ChainFact, JournalEntry } from "../internal/journal/journal-entry.ts";
+import { getJobFacts, type ReducerSettings } from "../internal/journal/state.ts";
 
 /** Places of the world's job; the agent under test holds one of them. */
 export type WorldOptions = {

@@ -2,10 +2,10 @@ import { openFolder, type StateFolder, type StorageLayout } from "@quorate/clust
 import { type Address, FatalError, type Hex, type MarketDomain } from "@quorate/core";
 import { type DatasetDefinition, parseDatasetDefinition } from "@quorate/proofs";
 import type { KeyAccount, StateDatabase } from "@quorate/service";
-import { migrations } from "./schema.ts";
-import type { State } from "./state.ts";
-import { upgradeState } from "./upgrade.ts";
-import { openVault } from "./vault.ts";
+import { migrations } from "./storage/schema.ts";
+import type { State } from "./storage/state.ts";
+import { upgradeState } from "./storage/upgrade.ts";
+import { openVault } from "./storage/vault.ts";
 
 /** A dataset in the local state. */
 export type Dataset = {

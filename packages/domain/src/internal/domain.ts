@@ -24,21 +24,21 @@ import type {
   SubjectMessage,
 } from "@quorate/wire";
 import { isAddressEqual } from "viem";
-import { type Answerer, type AnswerStep, createAnswerer, type ProverPort } from "./answerer.ts";
-import { type ChainDataset, type ChainReader, isZeroAddress } from "./chain-reader.ts";
-import { type ChainState, createChainState } from "./chain-state.ts";
+import { type ChainDataset, type ChainReader, isZeroAddress } from "./chain/chain-reader.ts";
+import { type ChainState, createChainState } from "./chain/chain-state.ts";
+import { createLiabilities } from "./chain/liabilities.ts";
+import { createPollingPolicy, type PollingPolicy } from "./chain/polling-policy.ts";
 import type { DomainConfig } from "./config.ts";
 import { bindIdentity, type Dataset, findDataset, type Identity, readDatasets } from "./context.ts";
-import { createLiabilities } from "./liabilities.ts";
-import { createPollingPolicy, type PollingPolicy } from "./polling-policy.ts";
-import { createPublications, type Publication, type Publications, type SendRoot } from "./publications.ts";
-import { createQuestions, type QuestionPhase, type Questions } from "./questions.ts";
-import { createQuoteService, type QuoteService, type QuoteSigner } from "./quote-service.ts";
-import { createRecords, type Records } from "./records.ts";
-import type { State } from "./state.ts";
-import { createSubjectService, type SubjectService } from "./subject-service.ts";
-import { createSubjects, type Subjects } from "./subjects.ts";
-import { createUses } from "./uses.ts";
+import { type Answerer, type AnswerStep, createAnswerer, type ProverPort } from "./serving/answerer.ts";
+import { createQuoteService, type QuoteService, type QuoteSigner } from "./serving/quote-service.ts";
+import { createSubjectService, type SubjectService } from "./serving/subject-service.ts";
+import { createPublications, type Publication, type Publications, type SendRoot } from "./storage/publications.ts";
+import { createQuestions, type QuestionPhase, type Questions } from "./storage/questions.ts";
+import { createRecords, type Records } from "./storage/records.ts";
+import type { State } from "./storage/state.ts";
+import { createSubjects, type Subjects } from "./storage/subjects.ts";
+import { createUses } from "./storage/uses.ts";
 
 /** The version reported to clients. */
 const VERSION = "0.2.0";

@@ -5,8 +5,8 @@ import { createLogger } from "@quorate/service";
 import { assertCode, recordingLogger } from "@quorate/testkit";
 import { day, incomeTopic, papers, startS, World } from "../testing/world.ts";
 import { domainStatus } from "./offline.ts";
-import { createRecords } from "./records.ts";
-import { createSubjects } from "./subjects.ts";
+import { createRecords } from "./storage/records.ts";
+import { createSubjects } from "./storage/subjects.ts";
 
 const from = day(startS - 86_400 * 30);
 const until = day(startS + 86_400 * 30);

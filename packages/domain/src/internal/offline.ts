@@ -13,9 +13,9 @@ import {
 import { definitionHash, type IdentityDocument, parseDatasetDefinition } from "@quorate/proofs";
 import { encodePublishRoot } from "@quorate/sdk";
 import { type KeyAccount, type OpenWork, type Outbox, type OutboxResult, parsePolicy } from "@quorate/service";
-import { type DomainEarnings, listOpenWork, sumEarnings } from "./accounts.ts";
 import { type AdminCommand, callAdmin } from "./admin.ts";
-import { createChainReader, isZeroAddress } from "./chain-reader.ts";
+import { type DomainEarnings, listOpenWork, sumEarnings } from "./chain/accounts.ts";
+import { createChainReader, isZeroAddress } from "./chain/chain-reader.ts";
 import { parseDomainConfig } from "./config.ts";
 import { bindIdentity, type Dataset, type Identity, openState, readDatasets } from "./context.ts";
 import { type ImportMapping, importMappingSchema } from "./import/mapping.ts";
@@ -33,10 +33,10 @@ import {
   type StateSummary,
   summarizeState,
 } from "./operations.ts";
-import { createPublications, type Publication } from "./publications.ts";
-import { createRecords } from "./records.ts";
 import { createClients, createDomainOutbox, loadAccount, type RunDomainPorts } from "./run-domain.ts";
-import type { State } from "./state.ts";
+import { createPublications, type Publication } from "./storage/publications.ts";
+import { createRecords } from "./storage/records.ts";
+import type { State } from "./storage/state.ts";
 
 /**
  * A data folder and the key that opens it. Importing, registering and reading the audit log or summary are forwarded to

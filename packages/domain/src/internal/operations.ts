@@ -7,11 +7,11 @@ import type { MaintenanceWindow } from "./import/maintenance-window.ts";
 import type { ImportMapping } from "./import/mapping.ts";
 import type { ImportSource } from "./import/rows.ts";
 import { type ImportReport, type ImportSettings, runImport } from "./import/run.ts";
-import { getCurrentRoot } from "./publications.ts";
-import { type AuditEntry, createQuestions, type QuestionPhase } from "./questions.ts";
-import { createRecords } from "./records.ts";
-import type { State } from "./state.ts";
-import { createSubjects } from "./subjects.ts";
+import { getCurrentRoot } from "./storage/publications.ts";
+import { type AuditEntry, createQuestions, type QuestionPhase } from "./storage/questions.ts";
+import { createRecords } from "./storage/records.ts";
+import type { State } from "./storage/state.ts";
+import { createSubjects } from "./storage/subjects.ts";
 
 /** What to import, and how. */
 export type ImportCommand = ImportSettings & {

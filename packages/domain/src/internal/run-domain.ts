@@ -15,17 +15,14 @@ import {
   loadKeystore,
 } from "@quorate/service";
 import { createPublicClient, isAddressEqual, type PublicClient } from "viem";
-import { listOpenWork, sumEarnings } from "./accounts.ts";
 import { serveAdmin } from "./admin.ts";
-import type { ProverPort } from "./answerer.ts";
-import { type ChainReader, createChainReader } from "./chain-reader.ts";
+import { listOpenWork, sumEarnings } from "./chain/accounts.ts";
+import { type ChainReader, createChainReader } from "./chain/chain-reader.ts";
+import { getRequiredGasBalance } from "./chain/liabilities.ts";
 import { type DomainConfig, domainConfigError, parseDomainConfig } from "./config.ts";
 import { openStateIn } from "./context.ts";
 import { createDomain, type Domain, type DomainStep } from "./domain.ts";
-import { createDomainApp, listen } from "./http.ts";
 import { createMaintenanceWindow } from "./import/maintenance-window.ts";
-import { getRequiredGasBalance } from "./liabilities.ts";
-import { LiveOffers } from "./live-offers.ts";
 import { registerDomainMetrics } from "./metrics.ts";
 import {
   type AuditCommand,
@@ -38,8 +35,11 @@ import {
   readAuditEntries,
   summarizeState,
 } from "./operations.ts";
-import { assertProfile } from "./profile.ts";
-import { createWorkerProver } from "./workers.ts";
+import type { ProverPort } from "./serving/answerer.ts";
+import { createDomainApp, listen } from "./serving/http.ts";
+import { LiveOffers } from "./serving/live-offers.ts";
+import { assertProfile } from "./serving/profile.ts";
+import { createWorkerProver } from "./serving/workers.ts";
 
 /** Overrides for the defaults of {@link runDomain}. */
 export type RunDomainPorts = {

@@ -7,7 +7,7 @@ import { testHash, until } from "@quorate/testkit";
 import { encodeEventTopics, type PublicClient, zeroAddress } from "viem";
 import { stubProver } from "../testing/stub-prover.ts";
 import { startS, World } from "../testing/world.ts";
-import { createChainReader } from "./chain-reader.ts";
+import { createChainReader } from "./chain/chain-reader.ts";
 import { createDomain } from "./domain.ts";
 
 test("an idle data provider skips blocks while view calls show no change, and reads them otherwise", async () => {

@@ -6,8 +6,8 @@ import { type Address, type Hex, type MarketDomain, type Quote, quoteDigest } fr
 import { writeFileAtomicSync } from "@quorate/core/node";
 import { decodeState, encodeState, type Intent, type Outbox, type OutboxItem } from "@quorate/service";
 import { decodeFunctionData, encodeAbiParameters, encodeEventTopics, keccak256, toHex, zeroAddress } from "viem";
-import type { ChainReader, NullifierState } from "../internal/chain-reader.ts";
-import type { State } from "../internal/state.ts";
+import type { ChainReader, NullifierState } from "../internal/chain/chain-reader.ts";
+import type { State } from "../internal/storage/state.ts";
 
 type Asked = { quote: Quote; deadline: number; status: "pending" | "answered" | "expired"; cipher?: bigint };
 type Stored = { blocks: FollowedBlock[]; time: number; questions: Map<string, Asked>; nullifiers: Set<bigint> };

@@ -48,13 +48,13 @@ import {
 } from "@quorate/wire";
 import { keccak256, recoverAddress, zeroAddress } from "viem";
 import { type PrivateKeyAccount, privateKeyToAccount } from "viem/accounts";
-import type { ProverPort } from "../internal/answerer.ts";
 import { type DomainConfig, parseDomainConfig } from "../internal/config.ts";
 import { type Identity, openState } from "../internal/context.ts";
 import { createDomain, type Domain, type DomainStep } from "../internal/domain.ts";
 import type { ImportMapping } from "../internal/import/mapping.ts";
 import { importRecords, initDomain, registerSubject } from "../internal/offline.ts";
-import type { State } from "../internal/state.ts";
+import type { ProverPort } from "../internal/serving/answerer.ts";
+import type { State } from "../internal/storage/state.ts";
 import { FakeMarket, type FakeOutbox, fakeOutbox } from "./fake-market.ts";
 import { stubProver } from "./stub-prover.ts";
 

@@ -1,6 +1,12 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Request } from "@quorate/core";
-import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import {
+  createEncoder,
+  type Encode,
+  type Write,
+  type WriteError,
+  writeAction,
+} from "../internal/sending/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link announceJob}. */

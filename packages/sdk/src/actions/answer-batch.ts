@@ -1,5 +1,11 @@
 import { queryMarketAbi } from "@quorate/abi";
-import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import {
+  createEncoder,
+  type Encode,
+  type Write,
+  type WriteError,
+  writeAction,
+} from "../internal/sending/write-action.ts";
 import type { ProvedAnswer } from "./answer.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 

@@ -1,5 +1,5 @@
 import { type Address, erc20Abi } from "viem";
-import { createEncoder, type Encode, type Write, writeAction } from "../internal/write-action.ts";
+import { createEncoder, type Encode, type Write, writeAction } from "../internal/sending/write-action.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link approveToken}. */

@@ -1,8 +1,8 @@
 import type { MarketClient } from "../client.ts";
 import type { ContractRefused } from "../errors.ts";
-import { encodeMulticall } from "../internal/encode-multicall.ts";
-import { sendWithPermit } from "../internal/send-with-permit.ts";
-import type { Encode } from "../internal/write-action.ts";
+import { encodeMulticall } from "../internal/sending/encode-multicall.ts";
+import { sendWithPermit } from "../internal/sending/send-with-permit.ts";
+import type { Encode } from "../internal/sending/write-action.ts";
 import { type AskParameters, encodeAsk } from "./ask.ts";
 import { encodeDepositWithPermit } from "./deposit-with-permit.ts";
 import type { Permit } from "./sign-permit.ts";

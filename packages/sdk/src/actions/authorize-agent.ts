@@ -1,7 +1,13 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
-import { encodeMulticall } from "../internal/encode-multicall.ts";
-import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { encodeMulticall } from "../internal/sending/encode-multicall.ts";
+import {
+  createEncoder,
+  type Encode,
+  type Write,
+  type WriteError,
+  writeAction,
+} from "../internal/sending/write-action.ts";
 import { encodeSetAgentReserve } from "./set-agent-reserve.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 

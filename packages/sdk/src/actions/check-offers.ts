@@ -2,7 +2,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Request, SignedOffer } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
 import { offerFaultName, type RefusedOffer } from "../errors.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link checkOffers}. */

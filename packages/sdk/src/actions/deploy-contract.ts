@@ -1,7 +1,7 @@
 import { type Hex, zeroAddress } from "viem";
 import type { MarketClient } from "../client.ts";
-import { sendCall } from "../internal/send-call.ts";
-import type { WriteError } from "../internal/write-action.ts";
+import { sendCall } from "../internal/sending/send-call.ts";
+import type { WriteError } from "../internal/sending/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link deployContract}. */

@@ -1,8 +1,8 @@
 import { type Hex, isQuorateError, pause } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
 import type { ContractRefused } from "../errors.ts";
-import { getApprovalCalls } from "../internal/pay-and-send.ts";
-import { requireAccount, sendCall } from "../internal/send-call.ts";
+import { getApprovalCalls } from "../internal/sending/pay-and-send.ts";
+import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
 import { type DepositParameters, deposit, requireTokens } from "./deposit.ts";
 import { depositWithPermit } from "./deposit-with-permit.ts";
 import type { WriteErrorCode, WriteResult } from "./types.ts";

@@ -2,9 +2,9 @@ import { jobMarketAbi } from "@quorate/abi";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
 import type { ContractRefused } from "../errors.ts";
-import { requireAccount } from "../internal/send-call.ts";
-import { sendWithPermit } from "../internal/send-with-permit.ts";
-import { createEncoder, type Encode } from "../internal/write-action.ts";
+import { requireAccount } from "../internal/sending/send-call.ts";
+import { sendWithPermit } from "../internal/sending/send-with-permit.ts";
+import { createEncoder, type Encode } from "../internal/sending/write-action.ts";
 import type { Permit } from "./sign-permit.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 

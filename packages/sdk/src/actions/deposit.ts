@@ -4,8 +4,8 @@ import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client.ts";
 import { type ContractRefused, toContractError } from "../errors.ts";
 import { describeAmount } from "../internal/describe-amount.ts";
-import { requireAccount, sendCall } from "../internal/send-call.ts";
-import { createEncoder, type Encode } from "../internal/write-action.ts";
+import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
+import { createEncoder, type Encode } from "../internal/sending/write-action.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link deposit}. */

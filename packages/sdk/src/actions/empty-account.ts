@@ -1,8 +1,8 @@
 import { estimateGasLimit, readOpStackFee } from "@quorate/chain";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
-import { requireAccount, sendCall } from "../internal/send-call.ts";
+import { read } from "../internal/reading/read.ts";
+import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
 import { getAccount } from "./get-account.ts";
 import type { WriteErrorCode, WriteOptions } from "./types.ts";
 import { withdraw } from "./withdraw.ts";

@@ -1,7 +1,7 @@
 import { silentLogger, systemClock } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
-import { resolveTransaction } from "../internal/resolve-pending.ts";
-import type { SendProgress } from "../internal/send-journal.ts";
+import { resolveTransaction } from "../internal/sending/resolve-pending.ts";
+import type { SendProgress } from "../internal/sending/send-journal.ts";
 import type { ReadErrorType, SignedTransaction, WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link finishTransaction}. */

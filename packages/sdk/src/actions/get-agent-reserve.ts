@@ -1,6 +1,6 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { GetAuthorizationParameters } from "./get-authorization.ts";
 import type { ReadErrorType } from "./types.ts";
 

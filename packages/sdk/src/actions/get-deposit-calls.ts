@@ -1,6 +1,6 @@
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import { encodeApproveToken } from "./approve-token.ts";
 import { encodeDeposit, requireTokens } from "./deposit.ts";
 import type { EncodedCall, ReadErrorType } from "./types.ts";

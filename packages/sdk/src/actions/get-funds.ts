@@ -1,6 +1,6 @@
 import { erc20Abi } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import { type GetAccountParameters, type GetAccountReturnType, getAccount } from "./get-account.ts";
 import type { ReadErrorType } from "./types.ts";
 

@@ -2,7 +2,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import { FatalError, JobStatus, type Terms } from "@quorate/core";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link getJob}. */

@@ -2,7 +2,7 @@ import { jobMarketAbi } from "@quorate/abi";
 import { FatalError } from "@quorate/core";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { ReadErrorType } from "./types.ts";
 
 /** The states of a quarantined bond, in the order of the contract's enum. */

@@ -1,7 +1,7 @@
 import { type Address, erc20Abi } from "viem";
 import type { MarketClient } from "../client.ts";
-import { quorumRead } from "../internal/quorum-read.ts";
-import { read } from "../internal/read.ts";
+import { quorumRead } from "../internal/reading/quorum-read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link getToken}. */

@@ -2,8 +2,8 @@ import { jobMarketAbi } from "@quorate/abi";
 import { decodeMarketLog } from "@quorate/chain";
 import { type Address, getAbiItem, pad, toEventSelector } from "viem";
 import type { MarketClient } from "../client.ts";
-import { findLogs } from "../internal/find-log.ts";
-import { read } from "../internal/read.ts";
+import { findLogs } from "../internal/reading/find-log.ts";
+import { read } from "../internal/reading/read.ts";
 import { type GetAuthorizationReturnType, getAuthorization } from "./get-authorization.ts";
 import type { ReadErrorType } from "./types.ts";
 

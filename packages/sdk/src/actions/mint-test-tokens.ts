@@ -1,5 +1,5 @@
 import { type Address, encodeFunctionData, parseAbi } from "viem";
-import { type Write, writeAction } from "../internal/write-action.ts";
+import { type Write, writeAction } from "../internal/sending/write-action.ts";
 import type { WriteOptions } from "./types.ts";
 
 type MintParameters = WriteOptions & { readonly token: Address; readonly account: Address; readonly amount: bigint };

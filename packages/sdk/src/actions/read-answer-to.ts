@@ -1,7 +1,7 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Quote } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link readAnswerTo}. */

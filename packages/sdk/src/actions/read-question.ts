@@ -2,7 +2,7 @@ import { queryMarketAbi } from "@quorate/abi";
 import type { QuestionStatus } from "@quorate/core";
 import type { Address } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { ReadErrorType } from "./types.ts";
 
 /** Parameters of {@link readQuestion}. */

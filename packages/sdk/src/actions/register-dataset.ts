@@ -1,6 +1,12 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Address, Hex } from "viem";
-import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import {
+  createEncoder,
+  type Encode,
+  type Write,
+  type WriteError,
+  writeAction,
+} from "../internal/sending/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link registerDataset}. */

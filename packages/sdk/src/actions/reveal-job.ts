@@ -1,7 +1,13 @@
 import { jobMarketAbi } from "@quorate/abi";
 import type { Opening, PlacedCommitment, Terms } from "@quorate/core";
 import type { Hex } from "viem";
-import { createEncoder, type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import {
+  createEncoder,
+  type Encode,
+  type Write,
+  type WriteError,
+  writeAction,
+} from "../internal/sending/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link revealJob}. */

@@ -1,5 +1,5 @@
 import type { Address } from "viem";
-import { type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { type Encode, type Write, type WriteError, writeAction } from "../internal/sending/write-action.ts";
 import { encodeAuthorizeAgent } from "./authorize-agent.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 

@@ -1,5 +1,5 @@
 import type { Address } from "viem";
-import { type Encode, type Write, type WriteError, writeAction } from "../internal/write-action.ts";
+import { type Encode, type Write, type WriteError, writeAction } from "../internal/sending/write-action.ts";
 import type { WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link sendGasMoney}. */

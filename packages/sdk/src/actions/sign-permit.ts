@@ -10,10 +10,10 @@ import {
   type WalletClient,
 } from "viem";
 import type { MarketClient } from "../client.ts";
-import { isDeclinedByUser } from "../internal/classify-wallet-error.ts";
-import { permitUnsupported, readPermitNonce } from "../internal/permits.ts";
-import { requireAccount } from "../internal/send-call.ts";
-import { walletDeclined } from "../internal/wallet-errors.ts";
+import { permitUnsupported, readPermitNonce } from "../internal/sending/permits.ts";
+import { requireAccount } from "../internal/sending/send-call.ts";
+import { isDeclinedByUser } from "../internal/wallets/classify-wallet-error.ts";
+import { walletDeclined } from "../internal/wallets/wallet-errors.ts";
 import { isContractAccount } from "../is-contract-account.ts";
 
 /** A signed ERC-2612 permit. */

@@ -1,6 +1,6 @@
 import { stringToHex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { requireAccount, sendCall } from "../internal/send-call.ts";
+import { requireAccount, sendCall } from "../internal/sending/send-call.ts";
 import type { WriteErrorCode, WriteOptions, WriteResult } from "./types.ts";
 
 /** Parameters of {@link writeNote}. */

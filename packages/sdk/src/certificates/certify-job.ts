@@ -1,11 +1,11 @@
 import { derivePackageKeys, deriveResultKey, FatalError, hex, RetryableError, readSharedFile } from "@quorate/core";
 import { getAddress, type Hex, hexToBytes } from "viem";
 import type { RequesterContext } from "../requester/context.ts";
-import { fetchRecordPackage, packageGone } from "../requester/fetch-package.ts";
-import { fetchResult } from "../requester/fetch-result.ts";
-import { findJobLog } from "../requester/job-logs.ts";
-import type { JobRecord } from "../requester/record.ts";
-import { requireRecord } from "../requester/recover-job.ts";
+import { fetchRecordPackage, packageGone } from "../requester/results/fetch-package.ts";
+import { fetchResult } from "../requester/results/fetch-result.ts";
+import type { JobRecord } from "../requester/storage/record.ts";
+import { findJobLog } from "../requester/tracking/job-logs.ts";
+import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { type Certificate, type CertificateShows, parseCertificateTitle, type ShownPackage } from "./certificate.ts";
 
 // Loaded on demand, because it imports every ready program.

@@ -15,7 +15,7 @@ import type { VerifiedDraw, VerifyDrawParameters } from "../draws/verify-draw.ts
 import type { CheckedOrigin, OriginFindings } from "../origins/check-origins.ts";
 import type { OriginRecipe } from "../origins/recipe.ts";
 import { hasOrigins, needsTokenHistory } from "../origins/variables.ts";
-import type { PackageRunner } from "../requester/preview-package.ts";
+import type { PackageRunner } from "../requester/request/preview-package.ts";
 import type { AnyPublicClient } from "../viem-clients.ts";
 import { type CertificateAccepts, findUnmetProviders, findUnmetRequirement, validateOptions } from "./accepts.ts";
 import { type CertificateCaveat, formatAcceptedSentence, listCaveats } from "./caveats.ts";
@@ -355,7 +355,7 @@ async function rerun(
 ): Promise<CertificateStep> {
   const id = "again";
   if (pkg === undefined || getShows(certificate) !== "everything") return { id, state: "skipped", words: words.hidden };
-  const { previewPackage } = await import("../requester/preview-package.ts");
+  const { previewPackage } = await import("../requester/request/preview-package.ts");
   const run = await previewPackage(pkg, {
     ...(typeof again === "function" ? { run: again } : {}),
     ...(signal === undefined ? {} : { signal }),

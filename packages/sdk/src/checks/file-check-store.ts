@@ -1,5 +1,5 @@
 import { sealedFiles } from "../internal/sealed-files.ts";
-import { type FileQueryStoreOptions, toKeyOption } from "../queries/file-query-store.ts";
+import { type FileQueryStoreOptions, toKeyOption } from "../queries/storage/file-query-store.ts";
 import type { CheckClient } from "./types.ts";
 
 /** Stores checks in files, encrypted like queries. */

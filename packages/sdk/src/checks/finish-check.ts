@@ -1,8 +1,8 @@
 import { isQuorateError, systemClock, unixSeconds } from "@quorate/core";
 import { type Receipt, receiptToJson } from "@quorate/proofs";
 import type { JsonObject } from "@quorate/wire";
+import { type RunQueryOptions, runQuery } from "../queries/asker/run-query.ts";
 import { getAsker, getTrustedProofs } from "../queries/client.ts";
-import { type RunQueryOptions, runQuery } from "../queries/run-query.ts";
 import { checkUnknown, validateFinish } from "./parameters.ts";
 import { receiveOutcome } from "./receive-outcome.ts";
 import { loadCheck, viewCheck } from "./record.ts";

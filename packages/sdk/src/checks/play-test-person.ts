@@ -1,7 +1,7 @@
 import { getQueryMarket, getTrustedProofs } from "../queries/client.ts";
-import { createSubject } from "../queries/create-subject.ts";
-import { toConsentFile } from "../queries/handover.ts";
-import { memorySubjectStore } from "../queries/subject-store.ts";
+import { memorySubjectStore } from "../queries/storage/subject-store.ts";
+import { createSubject } from "../queries/subject/create-subject.ts";
+import { toConsentFile } from "../queries/subject/handover.ts";
 import { fetchInvitation, toLinkSecret } from "./invitation.ts";
 import type { CheckRecord } from "./record.ts";
 import { sendReply } from "./reply.ts";

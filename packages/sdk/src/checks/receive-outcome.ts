@@ -1,8 +1,8 @@
 import { isQuorateError, systemClock } from "@quorate/core";
 import { handedOver, listHandovers } from "@quorate/wire";
-import { parseConsentFile } from "../queries/handover.ts";
-import { completeDraft, resolvePerson } from "../queries/prepare-query.ts";
-import type { QueryRecord } from "../queries/record.ts";
+import { completeDraft, resolvePerson } from "../queries/asker/prepare-query.ts";
+import type { QueryRecord } from "../queries/storage/record.ts";
+import { parseConsentFile } from "../queries/subject/handover.ts";
 import { toLinkSecret } from "./invitation.ts";
 import { type CheckOutcome, type CheckRecord, loadCheck, saveCheck, toCheckKey } from "./record.ts";
 import { openReply, type Reply } from "./reply.ts";

@@ -3,8 +3,8 @@ import { linkTo } from "@quorate/receipt-check/links";
 import type { JsonObject } from "@quorate/wire";
 import { type Hex, sha256, stringToBytes } from "viem";
 import * as z from "zod";
-import { decodeWith, getDraftSchema, type QueryDraft } from "../queries/record.ts";
 import { countSchema, hexSchema, jsonObjectSchema } from "../queries/schemas.ts";
+import { decodeWith, getDraftSchema, type QueryDraft } from "../queries/storage/record.ts";
 import { toLinkSecret } from "./invitation.ts";
 import type { CheckClient, StartedCheck } from "./types.ts";
 

@@ -4,10 +4,10 @@ import { type ConsentRequest, openIdentity, personOf, sealIdentity } from "@quor
 import type { CallOptions, RelayClient } from "@quorate/wire";
 import { readDataset } from "../actions/read-dataset.ts";
 import type { MarketClient } from "../client.ts";
-import type { ConsentFile } from "../queries/handover.ts";
-import { isSamePerson } from "../queries/is-same-person.ts";
-import type { SubjectClient } from "../queries/subject-client.ts";
-import type { SubjectState } from "../queries/subject-store.ts";
+import { isSamePerson } from "../queries/asker/is-same-person.ts";
+import type { SubjectState } from "../queries/storage/subject-store.ts";
+import type { ConsentFile } from "../queries/subject/handover.ts";
+import type { SubjectClient } from "../queries/subject/subject-client.ts";
 import type { Invitation } from "./invitation.ts";
 import { sendReply } from "./reply.ts";
 

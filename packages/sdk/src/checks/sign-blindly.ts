@@ -7,7 +7,7 @@ import {
   subjectIdOf,
 } from "@quorate/proofs";
 import { sealConsent } from "@quorate/wire";
-import type { SealedConsent, SubjectClient } from "../queries/subject-client.ts";
+import type { SealedConsent, SubjectClient } from "../queries/subject/subject-client.ts";
 
 /** Signs without a review, as a careless or cheating client would. For test people and the demo. */
 export async function signBlindly(

@@ -6,7 +6,7 @@ import { isLocalChain } from "@quorate/chain";
 import { FatalError, type MarketDomain } from "@quorate/core";
 import { type Address, getAddress, type Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import { sealedFiles } from "../internal/sealed-files.ts";
 
 /** The folder of one market and account. */

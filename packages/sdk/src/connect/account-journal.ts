@@ -2,8 +2,8 @@ import { accessSync, constants, existsSync, mkdirSync, realpathSync } from "node
 import { join } from "node:path";
 import { fileSendingStore } from "@quorate/core/node";
 import { type Address, isAddressEqual } from "viem";
-import { isJournalKey, mergeJournals } from "../internal/nonce-lock.ts";
-import { fileRunStore } from "../jobs/file-run-store.ts";
+import { isJournalKey, mergeJournals } from "../internal/sending/nonce-lock.ts";
+import { fileRunStore } from "../jobs/storage/file-run-store.ts";
 import { memorySendingStore, type SendingStore } from "../sending-store.ts";
 import { listAccountFolders } from "./account-folders.ts";
 import { toSendingStore } from "./sending-store.ts";

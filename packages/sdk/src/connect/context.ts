@@ -3,8 +3,8 @@ import { type Address, addressSetting, FatalError, type Logger, silentLogger, ur
 import * as z from "zod";
 import type { MarketClient, Paymaster } from "../client.ts";
 import { createConnection, type MarketConnection, withSigner } from "../connection/connection.ts";
-import { fileRunStore } from "../jobs/file-run-store.ts";
-import type { RunStore } from "../jobs/run-store.ts";
+import { fileRunStore } from "../jobs/storage/file-run-store.ts";
+import type { RunStore } from "../jobs/storage/run-store.ts";
 import type { Network } from "../network.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import { type AccountFolder, createAccountFolder, getDefaultRoot } from "./account-folders.ts";

@@ -1,10 +1,10 @@
 import type { DrawOptions } from "../draws/draw-options.ts";
 import type { BatchParameters } from "../jobs/batch/types.ts";
-import type { SeriesParameters } from "../jobs/run-series.ts";
+import type { SeriesParameters } from "../jobs/series/run-series.ts";
 import type { RunParameters } from "../jobs/types.ts";
 import type { FileReport, ProgramSource } from "../load/types.ts";
 import type { OriginRecipe } from "../origins/recipe.ts";
-import type { JobOptions } from "../requester/job-options.ts";
+import type { JobOptions } from "../requester/request/job-options.ts";
 import type { MapTask } from "../tasks/package-tasks.ts";
 import type { Amount } from "./amounts.ts";
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { testAddress } from "@quorate/testkit";
 import { createPublicClient, custom } from "viem";
 import type { JobClient } from "../jobs/client.ts";
-import { memoryRunStore } from "../jobs/run-store.ts";
+import { memoryRunStore } from "../jobs/storage/run-store.ts";
 import type { EventsRecipe } from "../origins/recipe.ts";
 import { changeLogs, createArchive, FINAL_BLOCK, makeTransfer, TOKEN, TRANSFER } from "../testing/origin-chain.ts";
 import { parseTrustPolicy } from "../trust/policy.ts";

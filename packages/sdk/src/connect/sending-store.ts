@@ -1,6 +1,6 @@
 import { waitForLock } from "@quorate/core";
 import { sha256, stringToBytes } from "viem";
-import type { RunStore } from "../jobs/run-store.ts";
+import type { RunStore } from "../jobs/storage/run-store.ts";
 import { memorySendingStore, type SendingStore } from "../sending-store.ts";
 
 const RETRY_MS = 100;

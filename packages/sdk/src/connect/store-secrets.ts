@@ -4,7 +4,7 @@ import { hasPrivateSignatures, isQuorateError, markSignaturesPrivate } from "@qu
 import type { WalletClient } from "viem";
 import type { MarketClient } from "../client.ts";
 import { sealedFiles } from "../internal/sealed-files.ts";
-import { deriveRequesterSecrets } from "../requester/derive-job-keys.ts";
+import { deriveRequesterSecrets } from "../requester/storage/derive-job-keys.ts";
 
 /**
  * Derives the secrets that encrypt a connection's folder. Empty if the wallet can't provide any.

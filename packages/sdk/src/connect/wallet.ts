@@ -4,7 +4,7 @@ import { createWalletClient, custom, fallback, type LocalAccount, type PublicCli
 import type { SigningWallet } from "../client.ts";
 import { createNetworkClient } from "../connection/public-client.ts";
 import { type EthersSigner, fromEthersSigner } from "../ethers.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { Network } from "../network.ts";
 import type { AnyWalletClient } from "../viem-clients.ts";
 

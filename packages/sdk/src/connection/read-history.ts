@@ -1,6 +1,6 @@
 import type { Address } from "viem";
 import { getMarketDomain } from "../client.ts";
-import { readJobs } from "../requester/read-jobs.ts";
+import { readJobs } from "../requester/tracking/read-jobs.ts";
 import { buildHistory, type TrustedHistory } from "../trust/history.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { MarketConnection } from "./connection.ts";

@@ -2,7 +2,7 @@ import { quorumRead } from "@quorate/chain";
 import { FatalError } from "@quorate/core";
 import type { FixedDraw, SeedSource } from "@quorate/programs";
 import type { Address, PublicClient } from "viem";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import { type Beacon, getBeacons, getRoundFrom, verifyRound } from "./beacons.ts";
 import { isDrawName } from "./draw-name.ts";
 import { type Commitment, getDrawDigest, readCommitment } from "./registry.ts";

@@ -9,7 +9,7 @@ import {
   type Transaction,
   TransactionNotFoundError,
 } from "viem";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 
 /** A draw whose seed is a block hash. */
 export type DrawnByBlock = {

@@ -3,8 +3,8 @@ import { FatalError } from "@quorate/core";
 import { type Address, concatHex, type Hex, type PublicClient, zeroHash } from "viem";
 import type { ReadErrorType, WriteErrorCode, WriteOptions } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
-import { sendCall } from "../internal/send-call.ts";
+import { read } from "../internal/reading/read.ts";
+import { sendCall } from "../internal/sending/send-call.ts";
 import { DRAW_REGISTRY } from "./registry.ts";
 
 /** The standard deterministic deployment proxy, https://github.com/Arachnid/deterministic-deployment-proxy. */

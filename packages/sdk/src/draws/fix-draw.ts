@@ -5,15 +5,15 @@ import * as z from "zod";
 import type { ReadErrorType, WriteErrorCode } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import { findReceipt } from "../internal/find-receipt.ts";
-import { findMinedByNonce } from "../internal/is-replaced.ts";
-import { locateJournal } from "../internal/nonce-lock.ts";
-import { sendJournaled } from "../internal/pay-and-send.ts";
-import { read } from "../internal/read.ts";
-import { resolvePending } from "../internal/resolve-pending.ts";
-import { NOTE_ADDRESS, requireAccount } from "../internal/send-call.ts";
-import type { SendProgress } from "../internal/send-journal.ts";
-import { untilMined } from "../internal/until-mined.ts";
+import { read } from "../internal/reading/read.ts";
+import { findReceipt } from "../internal/sending/find-receipt.ts";
+import { findMinedByNonce } from "../internal/sending/is-replaced.ts";
+import { locateJournal } from "../internal/sending/nonce-lock.ts";
+import { sendJournaled } from "../internal/sending/pay-and-send.ts";
+import { resolvePending } from "../internal/sending/resolve-pending.ts";
+import { NOTE_ADDRESS, requireAccount } from "../internal/sending/send-call.ts";
+import type { SendProgress } from "../internal/sending/send-journal.ts";
+import { untilMined } from "../internal/sending/until-mined.ts";
 import type { SendingStore } from "../sending-store.ts";
 
 /** Parameters of {@link fixDraw}. */

@@ -1,6 +1,6 @@
 import type { Package } from "@quorate/core";
 import type { MarketClient } from "../client.ts";
-import { requireAccount } from "../internal/send-call.ts";
+import { requireAccount } from "../internal/sending/send-call.ts";
 import { toPreviousVersion } from "../jobs/previous-version.ts";
 import { getSeedSettings } from "../load/seed-placeholders.ts";
 import { getBeacons } from "./beacons.ts";

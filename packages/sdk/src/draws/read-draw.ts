@@ -4,9 +4,9 @@ import { DRAW_LATER, drawSource } from "@quorate/programs";
 import type { Hex } from "viem";
 import type { ReadErrorType } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
-import { findConfirmedBlock } from "../internal/confirmed-block.ts";
-import { findReceipt } from "../internal/find-receipt.ts";
-import { read } from "../internal/read.ts";
+import { findConfirmedBlock } from "../internal/reading/confirmed-block.ts";
+import { read } from "../internal/reading/read.ts";
+import { findReceipt } from "../internal/sending/find-receipt.ts";
 
 /** Parameters of {@link readDraw}. */
 export type ReadDrawParameters = {

@@ -2,7 +2,7 @@ import { drawRegistryAbi } from "@quorate/abi";
 import { quorumRead } from "@quorate/chain";
 import type { BeaconName, DrawId, FixedDraw } from "@quorate/programs";
 import { type Address, type Hex, keccak256, type PublicClient, stringToHex } from "viem";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import { getNameKey } from "./draw-name.ts";
 
 /**

@@ -21,9 +21,9 @@ import { getAgentReserve } from "../actions/get-agent-reserve.ts";
 import { getAuthorization } from "../actions/get-authorization.ts";
 import { getMarketDomain, type MarketClient } from "../client.ts";
 import { toContractError } from "../errors.ts";
-import { findLog } from "./find-log.ts";
-import { quorumRead } from "./quorum-read.ts";
-import { read } from "./read.ts";
+import { findLog } from "./reading/find-log.ts";
+import { quorumRead } from "./reading/quorum-read.ts";
+import { read } from "./reading/read.ts";
 
 /** A provider's signature, to be verified by the market's rules. */
 export type ProviderSignature = {

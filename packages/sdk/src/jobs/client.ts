@@ -1,7 +1,7 @@
 import type { RequesterContext } from "../requester/context.ts";
 import { bindRequester, createContext, type Requester, type RequesterOptions } from "../requester/create-requester.ts";
-import type { PackageRunner } from "../requester/preview-package.ts";
-import type { RunStore } from "./run-store.ts";
+import type { PackageRunner } from "../requester/request/preview-package.ts";
+import type { RunStore } from "./storage/run-store.ts";
 
 /** Options of {@link createJobClient}. */
 export type JobClientOptions = RequesterOptions & {

@@ -6,7 +6,7 @@ import { getRepairReason } from "./engine/plan.ts";
 import { saveState } from "./engine/saved-state.ts";
 import { getCurrent } from "./engine/state.ts";
 import { type CheckedResult, type GetJobResultOptions, getJobResult, waitForSettlement } from "./get-job-result.ts";
-import { findRun } from "./run-record.ts";
+import { findRun } from "./storage/run-record.ts";
 import type { RunAttempt } from "./types.ts";
 import { verifyJob } from "./verify-job.ts";
 

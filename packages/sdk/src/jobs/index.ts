@@ -1,12 +1,12 @@
 export { fetchOriginsForRun, type RunOrigins } from "../origins/fetch-for-run.ts";
-export type { CanceledRequest } from "../requester/cancel-request.ts";
 export {
   type GatheredOffers,
   type GatherOffersOptions,
   gatherOffers,
   type PanelPreferences,
   selectPanelAvoiding,
-} from "../requester/gather-offers.ts";
+} from "../requester/offers/gather-offers.ts";
+export type { CanceledRequest } from "../requester/request/cancel-request.ts";
 export {
   type Bounds,
   getDefaultWindows,
@@ -16,7 +16,7 @@ export {
   type JobOptions,
   type ResolvedJobOptions,
   resolveJobOptions,
-} from "../requester/job-options.ts";
+} from "../requester/request/job-options.ts";
 export {
   type BondFate,
   getBondFate,
@@ -29,7 +29,7 @@ export {
   type JobOutcome,
   type JobProgress,
   type JobStage,
-} from "../requester/job-status.ts";
+} from "../requester/tracking/job-status.ts";
 export { runBatch } from "./batch/run-batch.ts";
 export type {
   BatchEvent,
@@ -40,19 +40,17 @@ export type {
   BatchProgress,
   BatchProposal,
 } from "./batch/types.ts";
-export { browserRunStore } from "./browser-run-store.ts";
-export { getMaxJobCost, getMaxRunCost, getSecondPanelOptions } from "./budget.ts";
 export { cancelJob } from "./cancel-job.ts";
 export { createJobClient, type JobClient, type JobClientOptions } from "./client.ts";
 export { type CollectResultOptions, collectResult } from "./collect-result.ts";
 export { type JobEnding, listEndings } from "./endings.ts";
 export { DEFAULT_SAMPLE_RATE } from "./engine/sample.ts";
-export { type EstimateParameters, estimateJob, estimateWithProviders, type JobEstimate } from "./estimate.ts";
 export { type CheckedResult, type GetJobResultOptions, getJobResult, waitForSettlement } from "./get-job-result.ts";
 export { type AutoLimits, type LimitOptions, resolveLimits } from "./limits.ts";
 export { openRequestedJob } from "./open-requested-job.ts";
 export { type PackageScriptParameters, packageScript } from "./package-script.ts";
-export { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
+export { getMaxJobCost, getMaxRunCost, getSecondPanelOptions } from "./pricing/budget.ts";
+export { type EstimateParameters, estimateJob, estimateWithProviders, type JobEstimate } from "./pricing/estimate.ts";
 export {
   type CostEstimate,
   type CostParts,
@@ -63,8 +61,9 @@ export {
   type RunTerms,
   resolveRunTerms,
   suggestMaxPrice,
-} from "./prices.ts";
-export { readJobCosts } from "./read-job-costs.ts";
+} from "./pricing/prices.ts";
+export { readJobCosts } from "./pricing/read-job-costs.ts";
+export { suggestSettlementFee } from "./pricing/settlement-fee.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
   isUnpaid,
@@ -73,6 +72,21 @@ export {
   startRun,
 } from "./run-job.ts";
 export {
+  /** @deprecated Only meant for the command line and the web app. */
+  needsSecondPanel,
+  planSecondPanel,
+  type SecondPanelParameters,
+} from "./second-panel.ts";
+export { getPeriod, listPeriods, type PeriodLength } from "./series/periods.ts";
+export {
+  runSeries,
+  type SeriesEvent,
+  type SeriesOptions,
+  type SeriesOutput,
+  type SeriesParameters,
+} from "./series/run-series.ts";
+export { browserRunStore } from "./storage/browser-run-store.ts";
+export {
   findRun,
   getRunCost,
   listRuns,
@@ -80,29 +94,15 @@ export {
   parseRun,
   /** @deprecated Only meant for the command line and the web app. */
   RUN_PREFIX,
-} from "./run-record.ts";
-export {
-  runSeries,
-  type SeriesEvent,
-  type SeriesOptions,
-  type SeriesOutput,
-  type SeriesParameters,
-} from "./run-series.ts";
+} from "./storage/run-record.ts";
 export {
   /** @deprecated Only meant for the command line and the web app. */
   checkRunKey,
   memoryRunStore,
   type RunStore,
   type Unlock,
-} from "./run-store.ts";
-export {
-  /** @deprecated Only meant for the command line and the web app. */
-  needsSecondPanel,
-  planSecondPanel,
-  type SecondPanelParameters,
-} from "./second-panel.ts";
-export type { PeriodState, SeriesState, SeriesStore } from "./series-store.ts";
-export { suggestSettlementFee } from "./settlement-fee.ts";
+} from "./storage/run-store.ts";
+export type { PeriodState, SeriesState, SeriesStore } from "./storage/series-store.ts";
 export type {
   AttemptOutcome,
   Run,

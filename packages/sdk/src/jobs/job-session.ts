@@ -1,17 +1,17 @@
 import { RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
-import { getMaxEscrow } from "../requester/build-request.ts";
-import type { JobOptions } from "../requester/job-options.ts";
-import type { PreparedPackage } from "../requester/make-package.ts";
-import type { JobRecord } from "../requester/record.ts";
-import { requireRecord } from "../requester/recover-job.ts";
+import { getMaxEscrow } from "../requester/request/build-request.ts";
+import type { JobOptions } from "../requester/request/job-options.ts";
+import type { PreparedPackage } from "../requester/request/make-package.ts";
+import type { JobRecord } from "../requester/storage/record.ts";
+import { requireRecord } from "../requester/tracking/recover-job.ts";
 import { getContext, type JobClient } from "./client.ts";
 import { toRun } from "./engine/saved-state.ts";
 import { createSession, type Session, type Work } from "./engine/session.ts";
 import { type Attempt, getCurrent, type RunState } from "./engine/state.ts";
 import type { CheckedResult } from "./get-job-result.ts";
 import { fetchWholePackage, runLocally } from "./local-run.ts";
-import { RUN_PREFIX } from "./run-record.ts";
+import { RUN_PREFIX } from "./storage/run-record.ts";
 import type { RunOptions } from "./types.ts";
 import type { LocalState } from "./verify-job.ts";
 

@@ -13,10 +13,10 @@ import {
 import type { RunResult } from "@quorate/sandbox";
 import { type Hex, hexToBytes } from "viem";
 import { describeFailure } from "../internal/describe-failure.ts";
-import { previewPackage } from "../requester/preview-package.ts";
-import type { JobRecord } from "../requester/record.ts";
-import { hashLocalResult } from "../requester/result-hash.ts";
-import { updateRecord } from "../requester/update-record.ts";
+import { previewPackage } from "../requester/request/preview-package.ts";
+import { hashLocalResult } from "../requester/results/result-hash.ts";
+import type { JobRecord } from "../requester/storage/record.ts";
+import { updateRecord } from "../requester/storage/update-record.ts";
 import { getContext, type JobClient } from "./client.ts";
 import { type FittedRun, fitLimits, isSameLimits } from "./fit-limits.ts";
 import type { AutoLimits } from "./limits.ts";

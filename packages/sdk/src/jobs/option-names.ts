@@ -1,6 +1,6 @@
 // What the job workflows take, for `checkArguments`.
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import type { JobOptions } from "../requester/job-options.ts";
+import type { JobOptions } from "../requester/request/job-options.ts";
 import type { BatchOptions, BatchParameters } from "./batch/types.ts";
 import type { RunOptions, RunParameters } from "./types.ts";
 

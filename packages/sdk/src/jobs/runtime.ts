@@ -1,6 +1,6 @@
 import { waitForLock } from "@quorate/core";
 import type { RequesterContext } from "../requester/context.ts";
-import { type JobLock, JobOpener } from "../requester/job-opener.ts";
+import { type JobLock, JobOpener } from "../requester/payment/job-opener.ts";
 import { getContext, type JobClient } from "./client.ts";
 
 /** What the calls on one client share. */

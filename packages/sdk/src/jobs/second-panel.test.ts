@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Address, numberToHex } from "viem";
-import { getMaxJobCost } from "./budget.ts";
+import { getMaxJobCost } from "./pricing/budget.ts";
 import { planSecondPanel } from "./second-panel.ts";
 
 const providers = (count: number): Address[] =>

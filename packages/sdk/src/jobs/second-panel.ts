@@ -1,12 +1,12 @@
 import { Flag, type Request, ZERO_ADDRESS } from "@quorate/core";
 import type { Address } from "viem";
 import { getStanding } from "../actions/get-standing.ts";
-import { completeJobOptions } from "../requester/build-request.ts";
-import { findBidders } from "../requester/find-bidders.ts";
-import { hasAddress, type PanelPreferences, uniqueAddresses } from "../requester/gather-offers.ts";
-import type { JobOptions } from "../requester/job-options.ts";
-import { getMaxJobCost, getSecondPanelOptions } from "./budget.ts";
+import { findBidders } from "../requester/offers/find-bidders.ts";
+import { hasAddress, type PanelPreferences, uniqueAddresses } from "../requester/offers/gather-offers.ts";
+import { completeJobOptions } from "../requester/request/build-request.ts";
+import type { JobOptions } from "../requester/request/job-options.ts";
 import type { JobClient } from "./client.ts";
+import { getMaxJobCost, getSecondPanelOptions } from "./pricing/budget.ts";
 import type { AttemptOutcome, RunAttempt, SecondPanelPlan } from "./types.ts";
 
 type End = NonNullable<RunAttempt["end"]>;

@@ -1,14 +1,14 @@
 import type { Request } from "@quorate/core";
 import type { RunResult } from "@quorate/sandbox";
 import type { Address, Hex } from "viem";
-import type { DiagnoseOffersOptions } from "../requester/collect-offers.ts";
-import type { ReceivedOffer } from "../requester/examine-offer.ts";
-import type { JobOptions } from "../requester/job-options.ts";
-import type { JobView } from "../requester/job-view.ts";
-import type { MakePackageParameters } from "../requester/make-package.ts";
-import type { OpenedJob, OpenSelectedJobOptions } from "../requester/open-selected-job.ts";
-import type { PublishVia } from "../requester/publish.ts";
-import type { ChainWait } from "../requester/wait-for-finality.ts";
+import type { DiagnoseOffersOptions } from "../requester/offers/collect-offers.ts";
+import type { ReceivedOffer } from "../requester/offers/examine-offer.ts";
+import type { OpenedJob, OpenSelectedJobOptions } from "../requester/payment/open-selected-job.ts";
+import type { JobOptions } from "../requester/request/job-options.ts";
+import type { MakePackageParameters } from "../requester/request/make-package.ts";
+import type { PublishVia } from "../requester/request/publish.ts";
+import type { ChainWait } from "../requester/results/wait-for-finality.ts";
+import type { JobView } from "../requester/tracking/job-view.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import type { AutoLimits } from "./limits.ts";
 

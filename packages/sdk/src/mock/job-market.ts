@@ -31,8 +31,8 @@ import {
   type ShownPackage,
 } from "../certificates/certificate.ts";
 import { listShownShared, showPackage } from "../certificates/show-package.ts";
-import { buildRequest } from "../requester/build-request.ts";
-import type { PreparedPackage } from "../requester/make-package.ts";
+import { buildRequest } from "../requester/request/build-request.ts";
+import type { PreparedPackage } from "../requester/request/make-package.ts";
 
 /** Options for a mock certificate. */
 export type MockCertificateOptions = {

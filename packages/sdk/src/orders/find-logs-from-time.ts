@@ -1,8 +1,8 @@
 import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { findBlockByTime } from "../internal/find-block-by-time.ts";
-import { type FoundLog, findLogs } from "../internal/find-log.ts";
-import { getBlockHead } from "../internal/head.ts";
+import { findBlockByTime } from "../internal/reading/find-block-by-time.ts";
+import { type FoundLog, findLogs } from "../internal/reading/find-log.ts";
+import { getBlockHead } from "../internal/reading/head.ts";
 
 /** The event is in one of the few blocks with its timestamp, so a long search means that the endpoint lacks it. */
 const MAX_REQUESTS = 30;

@@ -5,9 +5,9 @@ import { getJob } from "../actions/get-job.ts";
 import { encodeSettleJob } from "../actions/settle-job.ts";
 import { ContractRefused } from "../errors.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import { type BlockHead, getBlockHead } from "../internal/head.ts";
-import { read } from "../internal/read.ts";
-import { hasAddress } from "../requester/gather-offers.ts";
+import { type BlockHead, getBlockHead } from "../internal/reading/head.ts";
+import { read } from "../internal/reading/read.ts";
+import { hasAddress } from "../requester/offers/gather-offers.ts";
 import { isVersion1 } from "./contract-version.ts";
 import { deliverOrder } from "./deliver-order.ts";
 import {

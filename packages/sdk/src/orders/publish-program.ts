@@ -4,7 +4,7 @@ import { type Address, bytesToHex, encodeFunctionData, size } from "viem";
 import type { WriteOptions, WriteResult } from "../actions/types.ts";
 import type { MarketClient } from "../client.ts";
 import { checkArguments, type OptionNames } from "../internal/check-arguments.ts";
-import { sendCall } from "../internal/send-call.ts";
+import { sendCall } from "../internal/sending/send-call.ts";
 import { listProgramFiles, type OrderProgram } from "./program.ts";
 
 /** Nodes don't relay a transaction above 128 KiB. This leaves room for its other fields. */

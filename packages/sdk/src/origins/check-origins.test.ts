@@ -9,7 +9,7 @@ import { loadProgram } from "../load/load-program.ts";
 import { withDrawnSeed } from "../load/seed-placeholders.ts";
 import type { ProgramSource } from "../load/types.ts";
 import { mockJobMarket } from "../mock/index.ts";
-import { makePackage } from "../requester/make-package.ts";
+import { makePackage } from "../requester/request/make-package.ts";
 import {
   changeLogs,
   createArchive,

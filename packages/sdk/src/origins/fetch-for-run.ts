@@ -3,7 +3,7 @@ import type { JobClient } from "../jobs/client.ts";
 import { isResumable } from "../jobs/engine/claim.ts";
 import { getRunKey, hashForAccount } from "../jobs/engine/identity.ts";
 import { isUnpaid } from "../jobs/run-job.ts";
-import { listRuns, RUN_PREFIX } from "../jobs/run-record.ts";
+import { listRuns, RUN_PREFIX } from "../jobs/storage/run-record.ts";
 import type { RunSnapshot } from "../jobs/types.ts";
 import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./fetch-origins.ts";
 import { type OriginRecipe, parseJobRecipes } from "./recipe.ts";

@@ -9,7 +9,7 @@ import {
 } from "@quorate/proofs";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import { type Asker, type AskerOptions, createAsker } from "./create-asker.ts";
+import { type Asker, type AskerOptions, createAsker } from "./asker/create-asker.ts";
 import type { QueryClient, QueryNetwork } from "./types.ts";
 
 /** The verifiers and verification keys that a network accepts. Local chains also accept those for development. */

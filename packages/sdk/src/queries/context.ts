@@ -3,8 +3,8 @@ import type { KnownVerifiers, VerificationKeys } from "@quorate/proofs";
 import type { DomainClient } from "@quorate/wire";
 import type { Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import type { QueryRecord } from "./record.ts";
-import type { QueryStore } from "./store.ts";
+import type { QueryRecord } from "./storage/record.ts";
+import type { QueryStore } from "./storage/store.ts";
 
 /** The dependencies that an asker's functions share. */
 export type AskerContext = {

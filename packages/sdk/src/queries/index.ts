@@ -1,10 +1,28 @@
 export { buildStatement, type Comparison, type StatementInput, type StatementValue } from "@quorate/proofs";
-export type { AskedQuery, AskQueryOptions, RefundedQuery, SendQueryOptions } from "./ask-query.ts";
-export { browserQueryStore } from "./browser-query-store.ts";
+export type { AskedQuery, AskQueryOptions, RefundedQuery, SendQueryOptions } from "./asker/ask-query.ts";
+export { type Asker, type AskerOptions, createAsker } from "./asker/create-asker.ts";
+export type { QueryStage, QueryView, WaitForQueryOptions } from "./asker/follow-query.ts";
+export type { OpenAnswerOptions, OpenedAnswer } from "./asker/open-answer.ts";
+export type { PreparedQuery, PrepareQueryParameters } from "./asker/prepare-query.ts";
+export {
+  MAX_QUERY_LABEL,
+  type RequestConsentParameters,
+  type RequestedConsent,
+  requestConsent,
+} from "./asker/request-consent.ts";
+export {
+  finishQuery,
+  getQueryQuote,
+  type QueryEvent,
+  type QueryOutput,
+  type QueryProposal,
+  type RunQueryOptions,
+  type RunQueryParameters,
+  runQuery,
+  startQuery,
+} from "./asker/run-query.ts";
+export { getQueryStatus, type QueryStatus } from "./asker/status.ts";
 export { getAsker, getTrustedProofs } from "./client.ts";
-export { type Asker, type AskerOptions, createAsker } from "./create-asker.ts";
-export { createSubject, type SubjectOptions } from "./create-subject.ts";
-export { parseEnrollmentCode, readEnrolmentCode } from "./enrollment-code.ts";
 export {
   type FetchDatasetParameters,
   type FetchedDataset,
@@ -12,8 +30,6 @@ export {
   findOffer,
   offerFor,
 } from "./fetch-dataset.ts";
-export type { QueryStage, QueryView, WaitForQueryOptions } from "./follow-query.ts";
-export { type ConsentFile, consentFileOf, parseConsentFile, parseSubjectCard, toConsentFile } from "./handover.ts";
 export {
   checkReturnAddress,
   consentLink,
@@ -27,37 +43,16 @@ export {
   returnWithConsent,
   returnWithReceipt,
 } from "./links.ts";
-export type { OpenAnswerOptions, OpenedAnswer } from "./open-answer.ts";
-export type { OwnRecordView } from "./own-records.ts";
-export type { PreparedQuery, PrepareQueryParameters } from "./prepare-query.ts";
+export { receiveRequest, type ShortLinkParameters, sendConsent } from "./short-link.ts";
+export { browserQueryStore } from "./storage/browser-query-store.ts";
 export {
   decodeQueryRecord,
   encodeQueryRecord,
   type FoundAnswer,
   type QueryPurpose,
   type QueryRecord,
-} from "./record.ts";
-export {
-  MAX_QUERY_LABEL,
-  type RequestConsentParameters,
-  type RequestedConsent,
-  requestConsent,
-} from "./request-consent.ts";
-export {
-  finishQuery,
-  getQueryQuote,
-  type QueryEvent,
-  type QueryOutput,
-  type QueryProposal,
-  type RunQueryOptions,
-  type RunQueryParameters,
-  runQuery,
-  startQuery,
-} from "./run-query.ts";
-export { receiveRequest, type ShortLinkParameters, sendConsent } from "./short-link.ts";
-export { getQueryStatus, type QueryStatus } from "./status.ts";
-export { memoryQueryStore, type QueryStore } from "./store.ts";
-export type { EnrolledSubject, SealedConsent, SubjectCard, SubjectClient } from "./subject-client.ts";
+} from "./storage/record.ts";
+export { memoryQueryStore, type QueryStore } from "./storage/store.ts";
 export {
   decodeSubjectState,
   encodeSubjectState,
@@ -67,5 +62,16 @@ export {
   type SubjectState,
   type SubjectStore,
   subjectStateId,
-} from "./subject-store.ts";
+} from "./storage/subject-store.ts";
+export { createSubject, type SubjectOptions } from "./subject/create-subject.ts";
+export { parseEnrollmentCode, readEnrolmentCode } from "./subject/enrollment-code.ts";
+export {
+  type ConsentFile,
+  consentFileOf,
+  parseConsentFile,
+  parseSubjectCard,
+  toConsentFile,
+} from "./subject/handover.ts";
+export type { OwnRecordView } from "./subject/own-records.ts";
+export type { EnrolledSubject, SealedConsent, SubjectCard, SubjectClient } from "./subject/subject-client.ts";
 export type { QueryClient, QueryNetwork } from "./types.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertCode } from "@quorate/testkit";
-import { toConsentFile } from "./handover.ts";
 import { consentLink, returnedConsent, returnWithConsent } from "./links.ts";
+import { toConsentFile } from "./subject/handover.ts";
 
 test("doesn't create a link for an invalid consent request", async () => {
   const error = await assertCode(

@@ -2,7 +2,7 @@
 import { type Hex, toLinkPart } from "@quorate/core";
 import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs";
 import { type LinkParameters, linkTo, returned } from "@quorate/receipt-check/links";
-import { type ConsentFile, parseConsentFile } from "./handover.ts";
+import { type ConsentFile, parseConsentFile } from "./subject/handover.ts";
 
 export {
   checkReturnAddress,

@@ -7,11 +7,11 @@ import { fileURLToPath } from "node:url";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { build } from "esbuild";
 import { getAddress } from "viem";
-import { fileQueryStore } from "./file-query-store.ts";
-import { fileSubjectStore } from "./file-subject-store.ts";
-import { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./record.ts";
-import { memoryQueryStore, type QueryStore } from "./store.ts";
-import { memorySubjectStore, type SubjectState, type SubjectStore, subjectStateId } from "./subject-store.ts";
+import { fileQueryStore } from "./storage/file-query-store.ts";
+import { fileSubjectStore } from "./storage/file-subject-store.ts";
+import { decodeQueryRecord, encodeQueryRecord, type QueryRecord } from "./storage/record.ts";
+import { memoryQueryStore, type QueryStore } from "./storage/store.ts";
+import { memorySubjectStore, type SubjectState, type SubjectStore, subjectStateId } from "./storage/subject-store.ts";
 
 const SECRET = 0x5ec4e75ec4e75ec4e7n;
 const address = (index: number): `0x${string}` => getAddress(testAddress(index));

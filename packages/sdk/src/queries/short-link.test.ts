@@ -3,9 +3,9 @@ import { test } from "node:test";
 import { handOver, handoverSecret } from "@quorate/wire";
 import { getAddress } from "viem";
 import { memoryRelays } from "../testing/memory-relays.ts";
-import { toConsentFile } from "./handover.ts";
-import type { QueryRecord } from "./record.ts";
 import { receiveConsent, sendConsent } from "./short-link.ts";
+import type { QueryRecord } from "./storage/record.ts";
+import { toConsentFile } from "./subject/handover.ts";
 
 const domain = { chainId: 31_337, market: getAddress("0x00000000000000000000000000000000000000b2") } as const;
 

@@ -4,8 +4,8 @@ import { bigEndian, FatalError, isQuorateError } from "@quorate/core";
 import { type ConsentRequest, consentRequestToJson, parseConsentRequest } from "@quorate/proofs";
 import { type LinkParameters, linkTo } from "@quorate/receipt-check/links";
 import { type CallOptions, handedOver, handOver, handoverSecret, type RelayClient } from "@quorate/wire";
-import { type ConsentFile, parseConsentFile } from "./handover.ts";
-import type { QueryRecord } from "./record.ts";
+import type { QueryRecord } from "./storage/record.ts";
+import { type ConsentFile, parseConsentFile } from "./subject/handover.ts";
 
 /** The web app that a short link opens, and the relays that hold its request. */
 export type ShortLinkParameters = LinkParameters &

@@ -2,7 +2,7 @@
 import type { Clock, Logger } from "@quorate/core";
 import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client.ts";
-import type { QueryStore } from "./store.ts";
+import type { QueryStore } from "./storage/store.ts";
 
 /** The settings of a network that questions depend on. */
 export type QueryNetwork = {

@@ -5,10 +5,10 @@ import type { Address, Hex } from "viem";
 import type { MarketClient } from "../client.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
-import type { RequesterKeyStore } from "./key-store.ts";
-import type { PackageMaker } from "./make-package.ts";
-import type { OpenedResult, SealedResult } from "./open-result.ts";
-import type { StoredSelection } from "./record.ts";
+import type { PackageMaker } from "./request/make-package.ts";
+import type { OpenedResult, SealedResult } from "./results/open-result.ts";
+import type { RequesterKeyStore } from "./storage/key-store.ts";
+import type { StoredSelection } from "./storage/record.ts";
 
 /** When the requester steps in as a keeper: submitting commitments and reveals, promoting spares, and settling. */
 export type KeeperFallback = "off" | "late" | "always";

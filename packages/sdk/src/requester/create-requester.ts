@@ -6,37 +6,37 @@ import type { Hex } from "viem";
 import type { Certificate } from "../certificates/certificate.ts";
 import { type CertifyOptions, certifyJob } from "../certificates/certify-job.ts";
 import { getMarketDomain, type MarketClient } from "../client.ts";
-import { requireAccount } from "../internal/send-call.ts";
+import { requireAccount } from "../internal/sending/send-call.ts";
 import type { TrustedHistory } from "../trust/history.ts";
 import { planReplication, type ReplicationPlan } from "../trust/plan-replication.ts";
 import type { TrustPolicy } from "../trust/policy.ts";
 import type { Selection } from "../trust/select-offers.ts";
-import { cacheHead } from "./cache-head.ts";
+import type { KeeperFallback, RequesterContext, RequesterContract } from "./context.ts";
 import {
   type CollectOffersOptions,
   collectOffers,
   type DiagnoseOffersOptions,
   diagnoseOffers,
   type OfferDiagnosis,
-} from "./collect-offers.ts";
-import type { KeeperFallback, RequesterContext, RequesterContract } from "./context.ts";
-import type { JobResult } from "./deliveries.ts";
-import type { ReceivedOffer } from "./examine-offer.ts";
-import { fetchPackage } from "./fetch-package.ts";
-import { type FetchResultOptions, fetchResult } from "./fetch-result.ts";
-import type { JobView } from "./job-view.ts";
-import type { RequesterKeyStore } from "./key-store.ts";
-import { makePackage, type PackageMaker, type PreparedPackage } from "./make-package.ts";
-import type { MapOptions, MapParameters, MappedJob } from "./map-tasks.ts";
-import { type OpenedResult, openResult, type SealedResult } from "./open-result.ts";
-import type { OpenedJob, OpenSelectedJobOptions } from "./open-selected-job.ts";
-import type { PublishVia } from "./publish.ts";
-import type { JobRecord } from "./record.ts";
-import { recoverJobs } from "./recover-job.ts";
-import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./request-job.ts";
-import { type ResumedJob, resumeJob } from "./resume-job.ts";
-import { type SelectOffersOptions, selectPanel } from "./select-panel.ts";
-import { type WatchJobOptions, watchJob } from "./watch-job.ts";
+} from "./offers/collect-offers.ts";
+import type { ReceivedOffer } from "./offers/examine-offer.ts";
+import { type SelectOffersOptions, selectPanel } from "./offers/select-panel.ts";
+import type { OpenedJob, OpenSelectedJobOptions } from "./payment/open-selected-job.ts";
+import { makePackage, type PackageMaker, type PreparedPackage } from "./request/make-package.ts";
+import type { MapOptions, MapParameters, MappedJob } from "./request/map-tasks.ts";
+import type { PublishVia } from "./request/publish.ts";
+import { continueRequest, type RequestedJob, type RequestJobParameters, requestJob } from "./request/request-job.ts";
+import type { JobResult } from "./results/deliveries.ts";
+import { fetchPackage } from "./results/fetch-package.ts";
+import { type FetchResultOptions, fetchResult } from "./results/fetch-result.ts";
+import { type OpenedResult, openResult, type SealedResult } from "./results/open-result.ts";
+import type { RequesterKeyStore } from "./storage/key-store.ts";
+import type { JobRecord } from "./storage/record.ts";
+import { cacheHead } from "./tracking/cache-head.ts";
+import type { JobView } from "./tracking/job-view.ts";
+import { recoverJobs } from "./tracking/recover-job.ts";
+import { type ResumedJob, resumeJob } from "./tracking/resume-job.ts";
+import { type WatchJobOptions, watchJob } from "./tracking/watch-job.ts";
 
 /** Options of {@link createRequester}. */
 export type RequesterOptions = {
@@ -199,7 +199,7 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
     selectOffers: (jobId, received, call) => selectPanel(context, jobId, received, call),
     // The steps that pay are loaded on first use, because most pages only read.
     async openJob(jobId, selection, call) {
-      const { openSelectedJob } = await import("./open-selected-job.ts");
+      const { openSelectedJob } = await import("./payment/open-selected-job.ts");
       return openSelectedJob(context, jobId, selection, call);
     },
     watchJob: (jobId, call) => watchJob(context, jobId, call),
@@ -211,7 +211,7 @@ export function bindRequester(context: RequesterContext, options: Pick<Requester
     findJobs: async (call = {}) => recoverJobs(context, requireAccount(client).address, call.signal),
     plan: () => planReplication(context.history, context.policy),
     async *map(parameters, call = {}) {
-      const { mapTasks } = await import("./map-tasks.ts");
+      const { mapTasks } = await import("./request/map-tasks.ts");
       yield* mapTasks(context, parameters, { ...call, secret: options.secret });
     },
   };

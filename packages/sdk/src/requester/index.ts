@@ -26,9 +26,18 @@ export {
   selectOffers,
   type UnchosenOffer,
 } from "../trust/select-offers.ts";
-export { browserKeyStore } from "./browser-key-store.ts";
-export { type BuildRequestParameters, buildRequest, completeJobOptions, getMaxEscrow } from "./build-request.ts";
-export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./collect-offers.ts";
+export type { KeeperFallback, RequesterContract } from "./context.ts";
+export { type CallOptions, createRequester, type Requester, type RequesterOptions } from "./create-requester.ts";
+export type { CollectOffersOptions, DiagnoseOffersOptions, OfferDiagnosis } from "./offers/collect-offers.ts";
+export type { ProviderFacts, ReceivedOffer } from "./offers/examine-offer.ts";
+export { filterTrusted, type KnownProvider, listProviders } from "./offers/list-providers.ts";
+export type { OpenedJob, OpenSelectedJobOptions } from "./payment/open-selected-job.ts";
+export {
+  type BuildRequestParameters,
+  buildRequest,
+  completeJobOptions,
+  getMaxEscrow,
+} from "./request/build-request.ts";
 export {
   compareTerms,
   describeChange,
@@ -37,19 +46,38 @@ export {
   type TermsAnswer,
   type TermsChange,
   type TermsComparison,
-} from "./compare-terms.ts";
-export type { KeeperFallback, RequesterContract } from "./context.ts";
-export { type CallOptions, createRequester, type Requester, type RequesterOptions } from "./create-requester.ts";
-export type { DeliveryProblem, JobResult } from "./deliveries.ts";
+} from "./request/compare-terms.ts";
+export {
+  type MakePackageParameters,
+  makePackage,
+  type PackageMaker,
+  type PreparedPackage,
+} from "./request/make-package.ts";
+export type { MapOptions, MapParameters, MappedJob } from "./request/map-tasks.ts";
+export { hitLimit, type MeasuredLimits, measureLimits } from "./request/measure-limits.ts";
+export { type PackageRunner, previewPackage } from "./request/preview-package.ts";
+export type { PublishVia } from "./request/publish.ts";
+export type { RequestedJob, RequestJobParameters } from "./request/request-job.ts";
+export type { DeliveryProblem, JobResult } from "./results/deliveries.ts";
+export type { FetchResultOptions } from "./results/fetch-result.ts";
+export { type OpenedResult, openResult, type SealedResult } from "./results/open-result.ts";
+export type { ChainWait } from "./results/wait-for-finality.ts";
+export { browserKeyStore } from "./storage/browser-key-store.ts";
 export {
   deriveJobKeys,
   deriveRequesterSecret,
   deriveRequesterSecrets,
   type JobKeys,
   publicSecret,
-} from "./derive-job-keys.ts";
-export type { ProviderFacts, ReceivedOffer } from "./examine-offer.ts";
-export type { FetchResultOptions } from "./fetch-result.ts";
+} from "./storage/derive-job-keys.ts";
+export { memoryKeyStore, type RequesterKeyStore } from "./storage/key-store.ts";
+export {
+  decodeJobRecord,
+  encodeJobRecord,
+  type JobRecord,
+  type SentTransaction,
+  type StoredSelection,
+} from "./storage/record.ts";
 export {
   buildJobView,
   type JobView,
@@ -57,25 +85,7 @@ export {
   type MessageView,
   type SeatState,
   type SeatView,
-} from "./job-view.ts";
-export { memoryKeyStore, type RequesterKeyStore } from "./key-store.ts";
-export { filterTrusted, type KnownProvider, listProviders } from "./list-providers.ts";
-export { type MakePackageParameters, makePackage, type PackageMaker, type PreparedPackage } from "./make-package.ts";
-export type { MapOptions, MapParameters, MappedJob } from "./map-tasks.ts";
-export { hitLimit, type MeasuredLimits, measureLimits } from "./measure-limits.ts";
-export { type OpenedResult, openResult, type SealedResult } from "./open-result.ts";
-export type { OpenedJob, OpenSelectedJobOptions } from "./open-selected-job.ts";
-export { type PackageRunner, previewPackage } from "./preview-package.ts";
-export type { PublishVia } from "./publish.ts";
-export { type ReadJobsParameters, readJobs } from "./read-jobs.ts";
-export {
-  decodeJobRecord,
-  encodeJobRecord,
-  type JobRecord,
-  type SentTransaction,
-  type StoredSelection,
-} from "./record.ts";
-export type { RequestedJob, RequestJobParameters } from "./request-job.ts";
-export type { ResumedJob } from "./resume-job.ts";
-export type { ChainWait } from "./wait-for-finality.ts";
-export type { WatchJobOptions } from "./watch-job.ts";
+} from "./tracking/job-view.ts";
+export { type ReadJobsParameters, readJobs } from "./tracking/read-jobs.ts";
+export type { ResumedJob } from "./tracking/resume-job.ts";
+export type { WatchJobOptions } from "./tracking/watch-job.ts";

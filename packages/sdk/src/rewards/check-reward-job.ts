@@ -1,7 +1,7 @@
 import { FatalError, isQuorateError, type Request, ZERO_ADDRESS } from "@quorate/core";
 import { type Address, isAddressEqual } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import type { Selection } from "../trust/select-offers.ts";
 import { distributorAbi, readDistributorToken } from "./distributor.ts";
 

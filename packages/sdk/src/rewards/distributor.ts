@@ -1,7 +1,7 @@
 import { FatalError, isQuorateError } from "@quorate/core";
 import { type Address, type ParseAbi, parseAbi } from "viem";
 import type { MarketClient } from "../client.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 
 const signatures = [
   "function market() view returns (address)",

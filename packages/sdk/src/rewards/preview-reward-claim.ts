@@ -1,7 +1,7 @@
 import { type Address, decodeErrorResult, type Hex } from "viem";
 import type { MarketClient } from "../client.ts";
 import { ContractRefused, getRevertData, toContractError } from "../errors.ts";
-import { read } from "../internal/read.ts";
+import { read } from "../internal/reading/read.ts";
 import { distributorAbi, readDistributorToken } from "./distributor.ts";
 
 /** Parameters of {@link previewRewardClaim}. */

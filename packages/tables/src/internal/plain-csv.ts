@@ -1,5 +1,5 @@
 import type { Cells } from "../read-table.ts";
-import type { DecimalMark } from "./numbers.ts";
+import type { DecimalMark } from "./cells/numbers.ts";
 
 /** How a ready program reads a number. */
 export type Numbers = {

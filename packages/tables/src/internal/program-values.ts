@@ -3,13 +3,13 @@ import type { ProgramDescription } from "@quorate/programs";
 import type { Cells } from "../read-table.ts";
 import type { ReadOptions } from "../types.ts";
 import { writeTable } from "../write-table.ts";
-import { expandAccountingZeros } from "./accounting-zeros.ts";
-import { createEvidence, type Notation } from "./evidence.ts";
-import { expandExponents } from "./exponents.ts";
-import { interpretCell } from "./interpret-cell.ts";
-import type { DecimalMark } from "./numbers.ts";
+import { expandAccountingZeros } from "./cells/accounting-zeros.ts";
+import { expandExponents } from "./cells/exponents.ts";
+import { interpretCell } from "./cells/interpret-cell.ts";
+import type { DecimalMark } from "./cells/numbers.ts";
+import { createEvidence, type Notation } from "./columns/evidence.ts";
+import { requireComparable, type UsedColumn } from "./columns/require-comparable.ts";
 import { type Numbers, readsAs, splitsAlike, writeFor } from "./plain-csv.ts";
-import { requireComparable, type UsedColumn } from "./require-comparable.ts";
 
 /** The cells of the used columns, column by column: an array for each row would take far more memory. */
 export type Values = {

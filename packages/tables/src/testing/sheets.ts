@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { strToU8, zipSync } from "fflate";
-import { openSheet } from "../internal/sheet-source.ts";
-import { type RawRow, TableProblem } from "../internal/split-csv.ts";
+import { openSheet } from "../internal/formats/sheet-source.ts";
+import { type RawRow, TableProblem } from "../internal/formats/split-csv.ts";
 
 /** Parts of an archive by name. */
 export type Parts = Readonly<Record<string, string | Uint8Array>>;

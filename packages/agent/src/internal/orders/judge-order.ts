@@ -9,9 +9,9 @@ import {
 } from "@quorate/core";
 import { getOrderJobOptions, type Order } from "@quorate/sdk/orders";
 import { convertGasCost } from "@quorate/service";
-import type { SandboxPort } from "../answer.ts";
-import { listKnownProviders } from "../judge-panel.ts";
-import type { Policy } from "../policy.ts";
+import type { Policy } from "../config/policy.ts";
+import type { SandboxPort } from "../performing/answer.ts";
+import { listKnownProviders } from "../planning/judge-panel.ts";
 
 /** What a keeper asks and risks in one token, in base units. */
 export type KeeperLimits = {

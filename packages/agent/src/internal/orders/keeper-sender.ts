@@ -3,10 +3,10 @@ import { FatalError, type Hex, pause, RetryableError, ZERO_ADDRESS } from "@quor
 import { toContractError } from "@quorate/sdk";
 import { decodeOrderError, type KeeperCall } from "@quorate/sdk/orders";
 import type { OutboxItem } from "@quorate/service";
-import type { AgentPorts, OrderPorts } from "../agent-ports.ts";
-import { getRequiredGasBalance } from "../judge-request.ts";
-import { liveOffers, openJobs, sumCallbackGas } from "../request-facts.ts";
-import type { AgentState } from "../state.ts";
+import type { AgentState } from "../journal/state.ts";
+import { getRequiredGasBalance } from "../offers/judge-request.ts";
+import { liveOffers, openJobs, sumCallbackGas } from "../offers/request-facts.ts";
+import type { AgentPorts, OrderPorts } from "../runtime/agent-ports.ts";
 
 /** The outbox has 16 transactions in flight, and the rest are for votes. */
 const MAX_PENDING = 4;

@@ -1,5 +1,5 @@
 import type { Address } from "@quorate/core";
-import type { OrderPorts } from "../agent-ports.ts";
+import type { OrderPorts } from "../runtime/agent-ports.ts";
 
 /** The `JobOrders` contracts that the agent serves, in lowercase. */
 export function listOrderContracts(ports: OrderPorts | undefined): readonly Address[] {

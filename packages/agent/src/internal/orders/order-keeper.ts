@@ -25,10 +25,10 @@ import {
   toPlacedOrder,
 } from "@quorate/sdk/orders";
 import { formatUnits, isAddressEqual } from "viem";
-import type { AgentPorts, OrderPorts } from "../agent-ports.ts";
-import type { KeeperStatus } from "../agent-status.ts";
-import { judgePanel, listKnownProviders } from "../judge-panel.ts";
-import type { AgentState } from "../state.ts";
+import type { AgentState } from "../journal/state.ts";
+import { judgePanel, listKnownProviders } from "../planning/judge-panel.ts";
+import type { AgentPorts, OrderPorts } from "../runtime/agent-ports.ts";
+import type { KeeperStatus } from "../runtime/agent-status.ts";
 import { getKeeperLimits, getMaxLoss, judgeOrder, judgeOrderPackage } from "./judge-order.ts";
 import { listPendingCalls, sendThroughOutbox } from "./keeper-sender.ts";
 import { KeeperStore, type KeptOrder } from "./keeper-store.ts";

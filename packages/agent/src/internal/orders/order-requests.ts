@@ -1,8 +1,8 @@
 import { type Address, type Hex, jobIdOf, type Request } from "@quorate/core";
 import { getOrder, type OrderEvent, type OrderTerms } from "@quorate/sdk/orders";
-import type { AgentPorts, OrderPorts } from "../agent-ports.ts";
-import type { Reason } from "../judge-panel.ts";
-import type { AgentState } from "../state.ts";
+import type { AgentState } from "../journal/state.ts";
+import type { Reason } from "../planning/judge-panel.ts";
+import type { AgentPorts, OrderPorts } from "../runtime/agent-ports.ts";
 import { isOrderContract } from "./order-contracts.ts";
 
 type Announcement = {

@@ -1,5 +1,5 @@
 import { createSemaphore, type Semaphore } from "@quorate/core";
-import { createFairQueue } from "../fair-queue.ts";
+import { createFairQueue } from "../offers/fair-queue.ts";
 
 /** The sandbox's slots. Votes have them all, and a keeper's run borrows one that is idle. */
 export type SparePlaces = Semaphore & {

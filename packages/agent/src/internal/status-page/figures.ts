@@ -3,9 +3,9 @@ import type { Address, Clock } from "@quorate/core";
 import { getAccount, type MarketClient } from "@quorate/sdk";
 import { convertGasCost } from "@quorate/service";
 import { isAddressEqual } from "viem";
-import { readAgentGasCosts, readIncomeSince } from "../offline.ts";
-import type { ReadConfig } from "../read-config.ts";
-import type { TokenFormats } from "../token-formats.ts";
+import type { ReadConfig } from "../config/read-config.ts";
+import type { TokenFormats } from "../monitoring/token-formats.ts";
+import { readAgentGasCosts, readIncomeSince } from "../runtime/offline.ts";
 import type { StatusView, TokenView } from "./render.ts";
 
 /** The status page's figures from the chain and the journal. */

@@ -1,7 +1,7 @@
 import type { Address } from "@quorate/core";
 import type { CheckResult } from "@quorate/service";
-import type { RunningJob } from "../agent-status.ts";
-import type { Refusal } from "../refusals.ts";
+import type { Refusal } from "../offers/refusals.ts";
+import type { RunningJob } from "../runtime/agent-status.ts";
 import { type Html, html } from "./html.ts";
 
 /** One token's figures, in base units. */

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import { FatalError } from "@quorate/core";
 import { type IdentityDocument, normalizeDocumentNumber, personOf } from "@quorate/proofs";
-import { differingParts, type StoredSubject, type Subjects } from "../subjects.ts";
+import { differingParts, type StoredSubject, type Subjects } from "../storage/subjects.ts";
 
 /** An existing subject who may be the same person as a new reference. */
 export type Lookalike = { readonly reference: string; readonly by: "reference" | "papers" };

@@ -2,8 +2,8 @@ import { setTimeout } from "node:timers/promises";
 import type { Logger } from "@quorate/core";
 import { domainError } from "@quorate/wire";
 import type { Domain } from "../domain.ts";
-import { createQuestions } from "../questions.ts";
-import type { State } from "../state.ts";
+import { createQuestions } from "../storage/questions.ts";
+import type { State } from "../storage/state.ts";
 
 /** A period without open questions, for work that blocks the agent. A missed deadline would cost a bond. */
 export type MaintenanceWindow = {

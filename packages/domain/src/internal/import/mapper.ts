@@ -10,7 +10,7 @@ import {
   SCORECARD_FIELDS,
   type ScorecardDefinition,
 } from "@quorate/proofs";
-import { type RecordBody, toStoredBody } from "../records.ts";
+import { type RecordBody, toStoredBody } from "../storage/records.ts";
 import {
   getToday,
   parseMoment,

@@ -1,10 +1,9 @@
 import { FatalError } from "@quorate/core";
 import { isAddressEqual } from "viem";
-import { getMaxEscrow } from "../../requester/build-request.ts";
-import type { JobOptions } from "../../requester/job-options.ts";
-import { resolveVia } from "../../requester/resolve-via.ts";
+import { resolveVia } from "../../requester/payment/resolve-via.ts";
+import { getMaxEscrow } from "../../requester/request/build-request.ts";
+import type { JobOptions } from "../../requester/request/job-options.ts";
 import { DEFAULT_TASKS_PER_JOB } from "../../tasks/trial.ts";
-import { getMaxJobCost } from "../budget.ts";
 import { getContext, type JobClient } from "../client.ts";
 import { budgetTooLow } from "../engine/checks.ts";
 import { findUnmetTerm } from "../engine/identity.ts";
@@ -21,10 +20,11 @@ import {
   lowerLimits,
   type RunState,
 } from "../engine/state.ts";
-import { estimateCost, resolveRunTerms } from "../prices.ts";
+import { getMaxJobCost } from "../pricing/budget.ts";
+import { estimateCost, resolveRunTerms } from "../pricing/prices.ts";
+import { requireTakers } from "../pricing/takers.ts";
 import { getRuntime } from "../runtime.ts";
 import { getRequestOptions } from "../second-panel.ts";
-import { requireTakers } from "../takers.ts";
 import type { BatchOptions, BatchParameters, BatchProposal } from "./types.ts";
 
 type Identity = Pick<RunState, "key" | "fingerprint">;

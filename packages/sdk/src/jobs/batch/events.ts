@@ -1,5 +1,5 @@
 import { getChainTimeouts } from "@quorate/chain";
-import { toBatchError } from "../../requester/choose-panel.ts";
+import { toBatchError } from "../../requester/offers/choose-panel.ts";
 import type { JobClient } from "../client.ts";
 import type { EngineEvent, Session } from "../engine/session.ts";
 import { getCurrent, type RunState } from "../engine/state.ts";

@@ -13,7 +13,7 @@ import { createSession, type Session } from "../engine/session.ts";
 import { getDishonest, getTaskNumbers, type RunState, type TaskSplit } from "../engine/state.ts";
 import { BATCH_OPTIONS, BATCH_PARAMETERS, checkJobArguments } from "../option-names.ts";
 import { toPreviousVersion } from "../previous-version.ts";
-import { resolveRunTerms } from "../prices.ts";
+import { resolveRunTerms } from "../pricing/prices.ts";
 import { agreeOnBatch } from "./agree.ts";
 import { createBatchEmitter, toBatchProblem } from "./events.ts";
 import { requireDistinctFiles } from "./files.ts";

@@ -2,9 +2,9 @@
 import { FatalError, RetryableError } from "@quorate/core";
 import type { Hex } from "viem";
 import { getFunds } from "../../actions/get-funds.ts";
-import { requireAccount } from "../../internal/send-call.ts";
-import type { JobOptions } from "../../requester/job-options.ts";
-import { getMaxJobCost } from "../budget.ts";
+import { requireAccount } from "../../internal/sending/send-call.ts";
+import type { JobOptions } from "../../requester/request/job-options.ts";
+import { getMaxJobCost } from "../pricing/budget.ts";
 import type { RunOptions } from "../types.ts";
 import type { Session } from "./session.ts";
 

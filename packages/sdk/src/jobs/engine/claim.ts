@@ -1,9 +1,9 @@
 import { FatalError, RetryableError, systemClock, waitForLock } from "@quorate/core";
 import { bytesToHex, type Hex } from "viem";
-import { readPaymentStatus } from "../../requester/unpaid.ts";
+import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
 import { getContext, type JobClient } from "../client.ts";
-import type { RunTerms } from "../prices.ts";
-import type { Unlock } from "../run-store.ts";
+import type { RunTerms } from "../pricing/prices.ts";
+import type { Unlock } from "../storage/run-store.ts";
 import { findUnmetTerm, getRunKey, type JobIdentity } from "./identity.ts";
 import { loadState } from "./saved-state.ts";
 import type { Attempt, RunState } from "./state.ts";

@@ -1,8 +1,8 @@
-import { fitsTotal } from "../budget.ts";
 import type { JobClient } from "../client.ts";
-import { type RunTerms, resolveRunTerms } from "../prices.ts";
-import { suggestSettlementFee } from "../settlement-fee.ts";
-import { listTrusted } from "../takers.ts";
+import { fitsTotal } from "../pricing/budget.ts";
+import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
+import { suggestSettlementFee } from "../pricing/settlement-fee.ts";
+import { listTrusted } from "../pricing/takers.ts";
 import type { RunState } from "./state.ts";
 
 /**

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import type { Engine } from "@quorate/core";
 import { engines } from "@quorate/sandbox";
 import { buildManifest, testAddress } from "@quorate/testkit";
-import type { ResolvedJobOptions } from "../../requester/job-options.ts";
+import type { ResolvedJobOptions } from "../../requester/request/job-options.ts";
 import type { JobClient } from "../client.ts";
 import { identifyJob, type JobIdentity } from "./identity.ts";
 

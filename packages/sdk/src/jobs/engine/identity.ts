@@ -3,14 +3,14 @@
 import { type Engine, encodePackage, type Package, type Request, utf8 } from "@quorate/core";
 import { isAddressEqual, sha256 } from "viem";
 import { encodeFiles } from "../../internal/encode-files.ts";
-import { requireAccount } from "../../internal/send-call.ts";
-import { completeJobOptions } from "../../requester/build-request.ts";
-import type { JobOptions, ResolvedJobOptions } from "../../requester/job-options.ts";
+import { requireAccount } from "../../internal/sending/send-call.ts";
+import { completeJobOptions } from "../../requester/request/build-request.ts";
+import type { JobOptions, ResolvedJobOptions } from "../../requester/request/job-options.ts";
 import type { BatchParameters } from "../batch/types.ts";
 import type { JobClient } from "../client.ts";
-import { type RunTerms, resolveRunTerms } from "../prices.ts";
-import { RUN_PREFIX } from "../run-record.ts";
+import { type RunTerms, resolveRunTerms } from "../pricing/prices.ts";
 import { getRequestOptions } from "../second-panel.ts";
+import { RUN_PREFIX } from "../storage/run-record.ts";
 import type { RunParameters } from "../types.ts";
 import type { RunState } from "./state.ts";
 

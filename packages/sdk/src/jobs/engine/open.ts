@@ -1,10 +1,10 @@
 import { escrowOf, FatalError, isQuorateError, termsOf } from "@quorate/core";
 import type { Address, Hex } from "viem";
-import { completeJobOptions } from "../../requester/build-request.ts";
-import type { PanelRules } from "../../requester/choose-panel.ts";
-import { type GatheredOffers, getCandidates, uniqueAddresses } from "../../requester/gather-offers.ts";
-import type { JobToOpen } from "../../requester/job-opener.ts";
-import type { JobRecord } from "../../requester/record.ts";
+import type { PanelRules } from "../../requester/offers/choose-panel.ts";
+import { type GatheredOffers, getCandidates, uniqueAddresses } from "../../requester/offers/gather-offers.ts";
+import type { JobToOpen } from "../../requester/payment/job-opener.ts";
+import { completeJobOptions } from "../../requester/request/build-request.ts";
+import type { JobRecord } from "../../requester/storage/record.ts";
 import type { Selection } from "../../trust/select-offers.ts";
 import { getSecondPanelPreferences } from "../second-panel.ts";
 import { budgetTooLow, requireFunds } from "./checks.ts";

@@ -1,7 +1,7 @@
 import type { Address } from "viem";
-import { hasAddress } from "../../requester/gather-offers.ts";
-import type { JobOptions } from "../../requester/job-options.ts";
-import { getMaxJobCost } from "../budget.ts";
+import { hasAddress } from "../../requester/offers/gather-offers.ts";
+import type { JobOptions } from "../../requester/request/job-options.ts";
+import { getMaxJobCost } from "../pricing/budget.ts";
 import { needsSecondPanel, planSecondPanel } from "../second-panel.ts";
 import type { AttemptOutcome } from "../types.ts";
 import { findNextCheck, isSampleDrawn } from "./sample.ts";

@@ -1,9 +1,9 @@
 import type { Hex } from "viem";
-import type { JobOptions } from "../../requester/job-options.ts";
-import type { RequestedJob } from "../../requester/request-job.ts";
-import { type PaymentStatus, readPaymentStatus } from "../../requester/unpaid.ts";
-import { getMaxJobCost } from "../budget.ts";
+import { type PaymentStatus, readPaymentStatus } from "../../requester/payment/unpaid.ts";
+import type { JobOptions } from "../../requester/request/job-options.ts";
+import type { RequestedJob } from "../../requester/request/request-job.ts";
 import { saveLocalVote } from "../local-run.ts";
+import { getMaxJobCost } from "../pricing/budget.ts";
 import type { ClientRuntime } from "../runtime.ts";
 import type { Session } from "./session.ts";
 import { type Attempt, getCurrent, type RunState } from "./state.ts";

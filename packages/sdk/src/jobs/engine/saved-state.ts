@@ -1,7 +1,7 @@
 import { FatalError } from "@quorate/core";
 import * as z from "zod";
 import { addressSchema, hexSchema } from "../../queries/schemas.ts";
-import type { RunStore } from "../run-store.ts";
+import type { RunStore } from "../storage/run-store.ts";
 import type { Run } from "../types.ts";
 import type { RunState } from "./state.ts";
 

@@ -1,7 +1,7 @@
 import { isQuorateError, Outcome } from "@quorate/core";
 import type { Address } from "viem";
-import type { JobView } from "../../requester/job-view.ts";
-import { requireRecord } from "../../requester/recover-job.ts";
+import type { JobView } from "../../requester/tracking/job-view.ts";
+import { requireRecord } from "../../requester/tracking/recover-job.ts";
 import { type CheckedResult, getJobResult, waitForSettlement } from "../get-job-result.ts";
 import type { RunEvent } from "../types.ts";
 import { type LocalState, verifyJob } from "../verify-job.ts";

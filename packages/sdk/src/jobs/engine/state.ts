@@ -1,6 +1,6 @@
 import type { Address, Hex } from "viem";
-import { hasAddress, uniqueAddresses } from "../../requester/gather-offers.ts";
-import type { PublishVia } from "../../requester/publish.ts";
+import { hasAddress, uniqueAddresses } from "../../requester/offers/gather-offers.ts";
+import type { PublishVia } from "../../requester/request/publish.ts";
 import type { AttemptOutcome, RunAttempt, RunSnapshot } from "../types.ts";
 
 /** How a job ended. */

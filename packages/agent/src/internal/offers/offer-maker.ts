@@ -1,0 +1,185 @@
+import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
+import { chargesForGas } from "../config/gas-pricing.ts";
+import type { AgentState } from "../journal/state.ts";
+import type { AgentStore } from "../journal/store.ts";
+import type { OrderRequests } from "../orders/order-requests.ts";
+import type { Unstamped } from "../performing/perform-ports.ts";
+import { findBacklogProblem } from "../planning/accepting.ts";
+import type { AgentPorts } from "../runtime/agent-ports.ts";
+import type { PollingPolicy } from "../runtime/polling-policy.ts";
+import { releaseCanceledOffers } from "./cancellations.ts";
+import { judgeRequest, LEAVING, type RequestJudgement } from "./judge-request.ts";
+import { getOfferKeyPair } from "./offer-key.ts";
+import { collectRequestFacts, isOfferExpiring } from "./request-facts.ts";
+import { isTemporary, type SeenRequest } from "./request-queue.ts";
+
+/** More than any balance. */
+const UNBOUNDED: bigint = 2n ** 256n;
+
+/** What an {@link OfferMaker} needs from the running agent. */
+export type OfferHost = {
+  readonly orders?: OrderRequests | undefined;
+  readonly polling: Pick<PollingPolicy, "catchUp" | "estimateChainTime" | "isBehind">;
+  getState(): AgentState;
+  /** Why finality has stalled, if it has. */
+  getStallReason(): string | undefined;
+  record(entry: Unstamped): void;
+};
+
+/** Evaluates a request against the policy and the agent's state, and records the offer. */
+export class OfferMaker {
+  readonly #ports: AgentPorts;
+  readonly #store: AgentStore;
+  readonly #host: OfferHost;
+
+  constructor(ports: AgentPorts, store: AgentStore, host: OfferHost) {
+    this.#ports = ports;
+    this.#store = store;
+    this.#host = host;
+  }
+
+  /** Finds reasons to reject a request even with unlimited funds and no other offers. Makes no RPC calls. */
+  judgePolicy(request: Request, requirements: Requirements): RequestJudgement["reasons"] | undefined {
+    const { policy, provider, sandbox, isLeaving } = this.#ports;
+    if (isLeaving?.()) return [LEAVING];
+
+    const facts = {
+      now: this.#host.getState().horizons?.head.timestamp ?? 0,
+      consumer: this.#host.orders?.getConsumer(request),
+      provider,
+      free: UNBOUNDED,
+      promised: 0n,
+      liveOffers: 0,
+      requesterFunds: UNBOUNDED,
+      onProbation: false,
+      gasBalance: UNBOUNDED,
+      gasPrice: 0n,
+      openJobs: 0,
+      callbackGas: 0,
+      engineSupported: sandbox.supports(requirements),
+      packageBytes: 0,
+    };
+    const judgement = judgeRequest(policy, request, requirements, facts, this.#ports.getFormat?.(request.token));
+    return judgement.takes ? undefined : judgement.reasons;
+  }
+
+  async judge(
+    request: Request,
+    requirements: Requirements,
+    signal: AbortSignal,
+    isNewest: boolean,
+    isRetry = false,
+  ): Promise<RequestJudgement> {
+    const { polling } = this.#host;
+    // Most retries end in another rejection, and only an offer needs the exact chain time.
+    if (isRetry && polling.isBehind() && !this.#hasLapsedOffer()) {
+      const judgement = await this.#evaluate(request, requirements, signal, isNewest);
+      if (!judgement.takes && isTemporary(judgement.reasons)) return judgement;
+    }
+
+    await polling.catchUp(signal);
+    return this.#evaluate(request, requirements, signal, isNewest);
+  }
+
+  /** Whether an offer has expired unnoticed, and would still count against a request. */
+  #hasLapsedOffer(): boolean {
+    const { jobs, horizons } = this.#host.getState();
+    const known = horizons?.head.timestamp ?? 0;
+    const now = this.#host.polling.estimateChainTime();
+    return [...jobs.values()].some(({ offer }) => offer !== undefined && known < offer.expiry && offer.expiry <= now);
+  }
+
+  async #evaluate(
+    request: Request,
+    requirements: Requirements,
+    signal: AbortSignal,
+    isNewest: boolean,
+  ): Promise<RequestJudgement> {
+    const { provider, domain, reader, relays, sandbox, signer, policy } = this.#ports;
+    const { orders } = this.#host;
+    const problem = await orders?.findProblem(request, signal);
+    if (problem !== undefined) return { takes: false, reasons: [problem] };
+    const state = releaseCanceledOffers(this.#host.getState(), this.#store.isCanceled);
+    const stallReason = this.#host.getStallReason();
+    if (state.horizons === undefined)
+      throw new RetryableError(
+        "CHAIN_NOT_READ",
+        "The agent is still catching up with the chain. Try again in a moment.",
+      );
+    // Without finality, a new job's vote would have to be revealed on blocks that can still be reorged.
+    if (stallReason !== undefined)
+      return { takes: false, reasons: [{ code: "FINALITY_STANDS_STILL", message: stallReason }] };
+    const slots = this.#ports.workers?.slots(requirements);
+    const busy =
+      slots === undefined ? undefined : findBacklogProblem(state.jobs.values(), slots, { ...request, requirements });
+    if (busy !== undefined) return { takes: false, reasons: [{ code: "WORKERS_BUSY", message: busy }] };
+    const facts = await collectRequestFacts({
+      request,
+      requirements,
+      state: orders?.attributeOffers(state, request) ?? state,
+      consumer: orders?.getConsumer(request),
+      now: state.horizons.head.timestamp,
+      provider,
+      account: signer.address,
+      domain,
+      reader,
+      relays,
+      sandbox,
+      known: policy.requesters.allow,
+      chargesForGas: chargesForGas(policy),
+      isNewest,
+      signal,
+    });
+    if (this.#ports.isLeaving?.()) return { takes: false, reasons: [LEAVING] };
+
+    this.#ports.prices?.noteGasPrice(facts.gasPrice + (facts.dataFeePerGas ?? 0n));
+    return judgeRequest(policy, request, requirements, facts, this.#ports.getFormat?.(request.token));
+  }
+
+  /** Whether the request needs no new offer right now. */
+  isDone(jobId: Hex): boolean {
+    if (!this.#store.has(jobId)) return false;
+    if (this.#store.isCanceled(jobId)) return true;
+
+    const job = this.#host.getState().jobs.get(jobId);
+    if (job === undefined) {
+      const last = this.#store.getEntries(jobId).at(-1);
+      return last?.kind !== "job-closed" || last.why !== "offer-expired";
+    }
+    return !isOfferExpiring(job, this.#host.polling.estimateChainTime());
+  }
+
+  listExpiringOffers(): readonly SeenRequest[] {
+    const now = this.#host.polling.estimateChainTime();
+    return [...this.#host.getState().jobs.values()].flatMap((job) => {
+      const { request, requirements } = job;
+      return request !== undefined && requirements !== undefined && isOfferExpiring(job, now)
+        ? [{ request, requirements }]
+        : [];
+    });
+  }
+
+  /** Persists the seed and the terms before anything is signed with them. */
+  offer(
+    jobId: Hex,
+    request: Request,
+    requirements: Requirements,
+    judgement: Extract<RequestJudgement, { takes: true }>,
+  ): void {
+    const { secret, logger } = this.#ports;
+    const { price, roles, expiry } = judgement;
+    this.#store.transaction(() => {
+      this.#store.saveSeed(jobId, crypto.getRandomValues(new Uint8Array(32)));
+      const seed = this.#store.getSeed(jobId) as Uint8Array;
+      const encryptionKey = getOfferKeyPair(secret, seed, jobId).publicKey;
+      this.#host.record({
+        kind: "offer-fixed",
+        jobId,
+        request,
+        requirements,
+        offer: { price, encryptionKey, roles, expiry },
+      });
+    });
+    logger.info("offer_fixed", { jobId, price, roles, expiry });
+  }
+}

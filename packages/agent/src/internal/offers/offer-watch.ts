@@ -1,0 +1,89 @@
+import { withTimeout } from "@quorate/chain";
+import type { Hex } from "@quorate/core";
+import type { AgentState, JobState } from "../journal/state.ts";
+import type { AgentPorts } from "../runtime/agent-ports.ts";
+
+/** Most jobs are opened this soon after their first offer. */
+const PROMPT_OPENING_MS = 60_000;
+/** Later, the market is asked at intervals of a twentieth of the offer's age, up to this. */
+const MAX_CHECK_INTERVAL_MS = 15_000;
+const CHECK_TIMEOUT_MS = 5_000;
+/** A seat can only be declined in the first quarter of the commit window, which must leave time to catch up. */
+const MIN_COMMIT_WINDOW_S = 600;
+/** With more unopened offers, following every block takes fewer calls than asking about each. */
+const MAX_CHECKED_OFFERS = 16;
+
+/** In local milliseconds since the epoch. */
+type OfferTimes = { readonly firstSeenAt: number; checkedAt: number };
+
+/** Watches offers that stay unopened with one view call each, so that the agent needn't follow every block for them. */
+export class OfferWatch {
+  readonly #ports: Pick<AgentPorts, "clock" | "logger" | "reader">;
+  readonly #getState: () => AgentState;
+  readonly #times = new Map<Hex, OfferTimes>();
+
+  constructor(ports: Pick<AgentPorts, "clock" | "logger" | "reader">, getState: () => AgentState) {
+    this.#ports = ports;
+    this.#getState = getState;
+  }
+
+  /** Whether any offer's job is still unopened. */
+  hasOffers(): boolean {
+    return this.#listOffers().length > 0;
+  }
+
+  /** Whether view calls would be too slow or too costly for the current offers. */
+  needsEveryBlock(): boolean {
+    const offers = this.#listOffers();
+    if (offers.length === 0) return false;
+    if (offers.length > MAX_CHECKED_OFFERS || this.#ports.reader.wasOpened === undefined) return true;
+
+    return offers.some(({ job, times }) => {
+      const isNew = this.#getElapsedMs(times.firstSeenAt) < PROMPT_OPENING_MS;
+      return isNew || (job.request?.commitWindow ?? 0) < MIN_COMMIT_WINDOW_S;
+    });
+  }
+
+  /** Asks the market about the offers that are due. Without an answer, their jobs may have been opened too. */
+  async mayHaveOpened(signal: AbortSignal): Promise<boolean> {
+    const { clock, logger, reader } = this.#ports;
+    const due = this.#listOffers().filter(({ times }) => this.#isDue(times));
+    if (due.length === 0) return false;
+    for (const { times } of due) times.checkedAt = clock.now();
+
+    try {
+      const ask = () => Promise.all(due.map(({ job }) => reader.wasOpened?.(job.jobId, { anyEndpoint: true })));
+      const opened = await withTimeout(CHECK_TIMEOUT_MS, signal, ask);
+      return opened.includes(true);
+    } catch (error) {
+      logger.debug("offers_not_checked", { error });
+      return true;
+    }
+  }
+
+  #isDue({ firstSeenAt, checkedAt }: OfferTimes): boolean {
+    return this.#getElapsedMs(checkedAt) >= Math.min(MAX_CHECK_INTERVAL_MS, this.#getElapsedMs(firstSeenAt) / 20);
+  }
+
+  /** The clock may have been set back. */
+  #getElapsedMs(since: number): number {
+    return Math.abs(this.#ports.clock.now() - since);
+  }
+
+  /** A renewed offer keeps its age. */
+  #listOffers(): readonly { readonly job: JobState; readonly times: OfferTimes }[] {
+    const { jobs } = this.#getState();
+    for (const jobId of this.#times.keys()) if (!isUnopened(jobs.get(jobId))) this.#times.delete(jobId);
+
+    const now = this.#ports.clock.now();
+    return [...jobs.values()].filter(isUnopened).map((job) => {
+      const times = this.#times.get(job.jobId) ?? { firstSeenAt: now, checkedAt: now };
+      this.#times.set(job.jobId, times);
+      return { job, times };
+    });
+  }
+}
+
+function isUnopened(job: JobState | undefined): boolean {
+  return job?.offer !== undefined && job.chain.length === 0;
+}

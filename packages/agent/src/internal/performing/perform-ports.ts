@@ -1,0 +1,45 @@
+import type { Address, Clock, Logger, MarketDomain, Semaphore } from "@quorate/core";
+import type { Outbox } from "@quorate/service";
+import type { EnvelopeSigner, RelayClient } from "@quorate/wire";
+import type { Policy } from "../config/policy.ts";
+import type { JournalEntry } from "../journal/journal-entry.ts";
+import type { Message } from "../journal/reduce.ts";
+import type { AgentState } from "../journal/state.ts";
+import type { AgentStore } from "../journal/store.ts";
+import type { ChainReader } from "../runtime/chain-reader.ts";
+import type { SandboxPort, WorkersPort } from "./answer.ts";
+import type { SharedBlocks } from "./shared-blocks.ts";
+import type { VoteGuard } from "./vote-guard.ts";
+
+/** `drop` is optional for compatibility. Without it, redundant calls are still sent. */
+export type AgentOutbox = Omit<Outbox, "drop"> & Partial<Pick<Outbox, "drop">>;
+
+/** Dependencies for running effects. */
+export type PerformPorts = {
+  readonly provider: Address;
+  readonly domain: MarketDomain;
+  readonly policy: Policy;
+  readonly signer: EnvelopeSigner;
+  readonly secret: Uint8Array;
+  readonly store: AgentStore;
+  readonly guard: VoteGuard;
+  readonly reader: ChainReader;
+  readonly relays: RelayClient;
+  readonly outbox: AgentOutbox;
+  readonly sandbox: SandboxPort;
+  readonly workers?: WorkersPort | undefined;
+  /** Without it, shared blocks are fetched from relays each time. */
+  readonly sharedBlocks?: SharedBlocks | undefined;
+  readonly places: Semaphore;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly state: () => AgentState;
+  readonly dispatch: (message: Message) => void;
+  /** Persists an entry in one transaction with `also`, and applies it. */
+  readonly record: (entry: Unstamped, also?: () => void) => void;
+};
+
+/** An entry without its timestamp. */
+export type Unstamped = {
+  [K in JournalEntry["kind"]]: Omit<Extract<JournalEntry, { kind: K }>, "at">;
+}[JournalEntry["kind"]];

@@ -1,0 +1,86 @@
+import { type Hex, pause } from "@quorate/core";
+import type { RelayClient } from "@quorate/wire";
+import { ARCHIVE_AFTER_S } from "../journal/archiving.ts";
+import { type Message, replay } from "../journal/reduce.ts";
+import { type AgentState, getJobFacts, type JobState } from "../journal/state.ts";
+import type { AgentStore } from "../journal/store.ts";
+import type { AgentPorts } from "../runtime/agent-ports.ts";
+import { checkPeerMessage } from "./peer-messages.ts";
+import { getRedeliveryPollMs } from "./redelivery-poll.ts";
+
+/** Delay between checks of two archived jobs. */
+const ARCHIVE_POLL_DELAY_MS = 200;
+
+/** What a {@link RedeliveryWatcher} needs from the running agent. */
+export type RedeliveryHost = {
+  getState(): AgentState;
+  dispatch(message: Message): void;
+  /** Loads an archived job back into memory, then applies the message. */
+  restore(jobId: Hex, message: Message): void;
+};
+
+/** Polls relays for requesters who ask for a result again. */
+export class RedeliveryWatcher {
+  readonly #ports: AgentPorts;
+  readonly #store: AgentStore;
+  readonly #host: RedeliveryHost;
+
+  constructor(ports: AgentPorts, store: AgentStore, host: RedeliveryHost) {
+    this.#ports = ports;
+    this.#store = store;
+    this.#host = host;
+  }
+
+  /**
+   * Polls settled jobs for redelivery requests. These are rare, so jobs are polled in turn, and older ones less often.
+   */
+  async watchSettled(relays: RelayClient, signal: AbortSignal): Promise<void> {
+    let polledAt: ReadonlyMap<Hex, number> = new Map();
+    while (!signal.aborted) {
+      const polled = new Map<Hex, number>();
+      for (const job of this.#host.getState().jobs.values()) {
+        const facts = getJobFacts(job);
+        if (signal.aborted || facts?.settled === undefined || job.deliveredAt === undefined) continue;
+        const before = polledAt.get(job.jobId);
+        const ageS = (this.#host.getState().horizons?.head.timestamp ?? 0) - facts.settled.settledAt;
+        const isDue = before === undefined || performance.now() >= before + getRedeliveryPollMs(ageS);
+        polled.set(job.jobId, isDue ? performance.now() : before);
+        if (!isDue) continue;
+        for (const message of await this.#fetchRequests(job, relays, signal)) this.#host.dispatch(message);
+      }
+      polledAt = polled;
+      await pause(getRedeliveryPollMs(0), signal).catch(() => {});
+    }
+  }
+
+  /** Polls archived jobs slowly. There may be thousands, and relays must not be flooded. */
+  async watchArchived(relays: RelayClient, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      for (const jobId of this.#store.listArchived(Number.MAX_SAFE_INTEGER)) {
+        await pause(ARCHIVE_POLL_DELAY_MS, signal).catch(() => {});
+        if (signal.aborted) return;
+        const job = replay(this.#store.getEntries(jobId)).jobs.get(jobId);
+        const [message] = job === undefined ? [] : await this.#fetchRequests(job, relays, signal);
+        if (message !== undefined && this.#store.isArchived(jobId)) this.#host.restore(jobId, message);
+      }
+      await pause(getRedeliveryPollMs(ARCHIVE_AFTER_S), signal).catch(() => {});
+    }
+  }
+
+  /** Fetches a job's redelivery requests that haven't been served yet. */
+  async #fetchRequests(job: JobState, relays: RelayClient, signal: AbortSignal): Promise<readonly Message[]> {
+    const facts = getJobFacts(job);
+    const found: Message[] = [];
+    try {
+      for (const envelope of await relays.list(job.jobId, { signal })) {
+        if (envelope.kind !== "redelivery" || facts === undefined) continue;
+        const message = await checkPeerMessage(envelope, facts, 0, this.#ports);
+        if (message === undefined || message === "later" || message.type !== "redelivery-asked") continue;
+        if (message.askedAt > (job.servedAskedAt ?? 0)) found.push(message);
+      }
+    } catch (error) {
+      this.#ports.logger.debug("redeliveries_not_read", { jobId: job.jobId, error });
+    }
+    return found;
+  }
+}

@@ -1,0 +1,78 @@
+import type { Hex, JobFacts, Requirements } from "@quorate/core";
+import { getJobFacts, type JobState } from "../journal/state.ts";
+import { getRequiredGasBalance } from "../offers/judge-request.ts";
+import { openJobs, sumCallbackGas } from "../offers/request-facts.ts";
+import type { PerformPorts } from "../performing/perform-ports.ts";
+import { judgePanel } from "./judge-panel.ts";
+
+/** Checks an opened job's panel, and whether there is enough time and gas for the job. */
+export async function judge(ports: PerformPorts, job: JobState, place: number): Promise<void> {
+  const facts = getJobFacts(job);
+  if (facts === undefined) return;
+  const { stays, reasons } =
+    job.offer === undefined
+      ? { stays: true, reasons: [{ code: "UNKNOWN_OFFER", message: "the offer is not in this journal" }] }
+      : judgePanel(ports.policy, facts.terms, place);
+  if (job.offer === undefined) ports.logger.error("offer_unknown", { jobId: job.jobId, reason: UNKNOWN_OFFER });
+  const overload = overloaded(ports, job, facts) ?? (await judgeGas(ports, job.jobId));
+  ports.logger.info("panel_judged", { jobId: job.jobId, stays, overloaded: overload !== undefined, reasons });
+  ports.record({
+    kind: "panel-judged",
+    jobId: job.jobId,
+    stays: stays && overload === undefined,
+    reasons: overload === undefined ? reasons : [...reasons, { code: "OVERLOADED", message: overload }],
+  });
+}
+
+export const UNKNOWN_OFFER: string =
+  "The job was opened with a different offer from the one in this folder. " +
+  "Either the folder is an older copy, or another computer runs this provider. If so, stop one.";
+
+function overloaded({ state, workers, policy }: PerformPorts, job: JobState, facts: JobFacts): string | undefined {
+  const { requirements } = job;
+  const earlier = [...state().jobs.values()].filter(
+    (other) => other.jobId !== job.jobId && (getJobFacts(other)?.openedAt ?? 0) <= facts.openedAt,
+  );
+  const slots = (requirements && workers?.slots(requirements)) ?? policy.maxConcurrentJobs;
+  return findBacklogProblem(earlier, slots, { requirements, commitWindow: facts.terms.commitWindow });
+}
+
+/** Returns a reason if the job would start too late, assuming that every earlier job uses its full wall time. */
+export function findBacklogProblem(
+  others: Iterable<JobState>,
+  slots: number,
+  job: { readonly requirements?: Requirements | undefined; readonly commitWindow: number },
+): string | undefined {
+  if (slots === 0) return "no worker has the engine and the memory for it";
+  const wallSeconds = ({ requirements }: Pick<typeof job, "requirements">): number =>
+    (requirements?.limits.wallTimeMs ?? 0) / 1000;
+  const ahead = [...others].filter((other) => {
+    if (other.vote !== undefined || other.panel?.stays !== true) return false;
+    const facts = getJobFacts(other);
+    return facts !== undefined && facts.settled === undefined;
+  });
+  const wait = ahead.reduce((sum, other) => sum + wallSeconds(other), 0) / slots;
+  const available = job.commitWindow / 2;
+  if (ahead.length < slots || wait + wallSeconds(job) <= available) return undefined;
+  return (
+    `${ahead.length} jobs are ahead and may take ${Math.ceil(wait)} s, but half of the commit window is ` +
+    `${available} s`
+  );
+}
+
+/** Offers to unknown requesters reserve no gas, so more jobs may open than the balance covers. Declining is cheap. */
+async function judgeGas(
+  { reader, signer, policy, provider, state }: PerformPorts,
+  jobId: Hex,
+): Promise<string | undefined> {
+  const money = await Promise.all([reader.gasBalance(signer.address), reader.gasPrice()]).catch(() => undefined);
+  if (money === undefined) return undefined;
+  const [balance, price] = money;
+  // Jobs that are being evaluated concurrently only count once they're accepted.
+  const jobs = [...state().jobs.values()].filter((other) => other.jobId === jobId || other.panel?.stays === true);
+  const open = openJobs(jobs, provider);
+  const needed = getRequiredGasBalance(policy, open.length, sumCallbackGas(open), price);
+  return balance >= needed
+    ? undefined
+    : `${open.length} jobs are open and need ${needed} wei for gas, but the account has ${balance}`;
+}

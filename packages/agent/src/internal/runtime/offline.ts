@@ -1,0 +1,266 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import { nodeTransport } from "@quorate/chain";
+import { type Address, FatalError, type Hex, jobIdOf, type Request, type Requirements } from "@quorate/core";
+import { supports } from "@quorate/sandbox";
+import { checkHost } from "@quorate/sandbox/node";
+import type { PlacedOrder } from "@quorate/sdk/orders";
+import { type GasCost, isLeaving, type OpenWork, type OutboxOutlook, readGasCosts, readOutbox } from "@quorate/service";
+import { createRelayClient } from "@quorate/wire";
+import { createPublicClient } from "viem";
+import { chargesForGas } from "../config/gas-pricing.ts";
+import { parseConfig } from "../config/read-config.ts";
+import { decodeEntry } from "../journal/journal-entry.ts";
+import { replay } from "../journal/reduce.ts";
+import { type AgentState, emptyState } from "../journal/state.ts";
+import {
+  type EarningAccounts,
+  type EarningsOfWeek,
+  earningSteps,
+  type JobIncome,
+  listIncome,
+  sumEarnings,
+} from "../monitoring/earnings.ts";
+import { type Explanation, explainJob } from "../monitoring/explain.ts";
+import { judgeRequest, LEAVING } from "../offers/judge-request.ts";
+import { collectRequestFacts } from "../offers/request-facts.ts";
+import { findStaticProblem, type WouldTake } from "../offers/request-queue.ts";
+import { listKeptOrders } from "../orders/keeper-store.ts";
+import { createChainReader } from "./chain-reader.ts";
+import { listOpenWork } from "./open-work.ts";
+
+/** A job in an agent's journal. */
+export type KnownJob = {
+  readonly jobId: Hex;
+  /** The last journal step. See `journalSteps`. */
+  readonly lastStep: string;
+  /** False once nothing is left to do. The result is kept for a while after settlement. */
+  readonly isOpen: boolean;
+  /** Whether the job has settled, with or without payment. */
+  readonly isSettled: boolean;
+};
+
+/**
+ * Explains a job from an agent's journal, or returns undefined for an unknown job. Safe while the agent is running.
+ *
+ * @param format Formats amounts. Base units by default.
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
+ */
+export function readExplanation(
+  dataDir: string,
+  provider: Address,
+  jobId: Hex,
+  format?: (amount: bigint) => string,
+): Explanation | undefined {
+  return withJournal(dataDir, (db) => {
+    const rows = db.prepare("SELECT body FROM journal WHERE job_id = ? ORDER BY seq").all(jobId.toLowerCase());
+    return explainJob(
+      provider,
+      rows.map(({ body }) => decodeEntry(body as string)),
+      format,
+    );
+  });
+}
+
+/**
+ * Lists up to `limit` jobs from an agent's journal, newest first. Safe while the agent is running.
+ *
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
+ */
+export function listKnownJobs(dataDir: string, limit = 100): readonly KnownJob[] {
+  return withJournal(dataDir, (db) =>
+    db
+      .prepare(`
+        SELECT job_id, step, EXISTS (SELECT 1 FROM open_job WHERE open_job.job_id = journal.job_id) AS is_open,
+          EXISTS (SELECT 1 FROM journal AS own WHERE own.job_id = journal.job_id AND own.step = 'chain-fact/JobSettled') AS is_settled
+        FROM journal WHERE seq IN (SELECT max(seq) FROM journal GROUP BY job_id) ORDER BY seq DESC LIMIT ?`)
+      .all(limit)
+      .map((row) => ({
+        jobId: row.job_id as Hex,
+        lastStep: row.step as string,
+        isOpen: row.is_open === 1,
+        isSettled: row.is_settled === 1,
+      })),
+  );
+}
+
+/**
+ * Reads an agent's pending calls and its gas usage in the last day. Safe while the agent is running.
+ *
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
+ */
+export function readPendingCalls(dataDir: string): OutboxOutlook {
+  return withJournal(dataDir, (db) => readOutbox(db, Date.now()));
+}
+
+/**
+ * Reads a provider's weekly income and costs from an agent's data folder. Safe while the agent is running.
+ *
+ * @throws FatalError `JOURNAL_MISSING` if no agent has run in this folder.
+ */
+export function readEarnings(dataDir: string, accounts: Parameters<typeof sumEarnings>[2]): readonly EarningsOfWeek[] {
+  return withJournal(dataDir, (db) => {
+    const steps = earningSteps.map(() => "?").join(", ");
+    const rows = db.prepare(`SELECT body FROM journal WHERE step IN (${steps}) ORDER BY seq`).all(...earningSteps);
+    return sumEarnings(
+      rows.map(({ body }) => decodeEntry(body as string)),
+      readGasCosts(db),
+      { formerAgents: listSigners(db), ...accounts },
+    );
+  });
+}
+
+/** Reads the income from jobs that settled since a time in Unix seconds, without decoding older history. */
+export function readIncomeSince(dataDir: string, accounts: EarningAccounts, since: number): readonly JobIncome[] {
+  return withJournal(dataDir, (db) => {
+    const jobIds = new Set<Hex>();
+    const settlements = db.prepare("SELECT body FROM journal WHERE step = 'chain-fact/JobSettled' ORDER BY seq DESC");
+    for (const { body } of settlements.iterate()) {
+      const { jobId, at } = decodeEntry(body as string);
+      if (at < since) break;
+      jobIds.add(jobId);
+    }
+
+    const steps = earningSteps.map(() => "?").join(", ");
+    const select = db.prepare(`SELECT body FROM journal WHERE job_id = ? AND step IN (${steps}) ORDER BY seq`);
+    const rows = [...jobIds].flatMap((jobId) => select.all(jobId, ...earningSteps));
+    const entries = rows.map(({ body }) => decodeEntry(body as string));
+    return listIncome(entries, { formerAgents: listSigners(db), ...accounts });
+  });
+}
+
+/** Reads what each of an agent's transactions cost. */
+export function readAgentGasCosts(dataDir: string): readonly GasCost[] {
+  return withJournal(dataDir, readGasCosts);
+}
+
+/** Lists every key that has sent transactions from a data folder. Safe while the agent is running. */
+export function readAgentAddresses(dataDir: string): readonly Address[] {
+  return existsSync(join(dataDir, "agent.db")) ? withJournal(dataDir, listSigners) : [];
+}
+
+function listSigners(db: DatabaseSync): readonly Address[] {
+  if (!hasTable(db, "outbox_item")) return [];
+  const rows = db.prepare("SELECT DISTINCT signer FROM outbox_item").all();
+  return rows.map(({ signer }) => signer as Address);
+}
+
+function hasTable(db: DatabaseSync, name: string): boolean {
+  return db.prepare("SELECT 1 FROM sqlite_master WHERE name = ?").get(name) !== undefined;
+}
+
+/**
+ * Lists the offers, jobs and orders that an agent still has to see through. Safe while the agent is running.
+ *
+ * @param now Chain time in Unix seconds.
+ */
+export function readOpenWork(dataDir: string, now: number): readonly OpenWork[] {
+  if (!existsSync(join(dataDir, "agent.db"))) return [];
+
+  const rows = withJournal(dataDir, (db) =>
+    hasTable(db, "canceled_request") ? db.prepare("SELECT job_id FROM canceled_request").all() : [],
+  );
+  const canceled = new Set(rows.map((row) => row.job_id));
+  const work = listOpenWork(readState(dataDir), now).filter(({ kind, id }) => kind !== "offer" || !canceled.has(id));
+  return [...work, ...readKeptOrders(dataDir).map(({ orderId }): OpenWork => ({ kind: "order", id: orderId }))];
+}
+
+/** Lists the orders that an agent is keeping, oldest first. Safe while the agent is running. */
+export function readKeptOrders(dataDir: string): readonly PlacedOrder[] {
+  return existsSync(join(dataDir, "agent.db")) ? withJournal(dataDir, listKeptOrders) : [];
+}
+
+/** Reads an agent's active jobs. There are none if no agent has run here. */
+function readState(dataDir: string): AgentState {
+  if (!existsSync(join(dataDir, "agent.db"))) return emptyState;
+  return withJournal(dataDir, (db) =>
+    replay(
+      db
+        .prepare("SELECT body FROM journal JOIN open_job USING (job_id) ORDER BY seq")
+        .all()
+        .map(({ body }) => decodeEntry(body as string)),
+    ),
+  );
+}
+
+function withJournal<R>(dataDir: string, read: (db: DatabaseSync) => R): R {
+  const file = join(dataDir, "agent.db");
+  if (!existsSync(file))
+    throw new FatalError(
+      "JOURNAL_MISSING",
+      `There is no journal in ${dataDir}. Check the folder, or start the agent once.`,
+    );
+  const db = new DatabaseSync(file, { readOnly: true, timeout: 5000 });
+  try {
+    return read(db);
+  } finally {
+    db.close();
+  }
+}
+
+/**
+ * Evaluates one request as an agent with this configuration would, without starting it. It queries the chain and
+ * relays, and reads live offers and running jobs from the journal.
+ *
+ * @param account The address of the agent's key, or the provider's own.
+ * @param format Formats amounts in the reasons. Base units by default.
+ * @throws FatalError `AGENT_CONFIG`, or `POLICY_INVALID` or `POLICY_MISSING` for the policy file.
+ */
+export async function judgeOnce(
+  config: unknown,
+  account: Address,
+  { request, requirements }: { readonly request: Request; readonly requirements: Requirements },
+  signal: AbortSignal,
+  format?: (amount: bigint) => string,
+): Promise<WouldTake> {
+  const {
+    chainId,
+    market,
+    provider,
+    rpcUrls,
+    rpcLimits: limits,
+    relays,
+    policy,
+    dataDir,
+    isolation,
+  } = await parseConfig(config);
+  const invalid = findStaticProblem(request, requirements);
+  if (invalid !== undefined) return { takes: false, reasons: [invalid] };
+  if (isLeaving(dataDir)) return { takes: false, reasons: [LEAVING] };
+  const domain = { chainId, market };
+  const clients = rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
+  const block = await (clients[0] as (typeof clients)[number]).getBlock();
+  const now = Number(block.timestamp);
+  const state = { ...readState(dataDir), horizons: { head: { number: Number(block.number), timestamp: now } } };
+  const facts = await collectRequestFacts({
+    request,
+    requirements,
+    state,
+    now,
+    provider,
+    account,
+    domain,
+    reader: createChainReader(clients, domain, policy.finality.endpoints),
+    relays: createRelayClient({ urls: relays, domain, signal }),
+    sandbox: { supports },
+    known: policy.requesters.allow,
+    chargesForGas: chargesForGas(policy),
+    signal,
+  });
+  const judgement = judgeRequest(policy, request, requirements, facts, format);
+  const { price, expiry = 0 } = state.jobs.get(jobIdOf(request, domain))?.offer ?? {};
+  const out = price === undefined || expiry <= now || facts.wasOpened ? {} : { offer: { price, expiry } };
+  if (!judgement.takes) return { takes: false, reasons: judgement.reasons, ...out };
+  try {
+    await checkHost({ isolation });
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error);
+    return {
+      takes: false,
+      reasons: [{ code: "ENGINE_NOT_OFFERED", message: `programs cannot run here: ${message}` }],
+      ...out,
+    };
+  }
+  return { takes: true, price: judgement.price, reasons: judgement.reasons, ...out };
+}

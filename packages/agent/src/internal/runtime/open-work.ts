@@ -1,0 +1,21 @@
+import { longestLock } from "@quorate/core";
+import type { OpenWork } from "@quorate/service";
+import { type AgentState, getJobFacts } from "../journal/state.ts";
+
+/**
+ * Lists the offers that can still be opened, and the jobs that the agent hasn't finished.
+ *
+ * @param now Chain time in Unix seconds.
+ */
+export function listOpenWork({ jobs }: AgentState, now: number): readonly OpenWork[] {
+  return [...jobs.values()].flatMap((job): OpenWork[] => {
+    const { jobId: id, offer } = job;
+    const facts = getJobFacts(job);
+    if (facts === undefined)
+      return offer !== undefined && now < offer.expiry ? [{ kind: "offer", id, until: offer.expiry }] : [];
+
+    // A job without a result to deliver is closed, and no longer in the state.
+    const isFinished = job.keysDeletedAt !== undefined && job.deliveredAt !== undefined;
+    return isFinished ? [] : [{ kind: "job", id, until: facts.openedAt + longestLock(facts.terms) }];
+  });
+}

@@ -1,0 +1,117 @@
+import {
+  type Address,
+  type Clock,
+  isAmount,
+  type Logger,
+  MAX_AMOUNT,
+  type MarketDomain,
+  type ProviderTerms,
+  pause,
+  unixSeconds,
+} from "@quorate/core";
+import {
+  type EnvelopeSigner,
+  type Profile,
+  profileSchema,
+  type RelayClient,
+  signPresence,
+  signProfile,
+  signTerms,
+} from "@quorate/wire";
+import type { AgentConfig } from "../config/config.ts";
+import { applyGasPrice } from "../config/gas-pricing.ts";
+import type { LivePrices } from "../config/live-prices.ts";
+import type { Policy } from "../config/policy.ts";
+
+/** The heartbeat interval. A heartbeat is valid for three intervals, in local time, which relays use. */
+const HEARTBEAT_MS = 600_000;
+const RETRY_MS = 15_000;
+const PROFILE_LIFETIME_S = 30 * 86_400;
+
+/**
+ * Publishes the provider's profile to relays, then its heartbeat and terms until aborted. This only affects discovery.
+ */
+export async function publishPresence(
+  input: {
+    readonly profile: NonNullable<AgentConfig["profile"]>;
+    readonly config: Pick<AgentConfig, "provider" | "relays">;
+    readonly policy: Policy;
+    readonly prices: Pick<LivePrices, "changed" | "gasPrice">;
+    readonly readProfile?: (() => unknown) | undefined;
+    readonly engines: Profile["body"]["engines"];
+    readonly signer: EnvelopeSigner;
+    readonly domain: MarketDomain;
+    readonly relays: RelayClient;
+    readonly clock: Clock;
+    readonly logger: Logger;
+  },
+  signal: AbortSignal,
+): Promise<void> {
+  const { relays, logger, signer, domain, clock } = input;
+  let misses = 0;
+  while (!signal.aborted) {
+    let waitMs = HEARTBEAT_MS;
+    try {
+      const now = unixSeconds(clock);
+      await relays.putProfile(await resolveProfile(input, now), { signal });
+      const expiry = now + Math.ceil((3 * HEARTBEAT_MS) / 1000);
+      const draft = { provider: input.config.provider, createdAt: now, expiry };
+      const { failed } = await relays.putPresence(await signPresence(draft, signer, domain), { signal });
+      const terms = getPublicTerms(input.policy, input.engines, input.prices.gasPrice);
+      await relays.putTerms?.(await signTerms({ ...draft, terms }, signer, domain), { signal });
+
+      // A relay that was still starting shouldn't have to wait for the next heartbeat.
+      misses = failed.length === 0 ? 0 : misses + 1;
+      if (misses > 0) waitMs = Math.min(RETRY_MS * 2 ** (misses - 1), HEARTBEAT_MS);
+    } catch (error) {
+      if (signal.aborted) return;
+      logger.warn("presence_not_shown", { error });
+      waitMs = RETRY_MS;
+    }
+    await input.prices.changed.wait(signal, waitMs);
+    // Relays tell newer terms by their time in seconds.
+    await pause(1_000, signal).catch(() => {});
+  }
+}
+
+/** The public part of a policy. It doesn't reveal requesters or partners. */
+export function getPublicTerms(policy: Policy, engines: Profile["body"]["engines"], gasPrice = 0n): ProviderTerms {
+  const tokens = Object.entries(applyGasPrice(policy, gasPrice)).map(([token, { prices, bond, gas }]) => [
+    token,
+    { prices: clampToMarket(prices), bond: clampToMarket(bond), ...(gas && { gas: clampToMarket(gas) }) },
+  ]);
+  const { leastCalloutBps, windows, limits } = policy;
+  const isOffered = ({ name, version }: (typeof engines)[number]): boolean =>
+    policy.engines?.some((engine) => engine.name === name && engine.version === version) ?? true;
+  return {
+    tokens: Object.fromEntries(tokens) as ProviderTerms["tokens"],
+    leastCalloutBps,
+    windows,
+    engines: engines.filter(isOffered),
+    limits,
+  };
+}
+
+/** A policy may express "unlimited" as a number larger than the market's amounts. */
+function clampToMarket<T extends Readonly<Record<string, bigint>>>(amounts: T): T {
+  const within = Object.entries(amounts).map(([name, amount]) => [name, isAmount(amount) ? amount : MAX_AMOUNT]);
+  return Object.fromEntries(within) as T;
+}
+
+/** Converts a policy's prices to the form that a profile shows. */
+export function getProfilePrices({ tokens }: Policy): NonNullable<Profile["body"]["prices"]> {
+  return Object.entries(tokens).map(([token, { prices }]) => ({ token: token as Address, from: prices.base }));
+}
+
+async function resolveProfile(input: Parameters<typeof publishPresence>[0], now: number): Promise<Profile> {
+  const { profile, config, policy, signer, domain, engines } = input;
+  if ("signature" in profile) {
+    // After a key rotation, the stored profile is for the next agent.
+    const stored = profileSchema.safeParse(input.readProfile?.()).data;
+    return stored?.body.agents?.some((agent) => agent.toLowerCase() === signer.address.toLowerCase())
+      ? stored
+      : profile;
+  }
+  const body = { ...profile, agents: [], engines, endpoints: config.relays, prices: getProfilePrices(policy) };
+  return signProfile({ body, createdAt: now, expiry: now + PROFILE_LIFETIME_S }, signer, domain);
+}

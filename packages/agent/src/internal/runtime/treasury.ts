@@ -1,0 +1,119 @@
+import type { ChainProfile } from "@quorate/chain";
+import { type Address, getBackoffMs, type Logger, type MarketDomain, pause } from "@quorate/core";
+import { encodeClaimQuarantine, encodeWithdraw } from "@quorate/sdk";
+import type { Outbox } from "@quorate/service";
+import type { Policy } from "../config/policy.ts";
+import type { AgentState } from "../journal/state.ts";
+import { liveOffers } from "../offers/request-facts.ts";
+import type { ChainReader } from "./chain-reader.ts";
+
+/** Nothing here is urgent. */
+const POLL_MS = 20_000;
+/** Used where RPC calls cost money. */
+const SLOW_POLL_MS = 900_000;
+/** Maximum delay between two attempts at a claim. */
+const MAX_BACKOFF_MS = 86_400_000;
+
+/** Claims bonds after probation, and withdraws any balance above the policy's threshold. */
+export type Treasury = {
+  /** Queues whatever is due. */
+  poll(): Promise<void>;
+  /** Polls until aborted. */
+  run(signal: AbortSignal): Promise<void>;
+};
+
+/**
+ * Creates a {@link Treasury}. Sweeping needs the provider's own key as `signer`, which `checkKey` verifies at startup.
+ */
+export function createTreasury(input: {
+  readonly provider: Address;
+  readonly domain: MarketDomain;
+  readonly policy: Pick<Policy, "tokens" | "treasury">;
+  readonly signer: { readonly address: Address };
+  readonly reader: ChainReader;
+  readonly outbox: Pick<Outbox, "pending" | "status" | "submit">;
+  readonly logger: Logger;
+  readonly state: () => AgentState;
+  /** The chain's timing, unless it's a local chain. */
+  readonly chain?: ChainProfile;
+}): Treasury {
+  const { provider, domain, policy, reader, outbox, logger } = input;
+  const { market } = domain;
+  const lookMs = input.chain === undefined ? POLL_MS : SLOW_POLL_MS;
+
+  /** Polls to skip before a failed claim is retried, by its first key. */
+  const pauses = new Map<string, number>();
+
+  /** The key of the next attempt, or undefined while one is pending, has succeeded or recently failed. */
+  const nextKey = (first: string): string | undefined => {
+    let reason: string | undefined;
+    for (let attempt = 1; ; attempt++) {
+      const key = attempt === 1 ? first : `${first}/${attempt}`;
+      const item = outbox.status(key);
+      if (item === undefined) {
+        const left = pauses.get(first) ?? 0;
+        pauses.set(
+          first,
+          left === 0 ? Math.floor(getBackoffMs(attempt + 1, lookMs, MAX_BACKOFF_MS) / lookMs) : left - 1,
+        );
+        if (left > 0) return undefined;
+        if (attempt > 1) logger.error("quarantine_claim_failed", { key: first, attempt: attempt - 1, reason });
+        return key;
+      }
+      if (item.status !== "abandoned" && item.status !== "reverted") return undefined;
+      reason = item.reason?.message;
+    }
+  };
+
+  const claim = async (): Promise<void> => {
+    const latest = await reader.probation(provider);
+    for (let probation = 1; probation <= latest; probation++) {
+      for (const token of Object.keys(policy.tokens) as Address[]) {
+        const first = `treasury/claim/${token}/${probation}`;
+        if (outbox.status(first)?.status === "mined" || !(await reader.isReturnable(provider, token, probation)))
+          continue;
+        const key = nextKey(first);
+        if (key === undefined) continue;
+        await outbox.submit({
+          key,
+          ...encodeClaimQuarantine({ market, provider, token, number: probation }),
+          simulate: true,
+        });
+        logger.info("quarantine_claimed", { token, probation });
+      }
+    }
+  };
+
+  const sweep = async (): Promise<void> => {
+    const isUnderWay = outbox.pending().some(({ key }) => key.startsWith("treasury/sweep/"));
+    if (isUnderWay || input.signer.address.toLowerCase() !== provider.toLowerCase()) return;
+    for (const { token, above, to } of policy.treasury.sweep) {
+      const { promised } = liveOffers(input.state(), token);
+      const amount = (await reader.free(token, provider)) - promised - above;
+      if (amount <= 0n) continue;
+      const block = input.state().horizons?.head.number ?? 0;
+      await outbox.submit({
+        key: `treasury/sweep/${token}/${block}`,
+        ...encodeWithdraw({ market, token, to, amount }),
+        simulate: true,
+      });
+      logger.info("balance_swept", { token, amount, to });
+    }
+  };
+
+  const look = async (): Promise<void> => {
+    if (policy.treasury.claimQuarantine) await claim();
+    await sweep();
+  };
+
+  return {
+    poll: look,
+    async run(signal) {
+      while (!signal.aborted) {
+        if (input.state().horizons !== undefined)
+          await look().catch((error: unknown) => logger.warn("treasury_failed", { error }));
+        await pause(lookMs, signal).catch(() => {});
+      }
+    },
+  };
+}

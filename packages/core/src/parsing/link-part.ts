@@ -1,0 +1,43 @@
+import { deflateSync, inflateSync } from "fflate";
+import { fromUtf8, utf8 } from "../bytes.ts";
+import { canonicalJson, readJson } from "./canonical-json.ts";
+
+/** Encodes JSON for a URL fragment, as base64url of its canonical form. */
+export function toLinkPart(json: unknown): string {
+  return toBase64Url(utf8(canonicalJson(json)));
+}
+
+/**
+ * Encodes JSON compactly for a QR code: a dot, then base64url of the deflated JSON.
+ *
+ * @param dictionary Text that such JSON usually contains. Readers need the same one.
+ */
+export function toDenseLinkPart(json: unknown, dictionary?: Uint8Array): string {
+  return `.${toBase64Url(deflateSync(utf8(canonicalJson(json)), { level: 9, ...(dictionary && { dictionary }) }))}`;
+}
+
+/** Encodes bytes as unpadded base64url. */
+export function toBase64Url(bytes: Uint8Array): string {
+  let binary = "";
+  for (const byte of bytes) binary += String.fromCharCode(byte);
+  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+/** Inflated data beyond this size is truncated. */
+const MAX_INFLATED_BYTES = 4 * 1_048_576;
+
+/**
+ * Decodes untrusted output of {@link toLinkPart} or {@link toDenseLinkPart}.
+ *
+ * @param dictionary The one that it was encoded with, if any.
+ * @throws Error if it isn't encoded JSON.
+ */
+export function fromLinkPart(part: string, dictionary?: Uint8Array): unknown {
+  const isDense = part.startsWith(".");
+  const binary = atob((isDense ? part.slice(1) : part).replaceAll("-", "+").replaceAll("_", "/"));
+  const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0));
+  if (!isDense) return readJson(fromUtf8(bytes));
+  return readJson(
+    fromUtf8(inflateSync(bytes, { out: new Uint8Array(MAX_INFLATED_BYTES), ...(dictionary && { dictionary }) })),
+  );
+}

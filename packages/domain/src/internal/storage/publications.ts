@@ -1,0 +1,236 @@
+import { inTransaction, onRollback } from "@quorate/chain/sqlite";
+import { FatalError, type Logger } from "@quorate/core";
+import { createTree, type RecordTree } from "@quorate/proofs";
+import type { Dataset } from "../context.ts";
+import type { Records } from "./records.ts";
+import type { State } from "./state.ts";
+
+/** A Merkle root and its on-chain status. */
+export type Publication = {
+  readonly id: number;
+  readonly root: bigint;
+  /** In Unix seconds. */
+  readonly madeAt: number;
+  /** Leaves changed since the previous root. */
+  readonly changes: number;
+  /** Key of the transaction in the outbox. */
+  readonly outboxKey: string;
+  /** Chain time in Unix seconds. Absent until it's final. */
+  readonly publishedAt?: number | undefined;
+  readonly supersededAt?: number | undefined;
+  readonly revoked: boolean;
+};
+
+/** Queues a root's publication in the outbox under this key. */
+export type SendRoot = (outboxKey: string, root: bigint) => void;
+
+/** A dataset's current root on the finalized chain. Doesn't build a tree. */
+export function getCurrentRoot(db: State["db"], datasetId: number): bigint | undefined {
+  const row = db
+    .prepare(
+      `SELECT root FROM publication WHERE dataset_id = ? AND published_at IS NOT NULL AND superseded_at IS NULL
+       AND revoked = 0 ORDER BY id DESC LIMIT 1`,
+    )
+    .get(datasetId);
+  return row === undefined ? undefined : BigInt(row.root as string);
+}
+
+/** The datasets' Merkle trees: the latest, and those that can still be queried. */
+export type Publications = {
+  /** The latest publication. */
+  last(datasetId: number): Publication | undefined;
+  /** The current one on the finalized chain. */
+  current(datasetId: number): Publication | undefined;
+  /** Finalized, unrevoked roots whose trees are still kept. */
+  standing(datasetId: number): readonly { readonly root: bigint; readonly publishedAt: number }[];
+  /** A root's tree, if it can be queried at this time: it's current or in its grace period, and not revoked. */
+  findQueryable(datasetId: number, root: bigint, now: number, graceS: number): QueryableTree | undefined;
+  /**
+   * Builds a new tree with all changes, and atomically queues its root.
+   *
+   * @returns Undefined if nothing changed, or if the last publication isn't on chain yet.
+   */
+  publish(datasetId: number, now: number, send: SendRoot): Publication | undefined;
+  /** Queues the newest root again, because its transaction failed or the chain has a different one. */
+  resend(datasetId: number, send: SendRoot): void;
+  /** Records that someone published a root on the finalized chain. */
+  published(datasetId: number, root: bigint, at: number): void;
+  /** Records that a root was revoked on the finalized chain. */
+  revoked(datasetId: number, root: bigint): void;
+  /** Drops trees that can no longer be queried. */
+  prune(datasetId: number, now: number, graceS: number): void;
+};
+
+/** A tree that can be queried. */
+export type QueryableTree = {
+  readonly tree: RecordTree;
+  /** When the chain stops accepting questions about it, in Unix seconds. Undefined while it's current. */
+  readonly until?: number | undefined;
+};
+
+/**
+ * Builds a state's Merkle trees. Nodes are hashed once, and earlier trees are copies with the changes undone.
+ *
+ * @throws FatalError `STATE_CORRUPT` if the leaves don't match the latest root.
+ */
+export function createPublications(
+  { db }: Pick<State, "db">,
+  datasets: readonly Dataset[],
+  records: Pick<Records, "leaves" | "place">,
+  logger: Logger,
+): Publications {
+  const selectAll = db.prepare("SELECT * FROM publication WHERE dataset_id = ? ORDER BY id DESC");
+  const selectLast = db.prepare("SELECT * FROM publication WHERE dataset_id = ? ORDER BY id DESC LIMIT 1");
+  const selectCurrent = db.prepare(
+    `SELECT * FROM publication WHERE dataset_id = ? AND published_at IS NOT NULL AND superseded_at IS NULL AND revoked = 0
+     ORDER BY id DESC LIMIT 1`,
+  );
+  const selectByRoot = db.prepare(
+    "SELECT * FROM publication WHERE dataset_id = ? AND root = ? ORDER BY id DESC LIMIT 1",
+  );
+  const insert = db.prepare(
+    "INSERT INTO publication (dataset_id, root, made_at, changes, outbox_key) VALUES (?, ?, ?, ?, ?)",
+  );
+  const insertChange = db.prepare("INSERT INTO leaf_change VALUES (?, ?, ?, ?)");
+  const selectChanges = db.prepare("SELECT slot, before FROM leaf_change WHERE publication_id = ?");
+  const setKey = db.prepare("UPDATE publication SET outbox_key = ? WHERE id = ?");
+  const supersede = db.prepare(
+    "UPDATE publication SET superseded_at = ? WHERE dataset_id = ? AND published_at IS NOT NULL AND " +
+      "superseded_at IS NULL",
+  );
+  const setPublished = db.prepare("UPDATE publication SET published_at = ?, superseded_at = NULL WHERE id = ?");
+  const setRevoked = db.prepare("UPDATE publication SET revoked = 1 WHERE dataset_id = ? AND root = ?");
+  const dropChanges = db.prepare(
+    `DELETE FROM leaf_change WHERE publication_id IN
+     (SELECT id FROM publication WHERE dataset_id = ? AND id <= ?)`,
+  );
+
+  const trees = new Map<number, { latest: RecordTree; readonly byRoot: Map<bigint, RecordTree> }>();
+  const read = (row: Record<string, unknown> | undefined): Publication | undefined =>
+    row === undefined
+      ? undefined
+      : {
+          id: row.id as number,
+          root: BigInt(row.root as string),
+          madeAt: row.made_at as number,
+          changes: row.changes as number,
+          outboxKey: row.outbox_key as string,
+          publishedAt: (row.published_at as number | null) ?? undefined,
+          supersededAt: (row.superseded_at as number | null) ?? undefined,
+          revoked: row.revoked === 1,
+        };
+  const treesOf = (datasetId: number): { latest: RecordTree; readonly byRoot: Map<bigint, RecordTree> } => {
+    const found = trees.get(datasetId);
+    if (found === undefined) throw new RangeError(`there is no dataset ${datasetId}`);
+    return found;
+  };
+  const build = (dataset: Dataset): void => {
+    const latest = createTree();
+    for (const { slot, leaf } of records.leaves(dataset.id)) {
+      latest.grow(slot + 1);
+      latest.set(slot, leaf);
+    }
+    const byRoot = new Map<bigint, RecordTree>();
+    let tree = latest;
+    const all = selectAll.all(dataset.id).map((row) => read(row) as Publication);
+    if (all[0] !== undefined && all[0].root !== latest.root) throw damaged(dataset);
+    for (const publication of all) {
+      byRoot.set(publication.root, tree);
+      const changes = selectChanges.all(publication.id);
+      // Earlier trees were pruned and can't be queried.
+      if (changes.length === 0) break;
+      tree = tree.clone();
+      for (const { slot, before } of changes) tree.set(slot as number, BigInt(before as string));
+    }
+    trees.set(dataset.id, { latest, byRoot });
+  };
+  for (const dataset of datasets) build(dataset);
+
+  const last = (datasetId: number): Publication | undefined => read(selectLast.get(datasetId));
+
+  return {
+    last,
+    current: (datasetId) => read(selectCurrent.get(datasetId)),
+    standing: (datasetId) =>
+      [...treesOf(datasetId).byRoot.keys()].flatMap((root) => {
+        const { publishedAt, revoked } = read(selectByRoot.get(datasetId, root.toString())) ?? {};
+        return publishedAt === undefined || revoked === true ? [] : [{ root, publishedAt }];
+      }),
+    findQueryable(datasetId, root, now, graceS) {
+      const publication = read(selectByRoot.get(datasetId, root.toString()));
+      const tree = treesOf(datasetId).byRoot.get(root);
+      if (publication?.publishedAt === undefined || publication.revoked || tree === undefined) return undefined;
+      const { supersededAt } = publication;
+      if (supersededAt === undefined) return { tree };
+      const until = supersededAt + graceS;
+      return now <= until ? { tree, until } : undefined;
+    },
+    publish(datasetId, now, send) {
+      const before = last(datasetId);
+      if (before !== undefined && before.publishedAt === undefined) return undefined;
+      const held = treesOf(datasetId);
+      return inTransaction(db, () => {
+        const changes = records.place(datasetId);
+        if (changes.length === 0) return undefined;
+        const tree = held.latest.clone();
+        for (const { slot, after } of changes) {
+          tree.grow(slot + 1);
+          tree.set(slot, after);
+        }
+        const { root } = tree;
+        const previous = { latest: held.latest, sameRoot: held.byRoot.get(root) };
+        onRollback(db, () => {
+          held.latest = previous.latest;
+          if (previous.sameRoot === undefined) held.byRoot.delete(root);
+          else held.byRoot.set(root, previous.sameRoot);
+        });
+        const id = Number(insert.run(datasetId, root.toString(), now, changes.length, "").lastInsertRowid);
+        const outboxKey = `publish/${id}`;
+        setKey.run(outboxKey, id);
+        for (const { slot, before: from, after } of changes)
+          insertChange.run(id, slot, from.toString(), after.toString());
+        send(outboxKey, root);
+        held.latest = tree;
+        held.byRoot.set(root, tree);
+        return last(datasetId);
+      });
+    },
+    resend(datasetId, send) {
+      const publication = last(datasetId);
+      const isCurrent = publication?.publishedAt !== undefined && publication.supersededAt === undefined;
+      if (publication === undefined || isCurrent) return;
+      const [, id = "", round = "0"] = publication.outboxKey.split("/");
+      const outboxKey = `publish/${id}/${Number(round) + 1}`;
+      inTransaction(db, () => {
+        setKey.run(outboxKey, publication.id);
+        send(outboxKey, publication.root);
+      });
+    },
+    published(datasetId, root, at) {
+      const publication = read(selectByRoot.get(datasetId, root.toString()));
+      supersede.run(at, datasetId);
+      if (publication === undefined) logger.error("root_unknown", { datasetId, root: root.toString() });
+      else setPublished.run(at, publication.id);
+    },
+    revoked: (datasetId, root) => void setRevoked.run(datasetId, root.toString()),
+    prune(datasetId, now, graceS) {
+      const { byRoot } = treesOf(datasetId);
+      const all = selectAll.all(datasetId).map((row) => read(row) as Publication);
+      const isOver = ({ supersededAt, revoked }: Publication): boolean =>
+        revoked || (supersededAt !== undefined && supersededAt + graceS < now);
+      const kept = all.filter((publication) => !isOver(publication));
+      const roots = new Set([...kept.map(({ root }) => root), ...(all[0] === undefined ? [] : [all[0].root])]);
+      for (const root of [...byRoot.keys()]) if (!roots.has(root)) byRoot.delete(root);
+      // The oldest kept publication's changes would only restore a pruned tree.
+      const oldest = kept.at(-1) ?? all[0];
+      if (oldest !== undefined) dropChanges.run(datasetId, oldest.id);
+    },
+  };
+}
+
+function damaged({ definition }: Dataset): FatalError {
+  return new FatalError(
+    "STATE_CORRUPT",
+    `The records of "${definition.name}" don't match the last published root. Restore a backup.`,
+  );
+}

@@ -1,0 +1,210 @@
+import { randomInt } from "node:crypto";
+import { FatalError } from "@quorate/core";
+import {
+  attributeOf,
+  type DatasetDefinition,
+  leafOf,
+  type RecordData,
+  type RecordMeta,
+  schemaOf,
+  TREE_ARITY,
+  TREE_DEPTH,
+  topicOf,
+  valuesOf,
+} from "@quorate/proofs";
+import type { Dataset } from "../context.ts";
+import type { State } from "./state.ts";
+import type { StoredSubject, SubjectKeys } from "./subjects.ts";
+
+/** A record as stored. Its definition comes from its dataset. */
+export type RecordBody = RecordMeta & {
+  /** The index of the attribute or schema. */
+  readonly topic: bigint;
+  readonly values: readonly bigint[];
+};
+
+/** A stored record. */
+export type StoredRecord = {
+  readonly id: number;
+  readonly datasetId: number;
+  readonly subjectId: number;
+  readonly body: RecordBody;
+  /**
+   * The leaf that the tree should have: 0 if a correction removed the record, and undefined until the subject enrolls.
+   */
+  readonly leaf: bigint | undefined;
+  readonly slot: number | undefined;
+  /** The leaf in the latest tree. */
+  readonly placed: bigint | undefined;
+};
+
+/** How a record changes the tree. */
+export type LeafChange = { readonly slot: number; readonly before: bigint; readonly after: bigint };
+
+/** Records of a provider. */
+export type Records = {
+  /** A subject's records in a dataset, ordered by ID. */
+  of(subjectId: number, datasetId: number): readonly StoredRecord[];
+  /** Adds a record and returns its ID. Its leaf is derived from the subject's keys. */
+  add(dataset: Dataset, subject: StoredSubject, body: RecordBody, leaf?: bigint): number;
+  /** Ends a record before another begins, or removes it if no validity remains. */
+  end(dataset: Dataset, subject: StoredSubject, record: StoredRecord, validUntil: number): void;
+  /** Recomputes a subject's leaves after their keys changed. */
+  rekey(datasets: readonly Dataset[], subject: StoredSubject): void;
+  /** The number of records whose leaf differs from the tree. */
+  pending(datasetId: number): number;
+  /** Assigns slots to new records and applies all changes to the tree. Call it in a transaction. */
+  place(datasetId: number): readonly LeafChange[];
+  /** The leaves of all slots, in order. */
+  leaves(datasetId: number): Iterable<{ readonly slot: number; readonly leaf: bigint }>;
+  count(datasetId: number): number;
+};
+
+/**
+ * Expands a stored record with its dataset's definition.
+ *
+ * @throws FatalError `STATE_CORRUPT` if the dataset has no such attribute or scorecard.
+ */
+export function toRecordData(definition: DatasetDefinition, body: RecordBody): RecordData {
+  const { topic, values, validFrom, validUntil, budget } = body;
+  const meta = { validFrom, validUntil, budget };
+  const [value] = values;
+  const attribute = definition.attributes.find((candidate) => attributeOf(candidate) === topic);
+  if (attribute !== undefined && value !== undefined) return { kind: "attribute", attribute, value, ...meta };
+  const scorecard = definition.scorecards.find((candidate) => schemaOf(candidate) === topic);
+  if (scorecard !== undefined) return { kind: "scorecard", scorecard, values, ...meta };
+  throw new FatalError("STATE_CORRUPT", "A record doesn't match anything its dataset defines. Restore a backup.");
+}
+
+/** Extracts the stored part of a record. */
+export function toStoredBody(record: RecordData): RecordBody {
+  const { validFrom, validUntil, budget } = record;
+  return { topic: topicOf(record), values: valuesOf(record), validFrom, validUntil, budget };
+}
+
+/** Computes a record's leaf. There is none until the subject has keys. */
+export function computeLeaf(
+  definition: DatasetDefinition,
+  body: RecordBody,
+  keys: SubjectKeys | undefined,
+): bigint | undefined {
+  return keys === undefined ? undefined : leafOf(toRecordData(definition, body), keys);
+}
+
+/** The leaf of an empty slot. */
+const EMPTY = 0n;
+
+const CAPACITY = TREE_ARITY ** TREE_DEPTH;
+/** Even a small dataset gets this many slots, so that records are rarely adjacent. */
+const MIN_SLOTS = 4_096;
+
+/** Opens a state's records. */
+export function createRecords({ db, vault }: State): Records {
+  const select = db.prepare("SELECT * FROM record WHERE subject_id = ? AND dataset_id = ? ORDER BY id");
+  const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM record");
+  const insert = db.prepare("INSERT INTO record (id, dataset_id, subject_id, body, leaf) VALUES (?, ?, ?, ?, ?)");
+  const setBody = db.prepare("UPDATE record SET body = ?, leaf = ? WHERE id = ?");
+  const setLeaf = db.prepare("UPDATE record SET leaf = ? WHERE id = ?");
+  const countPending = db.prepare(
+    "SELECT count(*) AS n FROM record WHERE dataset_id = ? AND leaf IS NOT placed AND (slot IS NOT NULL OR leaf " +
+      "<> '0')",
+  );
+  const selectPending = db.prepare(
+    "SELECT id, leaf, slot, placed FROM record WHERE dataset_id = ? AND leaf IS NOT placed ORDER BY id",
+  );
+  const selectTaken = db.prepare("SELECT slot FROM record WHERE dataset_id = ? AND slot IS NOT NULL");
+  const setPlace = db.prepare("UPDATE record SET slot = ?, placed = leaf WHERE id = ?");
+  const selectSize = db.prepare("SELECT size FROM dataset WHERE id = ?");
+  const setSize = db.prepare("UPDATE dataset SET size = ? WHERE id = ?");
+  const selectLeaves = db.prepare(
+    "SELECT slot, placed FROM record WHERE dataset_id = ? AND slot IS NOT NULL ORDER BY slot",
+  );
+  const count = db.prepare("SELECT count(*) AS n FROM record WHERE dataset_id = ?");
+
+  const context = (id: number): string => `record/${id}`;
+  const number = (value: unknown): bigint | undefined => (value === null ? undefined : BigInt(value as string));
+  const text = (value: bigint | undefined): string | null => value?.toString() ?? null;
+  const read = (row: Record<string, unknown>): StoredRecord => ({
+    id: row.id as number,
+    datasetId: row.dataset_id as number,
+    subjectId: row.subject_id as number,
+    body: vault.open<RecordBody>(context(row.id as number), row.body as Uint8Array),
+    leaf: number(row.leaf),
+    slot: (row.slot as number | null) ?? undefined,
+    placed: number(row.placed),
+  });
+  /**
+   * Draws random free slots for new records. Subjects can see neighboring leaves change, so import order would reveal
+   * whose they are. A fifth of all slots stays free, so that even a single new record gets a random one.
+   */
+  const drawSlots = (datasetId: number, count: number): number[] => {
+    const size = selectSize.get(datasetId)?.size as number;
+    const taken = new Set(selectTaken.all(datasetId).map(({ slot }) => slot as number));
+    const wanted = Math.max(MIN_SLOTS, Math.ceil((taken.size + count) * 1.25));
+    const places = Math.max(size, Math.min(CAPACITY, wanted));
+    const free: number[] = [];
+    for (let place = 0; place < places; place += 1) if (!taken.has(place)) free.push(place);
+    if (free.length < count)
+      throw new FatalError("TREE_FULL", `The dataset holds ${CAPACITY} records and is full. Start a new one.`);
+    setSize.run(places, datasetId);
+    return Array.from({ length: count }, () => {
+      const at = randomInt(free.length);
+      const place = free[at] as number;
+      free[at] = free.at(-1) as number;
+      free.pop();
+      return place;
+    });
+  };
+  const of = (subjectId: number, datasetId: number): readonly StoredRecord[] =>
+    select.all(subjectId, datasetId).map(read);
+
+  return {
+    of,
+    add(dataset, subject, body, leaf = computeLeaf(dataset.definition, body, subject.keys)) {
+      const id = nextId.get()?.id as number;
+      insert.run(id, dataset.id, subject.id, vault.seal(context(id), body), text(leaf));
+      return id;
+    },
+    end(dataset, subject, record, validUntil) {
+      const { id, body } = record;
+      if (validUntil < body.validFrom) {
+        setLeaf.run(EMPTY.toString(), id);
+        return;
+      }
+      const ended = { ...body, validUntil };
+      setBody.run(vault.seal(context(id), ended), text(computeLeaf(dataset.definition, ended, subject.keys)), id);
+    },
+    rekey(datasets, subject) {
+      for (const dataset of datasets) {
+        for (const { id, body, leaf } of of(subject.id, dataset.id)) {
+          if (leaf !== EMPTY) setLeaf.run(text(computeLeaf(dataset.definition, body, subject.keys)), id);
+        }
+      }
+    },
+    pending: (datasetId) => countPending.get(datasetId)?.n as number,
+    place(datasetId) {
+      const pending = selectPending
+        .all(datasetId)
+        .map((row) => ({
+          id: row.id as number,
+          slot: row.slot as number | null,
+          before: number(row.placed) ?? EMPTY,
+          after: number(row.leaf) ?? EMPTY,
+        }))
+        // Removed before it was ever in a tree.
+        .filter(({ slot, after }) => slot !== null || after !== EMPTY);
+      const added = pending.filter(({ slot }) => slot === null).length;
+      const places = added === 0 ? [] : drawSlots(datasetId, added);
+      return pending.map(({ id, slot: own, before, after }) => {
+        const slot = own ?? (places.pop() as number);
+        setPlace.run(slot, id);
+        return { slot, before, after };
+      });
+    },
+    *leaves(datasetId) {
+      for (const row of selectLeaves.iterate(datasetId))
+        yield { slot: row.slot as number, leaf: number(row.placed) ?? EMPTY };
+    },
+    count: (datasetId) => count.get(datasetId)?.n as number,
+  };
+}

@@ -1,0 +1,40 @@
+import assert from "node:assert/strict";
+import { describe, it } from "node:test";
+import { openCipher } from "@quorate/proofs";
+import { assertCode } from "@quorate/testkit";
+import { World } from "../../testing/world.ts";
+import { createSubjects } from "./subjects.ts";
+
+/** Reverts later migrations, to get a state from the first release. */
+const downgrade = `
+  DROP INDEX one_time_key_holders; CREATE INDEX one_time_key_by_expiry ON one_time_key (expiry);
+  DROP INDEX audit_by_query;
+  DROP TABLE held_key;
+  DROP INDEX subject_by_near_tag; ALTER TABLE subject DROP COLUMN near_tag;
+  ALTER TABLE enrolment_code DROP COLUMN used;
+  DROP INDEX use_by_nullifier; ALTER TABLE use DROP COLUMN nullifier;
+  DROP INDEX question_bonds; ALTER TABLE question DROP COLUMN token; ALTER TABLE question DROP COLUMN bond;
+  DROP INDEX question_expiries; ALTER TABLE question DROP COLUMN expiry;
+  PRAGMA user_version = 1;
+`;
+
+describe("a state from the first release", () => {
+  it("opens with its quotes, bonds and keys intact", async () => {
+    using world = await World.start();
+    const { quote, k, query } = await world.quote();
+    const before = world.state.db.prepare("SELECT * FROM use").all();
+    const keys = world.state.db.prepare("SELECT * FROM held_key").all();
+    world.state.db.exec(downgrade);
+    // There are funds for one bond, and the quote still reserves it.
+    world.market.free = 9_999n;
+    await world.restart();
+    assert.deepEqual(world.state.db.prepare("SELECT * FROM use").all(), before);
+    assert.deepEqual(world.state.db.prepare("SELECT * FROM held_key").all(), keys);
+    await assertCode(world.quote(), "CANNOT_ANSWER");
+    world.ask(quote);
+    await world.work();
+    assert.equal(openCipher(world.market.statusOf(quote)?.cipher as bigint, k, query), true);
+    assert.equal((await world.records()).records[0]?.used, 1);
+    assert.equal(createSubjects(world.state).near("e 01")?.reference, "E1");
+  });
+});

@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { MarketClient } from "../../client.ts";
+import { findConfirmedBlock } from "./confirmed-block.ts";
+
+/** How many blocks below the head the confirmed one is, on a chain with 200 ms blocks. */
+async function getDepth(chainId: number, confirmations: number): Promise<bigint> {
+  const head = 1_000n;
+  const getBlock = async ({ blockNumber = head } = {}) => ({ number: blockNumber, timestamp: blockNumber / 5n });
+  const client = { chainId, public: { getBlock, getBlockNumber: async () => head } } as unknown as MarketClient;
+  return head - (await findConfirmedBlock(client, confirmations));
+}
+
+test("confirmations that were saved for Base's 2-second blocks still take their time", async () => {
+  const depth = await getDepth(8_453, 3);
+  assert.ok(depth >= 16n && depth <= 30n, `${depth}`);
+});
+
+test("today's preset, a single confirmation and a local chain need no more than their blocks", async () => {
+  assert.deepEqual([await getDepth(8_453, 30), await getDepth(8_453, 1), await getDepth(31_337, 3)], [29n, 0n, 2n]);
+});

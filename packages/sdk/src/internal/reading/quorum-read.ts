@@ -1,0 +1,20 @@
+import { askNodes, type QuorumReadResult } from "@quorate/chain";
+import type { MarketClient } from "../../client.ts";
+
+/**
+ * Runs a read that money or a secret depends on. If the client has enough RPC endpoints, they must agree.
+ *
+ * @param reading Receives a client that requires agreement, or else the plain one.
+ * @throws RetryableError `NODES_DISAGREE`; the errors of `reading`.
+ */
+export function quorumRead<T>(
+  client: MarketClient,
+  reading: (client: MarketClient) => Promise<T>,
+): Promise<QuorumReadResult<T>> {
+  const { agreement } = client;
+  return askNodes(
+    client.public,
+    (reader) => reading({ ...client, public: reader }),
+    agreement === undefined ? {} : { agreement },
+  );
+}

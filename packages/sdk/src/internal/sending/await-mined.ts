@@ -1,0 +1,172 @@
+import { getChainTimeouts } from "@quorate/chain";
+import { pause, RetryableError } from "@quorate/core";
+import { type Address, type Hex, keccak256, type LocalAccount, type TransactionReceipt } from "viem";
+import type { CallOrCreation, WriteOptions, WriteResult } from "../../actions/types.ts";
+import type { MarketClient } from "../../client.ts";
+import { findConfirmedBlock } from "../reading/confirmed-block.ts";
+import { broadcast } from "./broadcast.ts";
+import { bumpFee } from "./bump-fee.ts";
+import { findReceipt } from "./find-receipt.ts";
+import { isReplaced } from "./is-replaced.ts";
+import { findPending, type NonceLock, type PendingTransaction, removeMined, withNonceLock } from "./nonce-lock.ts";
+import { findRevertReason } from "./revert-reason.ts";
+
+/** After this many consecutive polls with a used nonce but no receipt, search for the block that used it. */
+const MAX_POLLS = 5;
+
+/** A replacement is rare, so an unused nonce is only read on every so many polls. */
+const POLLS_PER_NONCE_READ = 4;
+
+/** Options of {@link awaitMined}. */
+export type AwaitMinedOptions = WriteOptions & {
+  /** Used to find the revert reason. */
+  readonly call?: CallOrCreation | undefined;
+  /** The account's nonce lock, if the caller holds it. */
+  readonly lock?: NonceLock | undefined;
+};
+
+/**
+ * Waits until a local account's transaction is mined. Meanwhile it rebroadcasts the transaction, and bumps its fee if
+ * gas prices have risen. It does the same for the account's earlier transactions, which must be mined first.
+ *
+ * @returns The hash and receipt of the version that was mined.
+ * @throws A contract revert; `TRANSACTION_UNKNOWN`; `TRANSACTION_REPLACED` if another transaction used its nonce.
+ */
+export async function awaitMined(
+  client: MarketClient,
+  account: LocalAccount,
+  outgoing: PendingTransaction,
+  options: AwaitMinedOptions,
+): Promise<WriteResult> {
+  const { signal, lock, confirmations = 1 } = options;
+  const { receiptMs, stuckMs } = getChainTimeouts(client.chainId, confirmations);
+  const { address } = account;
+  const { nonce } = outgoing;
+  const bumpAfterMs = client.outbidAfterMs ?? stuckMs;
+  const until = performance.now() + (options.timeoutMs ?? receiptMs);
+  const hashes = new Set(outgoing.versions.map((raw) => keccak256(raw)));
+  // An old signature may be far too cheap, so don't wait before bumping it.
+  let pushAt = performance.now() + (isOlderThan(outgoing, bumpAfterMs) ? 0 : bumpAfterMs / 2);
+  let pushing: Promise<void> | undefined;
+  let isTooExpensive = false;
+  let used = 0;
+  const done = new AbortController();
+  const push = async (own: NonceLock): Promise<void> => {
+    // Don't use the lock's cached nonces: it may have been held for several blocks.
+    const mined = await client.public.getTransactionCount({ address, blockTag: "latest" });
+    for (const each of own.pending.filter((other) => other.nonce >= mined && other.nonce <= nonce)) {
+      const isNext = each.nonce === mined && isOlderThan(each, bumpAfterMs);
+      const end = isNext ? await bumpFee(client, account, own, each, each.nonce === nonce ? options : {}) : "enough";
+      if (each.nonce === nonce) isTooExpensive = end === "too expensive";
+      if (end !== "sent") await rebroadcast(client, each);
+    }
+  };
+  try {
+    for (let polls = 1; ; polls++) {
+      signal?.throwIfAborted();
+      const readsNonce = used > 0 || polls % POLLS_PER_NONCE_READ === 0;
+      const found = await poll(client, address, nonce, hashes, readsNonce);
+      if (found?.receipt !== undefined && (await isConfirmed(client, found.receipt, confirmations))) {
+        const { receipt } = found;
+        // A full disk doesn't undo a mined transaction, and the chain will report it again next time.
+        const settling = (lock?.settle(nonce) ?? removeMined(client, address, nonce)).catch(() => {});
+        if (lock !== undefined) await settling;
+        if (receipt.status === "reverted") throw await findRevertReason(client, receipt, options.call, address);
+        return { hash: receipt.transactionHash, receipt };
+      }
+      used = found?.isUsed === true ? used + 1 : 0;
+      if (used > 0 && used % MAX_POLLS === 0 && (await isReplaced(client, address, nonce, [...hashes])) === true) {
+        throw replaced(hashes, address, nonce);
+      }
+      if (performance.now() > until) throw receiptTimeout(hashes, isTooExpensive);
+      if (performance.now() >= pushAt && pushing === undefined) {
+        pushAt = performance.now() + bumpAfterMs / 2;
+        // In the background, because the lock's holder may be waiting for a block, and this receipt may arrive first.
+        pushing = (lock === undefined ? withNonceLock(client, address, push, done.signal) : push(lock))
+          .catch(() => {})
+          .finally(() => {
+            pushing = undefined;
+          });
+      }
+      await pause(client.public.pollingInterval, signal);
+    }
+  } finally {
+    done.abort();
+    // Otherwise a new version could be stored in the caller's record after the caller has moved on.
+    await pushing;
+  }
+}
+
+function isOlderThan({ signedAt }: PendingTransaction, ms: number): boolean {
+  const age = Date.now() - signedAt;
+  // If the clock was set back, don't stall until it catches up.
+  return age >= ms || age < 0;
+}
+
+/**
+ * Polls for any version's receipt, and for whether the nonce is used. Undefined if the RPC endpoint doesn't respond.
+ */
+async function poll(
+  client: MarketClient,
+  address: Address,
+  nonce: number,
+  hashes: Set<Hex>,
+  readsNonce: boolean,
+): Promise<{ readonly receipt?: TransactionReceipt; readonly isUsed: boolean } | undefined> {
+  try {
+    // A caller that waited for a later transaction of the account may have bumped this one's fee.
+    for (const raw of (await findPending(client, address, nonce))?.versions ?? []) hashes.add(keccak256(raw));
+    for (const hash of [...hashes].reverse()) {
+      const receipt = await findReceipt(client, hash);
+      if (receipt !== undefined) return { receipt, isUsed: true };
+    }
+    if (!readsNonce) return { isUsed: false };
+    return { isUsed: (await client.public.getTransactionCount({ address, blockTag: "latest" })) > nonce };
+  } catch {
+    return undefined;
+  }
+}
+
+async function isConfirmed(
+  client: MarketClient,
+  { blockNumber }: TransactionReceipt,
+  confirmations: number,
+): Promise<boolean> {
+  if (confirmations <= 1) return true;
+  try {
+    return (await findConfirmedBlock(client, confirmations)) >= blockNumber;
+  } catch {
+    return false;
+  }
+}
+
+async function rebroadcast(client: MarketClient, { versions }: PendingTransaction): Promise<void> {
+  const raw = versions.at(-1) as Hex;
+  try {
+    await broadcast(client, raw, keccak256(raw));
+  } catch {
+    // It was already broadcast, so only the receipt matters.
+  }
+}
+
+function replaced(hashes: ReadonlySet<Hex>, address: Address, nonce: number): RetryableError {
+  return new RetryableError(
+    "TRANSACTION_REPLACED",
+    `Another transaction of ${address} was faster, so transaction ${[...hashes].at(-1)} had no effect. ` +
+      "Someone may use the same key on another computer. Try again.",
+    { details: { hash: [...hashes].at(-1) as Hex, nonce } },
+  );
+}
+
+function receiptTimeout(hashes: ReadonlySet<Hex>, isTooExpensive: boolean): RetryableError {
+  const hash = [...hashes].at(-1) as Hex;
+  const why = isTooExpensive
+    ? "Gas costs more than your limit now. " +
+      "Wait until it's cheaper, or raise the limit (`maxFeePerGas`, quorate network add NAME --max-fee GWEI)."
+    : "It may still be mined.";
+  return new RetryableError(
+    "TRANSACTION_UNKNOWN",
+    `Transaction ${hash} isn't in a block yet. ${why} Find out what happened to it before you pay again.`,
+    { details: { hash } },
+  );
+}

@@ -1,0 +1,69 @@
+import { chainOf, formatGasMoney } from "@quorate/chain";
+import { FatalError } from "@quorate/core";
+import { formatGwei, parseGwei } from "viem";
+import type { MarketClient } from "../../client.ts";
+
+/** The default maximum fee per gas, in wei. It matches the agents' default policy. */
+const MAX_FEE_PER_GAS = 200_000_000_000n;
+
+/**
+ * On an unknown chain, a suggested tip up to this many wei is accepted. A higher one must be below the rest of the fee.
+ */
+const REASONABLE_TIP = 2_000_000_000n;
+
+/** The maximum fee per gas that a client signs, in wei. */
+export function getFeeLimit({ maxFeePerGas, chainId }: Pick<MarketClient, "maxFeePerGas" | "chainId">): bigint {
+  const chain = chainOf(chainId);
+  return maxFeePerGas ?? (chain === undefined ? MAX_FEE_PER_GAS : parseGwei(String(chain.maxFeeGwei)));
+}
+
+/** The highest suggested tip that is accepted without question, in wei. Some chains have a minimum tip. */
+export function getReasonableTip({ chainId }: Pick<MarketClient, "chainId">): bigint {
+  const chain = chainOf(chainId);
+  return chain === undefined ? REASONABLE_TIP : parseGwei(String(chain.modestTipGwei));
+}
+
+/** The chain's minimum tip in wei, if it's known. */
+export function getMinTip({ chainId }: Pick<MarketClient, "chainId">): bigint {
+  return parseGwei(String(chainOf(chainId)?.leastTipGwei ?? 0));
+}
+
+/** The fees of a transaction that is about to be signed, in wei per gas. */
+export type PlannedFees = {
+  readonly gas: bigint;
+  readonly maxFeePerGas?: bigint | undefined;
+  readonly maxPriorityFeePerGas?: bigint | undefined;
+  /** On chains without a base fee. */
+  readonly gasPrice?: bigint | undefined;
+};
+
+/**
+ * Checks the RPC endpoint's suggested fees against the client's limit, and lowers an excessive tip.
+ *
+ * @returns The fees to sign.
+ * @throws `FEE_ABOVE_LIMIT`, before anything is signed.
+ */
+export function limitFees<Planned extends PlannedFees>(client: MarketClient, planned: Planned): Planned {
+  const limit = getFeeLimit(client);
+  const modest = getReasonableTip(client);
+  const { gas, maxFeePerGas, maxPriorityFeePerGas: suggested = 0n, gasPrice } = planned;
+  const rest = (maxFeePerGas ?? 0n) - suggested;
+  const ceiling = rest > modest ? rest : modest;
+  const min = getMinTip(client);
+  let tip = suggested > ceiling ? ceiling : suggested;
+  // An endpoint may suggest less than its own minimum.
+  if (tip < min) tip = min;
+  const max = gasPrice ?? rest + tip;
+  if (max > limit) {
+    throw new FatalError(
+      "FEE_ABOVE_LIMIT",
+      `The RPC endpoint asks for ${formatGwei(max)} gwei per unit of gas, ` +
+        `up to ${formatGasMoney(client.chainId, max * gas)} for this transaction. ` +
+        `Your limit is ${formatGwei(limit)} gwei. Nothing was signed. Compare with another endpoint. ` +
+        "If gas really costs that much, wait, " +
+        "or raise `maxFeePerGas` of the client (quorate network add NAME --max-fee GWEI).",
+      { details: { maxFeePerGas: max.toString(), limit: limit.toString(), gas: gas.toString() } },
+    );
+  }
+  return gasPrice === undefined ? { ...planned, maxFeePerGas: max, maxPriorityFeePerGas: tip } : planned;
+}

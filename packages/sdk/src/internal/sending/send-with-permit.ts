@@ -1,0 +1,70 @@
+import { isQuorateError } from "@quorate/core";
+import type { Address } from "viem";
+import { type Permit, signPermit } from "../../actions/sign-permit.ts";
+import type { EncodedCall, WriteResult } from "../../actions/types.ts";
+import type { MarketClient } from "../../client.ts";
+import { read } from "../reading/read.ts";
+import { drain, withBalanceLock } from "./balance-lock.ts";
+import { acceptsPermit, permitUnsupported, readPermitNonce } from "./permits.ts";
+import { launchCall, requireAccount, type SendOptions, sendCall } from "./send-call.ts";
+
+/** Errors of tokens that reject a transfer without mentioning the allowance. */
+const GENERIC_TOKEN_ERRORS: readonly string[] = ["CONTRACT_ERROR_UNKNOWN", "TOKEN_TRANSFER_FAILED", "CALL_FAILED"];
+
+/** The deposit that a permit covers. */
+export type PermitDeposit = {
+  readonly token: Address;
+  /** In base units. */
+  readonly value: bigint;
+  /** An existing permit. Default: signs one under the nonce lock. */
+  readonly permit?: Permit | undefined;
+};
+
+/**
+ * Sends a call that deposits by permit. Permits have nonces, so each is signed only after the previous one is used.
+ *
+ * @throws The errors of `sendCall`; FatalError `PERMIT_UNSUPPORTED`; RetryableError `ACCOUNT_BUSY`.
+ */
+export async function sendWithPermit(
+  client: MarketClient,
+  { permit, ...wanted }: PermitDeposit,
+  buildCall: (permit: Permit) => EncodedCall,
+  options: SendOptions,
+): Promise<WriteResult> {
+  if (permit !== undefined) return sendCall(client, buildCall(permit), options);
+  return withBalanceLock(client, options, async (lock) => {
+    await drain(client, lock, options);
+    const launched = await withPermit(client, wanted, (own) =>
+      launchCall(client, buildCall(own), { ...options, lock }),
+    );
+    const result = await launched.mined(lock);
+    return { mined: async () => result };
+  });
+}
+
+/**
+ * Signs a permit and passes it to `send`.
+ *
+ * @throws FatalError `PERMIT_UNSUPPORTED`, also if the token rejects a permit with the right nonce, which means that
+ *   its permits are nonstandard.
+ */
+export async function withPermit<T>(
+  client: MarketClient,
+  wanted: Omit<PermitDeposit, "permit">,
+  send: (permit: Permit) => Promise<T>,
+): Promise<T> {
+  const { token } = wanted;
+  const permit = await signPermit(client, wanted);
+  try {
+    return await send(permit);
+  } catch (error) {
+    const isRefused =
+      isQuorateError(error, "TOKEN_ALLOWANCE_TOO_LOW") ||
+      (GENERIC_TOKEN_ERRORS.some((code) => isQuorateError(error, code)) &&
+        !(await acceptsPermit(client, wanted, permit)));
+    if (!isRefused) throw error;
+    const { address } = requireAccount(client);
+    if ((await read(readPermitNonce(client, token, address))) !== permit.nonce) throw error;
+    throw permitUnsupported(token, address, error);
+  }
+}

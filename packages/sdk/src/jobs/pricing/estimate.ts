@@ -1,0 +1,130 @@
+import { encryptedBytes, isQuorateError, nameKey, RetryableError, requirementsOf } from "@quorate/core";
+import { type Address, isAddressEqual } from "viem";
+import { encodeFiles } from "../../internal/encode-files.ts";
+import { filterTrusted, type KnownProvider, listProviders } from "../../requester/offers/list-providers.ts";
+import { compareTerms, type PlannedJob, type TermsComparison } from "../../requester/request/compare-terms.ts";
+import { getDefaultWindows } from "../../requester/request/job-options.ts";
+import type { TrustPolicy } from "../../trust/policy.ts";
+import type { JobClient } from "../client.ts";
+import { BATCH_PARAMETERS, checkJobArguments, RUN_OPTIONS, RUN_PARAMETERS } from "../option-names.ts";
+import type { RunParameters } from "../types.ts";
+import { fitsTotal } from "./budget.ts";
+import { type CostEstimate, estimateCost, type RunTerms, resolveRunTerms, suggestMaxPrice } from "./prices.ts";
+import { suggestSettlementFee } from "./settlement-fee.ts";
+
+/** Parameters of {@link estimateJob}. Those of `runJob` fit. */
+export type EstimateParameters = Omit<RunTerms, "options" | "package"> &
+  Pick<RunParameters, "package" | "preferred"> & {
+    /** Without `priceCeiling`, the estimate is for the suggested maximum price. */
+    readonly options: PlannedJob["wishes"];
+    /** The number of equal jobs in a batch. Default 1. */
+    readonly jobs?: number | undefined;
+  };
+
+/** What a run will cost, and who would take it. */
+export type JobEstimate = CostEstimate & {
+  /** Per provider, in base units. Undefined if no trusted provider publishes a price for this job. */
+  readonly suggestedMaxPrice: bigint | undefined;
+  /**
+   * What the published terms of the trusted providers that are online say, and what to change if too few take the job.
+   */
+  readonly providers: TermsComparison;
+};
+
+/** How long to wait for relays. A job can be requested without an estimate. */
+const TIMEOUT_MS = 5_000;
+
+/**
+ * Estimates what a run will cost, from the terms that providers publish. It uploads and pays nothing. If no relay
+ * answers, it still gives the maximums for the price that you set.
+ *
+ * @throws RetryableError `PRICE_UNKNOWN` or `RELAYS_UNREACHABLE`, both only without `priceCeiling`. FatalError
+ *   `REPLICATION_INVALID`.
+ */
+export async function estimateJob(
+  client: Pick<JobClient, "relays" | "trustPolicy" | "clock">,
+  { package: { manifest, files }, ...parameters }: EstimateParameters,
+  call: { readonly signal?: AbortSignal | undefined } = {},
+): Promise<JobEstimate> {
+  // It takes the arguments of the run or batch that it estimates.
+  const names = { ...RUN_PARAMETERS, ...BATCH_PARAMETERS, jobs: true };
+  checkJobArguments("estimateJob", [parameters, names], [call, RUN_OPTIONS]);
+  const { signal } = call;
+
+  const timeout = AbortSignal.timeout(TIMEOUT_MS);
+  const providers = await listProviders(client.relays, {
+    signal: signal === undefined ? timeout : AbortSignal.any([signal, timeout]),
+    ...(client.clock && { clock: client.clock }),
+  }).catch((cause: unknown) => {
+    signal?.throwIfAborted();
+    if (!timeout.aborted && !isQuorateError(cause)) throw cause;
+    if (parameters.options.priceCeiling !== undefined) return [];
+    throw new RetryableError("RELAYS_UNREACHABLE", "Can't reach a relay to see who's online. Try again.", { cause });
+  });
+  const estimate = estimateWithProviders(providers, client.trustPolicy, {
+    ...parameters,
+    requirements: requirementsOf(manifest),
+    packageBytes: encryptedBytes({ manifest, files: encodeFiles(files) }),
+  });
+  if (estimate !== undefined) return estimate;
+  throw new RetryableError(
+    "PRICE_UNKNOWN",
+    "No trusted provider that is online publishes a price for this job. Set a maximum price, or try again later.",
+  );
+}
+
+/**
+ * {@link estimateJob} for a caller that already has the providers.
+ *
+ * @returns Undefined if there's no `priceCeiling`, and no price to suggest one from.
+ * @throws FatalError `REPLICATION_INVALID`
+ */
+export function estimateWithProviders(
+  providers: readonly KnownProvider[],
+  policy: Pick<TrustPolicy, "accept" | "allow" | "deny" | "onePlacePerOrganization">,
+  parameters: Omit<EstimateParameters, "package"> & Omit<PlannedJob, "wishes">,
+): JobEstimate | undefined {
+  const { requirements, packageBytes, preferred = [] } = parameters;
+  const trusted = filterTrusted(providers, policy).filter(({ isOnline }) => isOnline);
+  const compare = (wishes: PlannedJob["wishes"]): TermsComparison =>
+    compareTerms(trusted, { wishes, requirements, packageBytes });
+  const { commitWindow = getDefaultWindows(requirements.limits.wallTimeMs).commitWindow } = parameters.options;
+  const resolve = (priceCeiling: bigint): CostEstimate["options"] =>
+    resolveRunTerms({ ...parameters, options: { ...parameters.options, commitWindow, priceCeiling } }).options;
+
+  const { priceCeiling: given, ...unpriced } = parameters.options;
+  const suggestedMaxPrice = suggestMaxPrice(
+    listPrices(compare({ ...unpriced, commitWindow }), policy, preferred),
+    resolve(0n),
+  );
+  const priceCeiling = given ?? suggestedMaxPrice;
+  if (priceCeiling === undefined) return undefined;
+
+  const { carrierFee: _fee, ...plain } = resolve(priceCeiling);
+  const raised = { ...plain, carrierFee: parameters.options.carrierFee ?? suggestSettlementFee(trusted, plain) };
+  const options = fitsTotal(raised, parameters) ? raised : resolve(priceCeiling);
+
+  const comparison = compare(options);
+  const cost = estimateCost(listPrices(comparison, policy, preferred), { ...parameters, options });
+  return { ...cost, suggestedMaxPrice, providers: comparison };
+}
+
+/** What the takers ask, in the order they'd be chosen. */
+function listPrices(
+  { takers }: TermsComparison,
+  policy: Pick<TrustPolicy, "allow" | "onePlacePerOrganization">,
+  preferred: readonly Address[],
+): readonly bigint[] {
+  const rank = ({ profile }: KnownProvider): number =>
+    preferred.some((provider) => isAddressEqual(provider, profile.provider)) ? 0 : 1;
+  const seen = new Set<string>();
+  return takers
+    .toSorted((a, b) => rank(a.provider) - rank(b.provider))
+    .flatMap(({ provider: { profile }, price }) => {
+      const entry = policy.allow.find(({ provider }) => isAddressEqual(provider, profile.provider));
+      const organization = nameKey(entry?.organization ?? profile.provider);
+      if (price === undefined || (policy.onePlacePerOrganization && seen.has(organization))) return [];
+      seen.add(organization);
+      return [price];
+    });
+}

@@ -1,0 +1,73 @@
+import { encryptedBytes, FatalError, requirementsOf } from "@quorate/core";
+import { encodeFiles } from "../../internal/encode-files.ts";
+import { filterTrusted, type KnownProvider, listProviders } from "../../requester/offers/list-providers.ts";
+import {
+  compareTerms,
+  describeChange,
+  type TermsChange,
+  type TermsComparison,
+} from "../../requester/request/compare-terms.ts";
+import type { JobOptions } from "../../requester/request/job-options.ts";
+import { shareRead } from "../../requester/tracking/shared-reads.ts";
+import type { JobClient } from "../client.ts";
+import { formatAmount } from "../engine/checks.ts";
+import type { RunOptions, RunParameters } from "../types.ts";
+
+/** How long to wait for providers' terms, and how long calls share them. A job can be requested without them. */
+const TERMS_MS = 5_000;
+
+const LIMITS: readonly string[] = ["wallTimeMs", "fuel", "memoryBytes", "outputBytes"];
+
+/** The trusted providers that are online. None if no relay answers. */
+export async function listTrusted({ client, relays, trustPolicy }: JobClient): Promise<readonly KnownProvider[]> {
+  const list = () => listProviders(relays, { signal: AbortSignal.timeout(TERMS_MS) });
+  const providers = await shareRead(client, `providers ${relays.urls}`, TERMS_MS, list).catch(() => []);
+  return filterTrusted(providers, trustPolicy).filter(({ isOnline }) => isOnline);
+}
+
+/**
+ * Refuses a job that the providers' published terms rule out, rather than wait for offers that won't come.
+ *
+ * @throws FatalError `TERMS_NOT_TAKEN`
+ */
+export async function requireTakers(
+  client: JobClient,
+  { manifest, files }: RunParameters["package"],
+  options: JobOptions,
+  call: Pick<RunOptions, "diagnose">,
+): Promise<void> {
+  const trusted = await listTrusted(client);
+
+  const packageBytes = encryptedBytes({ manifest, files: encodeFiles(files) });
+  const comparison = compareTerms(trusted, { wishes: options, requirements: requirementsOf(manifest), packageBytes });
+
+  const describe = (change: TermsChange): string =>
+    call.diagnose?.describe?.(change) ?? describeChange(change, (amount) => formatAmount(amount, call));
+  const problem = findTermsProblem(comparison, (changes) => changes.map(describe).join(" and "));
+  if (problem !== undefined) throw termsNotTaken(problem);
+}
+
+/**
+ * Explains why too few online, trusted providers would take a job.
+ *
+ * @returns Text for {@link termsNotTaken}, or undefined if enough would, or their terms are unknown.
+ */
+export function findTermsProblem(
+  { takers, others, needed, changes, reasons }: TermsComparison,
+  describe: (changes: readonly TermsChange[]) => string,
+): string | undefined {
+  if (takers.length >= needed) return undefined;
+
+  const count = `${takers.length} of the ${takers.length + others.length} that are online and that you could choose`;
+  const advice = changes.length > 0 ? `They take it with ${describe(changes)}` : `They say: ${reasons.join("; ")}`;
+  const lowersLimit = changes.some(({ figure }) => LIMITS.includes(figure));
+  return `${count}, and it needs ${needed}. ${advice}${lowersLimit ? ", which leaves the program less than you asked for" : ""}`;
+}
+
+/** The error for a problem from {@link findTermsProblem}. */
+export function termsNotTaken(problem: string): FatalError {
+  return new FatalError(
+    "TERMS_NOT_TAKEN",
+    `Too few providers would take this job: ${problem}. Nothing was uploaded or paid.`,
+  );
+}

@@ -1,0 +1,214 @@
+import { FatalError, isQuorateError, type QuorateError, RetryableError, systemClock } from "@quorate/core";
+import type { Address, Hex } from "viem";
+import type { Certificate, CertificateShows } from "../../certificates/certificate.ts";
+import { type CheckedCertificate, checkCertificate } from "../../certificates/check-certificate.ts";
+import { getMarketDomain } from "../../client.ts";
+import { checkArguments, type OptionNames, pickOptions } from "../../internal/check-arguments.ts";
+import { uniqueAddresses } from "../../requester/offers/gather-offers.ts";
+import { readPaymentStatus } from "../../requester/payment/unpaid.ts";
+import type { JobClient } from "../client.ts";
+import { formatAmount } from "../engine/checks.ts";
+import { requireLock } from "../engine/claim.ts";
+import { hashForAccount } from "../engine/identity.ts";
+import { getJobResult } from "../get-job-result.ts";
+import { RUN_OPTIONS } from "../option-names.ts";
+import { getMaxJobCost } from "../pricing/budget.ts";
+import { resolveRunTerms } from "../pricing/prices.ts";
+import { resumeRun, startCheckedRun } from "../run-job.ts";
+import { getRuntime } from "../runtime.ts";
+import { findRun, getRunCost, listRuns } from "../storage/run-record.ts";
+import { createSeriesStore, type SeriesState, type SeriesStore } from "../storage/series-store.ts";
+import type { RunEvent, RunOptions, RunParameters } from "../types.ts";
+import { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
+import { runPeriod } from "./run-period.ts";
+
+/** A job that is repeated for each month, week or day. */
+export type SeriesParameters = {
+  /** Calls with the same one continue the same series. */
+  readonly id: string;
+  readonly every: PeriodLength;
+  /** A day in the first period, as in `2027-01-31`. It only counts in the first call. Default: today. */
+  readonly from?: string | undefined;
+  /** The most that one period may cost, with all its attempts, in base units. */
+  readonly budget: bigint;
+  /** What certificates show. Default `result`. */
+  readonly shows?: CertificateShows | undefined;
+  /** Returns a period's job, or undefined if it has no data. It's only called when a new job is needed. */
+  readonly getJob: (period: string, budgetLeft: bigint) => Promise<Omit<RunParameters, "id"> | undefined>;
+};
+
+/** Progress of a series. */
+export type SeriesEvent = { readonly period: string } & (
+  | RunEvent
+  | { readonly type: "periodFailed"; readonly error: QuorateError }
+  | { readonly type: "periodDone"; readonly cost: bigint }
+);
+
+/** Callbacks and timeouts of a series. `confirm` is asked before each period's first payment. */
+export type SeriesOptions = Omit<RunOptions, "onEvent" | "onResult"> & {
+  readonly onEvent?: ((event: SeriesEvent) => void) | undefined;
+  /**
+   * Saves a period's certificate, which has passed the same check that a third party would run. The period is done once
+   * this resolves.
+   */
+  readonly onCertificate: (
+    period: string,
+    certificate: Certificate,
+    checked: CheckedCertificate,
+  ) => void | Promise<void>;
+  /** Default: a key of the client's run store. */
+  readonly store?: SeriesStore | undefined;
+};
+
+/** The periods that one call certified, and those that have no data. */
+export type SeriesOutput = { readonly done: readonly string[]; readonly missing: readonly string[] };
+
+/** How far an RPC endpoint may be behind the one that told the time. A timer can wait that long to be sure. */
+const MAX_LAG_S = 600;
+
+const PARAMETERS: OptionNames<SeriesParameters> = {
+  id: true,
+  every: true,
+  from: true,
+  budget: true,
+  shows: true,
+  getJob: true,
+};
+
+/**
+ * Runs and certifies a job for each period up to now that has data and no certificate. It returns when nothing is left
+ * to do, so call it from a timer. A period without a result is tried again by the next call, within its budget, and
+ * without providers that the series has caught lying.
+ *
+ * @throws The error of the first period that failed, after the others were done. FatalError `SERIES_INVALID`.
+ */
+export async function runSeries(
+  client: JobClient,
+  parameters: SeriesParameters,
+  options: SeriesOptions,
+): Promise<SeriesOutput> {
+  const optionNames: OptionNames<SeriesOptions> = { ...RUN_OPTIONS, onCertificate: true, store: true };
+  checkArguments("runSeries", { parameters: [parameters, PARAMETERS], "last argument": [options, optionNames] });
+
+  const { client: market, runStore, requester, clock = systemClock } = client;
+  const { every, budget, shows = "result" } = parameters;
+  const key = `series-${hashForAccount(client, parameters.id)}`;
+  const { store = createSeriesStore(runStore, key), onCertificate, signal } = options;
+  const unlock = await requireLock(client, key);
+  try {
+    let state = (await store.load()) ?? createSeries(parameters, clock.now());
+    if (state.every !== every)
+      throw new FatalError(
+        "SERIES_INVALID",
+        `This series runs every ${state.every}, not every ${every}. Nothing was paid. Use another id.`,
+      );
+    await store.save(state);
+    const output = { done: [] as string[], missing: [] as string[] };
+    let failure: QuorateError | undefined;
+    for (const period of listPeriods(every, state.from, getPeriod(every, clock.now()))) {
+      if (state.periods[period]?.state === "certified") continue;
+      const call = {
+        ...pickOptions(options, RUN_OPTIONS),
+        onEvent: (event: RunEvent) => options.onEvent?.({ ...event, period }),
+      };
+      try {
+        const outcome = await runPeriod(state.periods[period], {
+          async request(spent) {
+            const job = await parameters.getJob(period, budget - spent);
+            if (job === undefined) return undefined;
+            const excluded = uniqueAddresses([...(job.excluded ?? []), ...(await findDishonest(client, state))]);
+            return requestWithin(client, { ...job, excluded }, budget - spent, call);
+          },
+          isUnpaid: (jobId) => cancelIfUnpaid(client, jobId, signal),
+          finish: async (jobId) => (await resumeRun(client, jobId, call)).jobId,
+          getCost: async (jobId) => getRunCost((await findRun(runStore, jobId)) ?? { attempts: [] }),
+          async certify(jobId) {
+            await getJobResult(client, jobId, call);
+            const certificate = await requester.certify(jobId, { shows, ...(signal && { signal }) });
+            const check = {
+              accepts: getMarketDomain(market),
+              client: market.public,
+              ...(signal && { signal }),
+            };
+            const checked = await checkCertificate(certificate, check);
+            if (checked.verdict !== "accepted") throw new RetryableError("CERTIFICATE_REFUSED", checked.sentence);
+            await onCertificate(period, certificate, checked);
+          },
+          async save(next) {
+            state = { ...state, periods: { ...state.periods, [period]: next } };
+            await store.save(state);
+          },
+        });
+        output[outcome === "done" ? "done" : "missing"].push(period);
+        if (outcome === "done")
+          options.onEvent?.({ type: "periodDone", period, cost: state.periods[period]?.cost ?? 0n });
+      } catch (error) {
+        if (signal?.aborted || !isQuorateError(error)) throw error;
+        const Class = error instanceof RetryableError ? RetryableError : FatalError;
+        const named = new Class(error.code, `${period}: ${error.message}`, {
+          cause: error.cause,
+          details: { ...error.details, period },
+        });
+        options.onEvent?.({ type: "periodFailed", period, error: named });
+        failure ??= named;
+      }
+    }
+    if (failure !== undefined) throw failure;
+    return output;
+  } finally {
+    await unlock();
+  }
+}
+
+/**
+ * Providers that a series has caught lying. Each run passes on those that it left out, so the latest ones know them
+ * all.
+ */
+async function findDishonest({ runStore }: JobClient, { periods }: SeriesState): Promise<Address[]> {
+  const latest = new Set(Object.values(periods).map(({ jobId }) => jobId));
+  return (await listRuns(runStore))
+    .filter(({ attempts }) => attempts.some(({ jobId }) => latest.has(jobId)))
+    .flatMap(({ excluded = [], attempts }) => [
+      ...excluded,
+      ...attempts.flatMap(({ end }) => (end === undefined || end.unconfirmed ? [] : end.dishonest)),
+    ]);
+}
+
+/** Whether a period's request is unpaid. It's then canceled, because a new one takes its place. */
+async function cancelIfUnpaid(client: JobClient, jobId: Hex, signal: AbortSignal | undefined): Promise<boolean> {
+  const { context, opener } = getRuntime(client);
+  const { isUnpaid, isLive } = await readPaymentStatus(context, jobId, { signal, marginS: MAX_LAG_S });
+  if (isUnpaid && isLive) await opener.cancel(jobId, signal);
+  return isUnpaid;
+}
+
+function createSeries({ every, from }: SeriesParameters, now: number): SeriesState {
+  const time = from === undefined ? now : Date.parse(from);
+  const isDay = from === undefined || (!Number.isNaN(time) && getPeriod("day", time) === from);
+  if (isDay && ["month", "week", "day"].includes(every)) return { every, from: getPeriod(every, time), periods: {} };
+  throw new FatalError(
+    "SERIES_INVALID",
+    'A series runs every "month", "week" or "day", from a day such as "2027-01-31".',
+  );
+}
+
+async function requestWithin(
+  client: JobClient,
+  job: Omit<RunParameters, "id">,
+  budget: bigint,
+  options: RunOptions,
+): Promise<Hex> {
+  const { options: terms, maxTotal } = resolveRunTerms(job);
+  const needed = getMaxJobCost(terms);
+  if (needed > budget) {
+    throw new FatalError(
+      "BUDGET_EXCEEDED",
+      `A job can cost ${formatAmount(needed, options)}, ` +
+        `and the period's budget has ${formatAmount(budget, options)} left. Nothing was requested.`,
+      { details: { needed: String(needed), available: String(budget) } },
+    );
+  }
+  // Two periods with the same data must not share a run, so each has an id of its own.
+  const id = crypto.randomUUID();
+  return startCheckedRun(client, { ...job, id, maxTotal: maxTotal > budget ? budget : job.maxTotal }, options);
+}

@@ -1,0 +1,219 @@
+import {
+  FatalError,
+  isQuorateError,
+  quoteDigest,
+  RetryableError,
+  sealedQuestionTypes,
+  typedDomain,
+} from "@quorate/core";
+import { type QuestionMessage, type SignedQuote, sealQuestion } from "@quorate/wire";
+import { BaseError, type Hex, isAddressEqual, keccak256 } from "viem";
+import { readDataset } from "../../actions/read-dataset.ts";
+import { readRoot } from "../../actions/read-root.ts";
+import type { SigningWallet } from "../../client.ts";
+import { getBlockHead } from "../../internal/reading/head.ts";
+import { requireAccount } from "../../internal/sending/send-call.ts";
+import { verifySigner } from "../../internal/verify-signer.ts";
+import { type AskerContext, addToQuery, requireQuery } from "../context.ts";
+import type { QueryRecord } from "../storage/record.ts";
+import { quoteExpired } from "./ask-query.ts";
+import { findQuote } from "./find-quote.ts";
+
+/**
+ * Sends the encrypted question to the provider, and gets its quote. The ciphertext is stored first, so that a retry
+ * sends the same bytes. A stored quote isn't requested again.
+ *
+ * @param consent The subject's encrypted consent in base64. Default: the stored one.
+ * @throws FatalError `CONSENT_MISSING`, `QUOTE_MISMATCH`, `QUESTION_KEY_EXPIRED`, `CANNOT_ANSWER` (nothing was paid,
+ *   and the provider doesn't say why); a RetryableError for a connection failure, after which it's safe to call again.
+ */
+export async function quoteQuery(
+  context: AskerContext,
+  queryId: Hex,
+  consent: string | undefined,
+  signal?: AbortSignal,
+): Promise<SignedQuote> {
+  const record = await requireQuery(context, queryId);
+  if (record.quote !== undefined) return record.quote;
+  try {
+    return await requestQuote(context, record, consent, signal);
+  } catch (error) {
+    if (!isQuorateError(error, "CANNOT_ANSWER") && !isQuorateError(error, "QUESTION_KEY_EXPIRED")) throw error;
+    // Both errors claim that nothing was paid, which a store restored from a backup can't know.
+    const asked = await findQuote(context, record);
+    if (asked?.quote === undefined) throw error;
+    return asked.quote;
+  }
+}
+
+async function requestQuote(
+  context: AskerContext,
+  known: QueryRecord,
+  consent: string | undefined,
+  signal: AbortSignal | undefined,
+): Promise<SignedQuote> {
+  const { queryId } = known;
+  if (known.refusedAt !== undefined) throw cannotAnswer();
+  let record = known;
+  const head = await getBlockHead(context.client);
+  if (record.message === undefined) {
+    if (consent === undefined) {
+      throw new FatalError(
+        "CONSENT_MISSING",
+        `The person's consent to question ${queryId} is missing. ` +
+          "Send them the request, then continue with their consent.",
+      );
+    }
+    if (record.key.key.expiry <= head.timestamp) throw keyExpired();
+    const root = await chooseRoot(context, record, head.timestamp);
+    const message = await sealMessage(context, { ...record, root }, consent);
+    signal?.throwIfAborted();
+    record = await addToQuery(context, queryId, { root, message });
+  }
+  const quoted = await request(context, record, record.message as QuestionMessage, head.timestamp, signal);
+  await validateQuote(context, record, quoted, head.timestamp);
+  await addToQuery(context, queryId, { quote: quoted });
+  return quoted;
+}
+
+async function request(
+  context: AskerContext,
+  record: QueryRecord,
+  message: QuestionMessage,
+  now: number,
+  signal: AbortSignal | undefined,
+): Promise<SignedQuote> {
+  try {
+    return await context.connect(record.providerUrl, signal).question(message);
+  } catch (error) {
+    if (!isQuorateError(error, "CANNOT_ANSWER")) throw error;
+    if (record.key.key.expiry <= now) throw keyExpired(error);
+    await addToQuery(context, record.queryId, { refusedAt: context.clock.now() });
+    throw cannotAnswer(error);
+  }
+}
+
+/** A root with less of its grace period left could expire before the question is paid for. */
+const MIN_GRACE_S = 900;
+
+/**
+ * Uses the root from `prepare` while it can still be queried, or else the current one. Neither the query nor the
+ * consent commits to a root, and the subject may take a while.
+ */
+async function chooseRoot({ client }: AskerContext, record: QueryRecord, now: number): Promise<bigint> {
+  const { dataset, root } = record;
+  const facts = await readRoot(client, { dataset, root });
+  const onChain = await readDataset(client, { dataset });
+  const lasts = facts.supersededAt === 0 || facts.supersededAt + onChain.grace > now + MIN_GRACE_S;
+  if (facts.askable && lasts) return root;
+  if (onChain.root !== 0n) return onChain.root;
+  throw new RetryableError(
+    "DATASET_NOT_PUBLISHED",
+    `Dataset ${dataset} has no current root: its provider revoked it. Nothing was sent. ` +
+      "Ask again once it has published.",
+  );
+}
+
+async function sealMessage(context: AskerContext, record: QueryRecord, consent: string): Promise<QuestionMessage> {
+  const { client, domain } = context;
+  const { dataset, provider, asker, root, statement, nonce, subjectKey, subjectNonce, person, k } = record;
+  const { encryptionKey } = record.key.key;
+  const account = requireAccount(client);
+  if (!isAddressEqual(account.address, asker)) {
+    throw new FatalError(
+      "QUERY_OF_OTHER_ASKER",
+      `Query ${record.queryId} is ${asker}'s, but this client signs as ${account.address}. Use the asker's wallet.`,
+    );
+  }
+  const { verifier } = record.offer;
+  const sealed = await sealQuestion(
+    { root, verifier, statement, nonce, subjectKey, subjectNonce, person, k, consent },
+    encryptionKey,
+    { ...domain, provider, dataset, asker },
+  );
+  const sealedHash = keccak256(Uint8Array.from(atob(sealed), (char) => char.charCodeAt(0)));
+  const wallet = client.wallet as SigningWallet;
+  try {
+    const signature = await wallet.signTypedData({
+      account,
+      domain: typedDomain(domain),
+      types: sealedQuestionTypes,
+      primaryType: "SealedQuestion",
+      message: { asker, dataset, encryptionKey, sealedHash },
+    });
+    return { encryptionKey, dataset, asker, sealed, signature };
+  } catch (cause) {
+    if (!(cause instanceof BaseError)) throw cause;
+    throw new FatalError(
+      "WALLET_REFUSED",
+      `The wallet did not sign the sealed question: ${cause.shortMessage}. Nothing was sent, so you can try again.`,
+      { cause },
+    );
+  }
+}
+
+/** The quote commits the asker's money, so every field is compared with what was asked and advertised. */
+async function validateQuote(
+  { client, domain }: AskerContext,
+  record: QueryRecord,
+  { quote, signature }: SignedQuote,
+  now: number,
+): Promise<void> {
+  const { offer } = record;
+  const wrong = [
+    isAddressEqual(quote.asker, record.asker) ? [] : ["asker"],
+    isAddressEqual(quote.provider, record.provider) ? [] : ["provider"],
+    quote.query === BigInt(record.queryId) ? [] : ["query"],
+    quote.dataset === record.dataset ? [] : ["dataset"],
+    quote.root === record.root ? [] : ["root"],
+    isAddressEqual(quote.verifier, offer.verifier) ? [] : ["verifier"],
+    quote.verifierCodeHash === offer.verifierCodeHash ? [] : ["code hash of the verifier"],
+    isAddressEqual(quote.token, offer.token) ? [] : ["token"],
+    quote.price <= offer.price ? [] : ["price"],
+    quote.bond >= offer.bond ? [] : ["bond"],
+    quote.window <= offer.window ? [] : ["window"],
+  ].flat();
+  if (wrong.length > 0) {
+    throw new FatalError(
+      "QUOTE_MISMATCH",
+      `The provider's quote doesn't match your question or its own offer: ${wrong.join(", ")}. You haven't paid. ` +
+        "Don't use this provider.",
+      { details: { fields: wrong.join(",") } },
+    );
+  }
+  if (quote.expiry <= now) throw quoteExpired();
+  // The contract verifies the signature again before taking the price, so a lying endpoint can only waste gas.
+  const { standing } = await verifySigner(client, {
+    provider: quote.provider,
+    digest: quoteDigest(quote, domain),
+    signature,
+    tokens: [quote.token],
+    now,
+    limits: { bond: quote.bond, window: quote.window },
+    fromBlock: record.createdAtBlock,
+  });
+  if (standing === "none") {
+    throw new FatalError(
+      "QUOTE_MISMATCH",
+      "The quote wasn't signed by the provider, or by an agent acting within its limits. You haven't paid.",
+      { details: { fields: "signature" } },
+    );
+  }
+}
+
+function keyExpired(cause?: unknown): RetryableError {
+  return new RetryableError(
+    "QUESTION_KEY_EXPIRED",
+    "The question expired before it arrived. You haven't paid. Ask again, with a new consent.",
+    { cause },
+  );
+}
+
+function cannotAnswer(cause?: unknown): FatalError {
+  return new FatalError(
+    "CANNOT_ANSWER",
+    "The data provider can't answer. It won't say if that's the consent, the record or its rules. " +
+      "You haven't paid. The person can ask why.",
+    { cause },
+  );
+}

@@ -1,0 +1,54 @@
+import { foldJobEvent, isQuorateError, type JobFacts, type Request } from "@quorate/core";
+import { type Address, type Hex, isAddressEqual } from "viem";
+import type { MarketClient } from "../../client.ts";
+import { quorumRead } from "../../internal/reading/quorum-read.ts";
+import { buildHistory, getProviderHistory } from "../../trust/history.ts";
+import type { RequesterContext } from "../context.ts";
+import { findJobLog, findOpening } from "../tracking/job-logs.ts";
+
+/** How many of an unknown provider's most recent jobs are looked up. */
+const MAX_JOBS = 16;
+
+/**
+ * Confirms an unknown provider's track record. It may come from an untrusted indexer, so its jobs are looked up again
+ * with a quorum of RPC endpoints.
+ *
+ * @returns Also true if the trust policy requires no track record, or if the claimed one is too short anyway.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`, `NODES_DISAGREE`.
+ */
+export async function confirmHistory(context: RequesterContext, request: Request, provider: Address): Promise<boolean> {
+  const { client, policy, history } = context;
+  const isKnown = policy.allow.some((trusted) => isAddressEqual(trusted.provider, provider));
+  const { aligned, counted } = getProviderHistory(history, provider);
+  const { leastAligned } = policy.history;
+  if (policy.accept !== "history" || isKnown || aligned < leastAligned || leastAligned === 0) return true;
+  const { value: jobs, sure } = await quorumRead(client, async (reader) => {
+    const found: JobFacts[] = [];
+    for (const jobId of counted.slice(-MAX_JOBS).toReversed()) {
+      const job = await readSettled(context, reader, jobId).catch((error: unknown) => {
+        // A job that the endpoints can't confirm doesn't count.
+        if (isQuorateError(error, "SEARCH_INCOMPLETE")) return undefined;
+        throw error;
+      });
+      if (job !== undefined) found.push(job);
+      if (alignedIn(found) >= leastAligned) break;
+    }
+    return found;
+  });
+  return sure && alignedIn(jobs) >= leastAligned;
+
+  function alignedIn(found: readonly JobFacts[]): number {
+    return getProviderHistory(buildHistory(found, policy, request.requester), provider).aligned;
+  }
+}
+
+/** Reads only a job's panel and verdicts. The events in between don't matter here. */
+async function readSettled(context: RequesterContext, client: MarketClient, jobId: Hex): Promise<JobFacts | undefined> {
+  const at = { ...context, client };
+  const opened = await findOpening(at, jobId);
+  if (opened === undefined) return undefined;
+  const settled = await findJobLog(at, jobId, "JobSettled", opened.blockNumber);
+  if (settled === undefined) return undefined;
+  const facts = foldJobEvent(undefined, { eventName: "JobOpened", args: opened.args, timestamp: 0 });
+  return foldJobEvent(facts, { eventName: "JobSettled", args: settled.args, timestamp: 0 });
+}

@@ -1,0 +1,56 @@
+import { type Clock, type ProviderTerms, systemClock, unixSeconds } from "@quorate/core";
+import { type Profile, type RelayClient, readTerms } from "@quorate/wire";
+import { isAddressEqual } from "viem";
+import type { TrustPolicy } from "../../trust/policy.ts";
+
+/** A provider that has a profile on the relays. */
+export type KnownProvider = {
+  /** Its own description. The name isn't verified. */
+  readonly profile: Profile;
+  readonly isOnline: boolean;
+  /** What it accepts and at what price, if it publishes that. */
+  readonly terms?: ProviderTerms;
+};
+
+/**
+ * Lists the providers on the relays with their published terms, ordered by address.
+ *
+ * @throws RetryableError `RELAYS_UNREACHABLE`.
+ */
+export async function listProviders(
+  relays: RelayClient,
+  { signal, clock = systemClock }: { readonly signal?: AbortSignal; readonly clock?: Clock } = {},
+): Promise<readonly KnownProvider[]> {
+  const options = signal === undefined ? {} : { signal };
+  const records = await relays.listProfiles(options);
+  const statements = await (relays.listTerms?.(records, options) ?? Promise.resolve([])).catch(() => {
+    signal?.throwIfAborted();
+    // Terms are optional: they only save waiting time.
+    return [];
+  });
+  // Use each provider's first entry.
+  const makeStatement = new Map(statements.toReversed().map((each) => [each.provider.toLowerCase(), each]));
+  const now = unixSeconds(clock);
+  return records.map(({ profile, presence }) => {
+    const statement = makeStatement.get(profile.provider.toLowerCase());
+    const terms = statement && readTerms(statement);
+    const isOnline = presence !== undefined && presence.expiry > now;
+    return { profile, isOnline, ...(terms === undefined ? {} : { terms }) };
+  });
+}
+
+/**
+ * Filters providers to those that a trust policy may seat. Returns all of them if the policy doesn't name anyone yet.
+ */
+export function filterTrusted(
+  providers: readonly KnownProvider[],
+  { accept, allow, deny }: Pick<TrustPolicy, "accept" | "allow" | "deny">,
+): readonly KnownProvider[] {
+  const isIn = (list: readonly Pick<TrustPolicy["allow"][number], "provider">[], { profile }: KnownProvider): boolean =>
+    list.some(({ provider }) => isAddressEqual(provider, profile.provider));
+  const isOpen = accept !== "allow-list" || allow.length === 0;
+  return providers.filter((provider) => !isIn(deny, provider) && (isOpen || isIn(allow, provider)));
+}
+
+/** @deprecated Use {@link filterTrusted}. */
+export const trustedAmong: typeof filterTrusted = filterTrusted;

@@ -1,0 +1,274 @@
+import { deriveResultKey, FatalError, type Opening, Outcome, Pulse, RetryableError, unixSeconds } from "@quorate/core";
+import { type OpeningBody, signEnvelope } from "@quorate/wire";
+import { type Hex, hexToBytes } from "viem";
+import { getJob } from "../../actions/get-job.ts";
+import { readAfterObserved } from "../../internal/reading/observed.ts";
+import { quorumRead } from "../../internal/reading/quorum-read.ts";
+import { explain, type RequesterContext } from "../context.ts";
+import { describeClockSkew } from "../request/clock-skew.ts";
+import type { JobRecord } from "../storage/record.ts";
+import { assertNotCanceled } from "../storage/update-record.ts";
+import { requireRecord } from "../tracking/recover-job.ts";
+import { agreedFailure } from "./agreed-failure.ts";
+import { agreedReport } from "./agreed-report.ts";
+import { type DeliveryProblem, type Expected, type JobResult, recoverSenders, tryDeliveries } from "./deliveries.ts";
+import { startDeliveryTimer } from "./delivery-timer.ts";
+import { readPanel } from "./settled-panel.ts";
+import type { ChainWait } from "./wait-for-finality.ts";
+
+/** Options of {@link fetchResult}. */
+export type FetchResultOptions = {
+  readonly signal?: AbortSignal;
+  /** How long to wait for a delivery, in milliseconds. Default: until the settlement is final, and a minute or two. */
+  readonly timeoutMs?: number | undefined;
+  /** Told what the default timeout is waiting for, and about how long. */
+  readonly onWait?: ((wait: ChainWait) => void) | undefined;
+  /** Whether to ask providers to deliver again if the result is missing. Default true. */
+  readonly redelivery?: boolean;
+};
+
+const RESULT_DELIVERY_LIFETIME_S = 7 * 86_400;
+const POLL_MS = 1_000;
+
+/** A requester's jobs share this many polls per interval, to stay within a relay's rate limit. */
+const MAX_POLLS = 8;
+
+const waitingJobs = new WeakMap<RequesterContext, { count: number }>();
+
+/**
+ * Fetches an accepted job's result. It collects deliveries from relays, decrypts each, and verifies it against the
+ * settled hash. One valid delivery from anyone is enough. If there's none, it asks every provider that voted with the
+ * quorum to deliver again.
+ *
+ * @throws FatalError `JOB_UNKNOWN`, `JOB_INCONCLUSIVE`, `JOB_FAILED` (`details.cause`, `details.exitCode`),
+ *   `JOB_REPORTED` (`details.reasons`), `RESULT_WRONG` (a local run contradicts it); RetryableError `JOB_NOT_SETTLED`,
+ *   `RESULT_NOT_DELIVERED`, `RESULT_MISMATCH`, `RESULT_DISPUTED` (a single RPC endpoint contradicts the panel).
+ */
+export async function fetchResult(
+  context: RequesterContext,
+  jobId: Hex,
+  options: FetchResultOptions = {},
+): Promise<JobResult> {
+  const record = await requireRecord(context, jobId);
+  const { signal } = options;
+  const { value: job, sure } = await readAfterObserved(
+    context,
+    `settled ${jobId}`,
+    () => quorumRead(context.client, (reader) => getJob(reader, { jobId })),
+    ({ value }) => value.phase !== "none" && value.phase !== "open",
+    { pauseMs: context.pollIntervalMs, signal },
+  );
+  if (job.phase === "none") assertNotCanceled(record);
+  if (job.phase === "none" || job.phase === "open") {
+    throw new RetryableError(
+      "JOB_NOT_SETTLED",
+      `Job ${jobId} is ${job.phase === "none" ? "not open" : "still open"}. ` +
+        "You get the result when the job is finished. Watch the job and come back.",
+    );
+  }
+  if (job.phase === "inconclusive") {
+    throw new FatalError(
+      "JOB_INCONCLUSIVE",
+      `Too few providers agreed on job ${jobId}, so there's no result. Unspent money is back in your balance. ` +
+        "`watchJob` (`quorate job watch`) shows who said what. Try other providers, or more of them.",
+      { docsPath: "protocol/lifecycle.md#money" },
+    );
+  }
+  const senders = await recoverSenders(context, record);
+  const isReport = job.outcome === Outcome.Report;
+  const openings = sure && !isReport ? [] : await readOpenings(context, record, senders, signal);
+  const signed = sure ? undefined : findQuorumVote(openings, record.request.quorum);
+  if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
+    throw new RetryableError(
+      "RESULT_DISPUTED",
+      `Your RPC endpoint says that job ${jobId} ended with a different result from the one its providers signed. ` +
+        "Don't rely on either. Ask another one.",
+      { details: { jobId } },
+    );
+  }
+  if (isReport) {
+    const codes = new Map(openings.map(({ opening, reportCode }) => [opening.place, reportCode]));
+    throw agreedReport(
+      jobId,
+      [...codes.values()].filter((code) => code !== undefined),
+    );
+  }
+  const { localVote } = record;
+  if (localVote && !(localVote.outcome === job.outcome && localVote.resultHash.startsWith(job.resultHashPrefix))) {
+    throw new FatalError(
+      "RESULT_WRONG",
+      `The providers of job ${jobId} agreed on something other than what the program gives on this machine, ` +
+        "so their result isn't used or certified. The contract has paid them. Run the job again with other providers.",
+      { details: { jobId } },
+    );
+  }
+  const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
+  if (job.outcome === Outcome.Failed) throw agreedFailure(jobId, resultKey, job.resultHashPrefix);
+
+  const panel = await readPanel(context, record, job.resultHashPrefix);
+  const done = new AbortController();
+  const { deadline, isOverdue } = startDeliveryTimer(context, record, {
+    settledAt: panel?.settledAt,
+    timeoutMs: options.timeoutMs,
+    onWait: options.onWait,
+    signal: done.signal,
+  });
+
+  const limit = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
+  const tried = new Map<string, DeliveryProblem>();
+  let hasAsked = options.redelivery === false;
+  let wasRedeliveryRequested = false;
+  const reach = { isReached: false };
+  const delivered = new Pulse();
+  void listenForDeliveries(context, jobId, senders, delivered, done.signal);
+
+  const waiting = waitingJobs.get(context) ?? { count: 0 };
+  waitingJobs.set(context, waiting);
+  waiting.count += 1;
+  try {
+    for (;;) {
+      const result = await tryDeliveries(
+        context,
+        record,
+        { panel, senders, resultKey, hashPrefix: job.resultHashPrefix },
+        tried,
+        limit,
+        reach,
+      );
+      if (result !== undefined) {
+        const confirmed = sure || signed?.resultHash === result.resultHash;
+        if (!confirmed) context.logger.warn("result.by-one-node", { jobId });
+        return { ...result, confirmed };
+      }
+      signal?.throwIfAborted();
+      if (!hasAsked && (tried.size > 0 || deadline.aborted || isOverdue())) {
+        hasAsked = true;
+        wasRedeliveryRequested = await requestRedelivery(context, record, signal);
+      }
+      if (deadline.aborted) {
+        const clock = describeClockSkew(context.relays);
+        if (clock !== undefined) throw new RetryableError("CLOCK_WRONG", clock);
+        throw reach.isReached
+          ? undelivered(jobId, [...tried.values()], wasRedeliveryRequested)
+          : relaysUnreachable(jobId);
+      }
+      await delivered.wait(limit, POLL_MS * Math.ceil(waiting.count / MAX_POLLS));
+      signal?.throwIfAborted();
+    }
+  } finally {
+    waiting.count -= 1;
+    done.abort();
+  }
+}
+
+/**
+ * Ends the pause between polls when a provider of the panel first delivers. Polling still finds every other delivery.
+ */
+async function listenForDeliveries(
+  context: RequesterContext,
+  jobId: Hex,
+  senders: Expected["senders"],
+  delivered: Pulse,
+  signal: AbortSignal,
+): Promise<void> {
+  const awaited = new Set([...senders.values()].flatMap((accounts) => [...accounts]));
+  try {
+    for await (const { kind, sender } of context.relays.subscribe(jobId, { signal })) {
+      if (kind === "delivery" && awaited.delete(sender.toLowerCase())) delivered.fire();
+    }
+  } catch (error) {
+    context.logger.debug("result.subscription-failed", { jobId, ...explain(error) });
+  }
+}
+
+/**
+ * Reads the reveals that were signed by the offers' signers. The panel comes from the key store, so no RPC endpoint can
+ * influence it. Relays keep reveals until the reveal window ends.
+ */
+async function readOpenings(
+  context: RequesterContext,
+  { jobId, request, selection }: JobRecord,
+  senders: Expected["senders"],
+  signal: AbortSignal | undefined,
+): Promise<readonly OpeningBody[]> {
+  if (selection === undefined) return [];
+  const voting = selection.offers.slice(0, request.seats + selection.spares);
+  const envelopes = await context.relays.list(jobId, signal === undefined ? {} : { signal }).catch(() => []);
+  return envelopes.flatMap(({ kind, sender, body }) => {
+    if (kind !== "opening") return [];
+    const provider = voting[body.opening.place]?.provider.toLowerCase();
+    return provider !== undefined && senders.get(provider)?.has(sender.toLowerCase()) === true ? [body] : [];
+  });
+}
+
+/** The vote that a quorum of seats revealed. */
+function findQuorumVote(openings: readonly OpeningBody[], quorum: number): Opening | undefined {
+  const places = new Map<string, Set<number>>();
+  for (const { opening } of openings) {
+    const key = `${opening.outcome} ${opening.resultHash}`;
+    const agreed = (places.get(key) ?? new Set()).add(opening.place);
+    places.set(key, agreed);
+    if (agreed.size >= quorum) return opening;
+  }
+  return undefined;
+}
+
+/** Requests redelivery, and returns whether a relay accepted the request. */
+async function requestRedelivery(
+  context: RequesterContext,
+  record: JobRecord,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  if (context.signer === undefined) return false;
+  const now = unixSeconds(context.clock);
+  try {
+    const envelope = await signEnvelope<"redelivery">(
+      {
+        kind: "redelivery",
+        topic: record.jobId,
+        body: { reason: "no delivery that matches the settled result was found" },
+        createdAt: now,
+        expiry: now + RESULT_DELIVERY_LIFETIME_S,
+      },
+      context.signer,
+      context.domain,
+    );
+    await context.relays.publish(envelope, signal === undefined ? {} : { signal });
+    context.logger.info("result.redelivery-asked", { jobId: record.jobId });
+    return true;
+  } catch (error) {
+    signal?.throwIfAborted();
+    context.logger.warn("result.redelivery-failed", { jobId: record.jobId, ...explain(error) });
+    return false;
+  }
+}
+
+function relaysUnreachable(jobId: Hex): RetryableError {
+  return new RetryableError(
+    "RELAYS_UNREACHABLE",
+    `No relay could be reached, so the result of job ${jobId} can't be fetched now. Your payment isn't affected. ` +
+      "Check your connection and try again.",
+  );
+}
+
+function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: boolean): RetryableError {
+  const outlook = asked ? "They were asked again and keep results for a while. Try again later" : "Come back";
+  if (problems.length === 0) {
+    return new RetryableError(
+      "RESULT_NOT_DELIVERED",
+      `No provider of job ${jobId} has delivered its result to the relays yet. ` +
+        `${outlook}, or add the relays that they use.`,
+    );
+  }
+  const words = problems.map(({ provider, place, code }) => `${provider} (place ${place}): ${code}`).join("; ");
+  const mismatch = problems.some(({ code }) => code === "RESULT_MISMATCH" || code === "SEAL_DOES_NOT_OPEN");
+  return new RetryableError(
+    mismatch ? "RESULT_MISMATCH" : "RESULT_NOT_DELIVERED",
+    mismatch
+      ? `What was delivered for job ${jobId} is not the result that the chain accepted. ${words}. ` +
+          `${asked ? "The other providers that agreed were asked to deliver. Try again later" : "Come back"}, ` +
+          "and deny these providers."
+      : `The deliveries of job ${jobId} could not be fetched. ${words}. Try again later, or add relays.`,
+    { details: { deliveries: problems.length } },
+  );
+}

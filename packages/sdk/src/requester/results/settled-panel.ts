@@ -1,0 +1,60 @@
+import { Verdict } from "@quorate/core";
+import type { Address, Hex } from "viem";
+import { explain, type RequesterContext } from "../context.ts";
+import type { JobRecord } from "../storage/record.ts";
+import type { JobUpdate } from "../tracking/job-feed.ts";
+import { findJobLog } from "../tracking/job-logs.ts";
+import type { SettledPanel } from "./deliveries.ts";
+
+/** `settledAt` is the block of the settlement. */
+type Panel = SettledPanel & { readonly settledAt: number };
+
+const MAX_REMEMBERED = 1_024;
+
+const watched = new WeakMap<RequesterContext, Map<Hex, Panel>>();
+
+/** Keeps what a watch saw of a settlement, which saves the next {@link readPanel} its search. */
+export function rememberPanel(context: RequesterContext, { facts, settledIn }: JobUpdate): void {
+  if (facts?.settled === undefined || settledIn === undefined) return;
+  const panels = watched.get(context) ?? new Map<Hex, Panel>();
+  watched.set(context, panels);
+
+  if (panels.size >= MAX_REMEMBERED) panels.clear();
+  panels.set(facts.jobId, buildPanel(facts.terms.places, facts.settled, settledIn));
+}
+
+/**
+ * Finds who voted with the quorum. Without that, deliveries are tried in any order.
+ *
+ * @param hashPrefix Of the result that the contract has now. A reorg may have changed it since the watch.
+ */
+export async function readPanel(
+  context: RequesterContext,
+  { jobId, createdAtBlock }: JobRecord,
+  hashPrefix: Hex,
+): Promise<Panel | undefined> {
+  const seen = watched.get(context)?.get(jobId);
+  watched.get(context)?.delete(jobId);
+  if (seen?.resultHash.startsWith(hashPrefix)) return seen;
+
+  try {
+    const [opened, settled] = await Promise.all([
+      findJobLog(context, jobId, "JobOpened", createdAtBlock),
+      findJobLog(context, jobId, "JobSettled", createdAtBlock),
+    ]);
+    return opened && settled && buildPanel(opened.args.places, settled.args, settled.blockNumber);
+  } catch (error) {
+    context.logger.warn("result.panel-failed", { jobId, ...explain(error) });
+    return undefined;
+  }
+}
+
+function buildPanel(
+  places: readonly { readonly provider: Address }[],
+  { resultHash, results }: { readonly resultHash: Hex; readonly results: readonly { readonly verdict: number }[] },
+  settledAt: number,
+): Panel {
+  const providers = places.map(({ provider }) => provider);
+  const aligned = results.map(({ verdict }) => verdict === Verdict.Aligned);
+  return { resultHash, providers, aligned, settledAt };
+}

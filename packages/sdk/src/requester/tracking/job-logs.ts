@@ -1,0 +1,178 @@
+import { jobMarketAbi } from "@quorate/abi";
+import { decodeMarketLog, type MarketEvent } from "@quorate/chain";
+import { isQuorateError } from "@quorate/core";
+import {
+  type Address,
+  ContractFunctionZeroDataError,
+  getAbiItem,
+  type Hex,
+  numberToHex,
+  pad,
+  toEventSelector,
+} from "viem";
+import { getJob } from "../../actions/get-job.ts";
+import type { MarketClient } from "../../client.ts";
+import { type FoundLog, findLog, findLogs } from "../../internal/reading/find-log.ts";
+import { getBlockHead } from "../../internal/reading/head.ts";
+import type { RequesterContext } from "../context.ts";
+
+/** A job event and its block. */
+export type JobLog<Name extends MarketEvent["name"]> = {
+  readonly blockNumber: number;
+  readonly args: Extract<MarketEvent, { name: Name }>["args"];
+};
+
+/** How many log requests to try before bisecting for the block that opened a job. */
+const QUICK_SEARCH_REQUESTS = 24;
+
+/**
+ * Finds an event that a job has at most once. It's for one-off lookups: use a follower to react to events over time.
+ *
+ * @param fromBlock Where the search starts: a block at which the job was requested or opened.
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
+ */
+export async function findJobLog<Name extends "JobOpened" | "JobSettled">(
+  context: RequesterContext,
+  jobId: Hex,
+  name: Name,
+  fromBlock: number,
+): Promise<JobLog<Name> | undefined> {
+  const log = await findLog(context.client, [getSelector(name), jobId], fromBlock, { isOldestFirst: true });
+  return log === undefined ? undefined : decode(context.client, log, name);
+}
+
+/**
+ * Finds the `JobOpened` event of a job from its ID alone. Undefined if it was never opened.
+ *
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
+ */
+export async function findOpening(
+  { client, fromBlock }: Pick<RequesterContext, "client" | "fromBlock">,
+  jobId: Hex,
+): Promise<JobLog<"JobOpened"> | undefined> {
+  if ((await getJob(client, { jobId })).phase === "none") return undefined;
+  const topics = [getSelector("JobOpened"), jobId];
+  let log: FoundLog | undefined;
+  try {
+    log = await findLog(client, topics, fromBlock, { maxRequests: QUICK_SEARCH_REQUESTS });
+  } catch (error) {
+    if (!isQuorateError(error, "SEARCH_INCOMPLETE")) throw error;
+    const opening = await bisectPhase(client, jobId, "JobOpened", fromBlock).catch(() => undefined);
+    if (opening !== undefined) return opening;
+    log = await findLog(client, topics, fromBlock);
+  }
+  return log === undefined ? undefined : decode(client, log, "JobOpened");
+}
+
+/**
+ * Finds an event that a job is known to have, given an untrusted hint about its block.
+ *
+ * @returns Undefined if the RPC endpoint has pruned it.
+ * @throws The endpoint's error, if it can neither search logs nor read historical state.
+ */
+export async function findJobLogNear<Name extends "JobOpened" | "JobSettled">(
+  client: MarketClient,
+  jobId: Hex,
+  name: Name,
+  { hint, fromBlock, signal }: { readonly hint: number; readonly fromBlock: number; readonly signal: AbortSignal },
+): Promise<JobLog<Name> | undefined> {
+  const hinted = await findJobLogInBlock(client, jobId, name, hint).catch(() => undefined);
+  if (hinted !== undefined) return hinted;
+  const search = { maxRequests: QUICK_SEARCH_REQUESTS, isOldestFirst: name === "JobSettled", signal };
+  try {
+    const log = await findLog(client, [getSelector(name), jobId], fromBlock, search);
+    return log === undefined ? undefined : decode(client, log, name);
+  } catch {
+    return await bisectPhase(client, jobId, name, fromBlock, signal);
+  }
+}
+
+/** The phase of an open job. It's lower before that, and higher after settlement. */
+const OPEN = 1;
+
+/**
+ * Bisects contract state for the block where a job was opened or settled. It needs an endpoint with historical state.
+ */
+async function bisectPhase<Name extends "JobOpened" | "JobSettled">(
+  client: MarketClient,
+  jobId: Hex,
+  name: Name,
+  fromBlock: number,
+  signal?: AbortSignal,
+): Promise<JobLog<Name> | undefined> {
+  const call = { address: client.market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
+  let [first, last] = [fromBlock, (await getBlockHead(client)).number];
+  while (first < last) {
+    signal?.throwIfAborted();
+    const middle = Math.floor((first + last) / 2);
+    const { phase } = await client.public.readContract({ ...call, blockNumber: BigInt(middle) }).catch((error) => {
+      // The market wasn't deployed yet.
+      if (error?.cause instanceof ContractFunctionZeroDataError) return { phase: 0 };
+      throw error;
+    });
+    if (name === "JobOpened" ? phase < OPEN : phase <= OPEN) first = middle + 1;
+    else last = middle;
+  }
+  return await findJobLogInBlock(client, jobId, name, last);
+}
+
+/** Finds a job's event in one block. Undefined if there's none, or the RPC endpoint has pruned it. */
+export async function findJobLogInBlock<Name extends "JobOpened" | "JobSettled">(
+  client: Pick<MarketClient, "public" | "market">,
+  jobId: Hex,
+  name: Name,
+  blockNumber: number,
+): Promise<JobLog<Name> | undefined> {
+  const block = numberToHex(blockNumber);
+  const [log] = await client.public.request({
+    method: "eth_getLogs",
+    params: [{ address: client.market, topics: [getSelector(name), jobId], fromBlock: block, toBlock: block }],
+  });
+  return log === undefined ? undefined : decode(client, { ...log, blockNumber } as FoundLog, name);
+}
+
+/**
+ * Yields the `JobOpened` events of all jobs that an account requested.
+ *
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`; FatalError `SEARCH_INCOMPLETE`.
+ */
+export async function* findOpenings(
+  context: RequesterContext,
+  requester: Address,
+  signal?: AbortSignal,
+): AsyncGenerator<JobLog<"JobOpened">> {
+  const topics = [getSelector("JobOpened"), null, pad(requester, { size: 32 })];
+  for await (const log of findLogs(context.client, topics, context.fromBlock, { signal })) {
+    const opening = decode(context.client, log, "JobOpened");
+    if (opening !== undefined) yield opening;
+  }
+}
+
+function getSelector(name: "JobOpened" | "JobSettled"): Hex {
+  return toEventSelector(getAbiItem({ abi: jobMarketAbi, name: name as "JobOpened" }));
+}
+
+function decode<Name extends "JobOpened" | "JobSettled">(
+  { market }: Pick<MarketClient, "market">,
+  log: FoundLog,
+  name: Name,
+): JobLog<Name> | undefined {
+  const topics = log.topics as [Hex, ...Hex[]];
+  const event = decodeMarketLog({ ...log, topics, address: market, transactionIndex: 0, logIndex: 0 });
+  if (event?.name !== name) return undefined;
+  return { blockNumber: log.blockNumber, args: event.args as JobLog<Name>["args"] };
+}
+
+/**
+ * Finds a block before which the job has no events, from the key store or else from its `JobOpened` event. For an
+ * unopened job, it's the latest block.
+ *
+ * @throws RetryableError `NODE_UNREACHABLE`, `NODE_REFUSED`.
+ */
+export async function findJobBlock(context: RequesterContext, jobId: Hex): Promise<number> {
+  const record = await context.keyStore.get(jobId);
+  if (record !== undefined) return record.createdAtBlock;
+  // Read the head first, so that a job that opens between the two reads comes after it.
+  const head = await getBlockHead(context.client);
+  return (await findOpening(context, jobId))?.blockNumber ?? head.number;
+}

@@ -1,0 +1,54 @@
+// Microsoft Forms exports a ranking as one cell, `Ada;Bela;Dev;`. `stv` reads a column per rank.
+import type { ColumnChoice } from "../../columns.ts";
+import type { Cells } from "../../read-table.ts";
+import { parseRank } from "../cells/cell-shapes.ts";
+import { TableProblem } from "../formats/split-csv.ts";
+import type { Derived } from "./derived-columns.ts";
+import { type Column, describeColumns } from "./describe-columns.ts";
+import { isRankedColumn, toRankedColumns } from "./ranking-grid.ts";
+
+/**
+ * Replaces a column of ranked lists with a column for each rank.
+ *
+ * @returns Undefined if the table has no such column, or has another one for the first choices.
+ * @throws TableProblem if it has several, or a ballot lists other candidates than the rest.
+ */
+export function readRankedLists(table: Cells, maxRank: number, chosen: ColumnChoice): Derived | undefined {
+  const first = chosen["1"];
+  if (first !== undefined && !isRankedColumn(first)) return undefined;
+
+  const columns = describeColumns(table);
+  const [ranking, other] = columns.filter(hasRankings);
+  if (ranking === undefined || columns.some(({ heading }) => parseRank(heading) === 1)) return undefined;
+  if (other !== undefined) {
+    const names = `"${ranking.name}" and "${other.name}"`;
+    throw new TableProblem(`it has ranks for ${names}; keep the column of one question, and delete the others`);
+  }
+
+  const example = ranking.cells[0] as string;
+  const toBallot = ([cell = ""]: readonly string[], line: number): readonly string[] => {
+    if (cell === "" || hasSameCandidates(cell, example)) return splitList(cell);
+    throw new TableProblem(`line ${line} has other candidates in the column "${ranking.name}"; correct the cell`);
+  };
+
+  const sources = [{ column: ranking.name, as: "ranked candidates" }];
+  return toRankedColumns(table, { sources, candidates: splitList(example).length, maxRank, chosen, toBallot });
+}
+
+/** Whether every cell has the same candidates, in varying order. A question with checkboxes has only the ticked ones. */
+function hasRankings({ cells }: Column): boolean {
+  const [example = ""] = cells;
+  const isList = (cell: string): boolean => cell.endsWith(";") && hasSameCandidates(cell, example);
+  return cells.every(isList) && new Set(cells).size > 1;
+}
+
+function hasSameCandidates(a: string, b: string): boolean {
+  return splitList(a).sort().join(";") === splitList(b).sort().join(";");
+}
+
+function splitList(cell: string): string[] {
+  return cell
+    .split(";")
+    .map((name) => name.trim())
+    .filter(Boolean);
+}

@@ -1,0 +1,212 @@
+import { LEFT_OUT_REASONS } from "../../left-out.ts";
+import type { Aside, LeftOut, ReadOptions, TableDoubt, Tally } from "../../types.ts";
+import { type RawRow, TableProblem } from "../formats/split-csv.ts";
+import { type Layout, lineAfter } from "./heading.ts";
+import { countFilledCells } from "./layout.ts";
+import { nameLines } from "./line-numbers.ts";
+import { createRowClassifier, type Role, type Verdict } from "./row-classifier.ts";
+import { createSummaryFinder } from "./summary-rows.ts";
+
+const MAX_ASIDES = 1_000;
+/** Rows to hold back until it's clear whether the table continues. A footer has fewer. */
+const MAX_HELD = 50;
+/** The most lines to ask about individually. */
+const MAX_QUESTIONS = 5;
+
+/** What is known once the last row was read. */
+type End = {
+  /** The rows that were still waiting. */
+  readonly rows: readonly RawRow[];
+  readonly leftOut: readonly LeftOut[];
+  /** The last totals and remarks. */
+  readonly asides: readonly Aside[];
+  readonly doubts: readonly TableDoubt[];
+  readonly tally: Tally;
+};
+
+type Kind = "title" | "total" | "remark";
+
+/**
+ * Accounts for every line of a file as the heading, a row, blank, skipped with a reason, or ambiguous.
+ *
+ * @param isTentative Whether the layout is uncertain, so that rows that don't fit it aren't an error yet.
+ */
+export function createBody(
+  { headerLine, names, leading }: Layout,
+  { keepLines, skipLines, hiddenRows, expected }: ReadOptions,
+  isTentative: boolean,
+): {
+  /** @throws TableProblem for a row with too few or too many cells. */
+  take(rows: readonly RawRow[]): RawRow[];
+  /** Call it after the last row. */
+  end(): End;
+} {
+  const [keep, skip] = [new Set(keepLines), new Set(skipLines)];
+  const both = [...keep].find((line) => skip.has(line));
+  if (both !== undefined) throw new TableProblem(`line ${both} can't be both kept and skipped`);
+  const judge = createRowClassifier(names, expected);
+  const summaries = createSummaryFinder();
+  const mayRepeatHeading = headerLine > 0 && countFilledCells(names) > 1;
+  /** Skipped lines that look like data. The end of the table must explain them. */
+  const unexplained: number[] = [];
+  const leftOut: LeftOut[] = [];
+  const asides: Aside[] = [];
+  const doubtful: { readonly line: number; readonly text: string; readonly kind: Kind }[] = [];
+  const [keptLines, hiddenLines]: [number[], number[]] = [[], []];
+  let blankLines = 0;
+  let next = 1;
+  let kept: RawRow[] = [];
+  let held: { readonly row: RawRow; readonly verdict: Verdict }[] = [];
+
+  function accept(row: RawRow): void {
+    if (!isTentative) checkWidth(row);
+    judge.accept(row);
+    if (row.isHidden) hiddenLines.push(row.line);
+    kept.push(row);
+  }
+
+  function settle(row: RawRow, role: Role | "title" | "title?"): void {
+    const { line, cells } = row;
+    const kind = (role.endsWith("?") ? role.slice(0, -1) : role) as Kind | "data";
+    if (kind === "data" || keep.has(line)) {
+      if (keep.has(line)) keptLines.push(line);
+      accept(row);
+    } else if (role.endsWith("?") && !skip.has(line)) {
+      doubtful.push({ line, kind, text: showRow(cells) });
+    } else {
+      leftOut.push({ line, why: role.endsWith("?") ? LEFT_OUT_REASONS.skipped : LEFT_OUT_REASONS[kind] });
+      if (kind !== "title" && asides.push({ ...row, isTotal: kind === "total" }) > MAX_ASIDES) asides.shift();
+    }
+  }
+
+  function release(place: 0 | 1): void {
+    for (const { row, verdict } of held) settle(row, verdict[skip.has(row.line) ? 1 : place]);
+    held = [];
+  }
+
+  function see(row: RawRow): void {
+    const isAfterGap = row.line > next;
+    blankLines += row.line - next;
+    next = lineAfter(row);
+    if (row.line === headerLine) return;
+    const lead = leading.get(row.line);
+    if (lead !== undefined) {
+      if (keep.has(row.line)) judge.count(row);
+      settle(row, lead === "title" ? "title" : "title?");
+    } else if (row.isHidden && hiddenRows === "skip") leftOut.push({ line: row.line, why: LEFT_OUT_REASONS.hidden });
+    else if (repeatsHeading(row)) leftOut.push({ line: row.line, why: LEFT_OUT_REASONS.heading });
+    else {
+      const verdict = judge.classify(row, isAfterGap);
+      if (verdict[0] === "data" && expected?.hasNoTotals !== true) summaries.see(row, isAfterGap);
+      const isUnexplained = verdict[1] === "data" && skip.has(row.line);
+      if (isUnexplained) unexplained.push(row.line);
+      seeRow(row, isUnexplained ? ["total?", "total?"] : verdict);
+    }
+  }
+
+  function seeRow(row: RawRow, verdict: Verdict): void {
+    const [inside, atEnd] = verdict;
+    if (keep.has(row.line) || (inside === "data" && !skip.has(row.line))) judge.count(row);
+    if (atEnd === "data" || inside === "total" || held.length === MAX_HELD) release(0);
+    held.push({ row, verdict });
+    if (atEnd === "data" || inside === "total") release(0);
+  }
+
+  function doubtSummaries(): void {
+    const found = summaries.end();
+    const ordinary = unexplained.find((line) => !found.some((row) => row.line === line));
+    if (ordinary !== undefined && !isTentative)
+      throw new TableProblem(
+        `line ${ordinary} should be skipped, but it looks like any other row; to leave it out, delete it from the file`,
+      );
+    const settled = new Set([...keep, ...skip, ...[...doubtful, ...leftOut].map(({ line }) => line)]);
+    for (const { line, cells } of found)
+      if (!settled.has(line)) doubtful.push({ line, kind: "total", text: showRow(cells) });
+    doubtful.sort((a, b) => a.line - b.line);
+  }
+
+  function repeatsHeading({ line, cells }: RawRow): boolean {
+    if (!mayRepeatHeading || keep.has(line)) return false;
+    // A ballot for the candidates 1 and 2 only looks like its heading.
+    return names.every((name, n) => (cells[n] ?? "").trim() === name) && !/^[\d,]*$/.test(names.join());
+  }
+
+  function checkWidth({ line, cells, typed }: RawRow): void {
+    const used = cells.findLastIndex((cell) => cell.trim() !== "") + 1;
+    // A spreadsheet omits trailing empty cells. In a text file, the line may be broken.
+    const isShort =
+      typed === undefined &&
+      cells.length < names.length &&
+      (expected?.isLenient !== true ||
+        (expected.shape === undefined && names.some((_, n) => n >= cells.length && judge.isNumeric(n))));
+    if (!isShort && used <= names.length) return;
+    const counted = (n: number, what: string): string => `${n} ${what}${n === 1 ? "" : "s"}`;
+    throw new TableProblem(
+      `line ${line} has ${counted(isShort ? cells.length : used, "cell")}, ${headerLine === 0 ? "the first row" : `line ${headerLine}`} names ${counted(names.length, "column")}`,
+    );
+  }
+
+  return {
+    take(rows) {
+      kept = [];
+      for (const row of rows) if (countFilledCells(row.cells) > 0) see(row);
+      return kept;
+    },
+    end() {
+      kept = [];
+      release(1);
+      doubtSummaries();
+      const isMany = doubtful.length > MAX_QUESTIONS;
+      const groups = isMany
+        ? (["title", "total", "remark"] as const).map((kind) => doubtful.filter((one) => one.kind === kind))
+        : doubtful.map((one) => [one]);
+      const doubts = groups.flatMap(([first, ...others]) =>
+        first === undefined ? [] : lineDoubt(first, [first.line, ...others.map(({ line }) => line)]),
+      );
+      return {
+        rows: kept,
+        leftOut: leftOut.sort((a, b) => a.line - b.line),
+        asides,
+        doubts: hiddenRows === undefined && hiddenLines.length > 0 ? [hiddenDoubt(hiddenLines), ...doubts] : doubts,
+        tally: { blankLines, keptLines, hiddenLines },
+      };
+    },
+  };
+}
+
+function showRow(cells: readonly string[]): string {
+  return cells
+    .filter((cell) => cell.trim() !== "")
+    .join(", ")
+    .slice(0, 200);
+}
+
+function lineDoubt(
+  { line, text, kind }: { readonly line: number; readonly text: string; readonly kind: Kind },
+  lines: readonly number[],
+): TableDoubt {
+  const isOne = lines.length === 1;
+  return {
+    option: "lines",
+    question: isOne ? `Is line ${line} a ${kind}, or data?` : `Are ${nameLines(lines)} ${kind}s, or data?`,
+    line,
+    lines,
+    text,
+    readings: [
+      { value: "skip", meaning: isOne ? `It's a ${kind}, so leave it out.` : `They're ${kind}s, so leave them out.` },
+      { value: "keep", meaning: isOne ? "It's data, so count it." : "They're data, so count them." },
+    ],
+  };
+}
+
+function hiddenDoubt(lines: readonly number[]): TableDoubt {
+  return {
+    option: "hiddenRows",
+    question: `The workbook hides ${nameLines(lines)}. Do hidden rows count?`,
+    lines,
+    readings: [
+      { value: "keep", meaning: "Count them." },
+      { value: "skip", meaning: "Leave them out." },
+    ],
+  };
+}
