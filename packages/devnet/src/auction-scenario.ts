@@ -1,6 +1,6 @@
 import { batchAuctionAbi, testTokenAbi } from "@quorate/abi";
 import { batchAuctionArtifact } from "@quorate/abi/artifacts";
-import { type Address, FatalError, type Hex, pause } from "@quorate/core";
+import { type Address, type Hex, pause } from "@quorate/core";
 import type { MarketClient } from "@quorate/sdk";
 import { loadProgram } from "@quorate/sdk/node";
 import {
@@ -19,6 +19,7 @@ import {
 } from "@quorate/sdk/orders";
 import { type Account, createWalletClient, http, parseEther, type TransactionReceipt } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
+import { expect } from "./expect.ts";
 import { batchAuctionSource } from "./generated/batch-auction-source.ts";
 import type { LocalMarket } from "./market.ts";
 import { formatMoney, type Narrator } from "./narrator.ts";
@@ -111,19 +112,19 @@ export async function clearAuction(
   const auction = { address, abi: batchAuctionAbi } as const;
   narrator.chapter(
     "A smart contract orders a job",
-    `An auction sells ${SUPPLY} tokens to the bids that pay the most together. With many bids, finding them wouldn't ` +
-      "fit in a block, so the contract orders it from a Python program. A provider's agent acts as the keeper, " +
-      "and nobody of the seller's is online.",
+    `An auction sells ${SUPPLY} tokens to the bids that pay the most together. With many bids, that search wouldn't ` +
+      "fit in a block, so the contract orders it as a Python job. A keeper runs the order for it.",
   );
-  for (const { name, quantity, amount } of BIDS)
-    narrator.item("bid", `${name} offers ${formatMoney(dollars(amount))} for ${quantity} tokens`);
+  const bids = BIDS.map(({ name, quantity, amount }) => `${name} ${formatMoney(dollars(amount))} for ${quantity}`);
+  narrator.item("bids", bids.join(", "));
+
   while ((await client.getBlock()).timestamp < endsAt) await pause(POLL_MS, signal);
   const wallet = createWalletClient({ account: seller, transport: http(market.rpc) });
   const closing = wallet.writeContract({ ...auction, functionName: "close", chain: null });
   const { logs, blockNumber } = await waitForSuccess(market, closing, signal);
   const [placed] = logs.flatMap((log) => toPlacedOrder({ ...log, blockNumber: Number(blockNumber) }) ?? []);
   const status = await followOrder(market, placed as PlacedOrder, narrator, signal);
-  expect(status === "delivered", `the order is ${status}`);
+  expect(status === "delivered", "auction", `the order is ${status}`);
 
   const winners = await client.readContract({ ...auction, functionName: "winners" });
   const won: string[] = [];
@@ -133,7 +134,7 @@ export async function clearAuction(
     if ((winners >> BigInt(index)) & 1n) won.push(BIDS.find((bid) => dollars(bid.amount) === amount)?.name ?? "");
   }
   const expected = BIDS.filter(({ wins }) => wins).map(({ name }) => name);
-  expect(won.sort().join() === expected.join(), `the winners are ${won.join(", ") || "nobody"}`);
+  expect(won.sort().join() === expected.join(), "auction", `the winners are ${won.join(", ") || "nobody"}`);
   narrator.item("callback", `the auction is cleared: ${won.join(" and ")} win, although Alice bid more per token`);
   return { name: "auction", orderId: (placed as PlacedOrder).orderId, consumer: address, status };
 }
@@ -149,29 +150,39 @@ async function followOrder(
   const reader = { public: client, chainId: deployment.chainId, market: deployment.market };
   const parameters = { jobOrders: deployment.jobOrders as Address, ...placed };
   const deadline = performance.now() + TIMEOUT_MS;
-  for (let told = 0; ; await pause(POLL_MS, signal)) {
+  for (let seen = 0; ; await pause(POLL_MS, signal)) {
     const { status } = await getOrderState(reader, parameters);
     const logs = await getOrderLogs(reader, parameters);
-    for (const log of logs.slice(told)) tell(market, placed, log, narrator);
-    told = logs.length;
+    for (const log of logs.slice(seen)) narrateLog(market, placed, log, narrator);
+    seen = logs.length;
     if (hasOrderEnded(status) || performance.now() > deadline) return status;
   }
 }
 
-function tell(
+function narrateLog(
   { nameOf }: LocalMarket,
   { order }: PlacedOrder,
   { eventName, args }: OrderLog,
   narrator: Narrator,
 ): void {
   const budget = getOrderStake(order.terms) + order.terms.keeperFee;
-  if (eventName === "OrderPlaced") narrator.item("order", `the auction closes, and locks ${formatMoney(budget)}`);
-  else if (eventName === "OrderAnnounced") narrator.item("keeper", `${nameOf(args.keeper)} asks for offers`);
-  else if (eventName === "OrderOpened")
-    narrator.item("keeper", `${nameOf(args.keeper)} opens the job, and stakes ${formatMoney(args.stake)}`);
-  else if (eventName === "OrderJobSettled") narrator.item("settled", `the job cost ${formatMoney(args.cost)}`);
-  else if (eventName === "OrderDelivered")
-    narrator.item("result", `delivered and checked on chain. ${formatMoney(args.refunded)} go back to the auction`);
+  switch (eventName) {
+    case "OrderPlaced":
+      narrator.item("order", `the auction closes, and locks a budget of ${formatMoney(budget)}`);
+      break;
+    case "OrderOpened":
+      narrator.item(
+        "keeper",
+        `${nameOf(args.keeper)} collects offers, opens the job and stakes ${formatMoney(args.stake)}`,
+      );
+      break;
+    case "OrderJobSettled":
+      narrator.item("settled", `the job cost ${formatMoney(args.cost)}`);
+      break;
+    case "OrderDelivered":
+      narrator.item("result", `delivered and verified on chain. The auction gets ${formatMoney(args.refunded)} back`);
+      break;
+  }
 }
 
 async function waitForSuccess(
@@ -181,14 +192,6 @@ async function waitForSuccess(
 ): Promise<TransactionReceipt> {
   const receipt = await client.waitForTransactionReceipt({ hash: await sent });
   signal.throwIfAborted();
-  expect(receipt.status === "success", `transaction ${receipt.transactionHash} was reverted`);
+  expect(receipt.status === "success", "auction", `transaction ${receipt.transactionHash} was reverted`);
   return receipt;
-}
-
-function expect(condition: boolean, message: string): void {
-  if (condition) return;
-  throw new FatalError(
-    "EXPECTATION_FAILED",
-    `auction: ${message}. See the logs of the processes in the market's folder.`,
-  );
 }

@@ -8,6 +8,7 @@ import type { SandboxPort } from "@quorate/agent";
 import { JobStatus, type Package, Verdict } from "@quorate/core";
 import { assertCode, buildManifest, buildRequest, testAddress, testHash, until } from "@quorate/testkit";
 import { createPublicClient, http } from "viem";
+import { createDemoNarrator } from "./brief-narrator.ts";
 import { corruptSandbox } from "./corrupt-sandbox.ts";
 import { startLocalMarket } from "./market.ts";
 import { createNarrator, formatMoney } from "./narrator.ts";
@@ -131,7 +132,24 @@ test("the narrative names who was paid what, and what became of bonds", () => {
   const text = String(out.read());
   assert.match(text, /Inconclusive by One, in 2 transactions, 150 gas/);
   assert.match(text, /One +seat +Undecided/);
-  assert.match(text, /Two +seat +Late .*bond of .* lost/);
+  assert.match(text, /Two +seat +Late .*bond of .* burned/);
+});
+
+test("without --verbose, offers are left out, and a repeated scenario gets one heading", () => {
+  const narrate = (verbose: boolean): string => {
+    const out = new PassThrough();
+    const narrator = createDemoNarrator(out, () => "One", verbose);
+    for (const [index, scenario] of scenarios.entries()) narrator.begin(scenario, index + 1, scenarios.length);
+    narrator.tell({ type: "offer", provider: testAddress(1), price: "1", accepted: true, reasons: [] });
+    narrator.tell({ type: "failed", code: "NO_OFFERS", message: "Nobody made an offer." });
+    return String(out.read());
+  };
+
+  const brief = narrate(false);
+  assert.deepEqual(brief.match(/^Job[^:]*/gm), ["Job 1 of 6", "Job 2 of 6", "Job 3 of 6", "Jobs 4 to 6 of 6"]);
+  assert.doesNotMatch(brief, /^ {2}offer +One/m);
+  assert.match(brief, /failed +NO_OFFERS/);
+  assert.match(narrate(true), /Job 5 of 6.*offer +One/s);
 });
 
 test("every scenario has expected verdicts, and enough offers for its panel", () => {

@@ -134,14 +134,14 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     rmSync(join(folder, "pid"), { force: true });
   };
   try {
-    onStep(`starting a chain on port ${port}, one block every ${options.blockTimeMs} ms`);
+    onStep(`starting a Hardhat chain on port ${port}, one block every ${options.blockTimeMs} ms`);
     const chain = start("chain", rig?.chain ?? siblingModule("chain-process"), [
       String(port),
       String(options.blockTimeMs),
     ]);
     const rpc = await waitForServer(chain, "listening ", port, START_TIMEOUT_MS);
     const client = createPublicClient({ transport: http(rpc), pollingInterval: 250 }) as PublicClient;
-    onStep("deploying the contracts with Ignition");
+    onStep("deploying the job market and a test token");
     const deployment = await deployMarket(rpc, join(folder, "ignition"));
     writeJson(join(folder, "deployment.json"), deployment);
 
@@ -161,7 +161,7 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
       }),
     );
 
-    onStep("five providers create keys, pay in money for bonds and authorize their servers");
+    onStep("five providers create keys, deposit test dollars for bonds and start their agents");
     const tokens = Object.values(deployment.tokens);
     const faucet = createFaucet(client, ...tokens);
     const requesterHome = join(folder, "requester");

@@ -28,7 +28,7 @@ export type Narrator = {
   end(job: ObservedJob, jobName: string): void;
 };
 
-/** Prints the progress of the demo scenarios, in color on a terminal. */
+/** Prints every event of the demo scenarios, in color on a terminal. */
 export function createNarrator(
   out: Pick<OutputStream, "write" | "isTTY">,
   getAccountName: (account: Address) => string,
@@ -53,18 +53,18 @@ export function createNarrator(
       panel = new Map();
       chapter(`Job ${number} of ${of}: ${scenario.title}`, scenario.explanation);
     },
-    mishap: (text) => item("mishap", colors.yellow(text)),
+    mishap: (text) => item("injected", colors.yellow(text)),
     tell(event) {
       switch (event.type) {
         case "packed":
           item(
             "package",
             `${event.files.join(", ")}, encrypted to ${event.bytes.toLocaleString("en")} bytes in ` +
-              `${event.blocks} blocks, ${short(event.cid)}`,
+              `${event.blocks} blocks, ${shorten(event.cid)}`,
           );
           break;
         case "requested":
-          item("request", `job ${short(event.jobId)} is on both relays`);
+          item("request", `job ${shorten(event.jobId)} is on both relays`);
           break;
         case "offer":
           item(
@@ -81,11 +81,7 @@ export function createNarrator(
             item("not chosen", `${getAccountName(provider).padEnd(16)}           ${reasons.join("; ")}`);
           break;
         case "opened":
-          item(
-            "payment",
-            `the contract holds ${money(event.escrow)}. ` +
-              "Each provider locks a bond and gets the key to the program and data",
-          );
+          item("escrow", `the contract holds ${money(event.escrow)} from the requester, and a bond from each provider`);
           break;
         case "progress":
           for (const { provider, state } of event.panel) {
@@ -97,8 +93,8 @@ export function createNarrator(
         case "result":
           item(
             "result",
-            `${event.bytes.toLocaleString("en")} bytes from ${getAccountName(event.from)}, checked against the ` +
-              `chain and ${event.ok ? "right" : colors.red("WRONG")}: ${event.summary}`,
+            `${event.bytes.toLocaleString("en")} bytes from ${getAccountName(event.from)}, verified against the ` +
+              `hash on chain${event.ok ? "" : colors.red(", but WRONG")}: ${event.summary}`,
           );
           break;
         case "failed":
@@ -111,30 +107,24 @@ export function createNarrator(
           event satisfies never;
       }
     },
-    end({ facts, transactions }, jobName) {
+    end({ facts, transactions }) {
       const { settled } = facts;
       if (settled === undefined) return;
       item(
         "settled",
         `${colors.bold(nameOf(JobStatus, settled.status))} by ${getAccountName(settled.carrier)}, in ` +
-          `${transactions.length} transactions, ` +
-          `${transactions.reduce((sum, { gasUsed }) => sum + gasUsed, 0n).toLocaleString("en")} gas (${jobName})`,
+          `${transactions.length} transactions, ${formatGas(sumGas(transactions))}`,
       );
       facts.terms.places.forEach(({ provider, price }, place) => {
         const result = settled.results[place];
         if (result === undefined) return;
         const verdict = nameOf(Verdict, result.verdict);
-        const color =
-          verdict === "Aligned" || verdict === "Standby"
-            ? colors.green
-            : verdict === "Fault" || verdict === "Late"
-              ? colors.red
-              : colors.yellow;
+        const color = colors[verdictColors[verdict] ?? "yellow"];
         item(
           "",
           `${getAccountName(provider).padEnd(16)} ${roleOfPlace(facts.terms, place).padEnd(7)} ` +
             `${color(verdict.padEnd(10))} paid ${money(result.paid)} of ${money(price)}` +
-            `${bondWords(getBondFate(result.verdict, facts.openings.length > 0), facts.terms.bond)}`,
+            `${describeBond(getBondFate(result.verdict, facts.openings.length > 0), facts.terms.bond)}`,
         );
       });
       const flow = getMoneyFlow({ ...facts, settled });
@@ -142,38 +132,54 @@ export function createNarrator(
     },
   };
 
-  function bondWords(fate: BondFate, bond: bigint): string {
-    if (fate === "quarantined") return `, bond of ${money(bond)} on hold`;
-    if (fate === "burnt") return `, bond of ${money(bond)} lost`;
-    return "";
-  }
-
   function moneyLines(flow: MoneyFlow, carrier: string): string[] {
     const lines = [
-      `${money(flow.escrow)} paid in = ${money(flow.paid)} to providers + ${money(flow.carrierFee)} settlement ` +
+      `${money(flow.escrow)} in escrow = ${money(flow.paid)} to providers + ${money(flow.carrierFee)} settlement ` +
         `fee to ${carrier} + ${money(flow.refunded)} back to the requester`,
     ];
-    if (flow.lateBonds > 0n) lines.push(`${money(flow.lateBonds)} in bonds lost for being late`);
-    if (flow.quarantined > 0n) lines.push(`${money(flow.quarantined)} in bonds on hold`);
+    if (flow.lateBonds > 0n) lines.push(`${money(flow.lateBonds)} in bonds burned for being late`);
+    if (flow.quarantined > 0n) lines.push(`${money(flow.quarantined)} in bonds quarantined`);
     return lines;
   }
 }
 
+const verdictColors: Readonly<Record<string, "green" | "red">> = {
+  Aligned: "green",
+  Standby: "green",
+  Fault: "red",
+  Late: "red",
+};
+
 const labels: Readonly<Record<string, string>> = {
-  committed: "locked in",
-  opened: "revealed",
+  committed: "commit",
+  opened: "reveal",
   late: "late",
   replaced: "replaced",
 };
 
 const words: Readonly<Record<string, string>> = {
-  committed: "has locked in its answer",
-  opened: "has revealed its answer",
+  committed: "has committed to its result",
+  opened: "has revealed its result",
   declined: "has declined",
   late: "is late",
   replaced: "was late, so a spare took over",
-  released: "hadn't locked in an answer when the others revealed theirs",
+  released: "hadn't committed when the others revealed their results",
 };
+
+/** What became of a provider's bond, to append to its line. */
+export function describeBond(fate: BondFate, bond: bigint): string {
+  if (fate === "quarantined") return `, bond of ${formatMoney(bond)} quarantined`;
+  if (fate === "burnt") return `, bond of ${formatMoney(bond)} burned`;
+  return "";
+}
+
+export function sumGas(transactions: ObservedJob["transactions"]): bigint {
+  return transactions.reduce((sum, { gasUsed }) => sum + gasUsed, 0n);
+}
+
+export function formatGas(gas: bigint | number): string {
+  return `${gas.toLocaleString("en")} gas`;
+}
 
 /** Formats base units as test dollars, with the symbol and without needless zeros. */
 export function formatMoney(amount: bigint): string {
@@ -181,7 +187,8 @@ export function formatMoney(amount: bigint): string {
   return `$${whole}.${fraction.padEnd(2, "0")}`;
 }
 
-function short(text: string): string {
+/** Abbreviates an ID or hash. */
+export function shorten(text: string): string {
   return text.length > 20 ? `${text.slice(0, 10)}…${text.slice(-6)}` : text;
 }
 

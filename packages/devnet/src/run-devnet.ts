@@ -1,15 +1,16 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Address, isQuorateError, shellWord } from "@quorate/core";
+import { isQuorateError } from "@quorate/core";
 import type { Network } from "@quorate/sdk";
 import { testWallet } from "@quorate/sdk/testing";
+import { printBanner } from "./banner.ts";
+import { createDemoNarrator } from "./brief-narrator.ts";
 import { bufferOutput, type OutputStream } from "./buffer-output.ts";
 import { createFaucet } from "./faucet.ts";
 import { type LocalMarket, type MarketRig, startLocalMarket } from "./market.ts";
-import { createNarrator, type Narrator } from "./narrator.ts";
-import { buildNetworkCommand } from "./network-command.ts";
 import { dollars } from "./organizations.ts";
 import type { CrashedActor } from "./processes.ts";
+import type { LenderSetup } from "./queries/actors.ts";
 import type { QueriesSummary } from "./queries/run-scenarios.ts";
 import type { QueryServices } from "./queries/services.ts";
 import { runScenarios, type ScenariosSummary } from "./run-scenarios.ts";
@@ -30,6 +31,8 @@ export type RunDevnetOptions = {
   readonly once: boolean;
   /** Whether to run the demo scenarios. */
   readonly withStories: boolean;
+  /** Prints every offer, vote and address. Defaults to false. */
+  readonly verbose?: boolean | undefined;
   /** Where the narrative goes. */
   readonly out: OutputStream;
   /** Injects faults. Default: none. */
@@ -45,11 +48,7 @@ export type RunDevnetOptions = {
  *   thrown at the end.
  */
 export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal): Promise<DevnetSummary | undefined> {
-  const { out } = options;
-  let nameOf = (account: Address): string => account;
-  const getAccountName = (account: Address): string => nameOf(account);
-  const narrator = createNarrator(out, getAccountName);
-  const began = performance.now();
+  const narrator = createDemoNarrator(options.out, (account) => account, options.verbose ?? false);
   // Corrupted results are only for the scenarios. Users' own jobs get honest providers.
   const market = await startLocalMarket({
     ...options,
@@ -57,104 +56,102 @@ export async function runDevnet(options: RunDevnetOptions, signal: AbortSignal):
     signal,
     onStep: narrator.step,
   });
+
   let services: QueryServices | undefined;
   let web: WebApp | undefined;
   try {
-    nameOf = market.nameOf;
-    narrator.step(
-      `the market is up after ${((performance.now() - began) / 1000).toFixed(1)} s: ` +
-        `two relays, ${market.providers.length} providers and one requester, each in its own process`,
-    );
-    let failure: unknown;
-    // Someone may already be using the market, so a failed scenario doesn't stop it.
-    const told = async <T>(scenarios: Promise<T>): Promise<T | undefined> => {
-      try {
-        return await scenarios;
-      } catch (error) {
-        if (options.once || signal.aborted || !isQuorateError(error)) throw error;
-        failure ??= error;
-        narrator.mishap(`${error.code}: ${error.message}`);
-        return undefined;
-      }
-    };
     const queries = await loadQueries();
-    const startQuestions = async (tell: Narrator, end: AbortSignal): Promise<QueriesSummary | undefined> => {
-      if (queries === undefined) {
-        tell.step("skipping questions: the packages @quorate/domain and @quorate/proofs aren't installed");
-        return undefined;
-      }
-      tell.say("");
-      const onStep = (text: string): void => {
-        end.throwIfAborted();
-        tell.step(text);
-      };
-      services = await queries.startQueryServices(market, options.port + FIRST_DATA_PROVIDER_PORT, PEOPLE, onStep);
-      extendNetwork(market, { queryMarket: services.site.market });
-      if (!options.withStories) return undefined;
-      const players = await queries.startQueryActors(market, services, onStep);
-      return told(queries.runQueryScenarios({ ...services, ...players }, tell, end));
-    };
-    let summary: DevnetSummary | undefined;
-    if (options.withStories) {
-      // Jobs mostly wait for blocks, so the queries run meanwhile and are printed afterward.
-      const later = bufferOutput(out);
-      const [jobs, questions] = await runBoth(signal, (end) => [
-        told(runScenarios(market, narrator, end)).finally(later.release),
-        startQuestions(createNarrator(later.out, getAccountName), end),
-      ]);
-      if (jobs !== undefined) summary = { ...jobs, ...questions };
+    if (queries === undefined) {
+      narrator.step("skipping queries: the packages @quorate/domain and @quorate/proofs aren't installed");
     } else {
-      await startQuestions(narrator, signal);
+      const port = options.port + FIRST_DATA_PROVIDER_PORT;
+      services = await queries.startQueryServices(market, port, PEOPLE, abortable(narrator.step, signal));
+      extendNetwork(market, { queryMarket: services.site.market });
     }
+    // Before the web app, whose test wallets use the faucet.
+    const lender =
+      options.withStories && services !== undefined ? await queries?.setUpLender(market, services) : undefined;
+
     if (!options.once) {
-      narrator.say("");
       const served = await startWebApp(market, services, options.port + WEB_PORT);
       if (typeof served === "string") narrator.step(`skipping the web app: ${served}`);
       else web = served;
-      if (web !== undefined) extendNetwork(market, { app: web.url });
+    }
+    if (web !== undefined) {
+      extendNetwork(market, { app: web.url });
+      if (options.withStories) narrator.step(`the web app is ready at ${web.url}, and works while the demo runs`);
+    }
+
+    const demo = options.withStories ? await runDemo({ market, services, lender }, options, signal) : undefined;
+
+    if (!options.once) {
       await fundTestWallets(market);
-      narrator.step("the market stays up. Press Ctrl-C to stop everything");
-      narrator.say(`  chain        ${market.rpc} (chain id ${market.deployment.chainId})`);
-      narrator.say(`  market       ${market.deployment.market}`);
-      if (services !== undefined) narrator.say(`  questions    ${services.site.market}`);
-      for (const [symbol, token] of Object.entries(market.deployment.tokens))
-        narrator.say(`  ${symbol.padEnd(11)}  ${token}`);
-      for (const { url } of market.relays) narrator.say(`  relay        ${url}`);
-      for (const { name, provider } of market.providers) narrator.say(`  provider     ${provider} (${name})`);
-      for (const { name, url, address } of Object.values(services?.providers ?? {})) {
-        narrator.say(`  domain       ${url} (${name}, ${address})`);
-      }
-      for (const { name, code, file } of services?.visitors ?? []) {
-        narrator.say(`  enrollment   ${code} for ${name}, whose ID details are in ${file}`);
-      }
-      if (queries !== undefined && services !== undefined) {
-        const { settings, file } = queries.writeSiteSettings(market, services, web?.url);
-        narrator.say("  test people  above, below, expired and declines, for quorate query check --test-person");
-        narrator.say(`  accepts      ${JSON.stringify(settings.accepts)}`);
-        narrator.say(`  your site    ${file} has these settings and a question to ask, for a site that checks proofs`);
-      }
-      if (web !== undefined) narrator.say(`  web app      ${web.url}`);
-      narrator.say(`  network file ${join(market.folder, "network.json")}`);
-      narrator.say(`  logs         ${join(market.folder, "logs")}`);
-      narrator.say(
-        `  try next     ${command} --home ${shellWord(market.requester.home)} --passphrase-file ` +
-          `${shellWord(join(market.requester.home, "passphrase"))} account show`,
-      );
-      narrator.say(`  your own key ${command} ${buildNetworkCommand(market, services?.site.market, web?.url)}`);
+      const site = services && queries?.writeSiteSettings(market, services, web?.url);
+      printBanner(market, { services, site, app: web?.url }, narrator);
       await waitForShutdown(
         () => [...market.casualties(), ...(services?.casualties() ?? []), ...(web?.casualties() ?? [])],
         signal,
         narrator.say,
       );
     }
-    if (failure !== undefined) throw failure;
-    return summary;
+
+    if (demo?.failure !== undefined) throw demo.failure;
+    return demo?.summary;
   } finally {
     narrator.step("stopping everything");
     await web?.stop();
     await services?.stop();
     await market.stop();
   }
+}
+
+/** What the demo runs on. Without the query packages, there's only the job market. */
+type DemoSetup = {
+  readonly market: LocalMarket;
+  readonly services: QueryServices | undefined;
+  readonly lender: LenderSetup | undefined;
+};
+
+/** Runs the job and query scenarios. Unless `once` is set, a scenario's failure is printed and returned. */
+async function runDemo(
+  { market, services, lender }: DemoSetup,
+  { out, once, verbose = false }: RunDevnetOptions,
+  signal: AbortSignal,
+): Promise<{ readonly summary: DevnetSummary | undefined; readonly failure: unknown }> {
+  // Jobs mostly wait for blocks, so the queries run meanwhile and are printed afterward.
+  const later = bufferOutput(out);
+  const jobNarrator = createDemoNarrator(out, market.nameOf, verbose);
+  const queryNarrator = createDemoNarrator(later.out, market.nameOf, verbose);
+
+  let failure: unknown;
+  // Someone may already be using the market, so a failed scenario doesn't stop it.
+  const keepFailure = (error: unknown): undefined => {
+    if (once || signal.aborted || !isQuorateError(error)) throw error;
+    failure ??= error;
+    jobNarrator.tell({ type: "failed", code: error.code, message: error.message });
+  };
+
+  const runQueries = async (end: AbortSignal): Promise<QueriesSummary | undefined> => {
+    if (services === undefined || lender === undefined) return undefined;
+    const { startQueryActors, runQueryScenarios } = await import("./queries/index.ts");
+    const actors = await startQueryActors(market, services, lender);
+    return runQueryScenarios({ ...services, ...actors }, queryNarrator, end).catch(keepFailure);
+  };
+
+  if (!verbose) jobNarrator.step("the demo takes a few minutes. --no-demo skips it, and --verbose shows every step");
+  const [jobs, queries] = await runBoth(signal, (end) => [
+    runScenarios(market, jobNarrator, end).catch(keepFailure).finally(later.release),
+    runQueries(end),
+  ]);
+  return { summary: jobs && { ...jobs, ...queries }, failure };
+}
+
+/** Makes a startup stop at its next step once the signal aborts. */
+function abortable(onStep: (text: string) => void, signal: AbortSignal): (text: string) => void {
+  return (text) => {
+    signal.throwIfAborted();
+    onStep(text);
+  };
 }
 
 /** Runs both to completion. If one fails, the other is stopped before the error is rethrown. */
@@ -169,9 +166,6 @@ async function runBoth<A, B>(
   broken.signal.throwIfAborted();
   return Promise.all(both);
 }
-
-/** A checkout has the CLI in node_modules. Elsewhere, `npx` might download an unrelated package with that name. */
-const command = existsSync(new URL("./package.json", import.meta.url)) ? "quorate" : "npx quorate";
 
 /** Adds settings to the network file and the requester's settings. */
 function extendNetwork({ folder, requester }: LocalMarket, settings: Partial<Network>): void {
@@ -215,11 +209,11 @@ async function waitForShutdown(
   signal: AbortSignal,
   say: (text: string) => void,
 ): Promise<void> {
-  const told = new Set<string>();
+  const reported = new Set<string>();
   while (!signal.aborted) {
     for (const { name, log } of casualties()) {
-      if (told.has(name)) continue;
-      told.add(name);
+      if (reported.has(name)) continue;
+      reported.add(name);
       say(`  ${name} stopped unexpectedly. Its log ends with:\n${log}`);
     }
     await new Promise<void>((resolve) => {

@@ -3,6 +3,7 @@ import { getQuarantine, getStanding } from "@quorate/sdk";
 import { clearAuction, type OrderSummary, startAuction } from "./auction-scenario.ts";
 import { unaccountedMoney } from "./balances.ts";
 import { listenToRequester, type RequesterEventQueue } from "./event-queue.ts";
+import { expect } from "./expect.ts";
 import type { LocalMarket, Provider } from "./market.ts";
 import type { Narrator } from "./narrator.ts";
 import { formatMoney } from "./narrator.ts";
@@ -42,6 +43,7 @@ export async function runScenarios(
   });
   // It's awaited after the jobs.
   bidding.catch(() => {});
+
   const summaries: JobSummary[] = [];
   for (const [index, scenario] of scenarios.entries()) {
     narrator.begin(scenario, index + 1, scenarios.length);
@@ -52,10 +54,13 @@ export async function runScenarios(
     checkScenario(market, scenario, job);
     summaries.push(summarizeJob(scenario.name, job));
   }
+
   await expectReinstated(market, narrator, signal);
+
   const auction = await bidding;
   if (auction === undefined) narrator.step("skipping the auction: the package @quorate/runtimes isn't installed");
   const orders = auction === undefined ? [] : [await clearAuction(market, auction, narrator, signal)];
+
   const unaccounted = await unaccountedMoney(client, deployment.token, deployment.fromBlock);
   expect(unaccounted === 0n, "conservation", `all balances together are ${unaccounted} more than was minted`);
   return { jobs: summaries, orders, conservation: unaccounted.toString() };
@@ -75,13 +80,15 @@ async function runScenario(
     // The result is printed after the settlement that it's checked against.
     if (event.type !== "result") narrator.tell(event);
     if (event.type === "opened" && silent !== undefined) {
-      narrator.mishap(`${silent.name} is shut down`);
+      narrator.mishap(`${silent.name} is killed before it commits`);
       mishap = silent.kill();
     }
   });
+
   if (scenario.mishap?.kind === "garbage-key") {
     narrator.mishap(`the requester sends ${getProvider(market, scenario.mishap.organization).name} a broken key`);
   }
+
   try {
     requester.send({ type: "run", story: scenario });
     await requester.until("settled", SCENARIO_TIMEOUT_MS, signal);
@@ -93,7 +100,7 @@ async function runScenario(
     await mishap;
     if (silent !== undefined && !signal.aborted) {
       await silent.restart();
-      narrator.mishap(`${silent.name} is back, with the data it had`);
+      narrator.item("restarted", `${silent.name} is back, with the data it had`);
     }
   }
 }
@@ -109,6 +116,7 @@ function checkScenario(market: LocalMarket, scenario: Scenario, { facts, transac
   const { settled } = facts;
   expect(settled !== undefined, scenario.name, "the job is not settled");
   if (settled === undefined) return;
+
   const found = Object.fromEntries(
     facts.terms.places.map(({ provider }, place) => [
       market.providers.find((candidate) => candidate.provider.toLowerCase() === provider.toLowerCase())?.slug ??
@@ -122,6 +130,7 @@ function checkScenario(market: LocalMarket, scenario: Scenario, { facts, transac
     scenario.name,
     `verdicts are ${JSON.stringify(found)}, expected ${JSON.stringify(scenario.verdicts)}`,
   );
+
   const { length: count } = transactions;
   expect(
     scenario.transactions === undefined || scenario.transactions === count,
@@ -129,6 +138,7 @@ function checkScenario(market: LocalMarket, scenario: Scenario, { facts, transac
     `it took ${count} transactions, expected ${scenario.transactions}: ` +
       `${transactions.map(({ events }) => events.join("+")).join(", ")}`,
   );
+
   const { escrow, lateBonds, paid, carrierFee, refunded, burnt: burned } = getMoneyFlow({ ...facts, settled });
   expect(
     escrow + lateBonds === paid + carrierFee + refunded + burned,
@@ -144,6 +154,7 @@ async function expectReinstated(market: LocalMarket, narrator: Narrator, signal:
   const reader = { public: client, chainId: deployment.chainId, market: deployment.market };
   const standing = await getStanding(reader, { provider: provider.provider });
   expect(!standing.onProbation, "reinstatement", `${provider.name} is still on probation`);
+
   const deadline = performance.now() + CLAIM_TIMEOUT_MS;
   for (;;) {
     signal.throwIfAborted();
@@ -156,20 +167,14 @@ async function expectReinstated(market: LocalMarket, narrator: Narrator, signal:
     expect(performance.now() < deadline, "reinstatement", `${provider.name} has not claimed its bond of ${amount}`);
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
-  narrator.say("");
-  narrator.step(`${provider.name} is off probation and has its bond of ${formatMoney(dollars(BOND))} back`);
+  narrator.item(
+    "reinstated",
+    `${provider.name} is off probation and has its bond of ${formatMoney(dollars(BOND))} back`,
+  );
 }
 
 function getProvider(market: LocalMarket, slug: string): Provider {
   const provider = market.providers.find((candidate) => candidate.slug === slug);
   if (provider === undefined) throw new FatalError("EXPECTATION_FAILED", `No organization is called ${slug}.`);
   return provider;
-}
-
-function expect(condition: boolean, scenario: string, message: string): void {
-  if (!condition)
-    throw new FatalError(
-      "EXPECTATION_FAILED",
-      `${scenario}: ${message}. See the logs of the processes in the market's folder.`,
-    );
 }

@@ -47,6 +47,7 @@ const common = {
 
 const reinstatement = {
   title: "A provider on probation earns back trust",
+  explanation: "It runs jobs as a shadow, without a vote. Three matching results in a row end its probation.",
   program: "stock-volatility",
   offers: 5,
   wishes: { ...common, seats: 2, quorum: 2, spares: 0, shadows: 1 },
@@ -57,12 +58,10 @@ const reinstatement = {
 export const scenarios: readonly Scenario[] = [
   {
     name: "caught",
-    title: "Two of three providers must agree, and one of them lies",
+    title: "Two of three providers must agree, and one gives a wrong result",
     explanation:
-      "Five providers make offers, and the requester takes the three cheapest. One gives a wrong answer. " +
-      "The other two agree, so " +
-      "its bond is put on hold and it's on probation. " +
-      "They sign their answers together, so the whole job takes two transactions.",
+      "A requester encrypts a JavaScript program and its data, and takes the three cheapest of five offers. " +
+      "Each provider runs it in a deterministic sandbox, so honest results are identical.",
     program: "stock-volatility",
     offers: 5,
     // The job ends before this window does. Half of it is the time to agree on a set, even on the slowest machine.
@@ -73,10 +72,7 @@ export const scenarios: readonly Scenario[] = [
   {
     name: "replaced",
     title: "One provider goes silent, and a spare takes over",
-    explanation:
-      "The program is an ordinary speech synthesizer, compiled to WASI. " +
-      "The provider on probation isn't chosen. Another disappears before it answers. " +
-      "When its time is up, anyone can call in the spare provider.",
+    explanation: "The program is a speech synthesizer, compiled to WASI. The spare steps in at the commit deadline.",
     program: "spoken-bulletin",
     offers: 4,
     wishes: { ...common, seats: 3, quorum: 2, spares: 1 },
@@ -86,25 +82,12 @@ export const scenarios: readonly Scenario[] = [
   {
     name: "unreadable",
     title: "One provider can't decrypt the job, and isn't blamed",
-    explanation:
-      "The requester sends one provider a broken key. " +
-      "It reports that it can't run the job, and keeps its bond. Only a computed answer can be wrong.",
+    explanation: "It reports that it can't run the job, and keeps its bond. Only a computed result can be wrong.",
     program: "stock-volatility",
     offers: 4,
     wishes: { ...common, seats: 3, quorum: 2, spares: 0 },
     mishap: { kind: "garbage-key", organization: "borealis" },
     verdicts: { ember: "Aligned", aurora: "Aligned", borealis: "Reported" },
   },
-  ...[1, 2, 3].map(
-    (turn): Scenario => ({
-      ...reinstatement,
-      name: `shadow-${turn}`,
-      explanation:
-        turn === 1
-          ? "The provider on probation takes part without a vote. It works like the others, and is paid if it agrees."
-          : turn === 2
-            ? "Again. Three computed answers in a row that agree with the majority end the probation."
-            : "The third one. After this, the provider gets its bond back.",
-    }),
-  ),
+  ...[1, 2, 3].map((turn): Scenario => ({ ...reinstatement, name: `shadow-${turn}` })),
 ];

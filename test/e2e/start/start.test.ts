@@ -184,7 +184,17 @@ test("nothing leaks: no secret in a public byte, no guess, no difference between
   assert.equal(summary.leaks, 0);
   assert.match(narrative, /bytes on chain and [\d,]+ at the relays for \d+ secrets: 0 found/);
   assert.match(narrative, /1,000 people, thresholds and dates known: 0 hits/);
-  assert.match(narrative, /twins .*same length, shape and gas/);
+  assert.match(narrative, /have the same length, logs and gas:\n +([\d,]+ gas) and \1 to answer/);
+});
+
+test("the narrative is about a hundred lines, in the manual's terms, and counts every paid query", () => {
+  assert.ok(narrative.split("\n").length <= 120, narrative);
+  for (const term of ["escrow", "commit", "reveal", "quorum", "zero-knowledge proof"])
+    assert.ok(narrative.includes(term), term);
+
+  const paid = summary.queries.filter(({ askGas }) => askGas !== null);
+  const answered = summary.queries.filter(({ status }) => status === "Answered");
+  assert.match(narrative, new RegExp(`${paid.length} paid queries, and ${answered.length} encrypted answers`));
 });
 
 function jobNamed(name: string): Job {

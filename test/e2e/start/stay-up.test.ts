@@ -66,10 +66,10 @@ test("a killed market leaves no process behind; the next one starts clean, tries
   await until(() => listProcesses(market).length === 0, { timeoutMs: 30_000 });
 
   const next = start("--port", String(await freePorts(6)));
-  await until(() => /the market stays up/.test(next.text()) || next.child.exitCode !== null, { timeoutMs: 240_000 });
+  await until(() => /web app +http:/.test(next.text()) || next.child.exitCode !== null, { timeoutMs: 240_000 });
   assert.match(next.text(), /starting clean: removing the files of the last local market/);
   assert.match(next.text(), /the market stays up/);
-  const [, web = ""] = /web app +(http:\S+)/.exec(next.text()) ?? assert.fail(next.text());
+  const [, web = ""] = /web app +(http:\S+)\n$/.exec(next.text()) ?? assert.fail(next.text());
   assert.match(await (await fetch(web)).text(), /<script type="module"/);
   assert.ok(listProcesses(market).length >= 8, "relays, organizations and requester are processes of their own");
 

@@ -14,6 +14,7 @@ type DevnetOptions = {
   readonly folder: string;
   readonly blockTime: string;
   readonly once?: boolean;
+  readonly verbose?: boolean;
   readonly demo: boolean;
 };
 
@@ -25,7 +26,8 @@ export function devnetCommand(command: Command): void {
     .option("--port <number>", "the chain's RPC port. The other services use the next five", "8545")
     .option("--folder <folder>", "folder for keys, data and logs. Each start replaces it", ".quorate/devnet")
     .option("--block-time <ms>", "milliseconds between blocks", "1000")
-    .option("--once", "stop after the demo scenarios, with an error if one fails");
+    .option("--once", "stop after the demo scenarios, with an error if one fails")
+    .option("--verbose", "show every offer, vote and address");
   addRenamedOption(start, new Option("--no-demo", "skip the demo scenarios"), "--no-stories", "demo").action(
     action(async ({ output, signal }, options: DevnetOptions) => {
       const port = parsePorts(options.port, "--port", 6);
@@ -40,6 +42,7 @@ export function devnetCommand(command: Command): void {
           blockTimeMs,
           once: options.once === true,
           withStories: options.demo,
+          verbose: options.verbose,
           out: output.json ? process.stderr : process.stdout,
         },
         signal,

@@ -31,7 +31,7 @@ export type ApplicantEventQueue = EventQueue<ApplicantCommand, ApplicantEvent>;
 export type Applicant = {
   readonly person: Person;
   /** What the lender gets to see. */
-  readonly shown: { readonly papers: IdentityDocument };
+  readonly identity: IdentityDocument;
   /** One for each provider that they've enrolled with. */
   readonly subjectKeys: readonly PublicKey[];
   readonly wallet: Address;
@@ -47,19 +47,17 @@ export type QueryActors = {
   readonly cast: Readonly<Record<string, Applicant>>;
 };
 
+/** The lender's folder and contract. */
+export type LenderSetup = Pick<QueryActors, "desk" | "deskDeployment"> & { readonly lenderHome: string };
+
 /**
- * Starts the lender and the applicants as separate processes, and deploys the lender's contract. They stop with the
- * query services.
- *
- * @throws FatalError `ACTOR_NOT_READY`
+ * Creates and funds the lender's key, and deploys its contract. Nobody may use the faucet meanwhile, because the
+ * deployment counts on that account's nonces.
  */
-export async function startQueryActors(
-  market: LocalMarket,
-  services: QueryServices,
-  onStep: (text: string) => void,
-): Promise<QueryActors> {
+export async function setUpLender(market: LocalMarket, services: QueryServices): Promise<LenderSetup> {
   const { client, rpc, deployment, folder } = market;
-  const { site, players } = services;
+  const { site } = services;
+
   const lenderHome = join(folder, "lender");
   const lenderKey = await createKey(lenderHome, "lender");
   await createFaucet(client, deployment.token).fund([
@@ -70,7 +68,34 @@ export async function startQueryActors(
     { token: site.token, amount: dollars(500) },
   );
 
-  onStep("starting a lender and the applicants. Each applicant gets a key from their wallet and enrolls");
+  const [income] = datasets.payroll.attributes;
+  if (income === undefined) throw new Error("the payroll has no attribute");
+  const deskFrom = await client.getBlockNumber({ cacheTime: 0 });
+  const desk = await deployDesk(rpc, join(folder, "ignition", "desk"), {
+    market: site.market,
+    lender: lenderKey.address,
+    provider: services.providers.payroll.address,
+    verifier: services.deployment.verifiers["sealed-answer"],
+    attribute: attributeOf(income),
+    minimum: encodeValue(String(MIN_INCOME), income),
+    maxAge: 86_400,
+  });
+  return { lenderHome, desk, deskDeployment: await findDeployment(client, desk, deskFrom) };
+}
+
+/**
+ * Starts the lender and the applicants as separate processes, and enrolls the applicants. They stop with the query
+ * services.
+ *
+ * @throws FatalError `ACTOR_NOT_READY`
+ */
+export async function startQueryActors(
+  { folder }: LocalMarket,
+  services: QueryServices,
+  { lenderHome, desk, deskDeployment }: LenderSetup,
+): Promise<QueryActors> {
+  const { site, players } = services;
+
   const lenderFile = join(lenderHome, "lender.json");
   const lenderConfig: LenderConfig = { ...site, home: lenderHome, passphraseFile: join(lenderHome, "passphrase") };
   writePrivate(lenderFile, serializeSettings(lenderConfig));
@@ -101,29 +126,17 @@ export async function startQueryActors(
     );
   }
 
-  const [income] = datasets.payroll.attributes;
-  if (income === undefined) throw new Error("the payroll has no attribute");
-  const deskFrom = await client.getBlockNumber({ cacheTime: 0 });
-  const desk = await deployDesk(rpc, join(folder, "ignition", "desk"), {
-    market: site.market,
-    lender: lenderKey.address,
-    provider: services.providers.payroll.address,
-    verifier: services.deployment.verifiers["sealed-answer"],
-    attribute: attributeOf(income),
-    minimum: encodeValue(String(MIN_INCOME), income),
-    maxAge: 86_400,
-  });
   return {
     lender,
     applicants,
     desk,
-    deskDeployment: await findDeployment(client, desk, deskFrom),
+    deskDeployment,
     cast: Object.fromEntries(
       Object.entries(players).map(([slug, person]) => [
         slug,
         {
           person,
-          shown: { papers: getIdentityDocument(person) },
+          identity: getIdentityDocument(person),
           subjectKeys: subjectKeys[slug] ?? [],
           wallet: keyAccountFrom(wallets[slug] as Hex).address,
         },
@@ -141,7 +154,13 @@ function startApplicant(
 ): ApplicantEventQueue {
   const secretFile = join(home, "wallet.key");
   writePrivate(secretFile, `${wallet}\n`);
-  const config: ApplicantConfig = { ...site, name: person.name, home, secretFile, papers: getIdentityDocument(person) };
+  const config: ApplicantConfig = {
+    ...site,
+    name: person.name,
+    home,
+    secretFile,
+    identity: getIdentityDocument(person),
+  };
   const file = join(home, "applicant.json");
   writePrivate(file, serializeSettings(config));
   return listenTo(start(`applicant-${slug}`, "applicant-process", [file]), person.name);

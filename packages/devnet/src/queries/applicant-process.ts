@@ -42,7 +42,7 @@ async function run(command: ApplicantCommand): Promise<ApplicantEvent> {
   const { client, secret } = await clientAt(command.at);
   switch (command.type) {
     case "enrol":
-      await client.enrol({ code: command.code, papers: config.papers });
+      await client.enrol({ code: command.code, papers: config.identity });
       await untilPublished(client);
       return { type: "enrolled", subjectKey: client.publicKey };
     case "consent":

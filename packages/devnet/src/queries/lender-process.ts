@@ -49,11 +49,11 @@ async function run(lender: Lender, command: LenderCommand, signal: AbortSignal):
   const { queries, store } = lender;
   switch (command.type) {
     case "prepare": {
-      const { providerUrl, statement, papers, subjectKey, label } = command;
+      const { providerUrl, statement, identity, subjectKey, label } = command;
       const { queryId, consentRequest } = await getAsker(queries).prepare({
         providerUrl,
         statement,
-        papers,
+        papers: identity,
         subjectKey,
         askerName: "Harbor Mortgage",
         label,

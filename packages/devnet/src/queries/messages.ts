@@ -24,7 +24,7 @@ export type LenderCommand =
       readonly providerUrl: string;
       readonly statement: Statement;
       /** As presented by the applicant. */
-      readonly papers: IdentityDocument;
+      readonly identity: IdentityDocument;
       readonly subjectKey: readonly [bigint, bigint];
       readonly label: string;
     }
@@ -48,7 +48,7 @@ export type ApplicantConfig = QuerySite & {
   readonly home: string;
   /** 32 bytes in hex, which stand in for the applicant's wallet. */
   readonly secretFile: string;
-  readonly papers: IdentityDocument;
+  readonly identity: IdentityDocument;
 };
 
 /** A data provider as a subject knows it. */

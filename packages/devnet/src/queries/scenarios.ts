@@ -135,9 +135,8 @@ export const queryScenarios: readonly QueryScenario[] = [
     name: "income-true",
     title: "Is the income high enough? Yes",
     explanation:
-      "The lender asks the payroll provider about someone whose ID it has seen. The applicant reads what the " +
-      "lender would learn, and agrees. " +
-      "The answer lands on chain, encrypted, with its proof, and is paid in the same transaction.",
+      `A lender asks a payroll data provider whether an applicant earns at least $${MIN_INCOME.toLocaleString("en")} ` +
+      "a year. It gets a yes or no with a zero-knowledge proof, and never sees the income.",
     applicant: "ada",
     at: "payroll",
     manner: "looks",
@@ -146,8 +145,8 @@ export const queryScenarios: readonly QueryScenario[] = [
   },
   {
     name: "income-false",
-    title: "The same question about somebody who earns less",
-    explanation: "A no is proved like a yes, and costs the same. On the chain, nobody can tell them apart.",
+    title: "The same query about somebody who earns less",
+    explanation: "A no is proved and paid for like a yes. The privacy checks below compare the two.",
     applicant: "bruno",
     at: "payroll",
     manner: "looks",
@@ -157,7 +156,7 @@ export const queryScenarios: readonly QueryScenario[] = [
   {
     name: "refused",
     title: "An applicant refuses",
-    explanation: "If the person doesn't agree, there's no question. Nothing reaches the provider or the chain.",
+    explanation: "Without consent there's no query. Nothing reaches the data provider or the chain.",
     applicant: "chiara",
     at: "payroll",
     manner: "refuses",
@@ -167,9 +166,7 @@ export const queryScenarios: readonly QueryScenario[] = [
   {
     name: "stale-record",
     title: "An expired record proves nothing",
-    explanation:
-      "The applicant's record expired last month, but a careless app agrees anyway. " +
-      "Nothing can be proved, so the provider refuses without saying why.",
+    explanation: "The applicant's record expired last month, but a careless app consents anyway.",
     applicant: STALE_APPLICANT,
     at: "payroll",
     manner: "blindly",
@@ -179,9 +176,7 @@ export const queryScenarios: readonly QueryScenario[] = [
   {
     name: "borrowed-record",
     title: "A borrowed record proves nothing either",
-    explanation:
-      "Someone with a low income shows their own ID, and has a friend who earns more sign the consent. " +
-      "The friend's record doesn't match the ID.",
+    explanation: "Someone shows their own ID, and has a friend who earns more sign the consent.",
     applicant: BORROWER,
     lentBy: "ada",
     at: "payroll",
@@ -192,9 +187,7 @@ export const queryScenarios: readonly QueryScenario[] = [
   {
     name: "scorecard",
     title: "Debt ratio and credit score in one answer",
-    explanation:
-      "Loans cost at most 36 % of the income, and the score is at least 700: " +
-      "two conditions, and one yes or no. The lender doesn't learn which one decided.",
+    explanation: `Are loan payments at most ${MAX_DEBT_PERCENT}% of the income, and is the credit score at least ${MIN_SCORE}?`,
     applicant: "greta",
     at: "credit",
     manner: "looks",
@@ -203,10 +196,8 @@ export const queryScenarios: readonly QueryScenario[] = [
   },
   {
     name: "silent",
-    title: "A provider that doesn't answer isn't paid",
-    explanation:
-      "The credit provider is shut down right after it's asked. When its time is up, anyone can end the " +
-      "question. The lender gets its money back, and the provider loses its bond.",
+    title: "A data provider that doesn't answer isn't paid",
+    explanation: "When its deadline has passed, anyone can end the query.",
     applicant: "hugo",
     at: "credit",
     manner: "looks",
@@ -216,10 +207,8 @@ export const queryScenarios: readonly QueryScenario[] = [
   },
   {
     name: "contract",
-    title: "A contract acts on an answer",
-    explanation:
-      "This applicant agreed that the lender and the contract may show the answer. The contract checks that it " +
-      "fits its own question, decrypts it and approves the loan. Everything it's told is public from then on.",
+    title: "A smart contract acts on an answer",
+    explanation: "This applicant lets the lender show the answer to a contract, which makes it public.",
     applicant: "ines",
     at: "payroll",
     manner: "looks",

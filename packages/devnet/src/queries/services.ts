@@ -116,11 +116,6 @@ export async function startQueryServices(
   try {
     onStep("deploying the query market and its verifiers");
     const queries = await deployQueryMarket(rpc, join(folder, "ignition", "queries"));
-    onStep(
-      `for a data provider of your own: quorate data-provider setup … ${Object.entries(queries.verifiers)
-        .map(([circuit, address]) => `--verifier ${circuit}=${address}`)
-        .join(" ")}`,
-    );
     const site: QuerySite = {
       rpc,
       chainId: deployment.chainId,
@@ -130,10 +125,7 @@ export async function startQueryServices(
       verifiers: await codeHashes(client, queries),
     };
     const { people, applicants: players } = await createPopulation(count);
-    onStep(
-      `two data providers import records of ${people.length.toLocaleString("en")} made-up people, based on the ` +
-        "household incomes in vega-datasets",
-    );
+    onStep(`two data providers import the records of ${people.length.toLocaleString("en")} made-up people`);
     const homes = { payroll: join(folder, "payroll"), credit: join(folder, "credit") };
     const keys = {
       payroll: await createDataProviderKeys(homes.payroll),
