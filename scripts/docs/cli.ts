@@ -22,8 +22,21 @@ function renderOption(command: Command, option: Option): readonly string[] {
   const description = quoteFlags(command.createHelp().optionDescription(option)).replace(" (default: false)", "");
   // Old names keep working, hidden from the help.
   const isUnmarked = option.hidden && !/deprecated/i.test(description);
-  const mark = isUnmarked ? "(deprecated) " : option.mandatory ? "(required) " : "";
-  return [code(option.flags), mark + description];
+  if (isUnmarked) return [code(option.flags), `(deprecated) ${description}`];
+  return [code(option.flags), option.mandatory ? `(required) ${description}` : description];
+}
+
+/** One table for each group of the help, with the group's name as its first heading. */
+function renderOptions(command: Command): readonly string[] {
+  const hasGroups = command.options.some(({ helpGroupHeading }) => helpGroupHeading !== undefined);
+  const fallback = hasGroups ? "Deprecated" : "Option";
+  const groups = Map.groupBy(command.options, ({ helpGroupHeading }) => helpGroupHeading?.slice(0, -1) ?? fallback);
+  return Array.from(groups, ([heading, options]) =>
+    table(
+      [heading, "Description"],
+      options.map((option) => renderOption(command, option)),
+    ),
+  );
 }
 
 function renderCommand(command: Command, depth: number): string {
@@ -31,22 +44,21 @@ function renderCommand(command: Command, depth: number): string {
   const name = getName(command);
   const parent = command.parent === null ? "" : `${getName(command.parent)} `;
   const aliases = command.aliases().map((alias) => code(parent + alias));
+  const [, example] = /^Example:\n +(.*)$/m.exec(command.helpInformation()) ?? [];
   const epilog = getEpilog(command);
   return joinBlocks(
     `${"#".repeat(Math.max(depth + 1, 2))} ${name}`,
     inline(sentence(quoteFlags(command.description()))),
     aliases.length === 0 || epilog.includes("Deprecated alias") ? "" : `Deprecated alias: ${aliases.join(", ")}.`,
     `\`\`\`text\n${name} ${command.usage()}\n\`\`\``,
+    example === undefined ? "" : `For example:\n\n\`\`\`text\n${example}\n\`\`\``,
     table(
       ["Argument", "Description"],
       command.registeredArguments
         .map((argument) => [code(argument.name()), quoteFlags(help.argumentDescription(argument))])
         .filter(([, description]) => description !== ""),
     ),
-    table(
-      ["Option", "Description"],
-      command.options.map((option) => renderOption(command, option)),
-    ),
+    ...renderOptions(command),
     table(
       ["Command", "Description"],
       command.commands.map((child) => [

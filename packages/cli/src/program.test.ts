@@ -24,6 +24,9 @@ async function runHere(argv: readonly string[]): Promise<{ code: number; out: st
   return { code, out, err };
 }
 
+/** Most options take two lines, and a terminal has 24. */
+const OPTIONS_PER_SCREEN = 12;
+
 const all = paths(await createProgram(() => {}));
 
 test("has these commands, and the reference lists them all", () => {
@@ -137,6 +140,33 @@ for (const [words, command] of all) {
     const inJson = await runHere([...words, "--help", "--json"]);
     assert.equal(inJson.out.split("\n").length, 2);
     assert.equal((JSON.parse(inJson.out) as { help: string }).help.trimEnd(), inWords.out.trimEnd());
+  });
+
+  const visible = command.options.filter(({ hidden }) => !hidden);
+  if (visible.length <= OPTIONS_PER_SCREEN) continue;
+
+  test(`${name} --help has an example, then the usual options, then the others in groups`, async () => {
+    const { out } = await runHere([...words, "--help"]);
+    const headings = out.match(/^\S.*:$/gm)?.filter((heading) => heading !== "Arguments:");
+    assert.deepEqual(headings?.slice(0, 2), ["Example:", "Usual options:"]);
+
+    for (const { flags, helpGroupHeading, mandatory } of visible) {
+      assert.ok(helpGroupHeading, `add ${flags} to help-layouts.ts`);
+      if (mandatory) assert.equal(helpGroupHeading, "Usual options:", flags);
+      const group = visible.filter((option) => option.helpGroupHeading === helpGroupHeading);
+      assert.ok(group.length <= OPTIONS_PER_SCREEN, `${helpGroupHeading} has ${group.length} options`);
+    }
+
+    const [, example = ""] = /^Example:\n +(.*)$/m.exec(out) ?? [];
+    const flags: readonly string[] = example.match(/--[a-z-]+/g) ?? [];
+    assert.ok(example.startsWith(`${name} `), example);
+    for (const flag of flags)
+      assert.ok(
+        visible.some(({ long }) => long === flag),
+        `the example has ${flag}`,
+      );
+    for (const { long = "", mandatory } of visible)
+      assert.ok(!mandatory || flags.includes(long), `the example lacks ${long}`);
   });
 }
 

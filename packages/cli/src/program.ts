@@ -6,6 +6,7 @@ import { backupCommands } from "./commands/backup.ts";
 import { redirectOutput } from "./framework/action.ts";
 import { completionScript, SHELLS, type Shell } from "./framework/completion.ts";
 import { ExitCode, getExitCode, withErrorCode } from "./framework/exit-codes.ts";
+import { layOutHelp } from "./framework/help.ts";
 import type { Output } from "./output/output.ts";
 import { type Part, PartMissing, requirePart } from "./parts.ts";
 
@@ -145,6 +146,7 @@ export async function createProgram(print: (text: string) => void, argv?: readon
       "\nExit codes: 0 done, 2 invalid command or file, 3 try again later, 4 refused by a rule, 5 no " +
         "result, 130 stopped, 1 a bug.",
     );
+
   for (const [name, [about, load]] of Object.entries(groups)) {
     const group = program.command(name).description(about);
     const alias = aliases[name];
@@ -155,13 +157,16 @@ export async function createProgram(print: (text: string) => void, argv?: readon
     });
     if (argv === undefined || argv.some((word) => word === name || word === alias)) (await load())(group);
   }
+
   for (const command of backupCommands()) program.addCommand(command);
   program
     .command("completion")
     .description("print a shell completion script")
     .addArgument(new Argument("<shell>", "your shell").choices(SHELLS))
     .action(async (shell: Shell) => print(completionScript(await createProgram(print), shell)));
+
   configureSubcommands(program, "quorate");
+  layOutHelp(program);
   return program;
 }
 
@@ -191,6 +196,7 @@ export async function run(argv: readonly string[], output: (json: boolean) => Ou
     printed += text;
   }, argv);
   redirectOutput(program, output);
+
   try {
     await program.parseAsync([...argv], { from: "user" });
     if (printed !== "") output(json).result({ script: printed }, [printed.trimEnd()]);
@@ -207,6 +213,7 @@ export async function run(argv: readonly string[], output: (json: boolean) => Ou
       result(error.code === "commander.version" ? { version } : { help: printed }, [printed.trimEnd()]);
       return ExitCode.Ok;
     }
+
     const path = error instanceof UsageError ? error.path : "quorate";
     const what =
       error.code === "commander.help"
@@ -215,14 +222,17 @@ export async function run(argv: readonly string[], output: (json: boolean) => Ou
             .replace(/^error: /, "")
             .replaceAll(/\s*\n\s*/g, " ")
             .replace(/\.$/, "")}.`;
-    // `--data a.csv analysis.py` treats both files as data.
-    const isTaken =
-      error.code === "commander.missingArgument" && argv.some((word) => word === "--data" || word === "--arg");
-    // The shell expands `--each scans/*.txt` into several arguments.
-    const isSpread = error.code === "commander.excessArguments" && argv.includes("--each");
-    const advice = isTaken ? " Write it before the options." : isSpread ? " For files, say --each-file." : "";
-    const misuse = new FatalError("USAGE_COMMAND_LINE", `${what}${advice} See: ${path} --help`);
+    const misuse = new FatalError("USAGE_COMMAND_LINE", `${what}${getUsageAdvice(error, argv)} See: ${path} --help`);
     failure(misuse);
     return getExitCode(misuse);
   }
+}
+
+function getUsageAdvice({ code }: CommanderError, argv: readonly string[]): string {
+  // `--data a.csv analysis.py` treats both files as data.
+  const hasListOption = argv.includes("--data") || argv.includes("--arg");
+  if (code === "commander.missingArgument" && hasListOption) return " Write it before the options.";
+  // The shell expands `--each scans/*.txt` into several arguments.
+  if (code === "commander.excessArguments" && argv.includes("--each")) return " For files, say --each-file.";
+  return "";
 }
