@@ -52,7 +52,8 @@ export function renderSdkIndex(): string {
   return joinBlocks(
     `${banner("the doc comments of the packages")}\n# SDK reference`,
     `Every export of the SDK and the receipt checker, by entry point. If you install the packages separately,
-\`quorate/sdk\` is \`@quorate/sdk\`. To get started, read [the SDK guide](../integrate/sdk.md).`,
+\`quorate/sdk\` is \`@quorate/sdk\`. To get started, read [the SDK guide](../integrate/sdk.md).
+[SDK calls](sdk-calls.md) has the parameters and return values of the main calls.`,
     `The names of ${LOWER_STEPS.map((name) => code(name)).join(", ")} can also be imported from \`quorate/sdk\`.`,
     `On the documentation site, each name links to its TypeDoc page, with signatures, parameters and errors. Those pages
 also cover the libraries that the SDK is built on. \`npm run docs\` builds the site in a checkout.`,
