@@ -5,7 +5,7 @@ import type { DefaultTheme, UserConfig } from "vitepress";
 import { slugify } from "./markdown.ts";
 
 const SECTIONS: Readonly<Record<string, string>> = {
-  Start: "{start/*,upgrading}.md",
+  Start: "start/*.md",
   Concepts: "concepts/*.md",
   Use: "use/*.md",
   Integrate: "integrate/*.md",
@@ -13,7 +13,8 @@ const SECTIONS: Readonly<Record<string, string>> = {
   Protocol: "protocol/*.md",
   Security: "{security/*,project/security}.md",
   Contribute: "{contribute/*,project/contributing}.md",
-  Reference: "{reference/*,figures,project/changelog}.md",
+  Reference: "{reference/*,figures}.md",
+  Releases: "{upgrading*,project/changelog}.md",
   Packages: "packages/*.md",
   "Design decisions": "decisions/*.md",
 };
@@ -26,7 +27,9 @@ const searchOptions = {
   boost: { title: 4, titles: 2, text: 1 },
   // Guides come before internals, and before long lists that contain most words.
   boostDocument: (id: string) =>
-    /^\/(decisions|packages|contribute|security\/attacks|reference\/(sdk|settings|contracts))/.test(id) ? 0.4 : 1,
+    /^\/(decisions|packages|contribute|security\/attacks|reference\/(sdk(?!-calls)|settings|contracts))/.test(id)
+      ? 0.4
+      : 1,
 };
 
 function createSidebar(source: string): DefaultTheme.SidebarItem[] {
@@ -66,7 +69,7 @@ export function createConfig(source: string): UserConfig<DefaultTheme.Config> {
       nav: [
         { text: "Get started", link: "/start/first-job" },
         { text: "CLI", link: "/reference/cli" },
-        { text: "SDK", link: "/reference/sdk" },
+        { text: "SDK", link: "/reference/sdk-calls" },
         { text: "Changelog", link: "/project/changelog" },
       ],
       sidebar: createSidebar(source),
