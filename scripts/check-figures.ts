@@ -82,7 +82,7 @@ function renderHeadline({ jobs, defaultJob, queries }: MeasuredGas): string {
     jobs.find((job) => job.way === defaultJob.way && job.seats === seats)?.gas ?? Number.NaN;
   const figures = [defaultJob.gas, gasOf(4) - gasOf(3), queries.ask + (queries.answer["sealed-answer"] ?? Number.NaN)];
   const [job, seat, question] = figures.map((figure) => count(Math.round(figure / 1_000) * 1_000));
-  return `A job with the defaults (three providers and a spare) takes about **${job} gas** in ${defaultJob.transactions} transactions, each further provider **${seat}**, and a question with its answer **${question}**. That's with money deposited beforehand and providers that have settled a job before; a first job can take a quarter more. [docs/figures.md](docs/figures.md) has all figures.\n`;
+  return `A job with the defaults (three providers and a spare) takes about **${job} gas** in ${defaultJob.transactions} transactions, each further provider **${seat}**, and a query with its answer **${question}**. That's with money deposited beforehand and providers that have settled a job before; a first job can take a quarter more. [docs/figures.md](docs/figures.md) has all figures.\n`;
 }
 
 /**
