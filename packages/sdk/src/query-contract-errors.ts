@@ -1,6 +1,6 @@
 import type { ContractErrorRow } from "./contract-errors.ts";
 
-const LIFE = "protocol/queries.md#life-of-a-question";
+const LIFE = "protocol/queries.md#life-of-a-query";
 
 /**
  * Explanations of the query market's own custom errors. Those that it shares with the job market are in
