@@ -8,7 +8,7 @@ export type FeeInput = {
   /** The priority fee that the RPC endpoint suggests. */
   readonly suggested: bigint;
   /** Highest fees signed for this nonce so far. */
-  readonly previous?: Fees;
+  readonly previous?: Fees | undefined;
   /** Upper limit for any signed fee. */
   readonly cap: bigint;
   /** Maximum priority fee for the first attempt. Replacements may exceed it, up to `cap`. */
@@ -32,11 +32,15 @@ export function planFees(input: FeeInput): Fees | undefined {
   const { baseFee, previous, cap, leastPriorityFee = 0n } = input;
   const first = max(min(input.suggested, input.maxPriorityFee), leastPriorityFee);
   const priority = previous === undefined ? first : max(first, bumpFee(previous.priorityFee));
-  const least = previous === undefined ? baseFee : bumpFee(previous.maxFee);
-  const wanted = max(2n * baseFee + priority, max(least, priority));
+
+  const floor = previous === undefined ? baseFee : bumpFee(previous.maxFee);
+  const wanted = max(2n * baseFee + priority, max(floor, priority));
   const maxFee = min(wanted, cap);
-  if (maxFee < least || maxFee < baseFee || maxFee < leastPriorityFee || (previous !== undefined && maxFee < priority))
-    return undefined;
+
+  const canBeMined = maxFee >= baseFee && maxFee >= leastPriorityFee;
+  const canReplace = previous === undefined || (maxFee >= floor && maxFee >= priority);
+  if (!canBeMined || !canReplace) return undefined;
+
   return { maxFee, priorityFee: min(priority, maxFee) };
 }
 

@@ -54,12 +54,10 @@ const lying = (random: () => number, chain: FakeChain): Faults => {
   forged.mine(...Array.from({ length: 80 }, () => 1));
   return {
     view: (canonical) => (random() < 0.5 ? forged.canonical : canonical),
-    logs: (logs) =>
-      random() < 0.3
-        ? logs.map((log) => ({ ...log, logIndex: log.logIndex + 1 }))
-        : random() < 0.3
-          ? logs.slice(1)
-          : logs,
+    logs: (logs) => {
+      if (random() < 0.3) return logs.map((log) => ({ ...log, logIndex: log.logIndex + 1 }));
+      return random() < 0.3 ? logs.slice(1) : logs;
+    },
     header: (header) => (random() < 0.1 ? { ...header, parentHash: header.hash } : header),
   };
 };

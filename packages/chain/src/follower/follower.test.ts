@@ -426,8 +426,8 @@ test("ignores an endpoint of another chain, and throws a coded error if all are"
   const mixed = setUp([wrong, fakeSource(chain, "right")]);
   await mixed.follower.sync(never());
   assert.deepEqual(mixed.consumer.blocks, chain.expected(0));
-  const alone = setUp([wrong]);
-  await assert.rejects(alone.follower.sync(never()), hasCode("CHAIN_MISMATCH"));
+  const withoutOthers = setUp([wrong]);
+  await assert.rejects(withoutOthers.follower.sync(never()), hasCode("CHAIN_MISMATCH"));
 });
 
 test("rejects a longer chain forged by one endpoint out of three", async () => {

@@ -217,16 +217,17 @@ class ChainFollower<T> implements Follower {
     if (failures === 0 && this.#isLate) return 0;
     const { pollIntervalMs, calmPollIntervalMs, maxPollIntervalMs, random, alignPolls, clock } = this.#options;
     const isCalm = this.#state?.isCalm === true && this.#options.isCalm();
-    const base =
-      failures === 0
-        ? isCalm
-          ? calmPollIntervalMs()
-          : pollIntervalMs
-        : getBackoffMs(failures, pollIntervalMs, maxPollIntervalMs);
-    const jittered = base * (0.8 + random() * 0.4);
-    if (alignPolls && failures === 0 && !isCalm) return this.#cadence.getDelayMs(clock.now(), pollIntervalMs, jittered);
-    // No source is available until the first cooldown ends.
-    return Math.max(jittered, failures === 0 ? 0 : Math.min(this.#pool.getWaitMs(), maxPollIntervalMs));
+    const addJitter = (ms: number): number => ms * (0.8 + random() * 0.4);
+
+    if (failures > 0) {
+      const backoffMs = addJitter(getBackoffMs(failures, pollIntervalMs, maxPollIntervalMs));
+      // No source is available until the first cooldown ends.
+      return Math.max(backoffMs, Math.min(this.#pool.getWaitMs(), maxPollIntervalMs));
+    }
+
+    const delayMs = addJitter(isCalm ? calmPollIntervalMs() : pollIntervalMs);
+    if (alignPolls && !isCalm) return this.#cadence.getDelayMs(clock.now(), pollIntervalMs, delayMs);
+    return delayMs;
   }
 
   async #load(): Promise<FollowState> {
@@ -246,9 +247,11 @@ class ChainFollower<T> implements Follower {
 
   async #poll(signal: AbortSignal): Promise<void> {
     this.#state ??= await this.#load();
+
     const heads = await this.#pool.poll(this.#state.genesisHash, signal);
     const agreed = await this.#pool.agree(heads, this.#state.tail.at(-1)?.hash, signal);
     const finalized = await this.#finalized(agreed, signal);
+
     const { sparse, isCalm, readFrom } = this.#options;
     this.#watch.observe(agreed.head);
     const pace = this.#watch.getPace();
@@ -258,11 +261,13 @@ class ChainFollower<T> implements Follower {
       ...(finalized === undefined ? {} : { finalized }),
       ...(sparse ? { readFrom: await readFrom(agreed.head.number, getLogRange(agreed), pace), isCalm: isCalm() } : {}),
     };
+
     for (;;) {
       const config = { ...this.#state.config, tipBlocks: pace.tipBlocks, maxRange: this.#getMaxRange(agreed) };
       const { state, output }: FollowResult = followStep({ ...this.#state, config }, input);
       if (output.type === "deliver") await this.#deliver(output, this.#state);
       this.#state = state;
+
       if (output.type === "halt") throw output.error;
       if (output.type === "wait") {
         this.#caughtUp = output.because === "caught-up";

@@ -212,6 +212,7 @@ export class SourcePool {
         "anything, because all of them are paused after failures",
         undefined,
       );
+
     const outcomes = await Promise.allSettled(
       asked.map(async (entry) => {
         await this.#identify(entry, signal);
@@ -226,6 +227,7 @@ export class SourcePool {
       }),
     );
     signal.throwIfAborted();
+
     const failures = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason as unknown] : []));
     const answered = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
     if (answered.length === 0) {
@@ -237,6 +239,7 @@ export class SourcePool {
         ? new SourceUnavailableError("every endpoint of the right chain", "latest block", first)
         : first;
     }
+
     const genesis = this.#genesis(answered, stored);
     const isRight = ({ genesisHash }: PoolEntry): boolean =>
       [genesis, PRUNED].includes(genesisHash ?? genesis) || genesis === PRUNED;
@@ -305,6 +308,7 @@ export class SourcePool {
         (a, b) =>
           b.head.number - a.head.number || Number(b.head.hash === cursorHash) - Number(a.head.hash === cursorHash),
       );
+
     const needed = byHeight[agreement - 1];
     if (needed === undefined) {
       this.disagreements += 1;
@@ -314,6 +318,7 @@ export class SourcePool {
       const same = byHeight.filter((entry) => entry.head.hash === needed.head.hash);
       return { head: needed.head, supporters: same };
     }
+
     // Sources may be on different forks near the tip. Step back in growing strides until they agree.
     for (let height = needed.head.number, stride = 1; height >= 0; height -= stride, stride *= 2) {
       const votes = new Map<Hex, { head: BlockHeader; supporters: PoolEntry[] }>();
@@ -333,9 +338,11 @@ export class SourcePool {
         }),
       );
       signal.throwIfAborted();
+
       const [best] = [...votes.values()].sort((a, b) => b.supporters.length - a.supporters.length);
       if (best !== undefined && best.supporters.length >= agreement) return best;
     }
+
     this.disagreements += 1;
     throw new SourcesDisagreeError(needed.head.number, agreement);
   }
@@ -363,6 +370,7 @@ function requestWithHedging<T>(
     own.abort(signal.reason);
   };
   signal.addEventListener("abort", end, { once: true });
+
   return new Promise<T>((resolve, reject) => {
     let asked = 0;
     let failed = 0;

@@ -368,6 +368,7 @@ function deliver(
   const kept = state.tail.slice(0, base + 1);
   const cursor = append.at(-1) ?? (kept.at(-1) as StoredHeader);
   const all = [...kept, ...append];
+
   const { keepSeconds = 0 } = config;
   // With gaps, keep some delivered headers however old they are, so that a fork point can be found.
   const pruneBelow = Math.min(
@@ -377,6 +378,7 @@ function deliver(
     config.sparse ? (all.at(-MIN_KEPT_HEADERS) ?? (all[0] as StoredHeader)).number : cursor.number,
   );
   const tail = all.filter((header) => header.number >= pruneBelow);
+
   const finalTo = getFinalBlock(state, tail);
   const batch: Batch = {
     ...(rollback === undefined ? {} : { rollback }),
@@ -386,15 +388,17 @@ function deliver(
     final: cursor.number <= finalTo,
     caughtUp: cursor.number === head.number,
   };
-  const first = state.tail.length === 0;
+
+  const isFirst = state.tail.length === 0;
   const update: SnapshotUpdate = {
-    ...(first
+    ...(isFirst
       ? { identity: { chainId: config.chainId, genesisHash: state.genesisHash as Hex, fromBlock: config.fromBlock } }
       : {}),
     ...(rollback === undefined ? {} : { truncateAbove: rollback.toBlock }),
     append,
     pruneBelow,
   };
+
   return {
     state: {
       ...state,

@@ -101,7 +101,7 @@ test("a range that is refused with HTTP 413 shrinks, and batching stays on", asy
 
     const { request } = nodeTransport(node.url, { retryCount: 0 })({});
     await assert.rejects(request({ method: "eth_getLogs", params: [{ fromBlock: "0x0", toBlock: "0xffff" }] }), /413/);
-    assert.equal(await getRateLimiter(node.url).take(async (isAlone) => isAlone), false);
+    assert.equal(await getRateLimiter(node.url).take(async (isUnbatched) => isUnbatched), false);
 
     const source = viemBlockSource(node.url);
     assert.deepEqual(await source.logsRange(1, 4_000, { address: `0x${"11".repeat(20)}` }), []);

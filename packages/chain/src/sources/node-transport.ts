@@ -39,7 +39,7 @@ export function nodeTransport(
           return limiter.take(() => inner.request({ method, params } as never, { ...options, signal }), {
             signal,
             weight: weightOf(method),
-            isAlone: !config.batch,
+            isUnbatched: !config.batch,
             isSearch: method === "eth_getLogs",
             isUrgent: !method.startsWith("eth_getBlock") && method !== "eth_getLogs",
           }) as never;

@@ -10,7 +10,7 @@ export type RateLimiter = {
    *
    * @param call Receives whether it must be sent outside a batch.
    */
-  take<R>(call: (alone: boolean) => Promise<R>, options?: TakeOptions): Promise<R>;
+  take<R>(call: (isUnbatched: boolean) => Promise<R>, options?: TakeOptions): Promise<R>;
   /** Responses so far. An endpoint that responds to other calls isn't down. */
   answered(): number;
 };
@@ -23,7 +23,7 @@ export type TakeOptions = {
   readonly isSearch?: boolean;
   readonly isUrgent?: boolean;
   /** The caller never batches it, so its refusal says nothing about batches. */
-  readonly isAlone?: boolean;
+  readonly isUnbatched?: boolean;
 };
 
 /** Concurrent calls when no limit is known. */
@@ -87,11 +87,11 @@ export function createRateLimiter(
   wait: Sleep = pauseUnlessAborted,
   now: () => number = () => performance.now(),
 ): RateLimiter {
-  const most = limits.batch === undefined || limits.batch <= 1 ? DEFAULT_CONCURRENCY : limits.batch;
-  const fastest = limits.perSecond ?? Number.POSITIVE_INFINITY;
-  let areAlone = limits.batch === 1;
-  let size = Math.min(most, areAlone ? UNBATCHED_CONCURRENCY : (first.batch ?? most));
-  let rate = Math.min(fastest, first.perSecond ?? fastest);
+  const maxSize = limits.batch === undefined || limits.batch <= 1 ? DEFAULT_CONCURRENCY : limits.batch;
+  const maxRate = limits.perSecond ?? Number.POSITIVE_INFINITY;
+  let isBatchingOff = limits.batch === 1;
+  let size = Math.min(maxSize, isBatchingOff ? UNBATCHED_CONCURRENCY : (first.batch ?? maxSize));
+  let rate = Math.min(maxRate, first.perSecond ?? maxRate);
   let running = 0;
   let succeeded = 0;
   let refusals = 0;
@@ -132,6 +132,7 @@ export function createRateLimiter(
       next.start();
     }
   };
+
   const wakeIn = (ms: number): void => {
     if (isWaking) return;
     isWaking = true;
@@ -140,11 +141,13 @@ export function createRateLimiter(
       release();
     });
   };
+
   const enter = async (weight: () => number, signal: AbortSignal, isUrgent: boolean): Promise<void> => {
     const turn = new Promise<void>((start) => waiting[isUrgent ? "unshift" : "push"]({ weight, signal, start }));
     release();
     await turn;
   };
+
   const slowDown = (waitMs: number | undefined, isSearch: boolean, signal: AbortSignal): void => {
     const seen = Math.min(rate, sent / Math.max(1, (now() - sentAt) / 1_000));
     const gently =
@@ -155,12 +158,14 @@ export function createRateLimiter(
       rate,
       Math.max(1, isFarOff ? Math.min(gently, Math.max(taken, rate * RATE_DECREASE.most)) : gently),
     );
+
     // If only log queries are refused, raise their cost and keep the rate of other calls. Otherwise, keep the rate of
     // log queries.
     const cut = Number.isFinite(rate) ? rate / next : 1;
     const before = searchCost;
     searchCost = isSearch ? Math.min(MAX_LOG_QUERY_COST, before * cut) : Math.max(1, before / cut);
     rate = isSearch ? (next * searchCost) / before : next;
+
     lockout ??= { since: now(), searchCost };
     isResting = true;
     recoverAt = now() + (waitMs ?? 0) + RECOVERY_MS.after;
@@ -169,15 +174,17 @@ export function createRateLimiter(
       release();
     });
   };
+
   /** Each refusal of a lockout has lowered the rate, although they all had one cause. */
   const endLockout = (): void => {
     if (lockout !== undefined && now() - lockout.since > LOCKOUT_MS) {
-      const revealed = Math.min(fastest, LOCKOUT_MARGIN * getWindowRate(history, lockout.searchCost, now()));
+      const revealed = Math.min(maxRate, LOCKOUT_MARGIN * getWindowRate(history, lockout.searchCost, now()));
       if (revealed > rate || revealed / lockout.searchCost > rate / searchCost)
         [rate, searchCost] = [revealed, lockout.searchCost];
     }
     lockout = undefined;
   };
+
   const record = (weight: number, isSearch: boolean): void => {
     while (now() - (history[0]?.at ?? now()) > HISTORY_MS.length) history.shift();
     let slot = history.at(-1);
@@ -192,39 +199,48 @@ export function createRateLimiter(
     answered: () => succeeded,
     async take(
       call,
-      { signal = new AbortController().signal, weight = 1, isSearch = false, isUrgent = false, isAlone = false } = {},
+      {
+        signal = new AbortController().signal,
+        weight = 1,
+        isSearch = false,
+        isUrgent = false,
+        isUnbatched = false,
+      } = {},
     ) {
       const cost = (): number => (isSearch ? Math.max(weight, Math.min(2 * rate, weight * searchCost)) : weight);
       for (let tries = 1; ; tries += 1) {
         await enter(cost, signal, isUrgent || tries > 1);
-        const [wereAlone, refusalsThen] = [isAlone || areAlone, refusals];
+        const [wasUnbatched, refusalsThen] = [isUnbatched || isBatchingOff, refusals];
         try {
           await rest;
           signal.throwIfAborted();
           sent += cost();
-          const result = await call(wereAlone);
+          const result = await call(wasUnbatched);
+
           taken += cost();
           if (refusals === refusalsThen) endLockout();
           record(weight, isSearch);
           succeeded += 1;
+
           if (succeeded % CALLS_PER_STEP === 0) {
-            size = Math.min(most, size + 1);
-            rate = Math.min(fastest, rate * (refusals === 0 ? RATE_INCREASE.untried : RATE_INCREASE.tried));
+            size = Math.min(maxSize, size + 1);
+            rate = Math.min(maxRate, rate * (refusals === 0 ? RATE_INCREASE.untried : RATE_INCREASE.tried));
           }
+
           if (waiting.length > 0 && now() >= recoverAt) {
-            if (rate === fastest) searchCost = 1;
-            [rate, recoverAt] = [Math.min(fastest, rate * RATE_INCREASE.recovering), now() + RECOVERY_MS.step];
+            if (rate === maxRate) searchCost = 1;
+            [rate, recoverAt] = [Math.min(maxRate, rate * RATE_INCREASE.recovering), now() + RECOVERY_MS.step];
           }
           return result;
         } catch (error) {
           const refusal = signal.aborted ? undefined : parseRpcLimitError(error);
-          const isOfMany = refusal?.kind === "rate" || (refusal?.kind === "batch" && !wereAlone);
-          if (!isOfMany || tries >= MAX_REFUSALS) throw error;
+          const isRetryable = refusal?.kind === "rate" || (refusal?.kind === "batch" && !wasUnbatched);
+          if (!isRetryable || tries >= MAX_REFUSALS) throw error;
           // One refusal hits all calls that were sent together.
           if (refusals === refusalsThen) {
             refusals += 1;
             if (refusal.kind === "rate") slowDown(refusal.waitMs, isSearch, signal);
-            else if (size === 1) [areAlone, size] = [true, Math.min(most, UNBATCHED_CONCURRENCY)];
+            else if (size === 1) [isBatchingOff, size] = [true, Math.min(maxSize, UNBATCHED_CONCURRENCY)];
             else size = Math.max(1, Math.min(refusal.most ?? size, Math.floor(size / 2)));
           }
         } finally {

@@ -139,9 +139,9 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
         maxResponseBodySize: options.maxResponseBytes ?? 64 * 1024 * 1024,
       }),
     }) as unknown as RpcClient;
-  const alone = typeof urlOrClient === "string" ? clientOf(urlOrClient, false) : urlOrClient;
-  const together =
-    typeof urlOrClient === "string" && batchSize > 1 ? clientOf(urlOrClient, { batchSize, wait: 0 }) : alone;
+  const unbatched = typeof urlOrClient === "string" ? clientOf(urlOrClient, false) : urlOrClient;
+  const batched =
+    typeof urlOrClient === "string" && batchSize > 1 ? clientOf(urlOrClient, { batchSize, wait: 0 }) : unbatched;
   const limiter = typeof urlOrClient === "string" ? getRateLimiter(urlOrClient, limits) : createRateLimiter(limits);
   const logReader = createLogReader(
     { limit: limits.logRange },
@@ -152,7 +152,8 @@ export function viemBlockSource(urlOrClient: string | RpcClient, options: ViemBl
     // Each call in a batch listens to the signal, and Node 20 warns of a leak above ten listeners.
     if (signal !== undefined) globalThis.process?.getBuiltinModule?.("node:events").setMaxListeners(0, signal);
     return limiter.take(
-      (isAlone) => (isAlone ? alone : together).request({ method, params }, signal === undefined ? {} : { signal }),
+      (isUnbatched) =>
+        (isUnbatched ? unbatched : batched).request({ method, params }, signal === undefined ? {} : { signal }),
       { signal, weight: weightOf(method), isSearch: method === "eth_getLogs" },
     );
   };
