@@ -26,12 +26,12 @@ let places = 0;
 const fresh = (): string => join(root, String(places++));
 const hasCode = (code: string) => (error: unknown) => isQuorateError(error, code);
 
-async function openElsewhere(path: string): Promise<{ child: ChildProcess; said: string }> {
+async function openElsewhere(path: string): Promise<{ child: ChildProcess; output: string }> {
   const child = spawn(process.execPath, [fileURLToPath(new URL("../testing/lock-child.ts", import.meta.url)), path], {
     stdio: ["ignore", "pipe", "inherit"],
   });
-  const [said] = (await once(child.stdout, "data")) as [Buffer];
-  return { child, said: said.toString().trim() };
+  const [output] = (await once(child.stdout, "data")) as [Buffer];
+  return { child, output: output.toString().trim() };
 }
 
 test("a state database is durable: WAL and full synchronization", () => {
@@ -47,7 +47,7 @@ test("allows one writer and any readers, and releases the lock however the proce
   const db = openDatabase(path, { migrations: ["CREATE TABLE t (v INTEGER)"] });
   db.exec("INSERT INTO t VALUES (1)");
   assert.throws(() => openDatabase(path), hasCode("ALREADY_RUNNING"));
-  assert.equal((await openElsewhere(path)).said, "ALREADY_RUNNING");
+  assert.equal((await openElsewhere(path)).output, "ALREADY_RUNNING");
   const reader = openDatabase(path, { readOnly: true });
   assert.equal(reader.prepare("SELECT v FROM t").get()?.v, 1);
   assert.throws(() => reader.exec("INSERT INTO t VALUES (2)"), /readonly/);
@@ -55,7 +55,7 @@ test("allows one writer and any readers, and releases the lock however the proce
   assert.throws(() => openDatabase(path), hasCode("ALREADY_RUNNING"));
   db.close();
   const other = await openElsewhere(path);
-  assert.equal(other.said, "opened");
+  assert.equal(other.output, "opened");
   assert.throws(() => openDatabase(path), hasCode("ALREADY_RUNNING"));
   other.child.kill("SIGKILL");
   await once(other.child, "exit");

@@ -45,6 +45,7 @@ function clean(value: unknown, depth: number, above: Set<object>): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array) return `[${value.length} bytes]`;
   if (value instanceof Date) return value.toISOString();
+
   if (above.has(value) || depth >= maxDepth) return "[…]";
   above.add(value);
   try {

@@ -33,14 +33,17 @@ function derivePublicKey(privateKey: Hex): Hex | undefined {
 export function fastAccount(privateKey: Hex): PrivateKeyAccount {
   const publicKey = derivePublicKey(privateKey);
   if (publicKey === undefined) return privateKeyToAccount(privateKey);
+
   const viem = (): PrivateKeyAccount => privateKeyToAccount(privateKey);
   const sign = async ({ hash }: { readonly hash: Hex }): Promise<Hex> => {
     loaded ??= import("tiny-secp256k1").catch(() => undefined);
     const library = await loaded;
     if (library === undefined || hash.length !== 66) return viem().sign({ hash });
+
     const { signature, recoveryId } = library.signRecoverable(hexToBytes(hash), hexToBytes(privateKey));
     return bytesToHex(Uint8Array.of(...signature, recoveryId === 0 ? 27 : 28));
   };
+
   return {
     type: "local",
     source: "privateKey",
@@ -53,6 +56,7 @@ export function fastAccount(privateKey: Hex): PrivateKeyAccount {
     async signTransaction(transaction, options) {
       if (options?.serializer !== undefined || transaction.type === "eip4844")
         return viem().signTransaction(transaction, options);
+
       const signature = await sign({ hash: keccak256(serializeTransaction(transaction)) });
       return serializeTransaction(transaction, parseSignature(signature));
     },

@@ -31,12 +31,14 @@ export async function createKeystore(
 ): Promise<{ file: string; address: Address }> {
   if (options.passphrase === "")
     throw new FatalError("PASSPHRASE_EMPTY", "An empty passphrase protects nothing. Choose one.");
+
   const privateKey = options.privateKey ?? bytesToHex(randomBytes(32));
   const { address } = keyAccountFrom(privateKey);
   const { encryptKeystoreJson } = await loadEthers();
   const content = await encryptKeystoreJson({ address, privateKey }, options.passphrase, {
     scrypt: { N: options.scrypt?.N ?? 131_072 },
   });
+
   await mkdir(directory, { recursive: true, mode: 0o700 });
   const file = resolve(join(directory, options.name ?? `${address.toLowerCase()}.json`));
   await writeSecretFile(file, `${content}\n`);
@@ -85,12 +87,14 @@ async function openKeystore(file: string, passphrase: string): Promise<{ account
       details: { file },
     });
   }
+
   const unlocked = await unlock(content, passphrase);
   if (unlocked.kind === "damaged") throw invalid(file, unlocked.why);
   if (unlocked.kind === "wrong-passphrase")
     throw new FatalError("PASSPHRASE_WRONG", `Wrong passphrase for ${file}, or the file was changed.`, {
       details: { file },
     });
+
   let account: KeyAccount;
   try {
     account = keyAccountFrom(unlocked.privateKey);
@@ -98,9 +102,11 @@ async function openKeystore(file: string, passphrase: string): Promise<{ account
     // Omit the cause, which may contain the key.
     throw invalid(file, "What it holds isn't a key.");
   }
+
   const named = unlocked.address?.toLowerCase().replace(/^(0x)?/, "0x");
   if (named !== undefined && named !== account.address.toLowerCase())
     throw invalid(file, "Its key doesn't belong to its address.");
+
   return { account, privateKey: unlocked.privateKey };
 }
 

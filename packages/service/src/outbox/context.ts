@@ -35,6 +35,7 @@ export class OutboxContext {
     const gwei = (amount: number): bigint => BigInt(Math.round(amount * 1e9));
     this.minTip = gwei(chain?.leastTipGwei ?? 0);
     this.options = options;
+
     this.policy = {
       confirmations: 12,
       confirmationSeconds: getWait(options.chainId, "confirmation", policy.confirmations ?? 12).seconds,
@@ -46,6 +47,7 @@ export class OutboxContext {
       agreement: clients.length >= 3 ? 2 : 1,
       ...policy,
     };
+
     if (clients.length < this.policy.agreement || this.policy.agreement < 1)
       throw new FatalError(
         "OUTBOX_CONFIG",
@@ -53,6 +55,7 @@ export class OutboxContext {
       );
     if (this.policy.maxFeeCap <= 0n)
       throw new FatalError("OUTBOX_CONFIG", "maxFeeCap must be above zero, in wei per gas.");
+
     this.address = options.account.address;
     this.endpoints = clients.map((client, index) => new Endpoint(client, index, this.policy.requestTimeoutMs));
     this.clock = options.clock ?? systemClock;
@@ -76,11 +79,7 @@ export class OutboxContext {
 
   /** Gives an item its final status. */
   finish(item: OutboxItem, status: "mined" | "reverted" | "abandoned", reason?: OutboxReason): void {
-    const stored = this.store.change(item.id, {
-      status,
-      problem: null,
-      ...(reason === undefined ? {} : { reason }),
-    });
+    const stored = this.store.change(item.id, { status, problem: null, reason });
     this.logger[status === "mined" ? "info" : "warn"](`outbox.${status}`, {
       key: item.key,
       nonce: item.nonce,
@@ -88,6 +87,7 @@ export class OutboxContext {
       code: reason?.code,
       reason: reason?.message,
     });
+
     this.step("outcome-stored", stored);
     this.ended.emit(getEndEvent(item.key));
   }

@@ -19,7 +19,7 @@ export type ReceiptView = {
   readonly succeeded: boolean;
   readonly gasUsed: bigint;
   /** The total cost in wei, including a rollup's data fee. Absent if the endpoint omits the gas price. */
-  readonly fee?: bigint;
+  readonly fee?: bigint | undefined;
 };
 
 /** An endpoint with its head and nonce. */
@@ -95,6 +95,7 @@ export class Endpoint {
           `${this.name} serves chain ${this.#chainId}, expected ${chainId}. Correct the RPC URL.`,
         );
     }
+
     // Read them in order, so that the count can be newer than the head, but never older.
     const block = await this.request<{ number: Hex; hash: Hex; timestamp: Hex; baseFeePerGas?: Hex; gasLimit: Hex }>(
       "eth_getBlockByNumber",
@@ -102,6 +103,7 @@ export class Endpoint {
       signal,
     );
     const nonce = hexToNumber(await this.request<Hex>("eth_getTransactionCount", [address, "latest"], signal));
+
     return {
       endpoint: this,
       nonce,
@@ -134,20 +136,23 @@ export class Endpoint {
       effectiveGasPrice?: Hex;
       l1Fee?: Hex;
     };
+
     const found = await this.request<RpcReceipt | null>("eth_getTransactionReceipt", [hash], signal);
     if (found === null || found === undefined || found.blockNumber === null || found.blockHash === null)
       return undefined;
     if (found.transactionHash.toLowerCase() !== hash.toLowerCase())
       throw new RetryableError("SOURCE_LIED", `${this.name} gave the receipt of another transaction.`);
+
     const gasUsed = hexToBigInt(found.gasUsed);
     const { effectiveGasPrice: price, l1Fee = "0x0" } = found;
+
     return {
       hash,
       blockNumber: hexToNumber(found.blockNumber),
       blockHash: found.blockHash,
       succeeded: found.status === "0x1",
       gasUsed,
-      ...(price === undefined ? {} : { fee: gasUsed * hexToBigInt(price) + hexToBigInt(l1Fee) }),
+      fee: price === undefined ? undefined : gasUsed * hexToBigInt(price) + hexToBigInt(l1Fee),
     };
   }
 }
@@ -173,6 +178,7 @@ export async function askAll<T>(
     }),
   );
   signal.throwIfAborted();
+
   for (const answer of answers) {
     if ("error" in answer)
       logger.debug("outbox.endpoint-failed", { endpoint: answer.endpoint.name, error: answer.error });

@@ -70,11 +70,13 @@ export function createOutbox(options: OutboxOptions): Outbox {
     async wait(key, signal) {
       for (;;) {
         signal.throwIfAborted();
+
         const item = store.byKey(key);
         if (item === undefined)
           throw new FatalError("OUTBOX_UNKNOWN_KEY", `Nothing was submitted under the key ${key}.`, {
             details: { key },
           });
+
         if (isFinal(item.status)) return await toResult(options, item, item.status, signal);
         // Only an abort rejects, with another error than the signal's.
         await once(ended, getEndEvent(key), { signal }).catch(() => {});
@@ -84,6 +86,7 @@ export function createOutbox(options: OutboxOptions): Outbox {
       if (isRunning)
         throw new FatalError("OUTBOX_CONFIG", "This outbox is already running. Each key can have only one writer.");
       isRunning = true;
+
       let failures = 0;
       try {
         while (!signal.aborted) {
@@ -96,9 +99,11 @@ export function createOutbox(options: OutboxOptions): Outbox {
             if (!(error instanceof RetryableError)) throw error;
             failures += 1;
           }
+
           if (isDirty && failures === 0) continue;
-          const waitMs =
-            getBackoffMs(Math.min(failures, 8) + 1, policy.pollIntervalMs, 30_000) * (0.9 + Math.random() * 0.2);
+
+          const jitter = 0.9 + Math.random() * 0.2;
+          const waitMs = getBackoffMs(Math.min(failures, 8) + 1, policy.pollIntervalMs, 30_000) * jitter;
           const woken = new AbortController();
           wake = () => woken.abort();
           await (options.sleep ?? pauseUnlessAborted)(waitMs, AbortSignal.any([signal, woken.signal]));
@@ -115,9 +120,11 @@ export function createOutbox(options: OutboxOptions): Outbox {
 async function runPass(context: OutboxContext, signal: AbortSignal): Promise<void> {
   const { store } = context;
   if (store.open().length === 0) return;
+
   const pass = await readChain(context, signal);
   await fillNonceGap(context, pass);
   await assignNonces(context, pass);
+
   // Items have separate nonces, so run them concurrently. With a slow endpoint, a sequence would take minutes. All
   // finish before the next pass.
   const numbered = store.open().filter(({ nonce }) => nonce !== undefined);

@@ -22,9 +22,10 @@ export type Pass = {
  */
 export async function readChain(context: OutboxContext, signal: AbortSignal): Promise<Pass> {
   const { address, clock, endpoints, logger, options, policy } = context;
-  const awake = endpoints.filter((endpoint) => endpoint.isAvailable(clock.now()));
-  const asked = awake.length >= policy.agreement ? awake : endpoints;
+  const available = endpoints.filter((endpoint) => endpoint.isAvailable(clock.now()));
+  const asked = available.length >= policy.agreement ? available : endpoints;
   const answers = await askAll(asked, signal, logger, (endpoint) => endpoint.view(options.chainId, address, signal));
+
   const views = answers.flatMap((answer) => ("value" in answer ? [answer.value] : []));
   for (const answer of answers) answer.endpoint.recordOutcome("error" in answer, clock.now());
   if (views.length < policy.agreement) {
@@ -36,6 +37,7 @@ export async function readChain(context: OutboxContext, signal: AbortSignal): Pr
       { cause: cause !== undefined && "error" in cause ? cause.error : undefined },
     );
   }
+
   // Use the count that `agreement` endpoints have reached, so that one that is ahead or lying can't move it.
   const nonces = views.map((view) => view.nonce).sort((a, b) => b - a);
   const heads = views.map((view) => view.head).sort((a, b) => b.number - a.number);

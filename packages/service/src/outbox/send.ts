@@ -20,22 +20,30 @@ export async function sendIfDue(
   const now = context.clock.now();
   const nonce = item.nonce as number;
   const newest = known.at(-1) as StoredTransaction;
+
+  // Fee bumps are timed from when the nonce became next in line.
   const isFront = pass.nonce === nonce;
   if (isFront && context.front?.nonce !== nonce) context.front = { nonce, since: now };
   // The clock was set back.
   if (context.front !== undefined && context.front.since > now) context.front = { ...context.front, since: now };
   const waitingSince = Math.max(newest.signedAt, context.front?.since ?? now);
+
   const isDue = newest.sentAt === undefined || hasElapsed(newest.sentAt, policy.rebroadcastMs, now);
-  const cancel = newest.kind === "call" && isExpired(item, pass);
-  const bump = isFront && newest.sentAt !== undefined && hasElapsed(waitingSince, policy.bumpAfterMs, now);
-  const signed = cancel || bump ? await sign(context, item, pass, cancel ? "cancel" : newest.kind) : undefined;
-  if (signed === undefined && !isDue) return;
-  const verdict = await send(context, signed === undefined ? known : store.transactions(item.id, nonce), pass);
-  if (verdict === "underpriced" && isFront && !bump && !cancel) {
-    // The fee is below the mempool's minimum, or an unknown transaction holds the nonce, so bump it now.
-    const dearer = await sign(context, store.byId(item.id), pass, newest.kind);
-    if (dearer !== undefined) await send(context, store.transactions(item.id, nonce), pass);
-  }
+  const needsCancel = newest.kind === "call" && isExpired(item, pass);
+  const needsBump = isFront && newest.sentAt !== undefined && hasElapsed(waitingSince, policy.bumpAfterMs, now);
+  const needsReplacement = needsCancel || needsBump;
+
+  const kind = needsCancel ? "cancel" : newest.kind;
+  const replaced = needsReplacement ? await sign(context, item, pass, kind) : undefined;
+  if (replaced === undefined && !isDue) return;
+
+  const transactions = replaced === undefined ? known : store.transactions(item.id, nonce);
+  const verdict = await send(context, transactions, pass);
+  if (verdict !== "underpriced" || !isFront || needsReplacement) return;
+
+  // The fee is below the mempool's minimum, or an unknown transaction holds the nonce, so bump it now.
+  const bumped = await sign(context, store.byId(item.id), pass, newest.kind);
+  if (bumped !== undefined) await send(context, store.transactions(item.id, nonce), pass);
 }
 
 /**
@@ -53,30 +61,35 @@ export async function send(
   const verdicts = await Promise.all(
     pass.views.map(({ endpoint }) => sendToEndpoint(context, endpoint, transactions, pass)),
   );
+
   const item = store.byId(newest.itemId);
   if (isFinal(item.status)) return "sent";
+
   context.step("broadcast-sent", item);
   // If it arrived too early, the next pass resends it immediately.
   if (!verdicts.every((verdict) => verdict === "early")) store.markSent(newest.hash);
   const stored = store.change(item.id, item.status === "signed" ? { status: "broadcast" } : {});
   context.step("broadcast-stored", stored);
-  const said = (verdict: Verdict): boolean => verdicts.includes(verdict);
-  const isTaken = said("accepted") || said("known") || said("nonce-too-low");
-  if (!isTaken && said("underpriced")) context.underpriced.add(item.id);
+
+  const hasVerdict = (verdict: Verdict): boolean => verdicts.includes(verdict);
+  const isTaken = hasVerdict("accepted") || hasVerdict("known") || hasVerdict("nonce-too-low");
+  if (!isTaken && hasVerdict("underpriced")) context.underpriced.add(item.id);
   else context.underpriced.delete(item.id);
+
   if (isTaken) {
     context.waitFor(stored);
     return "sent";
   }
-  if (said("insufficient-funds")) {
+  if (hasVerdict("insufficient-funds")) {
     context.waitFor(stored, {
       code: "INSUFFICIENT_FUNDS",
       message: `${address} cannot pay for gas. Send it some of the chain's own currency. The transaction is waiting.`,
     });
     return "refused";
   }
-  if (said("underpriced")) return "underpriced";
-  if (said("invalid"))
+
+  if (hasVerdict("underpriced")) return "underpriced";
+  if (hasVerdict("invalid"))
     context.waitFor(stored, {
       code: "REFUSED_BY_NODE",
       message:
@@ -104,10 +117,12 @@ async function sendToEndpoint(
       signal.throwIfAborted();
       const verdict = judgeBroadcast(error);
       logger.debug("outbox.broadcast-answer", { endpoint: endpoint.name, hash, verdict, error });
-      const least = parseMinPriorityFee(error) ?? 0n;
+
+      const minTip = parseMinPriorityFee(error) ?? 0n;
       // Trust one endpoint's minimum only up to the most that is ever offered for a call.
-      if (least > context.minTip && least <= context.policy.maxFeeCap / 2n) context.minTip = least;
-      // Some nodes drop a transaction that arrives before its predecessor.
+      if (minTip > context.minTip && minTip <= context.policy.maxFeeCap / 2n) context.minTip = minTip;
+
+      // Some endpoints drop a transaction that arrives before its predecessor.
       if (/nonce too high/i.test(errorText(error))) return "early";
       if (verdict !== "insufficient-funds" && verdict !== "underpriced") return verdict;
       if (first === "unknown") first = verdict;

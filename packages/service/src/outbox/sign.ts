@@ -25,22 +25,24 @@ export async function sign(
   const earlier = store.transactions(item.id, nonce);
   const fees = await computeFees(context, item, earlier, pass, kind);
   if (fees === undefined) return undefined;
-  const gas = item.gasLimit ?? item.gas;
-  const isPlain = kind === "cancel" || gas === undefined || (item.data === "0x" && item.to === address);
-  const target = {
-    ...(kind === "call"
+
+  const estimatedGas = item.gasLimit ?? item.gas;
+  const isEmptyTransfer = kind === "cancel" || (item.data === "0x" && item.to === address);
+  const gas = isEmptyTransfer || estimatedGas === undefined ? await estimateTransferGas(context, pass) : estimatedGas;
+  const call =
+    kind === "call"
       ? { to: item.to, data: item.data, value: item.value ?? 0n }
-      : { to: address, data: "0x" as const, value: 0n }),
-    gas: isPlain ? await estimateTransferGas(context, pass) : gas,
-  };
+      : { to: address, data: "0x" as const, value: 0n };
   const raw = await options.account.signTransaction({
     type: "eip1559",
     chainId: options.chainId,
     nonce,
     maxFeePerGas: fees.maxFee,
     maxPriorityFeePerGas: fees.priorityFee,
-    ...target,
+    gas,
+    ...call,
   });
+
   const hash = keccak256(raw);
   const stored = store.addTransaction({ hash, itemId: item.id, nonce, kind, raw, ...fees, signedAt: clock.now() });
   logger.info("outbox.signed", { key: item.key, nonce, kind, maxFee: fees.maxFee, replacement: earlier.length });
@@ -65,24 +67,22 @@ async function computeFees(
     });
     return undefined;
   }
+
   // Each signature offered more than the one before.
   const previous = earlier.at(-1);
   pass.priorityFee ??= suggestPriorityFee(context, pass);
-  // A replacement must pay more, so calls leave headroom below the cap. If an earlier version left none, the
-  // cancellation may exceed the cap by that much, or the nonce would be blocked forever.
-  const room = (maxFeeCap * 4n) / 5n;
-  const isBlocked = kind === "cancel" && previous !== undefined && previous.maxFee > room;
-  const cap = kind === "call" ? room : isBlocked ? maxFeeCap + maxFeeCap / 4n : maxFeeCap;
   const input = {
     baseFee,
     suggested: await pass.priorityFee,
-    cap,
+    cap: getFeeCap(maxFeeCap, kind, previous),
     maxPriorityFee,
     leastPriorityFee: context.minTip,
-    ...(previous === undefined ? {} : { previous }),
+    previous,
   };
+
   const isTaken = previous?.kind === kind && !context.underpriced.has(item.id);
   if (isTaken && earlier.length >= MAX_RESIGNS && isEnough(previous, input)) return undefined;
+
   const fees = planFees(input);
   if (fees === undefined)
     context.waitFor(item, {
@@ -92,6 +92,18 @@ async function computeFees(
         "leaves no room to offer more. Wait until it's cheaper, or raise gas.maxFeePerGasWei and restart.",
     });
   return fees;
+}
+
+/**
+ * A replacement must pay more, so calls leave headroom below the cap. If an earlier version left none, the
+ * cancellation may exceed the cap by that much, or the nonce would be blocked forever.
+ */
+function getFeeCap(maxFeeCap: bigint, kind: "call" | "cancel", previous: Fees | undefined): bigint {
+  const callCap = (maxFeeCap * 4n) / 5n;
+  if (kind === "call") return callCap;
+
+  const lacksHeadroom = previous !== undefined && previous.maxFee > callCap;
+  return lacksHeadroom ? maxFeeCap + maxFeeCap / 4n : maxFeeCap;
 }
 
 async function suggestPriorityFee({ policy }: OutboxContext, pass: Pass): Promise<bigint> {

@@ -17,6 +17,7 @@ const ROUNDS = 3;
 export async function findGasLimit(context: OutboxContext, item: StoredItem, pass: Pass): Promise<bigint | undefined> {
   const { gas } = item;
   if (gas !== undefined && item.simulate !== true) return gas;
+
   let reverted: Hex | undefined;
   for (const { endpoint, head } of pass.views) {
     const ceiling = getEstimateCeiling(head.gas);
@@ -27,8 +28,9 @@ export async function findGasLimit(context: OutboxContext, item: StoredItem, pas
         : endpoint.request<Hex>("eth_call", [call, "latest"], pass.signal));
       context.doubts.delete(item.id);
       if (gas !== undefined) return gas;
+
       const estimate = hexToBigInt(answer);
-      // A node may ignore the ceiling.
+      // An endpoint may ignore the ceiling.
       if (ceiling !== undefined && estimate > ceiling) return ceiling;
       return addGasMargin(estimate, estimate / 5n, head.gas);
     } catch (error) {
@@ -41,7 +43,10 @@ export async function findGasLimit(context: OutboxContext, item: StoredItem, pas
       else reverted = revertData(error) ?? reverted;
     }
   }
+
+  // Without a revert, the endpoints failed or funds are missing, and the next pass tries again.
   if (reverted === undefined) return undefined;
+
   const rounds = (context.doubts.get(item.id) ?? 0) + 1;
   context.doubts.set(item.id, rounds);
   const reason = explainRevert("SIMULATION_REVERTED", reverted, context.options.abi);

@@ -55,11 +55,24 @@ export type ItemChange = {
   readonly blockHash?: Hex | null;
   readonly gasUsed?: bigint | null;
   readonly fee?: bigint | null;
-  readonly reason?: OutboxReason;
+  readonly reason?: OutboxReason | undefined;
   readonly problem?: OutboxReason | null;
 };
 
 type Row = Record<string, string | number | null>;
+
+const COLUMNS: Record<keyof ItemChange, string> = {
+  status: "status",
+  nonce: "nonce",
+  gasLimit: "gas_limit",
+  minedHash: "mined_hash",
+  blockNumber: "block_number",
+  blockHash: "block_hash",
+  gasUsed: "gas_used",
+  fee: "fee",
+  reason: "reason",
+  problem: "problem",
+};
 
 /**
  * The outbox's tables, for one key on one chain. All methods are synchronous and durable on return or with the outer
@@ -87,7 +100,8 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
   // Databases of earlier versions don't have it.
   const hasFee = db.prepare("SELECT 1 FROM pragma_table_info('outbox_item') WHERE name = 'fee'").get() !== undefined;
   if (!hasFee) db.exec("ALTER TABLE outbox_item ADD COLUMN fee TEXT");
-  const hashesOf = db.prepare("SELECT hash FROM outbox_transaction WHERE item_id = ? ORDER BY rowid");
+
+  const selectHashes = db.prepare("SELECT hash FROM outbox_transaction WHERE item_id = ? ORDER BY rowid");
   const selectKey = db.prepare("SELECT * FROM outbox_item WHERE chain_id = ? AND signer = ? AND key = ?");
   const selectId = db.prepare("SELECT * FROM outbox_item WHERE id = ?");
   const selectOpen = db.prepare(
@@ -113,87 +127,25 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
        UNION ALL SELECT max(t.nonce) FROM outbox_transaction t JOIN outbox_item i ON i.id = t.item_id WHERE i.chain_id = ?1 AND i.signer = ?2)`,
   );
 
-  function itemOf(row: Row): StoredItem {
-    const text = (name: string): string | undefined => (row[name] as string | null) ?? undefined;
-    const number = (name: string): number | undefined => (row[name] as number | null) ?? undefined;
-    const big = (name: string): bigint | undefined => (row[name] === null ? undefined : BigInt(row[name] as string));
-    const json = (name: string): unknown => (row[name] === null ? undefined : decodeState(row[name] as string));
-    const optional = {
-      value: BigInt(row.value as string),
-      gas: big("gas"),
-      validUntil: number("valid_until"),
-      context: json("context"),
-      nonce: number("nonce"),
-      gasLimit: big("gas_limit"),
-      minedHash: text("mined_hash"),
-      blockNumber: number("block_number"),
-      blockHash: text("block_hash"),
-      gasUsed: big("gas_used"),
-      fee: big("fee"),
-      reason: json("reason"),
-      problem: json("problem"),
-    };
-    return {
-      id: row.id as number,
-      key: row.key as string,
-      to: row.to_address as Address,
-      data: row.data as Hex,
-      simulate: row.simulate === 1,
-      status: row.status as OutboxStatus,
-      hashes: hashesOf.all(row.id as number).map((each) => each.hash as Hex),
-      createdAt: row.created_at as number,
-      updatedAt: row.updated_at as number,
-      ...(Object.fromEntries(
-        Object.entries(optional).filter(([, value]) => value !== undefined),
-      ) as Partial<StoredItem>),
-    };
+  function toItem(row: Row): StoredItem {
+    const hashes = selectHashes.all(row.id as number).map((each) => each.hash as Hex);
+    return parseItem(row, hashes);
   }
 
-  function transactionOf(row: Record<string, unknown>): StoredTransaction {
-    return {
-      hash: row.hash as Hex,
-      itemId: row.item_id as number,
-      nonce: row.nonce as number,
-      kind: row.kind as "call" | "cancel",
-      raw: row.raw as Hex,
-      maxFee: BigInt(row.max_fee as string),
-      priorityFee: BigInt(row.priority_fee as string),
-      signedAt: row.signed_at as number,
-      sentAt: (row.sent_at as number | null) ?? undefined,
-    };
-  }
-
-  const byId = (id: number): StoredItem => itemOf(selectId.get(id) as Row);
-  const columns: Record<keyof ItemChange, string> = {
-    status: "status",
-    nonce: "nonce",
-    gasLimit: "gas_limit",
-    minedHash: "mined_hash",
-    blockNumber: "block_number",
-    blockHash: "block_hash",
-    gasUsed: "gas_used",
-    fee: "fee",
-    reason: "reason",
-    problem: "problem",
-  };
+  const byId = (id: number): StoredItem => toItem(selectId.get(id) as Row);
 
   function change(id: number, changes: ItemChange): StoredItem {
     const entries = (Object.entries(changes) as [keyof ItemChange, unknown][]).filter(
       ([, value]) => value !== undefined,
     );
-    const values = entries.map(([, value]) =>
-      typeof value === "bigint"
-        ? value.toString()
-        : typeof value === "object" && value !== null
-          ? encodeState(value)
-          : (value as string | number | null),
-    );
-    const assignments = [...entries.map(([name]) => `${columns[name]} = ?`), "updated_at = ?"].join(", ");
+    const values = entries.map(([, value]) => toColumnValue(value));
+    const assignments = [...entries.map(([name]) => `${COLUMNS[name]} = ?`), "updated_at = ?"].join(", ");
+
     db.prepare(`UPDATE outbox_item SET ${assignments} WHERE id = ?`).run(...values, clock.now(), id);
     return byId(id);
   }
 
-  function highestNonce(): number | undefined {
+  function getHighestNonce(): number | undefined {
     return (selectHighest.get(chainId, signer)?.n as number | null) ?? undefined;
   }
 
@@ -204,20 +156,22 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
       return inTransaction(db, () => {
         const context = intent.context === undefined ? null : encodeState(intent.context);
         const value = (intent.value ?? 0n).toString();
+
         const existing = selectKey.get(chainId, signer, intent.key) as Row | undefined;
         if (existing !== undefined) {
-          const same =
+          const isSameCall =
             (existing.to_address as string).toLowerCase() === intent.to.toLowerCase() &&
             (existing.data as string).toLowerCase() === intent.data.toLowerCase() &&
             existing.value === value;
-          if (!same)
+          if (!isSameCall)
             throw new FatalError(
               "OUTBOX_KEY_CONFLICT",
               `The key ${intent.key} already names a different call. A key can't be reused, so choose another one.`,
               { details: { key: intent.key } },
             );
-          return { item: itemOf(existing), created: false };
+          return { item: toItem(existing), created: false };
         }
+
         const now = clock.now();
         const { lastInsertRowid } = insertItem.run(
           chainId,
@@ -238,12 +192,12 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
     },
     byKey(key) {
       const row = selectKey.get(chainId, signer, key) as Row | undefined;
-      return row === undefined ? undefined : itemOf(row);
+      return row === undefined ? undefined : toItem(row);
     },
-    open: () => (selectOpen.all(chainId, signer) as Row[]).map(itemOf),
+    open: () => (selectOpen.all(chainId, signer) as Row[]).map(toItem),
     assignNonce(id, minNonce) {
       return inTransaction(db, () => {
-        const highest = highestNonce();
+        const highest = getHighestNonce();
         const nonce = Math.max(minNonce, highest === undefined ? 0 : highest + 1);
         return change(id, { nonce, status: "assigned", problem: null });
       });
@@ -265,10 +219,67 @@ export function createOutboxStore(db: DatabaseSync, chainId: number, signer: Add
         return change(itemId, { status: "signed", problem: null });
       });
     },
-    transactions: (itemId, nonce) => selectTransactions.all(itemId, nonce).map(transactionOf),
-    byNonce: (nonce) => selectByNonce.all(chainId, signer, nonce).map(transactionOf),
+    transactions: (itemId, nonce) => selectTransactions.all(itemId, nonce).map(parseTransaction),
+    byNonce: (nonce) => selectByNonce.all(chainId, signer, nonce).map(parseTransaction),
     markSent: (hash) => {
       updateSent.run(clock.now(), hash);
     },
   };
+}
+
+function parseItem(row: Row, hashes: readonly Hex[]): StoredItem {
+  const text = (name: string): string | undefined => (row[name] as string | null) ?? undefined;
+  const number = (name: string): number | undefined => (row[name] as number | null) ?? undefined;
+  const big = (name: string): bigint | undefined => (row[name] === null ? undefined : BigInt(row[name] as string));
+  const json = (name: string): unknown => (row[name] === null ? undefined : decodeState(row[name] as string));
+
+  const optional = {
+    value: BigInt(row.value as string),
+    gas: big("gas"),
+    validUntil: number("valid_until"),
+    context: json("context"),
+    nonce: number("nonce"),
+    gasLimit: big("gas_limit"),
+    minedHash: text("mined_hash"),
+    blockNumber: number("block_number"),
+    blockHash: text("block_hash"),
+    gasUsed: big("gas_used"),
+    fee: big("fee"),
+    reason: json("reason"),
+    problem: json("problem"),
+  };
+  const present = Object.entries(optional).filter(([, value]) => value !== undefined);
+
+  return {
+    id: row.id as number,
+    key: row.key as string,
+    to: row.to_address as Address,
+    data: row.data as Hex,
+    simulate: row.simulate === 1,
+    status: row.status as OutboxStatus,
+    hashes,
+    createdAt: row.created_at as number,
+    updatedAt: row.updated_at as number,
+    ...(Object.fromEntries(present) as Partial<StoredItem>),
+  };
+}
+
+function parseTransaction(row: Record<string, unknown>): StoredTransaction {
+  return {
+    hash: row.hash as Hex,
+    itemId: row.item_id as number,
+    nonce: row.nonce as number,
+    kind: row.kind as "call" | "cancel",
+    raw: row.raw as Hex,
+    maxFee: BigInt(row.max_fee as string),
+    priorityFee: BigInt(row.priority_fee as string),
+    signedAt: row.signed_at as number,
+    sentAt: (row.sent_at as number | null) ?? undefined,
+  };
+}
+
+function toColumnValue(value: unknown): string | number | null {
+  if (typeof value === "bigint") return value.toString();
+  if (typeof value === "object" && value !== null) return encodeState(value);
+  return value as string | number | null;
 }

@@ -21,11 +21,14 @@ type FoundReceipt = {
 /** Advances an item that has a nonce: signs it, checks for receipts and rebroadcasts it. */
 export async function track(context: OutboxContext, item: StoredItem, pass: Pass): Promise<void> {
   const nonce = item.nonce as number;
+
   const kind = isExpired(item, pass) ? "cancel" : "call";
   const signed = item.status === "assigned" ? await sign(context, item, pass, kind) : item;
   if (signed === undefined) return;
+
   const transactions = context.store.transactions(item.id, nonce);
   if (pass.nonce <= nonce && signed.minedHash === undefined) return sendIfDue(context, signed, transactions, pass);
+
   const { found, isComplete } = await findReceipts(context, transactions, pass);
   if (found.length > 0) await settle(context, signed, found, pass);
   else if (signed.minedHash === undefined) await checkForeignNonce(context, signed, transactions, isComplete, pass);
@@ -42,6 +45,7 @@ async function findReceipts(
   let isComplete = true;
   for (const { hash, kind } of transactions.toReversed()) {
     const answers = await askAll(endpoints, signal, logger, (endpoint) => endpoint.receipt(hash, signal));
+
     const found = answers.flatMap((answer, index) =>
       "value" in answer && answer.value !== undefined
         ? [{ view: views[index] as EndpointView, receipt: answer.value, kind }]
@@ -62,33 +66,40 @@ async function settle(
 ): Promise<void> {
   const { doubts, policy, store } = context;
   doubts.delete(item.id);
+
   // Use the block that most endpoints report, so that one liar can't stall the item. Ties go to the newer one.
   const support = (each: FoundReceipt): number =>
     found.filter((other) => other.receipt.blockHash === each.receipt.blockHash).length;
-  const [best] = found.toSorted((a, b) => support(b) - support(a) || b.receipt.blockNumber - a.receipt.blockNumber) as [
-    FoundReceipt,
-  ];
-  const { receipt, kind } = best;
+  const ranked = found.toSorted((a, b) => support(b) - support(a) || b.receipt.blockNumber - a.receipt.blockNumber);
+  const { receipt, kind } = ranked[0] as FoundReceipt;
+
   let current = item;
-  if (item.minedHash !== receipt.hash || item.blockHash !== receipt.blockHash) {
+  const isNewReceipt = item.minedHash !== receipt.hash || item.blockHash !== receipt.blockHash;
+  if (isNewReceipt) {
     const { hash: minedHash, blockNumber, blockHash, gasUsed, fee = null } = receipt;
     const seen = { minedHash, blockNumber, blockHash, gasUsed, fee };
     current = store.change(item.id, { status: "included", ...seen, problem: null });
     context.step("receipt-stored", current);
   }
-  const deep = found.filter(
+
+  // Enough endpoints must see it confirmed, both in blocks and in time.
+  const confirmed = found.filter(
     (each) =>
       each.receipt.blockHash === receipt.blockHash &&
       each.view.head.number - each.receipt.blockNumber >= policy.confirmations,
   );
-  if (deep.length < policy.agreement || (await countAged(context, deep, pass)) < policy.agreement) return;
-  if (kind === "cancel")
-    context.finish(current, "abandoned", {
-      code: "EXPIRED",
-      message: `Chain time passed ${item.validUntil}, so a canceling transfer used up the nonce.`,
-    });
-  else if (receipt.succeeded) context.finish(current, "mined");
-  else context.finish(current, "reverted", await findRevertReason(context, current, receipt, pass));
+  if (confirmed.length < policy.agreement) return;
+  const agedCount = await countAged(context, confirmed, pass);
+  if (agedCount < policy.agreement) return;
+
+  if (kind === "cancel") {
+    const message = `Chain time passed ${item.validUntil}, so a canceling transfer used up the nonce.`;
+    return context.finish(current, "abandoned", { code: "EXPIRED", message });
+  }
+  if (receipt.succeeded) return context.finish(current, "mined");
+
+  const reason = await findRevertReason(context, current, receipt, pass);
+  context.finish(current, "reverted", reason);
 }
 
 /** Counts the endpoints at which a receipt's block is old enough. */
@@ -135,6 +146,7 @@ async function checkForeignNonce(
   const isSure =
     isComplete && pass.views.length === endpoints.length && (await isForeignNonce(context, item, transactions, pass));
   const rounds = isSure ? (doubts.get(item.id) ?? 0) + 1 : 0;
+
   doubts.set(item.id, rounds);
   if (rounds < FOREIGN_NONCE_ROUNDS)
     return context.waitFor(item, {
@@ -143,6 +155,7 @@ async function checkForeignNonce(
         `Nonce ${item.nonce} is used, but no endpoint shows yet which of our transactions used it. ` +
         "It may be another program with this key.",
     });
+
   doubts.delete(item.id);
   logger.error("outbox.nonce-taken", { key: item.key, nonce: item.nonce });
   store.change(item.id, {
@@ -170,6 +183,7 @@ async function isForeignNonce(
     const { head } = views[index] as EndpointView;
     const then = await findWaitedBlock(head, wait, (number) => endpoint.readTimestamp(number, signal));
     if (then < 0) return false;
+
     const used = await endpoint.request<Hex>("eth_getTransactionCount", [address, numberToHex(then)], signal);
     if (Number(used) <= (item.nonce as number)) return false;
     for (const { hash } of transactions)
