@@ -88,6 +88,7 @@ class ProviderAgent implements Agent {
       carrying: policy.carrying,
       retentionSeconds: policy.retentionSeconds,
     };
+
     this.#store = createAgentStore(ports.db);
     this.#guard = createVoteGuard(ports.votesDb, {
       provider,
@@ -95,6 +96,7 @@ class ProviderAgent implements Agent {
       saltOf: (jobId) => deriveSalt(ports.secret, jobId),
     });
     this.#state = replay(this.#store.openEntries());
+
     const getState = (): AgentState => this.#state;
     this.#polling = new PollingPolicy(ports, {
       getState,
@@ -107,10 +109,12 @@ class ProviderAgent implements Agent {
       dispatch: (message) => this.#dispatch(message),
       restore: (jobId, message) => this.#restore(jobId, message),
     });
+
     this.#places = createSparePlaces(policy.maxConcurrentJobs);
     this.#orders = ports.orders && new OrderRequests(ports, ports.orders);
     if (ports.orders !== undefined && policy.keeper?.enabled)
       this.#keeper = new OrderKeeper({ ...ports, ...ports.orders }, this.#places, getState);
+
     const offers = new OfferMaker(ports, this.#store, {
       orders: this.#orders,
       getState,
@@ -300,12 +304,14 @@ class ProviderAgent implements Agent {
     const announced: Request[] = [];
     const ordered: SeenOrderEvent[] = [];
     const followed = new Set(this.#state.jobs.keys());
+
     if (rollback !== undefined) {
       for (const [jobId, job] of this.#state.jobs) {
         if (job.chain.some(({ block }) => block.number > rollback.toBlock))
           entries.push({ kind: "chain-rolled-back", jobId, at, toBlock: rollback.toBlock });
       }
     }
+
     for (const block of blocks) {
       for (const log of block.logs) {
         if (isOrderContract(this.#ports.orders, log.address)) {
@@ -313,6 +319,7 @@ class ProviderAgent implements Agent {
           if (event !== undefined) ordered.push({ event, log, at: block.timestamp });
           continue;
         }
+
         const event = decodeAgentEvent(log, block.timestamp);
         if (event === undefined) continue;
         if (event.eventName === "JobAnnounced") announced.push(event.request);
@@ -328,12 +335,15 @@ class ProviderAgent implements Agent {
         }
       }
     }
+
     this.#store.append(entries);
     this.#keeper?.handleBatch(batch, ordered);
+
     afterCommit(this.#ports.db, () => {
       this.#horizons?.deliver(blocks, rollback?.toBlock);
       if (rollback !== undefined)
         this.#ports.logger.warn("chain_rolled_back", { toBlock: rollback.toBlock, removed: rollback.removed });
+
       for (const entry of entries) {
         if (entry.kind === "chain-fact")
           this.#ports.logger.info("chain_fact", {
@@ -343,12 +353,15 @@ class ProviderAgent implements Agent {
           });
         this.#dispatch({ type: "journaled", entry });
       }
+
       if (entries.some(freesCapacity)) {
         this.#requests.skipBackoff();
         this.#capacityFreed.fire();
       }
+
       for (const { event, at } of ordered) this.#orders?.note(event, at);
       for (const request of announced) this.#requests.addAnnounced(request);
+
       // The head is unknown while catching up, and decisions must not use a stale time.
       if (!batch.caughtUp) return;
       this.#applyHorizons();

@@ -388,9 +388,9 @@ describe("a reveal", () => {
     subject.restart();
     const revealAt = world.factsAt()?.lastCommitAt ?? 0;
     subject.mine([], revealAt + 200);
-    const alone = subject.transaction("reveal")?.call;
-    assert(alone?.name === "reveal");
-    assert.deepEqual([alone.others, alone.ownPlace], [[], 0]);
+    const ownCall = subject.transaction("reveal")?.call;
+    assert(ownCall?.name === "reveal");
+    assert.deepEqual([ownCall.others, alone.ownPlace], [[], 0]);
   });
 
   it("is never carried for a peer if it doesn't match the on-chain commitment", () => {

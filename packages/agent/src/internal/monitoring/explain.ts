@@ -77,6 +77,7 @@ export function explainJob(
 ): Explanation | undefined {
   const jobId = entries[0]?.jobId;
   if (jobId === undefined) return undefined;
+
   let state: AgentState = emptyState;
   let job: JobState | undefined;
   let at = 0;
@@ -90,6 +91,7 @@ export function explainJob(
     const text = describe(entry, provider, before, format);
     return text === undefined ? [] : [{ at: entry.at, text }];
   });
+
   const closed = entries.at(-1);
   const why = closed?.kind === "job-closed" ? closed.why : undefined;
   const fixed = entries.find((entry) => entry.kind === "offer-fixed");
@@ -108,9 +110,11 @@ function summarize(job: JobState, provider: Address, at: number, closed: string 
     return closed === "offer-expired"
       ? "The offer expired before the requester used it. No money was locked, and none is owed."
       : "The offer was sent, but the requester hasn't opened the job.";
+
   const own = findPlace(facts, provider);
   if (own === undefined)
     return "The requester opened the job with other providers. No money was locked, and none is owed.";
+
   const { terms, settled } = facts;
   if (settled !== undefined) {
     const result = settled.results[own];
@@ -123,6 +127,7 @@ function summarize(job: JobState, provider: Address, at: number, closed: string 
       `The bond was ${format(terms.bond)}.`
     );
   }
+
   const view = statusAt(facts, at);
   const name = Object.entries(JobStatus).find(([, value]) => value === view.status)?.[0] ?? "unknown";
   const outlook = settlementOf(facts).results[own];
@@ -211,6 +216,7 @@ function describeFact(
   const facts = before === undefined ? undefined : getJobFacts(before);
   const own = facts === undefined ? undefined : findPlace(facts, provider);
   const who = (place: number): string => (place === own ? `place ${place} (this provider)` : `place ${place}`);
+
   switch (event.eventName) {
     case "JobOpened": {
       const { request, places, spares } = event.args;

@@ -50,8 +50,10 @@ export async function serveHealth(
   signal: AbortSignal,
 ): Promise<{ readonly healthUrl?: string }> {
   if (health === undefined) return {};
+
   const money = (wei: bigint): string => formatGasMoney(chainId, wei);
   const { reader, relays, account, problem, logger, clock, startHealth = startHealthServer } = ports;
+
   // Their responses also reveal clock skew.
   let asked: ReturnType<RelayClient["status"]> | undefined;
   const askRelays = (): ReturnType<RelayClient["status"]> => {
@@ -60,6 +62,7 @@ export async function serveHealth(
     });
     return asked;
   };
+
   const metrics = createMetrics({ defaults: true });
   registerAgentMetrics(
     metrics,
@@ -67,6 +70,7 @@ export async function serveHealth(
     () => clock.now(),
   );
   const funds = createFundGauges(metrics, account);
+
   const server = await startHealth({
     ...health,
     metrics,
@@ -156,6 +160,7 @@ export async function serveHealth(
       },
     },
   });
+
   if (server === undefined) return {};
   // An abort during startup has already fired its event.
   if (signal.aborted) await server.close();

@@ -216,6 +216,7 @@ function judgeAuthorization(
   format: (amount: bigint) => string,
 ): void {
   const { maxBond, minCommitWindow, validUntil } = authorization;
+
   // The agent must still be able to commit and reveal at the end of the job.
   const needed = expiry + longestLock(request);
   if (validUntil <= facts.now)
@@ -225,6 +226,7 @@ function judgeAuthorization(
       "AGENT_EXPIRES",
       `the authorization ends at ${formatTime(validUntil)}, the job may last until ${formatTime(needed)}`,
     );
+
   if (request.bond > maxBond)
     against("BOND_BEYOND_AGENT", `bond is ${format(request.bond)}, the agent's limit is ${format(maxBond)}`);
   if (request.commitWindow < minCommitWindow)

@@ -90,10 +90,12 @@ export async function collectRequestFacts(input: {
   const { request, requirements, provider, account, reader, sandbox } = input;
   const { token, requester } = request;
   const jobId = jobIdOf(request, input.domain);
+
   // An existing offer for the same request doesn't count against it.
   const others = [...input.state.jobs].filter(([id]) => id !== jobId);
   const state = { ...input.state, jobs: new Map(others) };
   const isOwnKey = account.toLowerCase() === provider.toLowerCase();
+
   const [
     free,
     reserve,
@@ -119,13 +121,15 @@ export async function collectRequestFacts(input: {
     reader.wasOpened?.(jobId) ?? false,
     input.chargesForGas ? reader.dataFeePerGas?.() : undefined,
   ]);
+
   // Requests are free and offers lock nothing, so unused offers to unknown requesters don't reserve funds.
-  const own = (input.consumer ?? requester).toLowerCase() as Address;
+  const requesterKey = (input.consumer ?? requester).toLowerCase() as Address;
   // A requester who abandoned older requests needn't wait for those offers to expire.
-  const isFresh = input.isNewest === true && !hasRecentOffer(state, own, input.now);
-  const counted = isFresh ? input.known : [...input.known, own];
+  const isFresh = input.isNewest === true && !hasRecentOffer(state, requesterKey, input.now);
+  const counted = isFresh ? input.known : [...input.known, requesterKey];
   const { count, promised, callbackGas } = liveOffers(state, token, counted);
   const open = openJobs(state.jobs.values(), provider);
+
   return {
     now: input.now,
     ...(input.consumer && { consumer: input.consumer }),
@@ -135,7 +139,7 @@ export async function collectRequestFacts(input: {
     promised,
     liveOffers: count,
     allOffers: liveOffers(state, token).count,
-    toRequester: isFresh ? { count: 0, promised: 0n } : liveOffers(state, token, [own]),
+    toRequester: isFresh ? { count: 0, promised: 0n } : liveOffers(state, token, [requesterKey]),
     wasOpened,
     requesterFunds: requesterFree + requesterBalance,
     onProbation,

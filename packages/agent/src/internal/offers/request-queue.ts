@@ -150,9 +150,11 @@ export function createRequestQueue(input: {
     rejected?: Rejected,
   ): Promise<void> => {
     if (input.isKnown(jobId) || isCanceled(jobId)) return;
+
     const invalid = findStaticProblem(request, requirements);
-    const hopeless = invalid === undefined ? input.judgePolicy(request, requirements) : [invalid];
-    if (hopeless !== undefined) return refuse(jobId, hopeless);
+    const objections = invalid === undefined ? input.judgePolicy(request, requirements) : [invalid];
+    if (objections !== undefined) return refuse(jobId, objections);
+
     let judgement: RequestJudgement;
     try {
       judgement = await judge(request, requirements, signal, isNewest(jobId, request), rejected !== undefined);
@@ -161,12 +163,14 @@ export function createRequestQueue(input: {
       logger.warn("request_not_judged", { jobId, error });
       judgement = { takes: false, reasons: [{ code: "FACTS_UNAVAILABLE", message: "the chain could not be read" }] };
     }
+
     if (isCanceled(jobId)) return;
     if (judgement.takes) {
       refused.delete(jobId);
       if (!input.isKnown(jobId)) input.offer(jobId, request, requirements, judgement);
       return;
     }
+
     refuse(jobId, judgement.reasons);
     if (isTemporary(judgement.reasons) && request.expiry > input.now())
       waiting.add(getOwner(request), jobId, {
@@ -232,6 +236,7 @@ export function createRequestQueue(input: {
     async run(signal) {
       while (!signal.aborted) {
         await drain(signal);
+
         const stop = new AbortController();
         const woken = new Promise<boolean>((resolve) => {
           wake = () => resolve(false);
@@ -243,6 +248,7 @@ export function createRequestQueue(input: {
         const isTime = queue.size === 0 && (await Promise.race([woken, ticked]));
         stop.abort();
         if (!isTime) continue;
+
         ticks += 1;
         for (const { request, requirements } of input.listExpiringOffers()) enqueue(request, requirements, true);
         for (let left = waiting.size; left > 0; left--) {

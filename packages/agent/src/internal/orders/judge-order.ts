@@ -52,24 +52,32 @@ export function judgeOrder(
 ): string | undefined {
   const { token, providers, quorum, keeperFee, callbackGas } = order.terms;
   const { requesters, keeper, panel } = policy;
+
   const consumer = order.consumer.toLowerCase() as Address;
   if (requesters.deny.includes(consumer)) return `consumer ${consumer} is denied`;
   if (requesters.mode === "allow" && !requesters.allow.includes(consumer))
     return `consumer ${consumer} is not on the allow list`;
+
   const limits = getKeeperLimits(policy, token);
   if (limits === undefined) return `token ${token} is not accepted`;
+
   const maxGas = keeper?.maxCallbackGas ?? 0;
   if (callbackGas > maxGas) return `its callback may use ${callbackGas} gas, and the maximum is ${maxGas}`;
+
   const gas = BigInt(callbackGas + GAS_PER_BYTE * resultBytes);
   const flatFee = gas > INCLUDED_GAS ? (limits.minFee * gas) / INCLUDED_GAS : limits.minFee;
+  // The coin rate prices the gas, unless the policy sets a minimum fee of its own.
   const key = token.toLowerCase() as Address;
-  const coinRate = keeper?.tokens[key]?.minFee === undefined ? policy.tokens[key]?.coinRate : undefined;
+  const hasOwnMinFee = keeper?.tokens[key]?.minFee !== undefined;
+  const coinRate = hasOwnMinFee ? undefined : policy.tokens[key]?.coinRate;
   const minFee = flatFee + convertGasCost((KEEPER_GAS + gas) * gasPrice, coinRate ?? 0n);
   if (keeperFee < minFee) return `its fee is ${keeperFee}, and the minimum is ${minFee}`;
+
   const known = listKnownProviders(policy, provider);
   const knownCount = providers.filter((listed) => known.has(listed.toLowerCase() as Address)).length;
   if (panel.unknown === "no-veto" && knownCount < quorum - 1)
     return `the policy knows ${knownCount} of its other providers, so unknown ones could make every job fail`;
+
   return undefined;
 }
 

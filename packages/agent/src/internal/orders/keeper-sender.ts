@@ -46,16 +46,20 @@ export async function sendThroughOutbox(
     reader.gasBalance(outbox.address),
     reader.gasPrice(),
   ]);
+
   while (listPendingCalls(ports).length >= MAX_PENDING) await pause(QUEUE_POLL_MS, signal);
   requireSpareGas(ports, Number(gas), balance, gasPrice);
   admit?.();
+
   const key = `order:${orderId}:${step}:${crypto.randomUUID()}`;
   const now = getState().horizons?.head.timestamp ?? 0;
   const context = { gas: Number(gas) };
   outbox.enqueue({ key, to, data, validUntil: Math.min(validUntil, now + MAX_PENDING_S), context });
+
   const { status, item, reason } = await outbox.wait(key, signal);
   if (status === "mined") return { hash: item.minedHash as Hex };
   if (reason?.data !== undefined) throw decodeOrderError(reason.data);
+
   const message = `The transaction to ${step} had no effect. ${reason?.message ?? ""}`.trimEnd();
   throw status === "reverted"
     ? new FatalError("TRANSACTION_REVERTED", message)
@@ -66,14 +70,17 @@ export async function sendThroughOutbox(
 function requireSpareGas(ports: SenderPorts, gas: number, balance: bigint, gasPrice: bigint): void {
   const { policy, provider, outbox, domain } = ports;
   const state = ports.getState();
-  const [jobs, offers] = [openJobs(state.jobs.values(), provider), liveOffers(state, ZERO_ADDRESS)];
+  const jobs = openJobs(state.jobs.values(), provider);
+  const offers = liveOffers(state, ZERO_ADDRESS);
   // Anyone can get an offer, so as for new offers, their number only counts up to the policy's limit.
   const count = jobs.length + Math.min(offers.count, policy.maxLiveOffers) + 1;
   const forVotes = getRequiredGasBalance(policy, count, sumCallbackGas(jobs), gasPrice);
+
   const pending = listPendingCalls(ports).reduce((sum, { context }) => sum + (context as { gas: number }).gas, gas);
   // A transaction reserves more than it uses, in both gas and price.
   const needed = forVotes + 3n * BigInt(pending) * gasPrice;
   if (balance >= needed) return;
+
   const money = (wei: bigint): string => formatGasMoney(domain.chainId, wei);
   throw new RetryableError(
     "INSUFFICIENT_GAS_FUNDS",

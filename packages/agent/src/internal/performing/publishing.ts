@@ -35,6 +35,7 @@ export async function publishOffer(
   const { domain, provider, signer, relays } = ports;
   const { offer: fixed, request, jobId } = job;
   if (fixed === undefined || request === undefined) return;
+
   const { price, encryptionKey, roles, expiry } = fixed;
   const offer: Offer = { jobId, provider, price, encryptionKey, roles, expiry };
   const signature = await signer.signTypedData({
@@ -43,6 +44,7 @@ export async function publishOffer(
     primaryType: "Offer",
     message: offer,
   });
+
   const document = { offer, signature, agent: signer.address };
   const body = await sealOffer(document, request.encryptionKey, signer.address, domain);
   await publish(ports, "offer", jobId, body, validUntil, relays, signal);
@@ -121,7 +123,8 @@ export async function deliver(
   const facts = getJobFacts(job);
   const result = store.getResult(jobId);
   if (facts === undefined) return;
-  const done = (bytes: number): void =>
+
+  const recordDelivery = (bytes: number): void =>
     ports.record(
       effect.askedAt === undefined
         ? { kind: "result-delivered", jobId, bytes }
@@ -130,24 +133,27 @@ export async function deliver(
   if (result === undefined) {
     // The vote was recovered without its result. The other agreeing seats will deliver it.
     ports.logger.warn("result_missing", { jobId });
-    done(0);
+    recordDelivery(0);
     return;
   }
+
   const sealed = await sealTo({
     recipient: facts.request.encryptionKey,
     purpose: "result",
     aad: sealAad({ jobId, provider, chainId: domain.chainId, market: domain.market }),
     plaintext: result,
   });
+
   const blocks = blocksOf(sealed);
   for (const { cid, bytes } of blocks) {
     signal.throwIfAborted();
     await relays.putBlock(cid, bytes, { signal });
   }
+
   const body = { provider, place: effect.place, cids: blocks.map(({ cid }) => cid), size: sealed.length };
   const validUntil = (ports.state().horizons?.head.timestamp ?? 0) + ports.policy.retentionSeconds;
   await publish(ports, "delivery", jobId, body, validUntil, relays, signal);
-  done(sealed.length);
+  recordDelivery(sealed.length);
 }
 
 async function publish<K extends EnvelopeKind>(
@@ -169,6 +175,7 @@ async function publish<K extends EnvelopeKind>(
     createdAt,
     expiry: createdAt + remaining + (kind === "offer" ? OFFER_GRACE_S : MESSAGE_GRACE_S),
   } as EnvelopeDraft<K>;
+
   const envelope = await signEnvelope(draft, ports.signer, ports.domain);
   signal.throwIfAborted();
   const { accepted, failed } = await relays.publish(envelope as Envelope, { signal });
@@ -184,6 +191,7 @@ const OFFER_GRACE_S = 300;
 /** Subscribes to a job's messages until aborted. */
 export async function followMessages(ports: PerformPorts, jobId: Hex, signal: AbortSignal): Promise<void> {
   const { relays, logger } = ports;
+
   // Messages that may become valid: reveals ahead of their commitments, or from unconfirmed agents. There are few, and
   // they're retried with every message and block.
   let early: Envelope[] = [];
@@ -192,6 +200,7 @@ export async function followMessages(ports: PerformPorts, jobId: Hex, signal: Ab
     const job = jobs.get(jobId);
     const facts = job === undefined ? undefined : getJobFacts(job);
     if (facts === undefined) return false;
+
     try {
       const message = await checkPeerMessage(envelope, facts, horizons?.head.timestamp ?? 0, {
         ...ports,
@@ -208,6 +217,7 @@ export async function followMessages(ports: PerformPorts, jobId: Hex, signal: Ab
       return envelope.kind !== "set-signature";
     }
   };
+
   const retry = async (): Promise<void> => {
     while (!signal.aborted) {
       await pause(500, signal);
@@ -216,10 +226,12 @@ export async function followMessages(ports: PerformPorts, jobId: Hex, signal: Ab
       for (const envelope of waiting) if (!(await take(envelope))) early.push(envelope);
     }
   };
+
   const read = async (): Promise<void> => {
     for await (const envelope of relays.subscribe(jobId, { signal })) {
       if (!(await take(envelope))) early = [...early, envelope].slice(-64);
     }
   };
+
   await Promise.all([read(), retry()]);
 }

@@ -72,13 +72,16 @@ async function encodeCall(
     case "revealSet": {
       const { ownPlace, opensOwn, landed, commitments } = call;
       const own = await signSet(ports, job, terms, ownPlace);
+
       const openings = [...call.openings, ...(opensOwn ? [openingOf(ownPlace, fixedVote(ports, jobId))] : [])];
       const closed = commitments.map((commitment, place) =>
         openings.some((opening) => opening.place === place) ? ZERO_HASH : commitment,
       );
+
       const signatures = [...call.signatures, own]
         .sort((a, b) => a.place - b.place)
         .map(({ signature }) => packSetSignature(signature));
+
       const isAllOpen = closed.every((commitment) => commitment === ZERO_HASH);
       return encodeRevealSet({ market, jobId, terms, landed, closed: isAllOpen ? [] : closed, openings, signatures });
     }
@@ -111,6 +114,7 @@ export async function watchTransaction(
     });
     return;
   }
+
   const { status, item, reason } = result;
   ports.logger.info("transaction_ended", { jobId, duty, attempt, status, reason: reason?.code, gasUsed: item.gasUsed });
   ports.record({

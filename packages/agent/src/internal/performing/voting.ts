@@ -29,11 +29,14 @@ export async function answer(
   const { jobId } = job;
   const facts = getJobFacts(job);
   if (facts === undefined) return;
+
   const fixed = ports.guard.get(jobId);
   if (fixed !== undefined) return fixVote(ports, jobId, fixed, []);
+
   // Only the vote's commitment survives, on a relay or on chain. A report can be recognized without running anything.
   const report = { outcome: Outcome.Report, resultHash: ZERO_HASH };
   if (ports.guard.recognizes(jobId, report, effect.seen)) return fixVote(ports, jobId, report, effect.seen);
+
   const seed = ports.store.getSeed(jobId);
   const computed = await computeAnswer({
     facts,
@@ -54,6 +57,7 @@ export async function answer(
     },
     signal,
   });
+
   signal.throwIfAborted();
   fixVote(ports, jobId, computed, effect.seen);
 }
@@ -66,6 +70,7 @@ export function fixVote(ports: PerformPorts, jobId: Hex, computed: ComputedAnswe
   const { outcome, resultHash } = before ?? computed;
   if (before === undefined && computed.result !== undefined) store.saveResult(jobId, computed.result);
   const vote = guard.fix(jobId, { outcome, resultHash }, seen);
+
   const isReport = outcome === Outcome.Report;
   const { reportCode, detail, usage } = computed;
   logger.info("vote_fixed", { jobId, outcome, reportCode, detail, usage });
@@ -84,13 +89,15 @@ export function fixVote(ports: PerformPorts, jobId: Hex, computed: ComputedAnswe
 /** Returns the recorded vote, which is required to sign, send or reveal. */
 export function fixedVote({ guard, state }: PerformPorts, jobId: Hex): FixedVote {
   const journaled = state().jobs.get(jobId)?.vote;
+  let vote = guard.get(jobId);
+
   // The guard's file may be lost or older than the journal. Salts are derived from the secret, so the journal's answer
   // either gives the same vote or is refused.
-  const vote =
-    guard.get(jobId) ??
-    (journaled === undefined
-      ? undefined
-      : guard.fix(jobId, { outcome: journaled.outcome, resultHash: journaled.resultHash }, [journaled.commitment]));
+  if (vote === undefined && journaled !== undefined) {
+    const { outcome, resultHash, commitment } = journaled;
+    vote = guard.fix(jobId, { outcome, resultHash }, [commitment]);
+  }
+
   if (vote === undefined)
     throw new RetryableError(
       "VOTE_MISSING",
@@ -123,6 +130,7 @@ export function fixSet(ports: PerformPorts, job: JobState, commitments: readonly
   const facts = getJobFacts(job);
   const own = facts === undefined ? undefined : findPlace(facts, ports.provider);
   const seen = (own === undefined ? [] : (job.peers.sets[own] ?? [])).map((signed) => signed.commitments);
+
   fixedVote(ports, jobId);
   // A set that was recorded before a crash wins, even if the journal lacks it.
   const set = ports.guard.fixSet(jobId, ports.guard.setOf(jobId)?.commitments ?? commitments, seen);
@@ -139,11 +147,13 @@ export async function signSet(
 ): Promise<SignedSet> {
   if (journaled === undefined)
     throw new RetryableError("VOTE_MISSING", `job ${jobId} has no set in its journal. Restore the journal`);
+
   fixedVote(ports, jobId);
   // The guard's file may be older than the journal, so the journal's set is recorded again, or refused.
   const seen = (peers.sets[own] ?? []).map(({ commitments }) => commitments);
   const set = ports.guard.fixSet(jobId, journaled.commitments, seen);
   assertFixedSet(set);
+
   const signature: Hex = await ports.signer.signTypedData({
     domain: typedDomain(ports.domain),
     types: commitmentSetTypes,

@@ -20,35 +20,41 @@ import { getHoldBackTime, holdsSet, mayHaveSignedSet, votesBySet } from "./set-v
 export function planAnswer(view: JobView): Effect[] {
   const { job, facts, status, own, now, confirmed } = view;
   const { jobId } = job;
-  if (job.vote !== undefined || confirmed === undefined || job.panel === undefined || facts.declined.includes(own))
-    return [];
+  const isWaitingForPanel = confirmed === undefined || job.panel === undefined;
+  if (job.vote !== undefined || isWaitingForPanel || facts.declined.includes(own)) return [];
+
   const seen = listOwnCommitments(view);
-  // Our vote is on chain but not in the journal, so the journal is outdated. Recover the answer.
-  if (facts.committed.includes(own)) {
-    if (status.status !== JobStatus.Committing && status.status !== JobStatus.Revealing) return [];
-    const answers = [
-      { outcome: Outcome.Report, resultHash: ZERO_HASH },
-      ...[...facts.openings, ...Object.values(job.peers.openings)].map(({ outcome, resultHash }) => ({
-        outcome: outcome as Outcome,
-        resultHash,
-      })),
-    ];
-    const recall: Effect = { type: "recall-vote", jobId, key: `${jobId}/recall-vote`, answers, seen };
-    // Without the offer, there is no key to decrypt the package.
-    return job.offer === undefined
-      ? [recall]
-      : [recall, { type: "answer", jobId, key: `${jobId}/answer`, place: own, seen }];
-  }
+  if (facts.committed.includes(own)) return planVoteRecovery(view, seen);
+
   const window = getActiveWindow(confirmed.facts, own);
   const current = getCommitWindow(facts, own);
   if (window === undefined || current === undefined || status.status !== JobStatus.Committing) return [];
   if (now >= current.deadline) return [];
+
   if (now >= reportTime(current.startedAt, facts.terms.commitWindow))
     return [{ type: "report", jobId, key: `${jobId}/report`, place: own, seen }];
+
   if (canDecline(view) && now < declineDeadline(facts, own)) return [];
   // There is no key without the offer, but another machine may have it. Give that one time to answer.
   if (job.offer === undefined) return [];
   return [{ type: "answer", jobId, key: `${jobId}/answer`, place: own, seen }];
+}
+
+/** This provider's vote is on chain but not in the journal, so the journal is outdated. Recovers the answer. */
+function planVoteRecovery({ job, facts, status, own }: JobView, seen: Hex[]): Effect[] {
+  const { jobId } = job;
+  if (status.status !== JobStatus.Committing && status.status !== JobStatus.Revealing) return [];
+
+  const reveals = [...facts.openings, ...Object.values(job.peers.openings)];
+  const answers = [
+    { outcome: Outcome.Report, resultHash: ZERO_HASH },
+    ...reveals.map(({ outcome, resultHash }) => ({ outcome: outcome as Outcome, resultHash })),
+  ];
+  const recall: Effect = { type: "recall-vote", jobId, key: `${jobId}/recall-vote`, answers, seen };
+
+  // Without the offer, there is no key to decrypt the package.
+  if (job.offer === undefined) return [recall];
+  return [recall, { type: "answer", jobId, key: `${jobId}/answer`, place: own, seen }];
 }
 
 /**
@@ -91,15 +97,18 @@ export function planOwnCommitment(view: JobView): Effect[] {
   const { jobId, vote } = job;
   if (vote === undefined || status.status !== JobStatus.Committing) return [];
   if (facts.committed.includes(own) || facts.declined.includes(own)) return [];
+
   const window = getCommitWindow(facts, own);
   if (window === undefined || now >= window.deadline) return [];
+
   const validUntil = window.deadline;
   const effects: Effect[] = [];
   if (job.commitmentPublishedAt === undefined && now >= getHoldBackTime(view))
     effects.push({ type: "publish-commitment", jobId, key: `${jobId}/publish-commitment`, place: own, validUntil });
+
   // The reveal phase doesn't wait for a shadow, so holding back its commitment protects nobody.
-  const restraint = roleOfPlace(terms, own) === "shadow" ? 0 : getHoldBackTime(view);
-  if (now >= Math.max(getOwnCommitTime(view, vote.at, window), restraint))
+  const holdBackUntil = roleOfPlace(terms, own) === "shadow" ? 0 : getHoldBackTime(view);
+  if (now >= Math.max(getOwnCommitTime(view, vote.at, window), holdBackUntil))
     effects.push(...transact(view, "commit", validUntil, { name: "commit", place: own, terms }));
   return effects;
 }
@@ -129,10 +138,11 @@ function getActiveWindow(
 ): { readonly startedAt: number; readonly deadline: number } | undefined {
   const { commitWindow } = facts.terms;
   const role = roleOfPlace(facts.terms, place);
-  const planPromotion = facts.promotions.find(({ spare }) => spare === place);
-  if (role === "spare" && planPromotion === undefined) return undefined;
+  const promotion = facts.promotions.find(({ spare }) => spare === place);
+  if (role === "spare" && promotion === undefined) return undefined;
   if (role === "seat" && facts.promotions.some(({ seat }) => seat === place)) return undefined;
-  const startedAt = planPromotion?.promotedAt ?? facts.openedAt;
+
+  const startedAt = promotion?.promotedAt ?? facts.openedAt;
   return { startedAt, deadline: startedAt + commitWindow };
 }
 
@@ -141,15 +151,18 @@ export function planCommitmentBatch(view: JobView): Effect[] {
   const { job, facts, status, own, now, terms, confirmed } = view;
   if (confirmed === undefined || status.status !== JobStatus.Committing) return [];
   if (now < getHoldBackTime(view)) return [];
+
   // A vacant seat without a spare stays empty, so there is nothing to wait for.
   const isEmpty = (seat: number): boolean => status.sparesLeft.length === 0 && status.vacant.includes(seat);
   const missing = status.occupants.filter((place, seat) => !facts.committed.includes(place) && !isEmpty(seat));
   const available = missing.map((place) => findCommitment(view, place));
   if (missing.length === 0 || available.some((found) => found === undefined)) return [];
   if (missing.some((place) => wasSkipped(view, place))) return [];
+
   const complete = Math.max(facts.openedAt, ...available.map((found) => found?.seenAt ?? 0));
   const since = complete + getShadowWait(view, job.peers.commitments);
   if (!isTurn(view, "commitments", listActiveSeats(view), since)) return [];
+
   const shadows = Object.values(job.peers.commitments).filter(
     ({ place }) =>
       roleOfPlace(terms, place) === "shadow" &&
@@ -163,6 +176,7 @@ export function planCommitmentBatch(view: JobView): Effect[] {
     ...available.filter((found) => found !== undefined && "signature" in found),
   ] as CarriedCommitment[];
   if (others.length === 0 && !missing.includes(own)) return [];
+
   const deadline = Math.min(...missing.map((place) => status.deadlines[status.occupants.indexOf(place)] ?? 0));
   if (now >= deadline) return [];
   return transact(view, "carry-commitments", deadline, {
@@ -201,10 +215,12 @@ function listActiveSeats({ status, facts }: JobView): readonly number[] {
 export function planPromotion(view: JobView): Effect[] {
   const { facts, status, now, terms, confirmed } = view;
   if (confirmed === undefined || confirmed.status.status !== JobStatus.Committing) return [];
+
   const isPossible = ({ vacant, sparesLeft }: StatusView): boolean => vacant.length > 0 && sparesLeft.length > 0;
   const deadline = promotionDeadline(facts);
   if (status.status !== JobStatus.Committing || now >= deadline) return [];
   if (!isPossible(status) || !isPossible(confirmed.status)) return [];
+
   const since = Math.min(
     ...status.vacant.map((seat) =>
       facts.declined.includes(status.occupants[seat] as number)
@@ -212,6 +228,7 @@ export function planPromotion(view: JobView): Effect[] {
         : (status.deadlines[seat] as number),
     ),
   );
+
   // A set would undo the promotion.
   if (holdsSet(view) || !isTurn(view, "promotion", listActivePlaces(view), since)) return [];
   return transact(view, "promote", deadline, { name: "promote", terms });

@@ -12,16 +12,16 @@ import { isTurn, type JobView, listActivePlaces, transact } from "./job-view.ts"
 
 /** Plans reveals, but only once it's certain enough that nobody can still commit. */
 export function planReveal(view: JobView): Effect[] {
-  const { job, facts, status, own, now, terms, revealHorizon: ground } = view;
+  const { job, facts, status, own, now, terms, revealHorizon } = view;
   const { jobId, vote } = job;
-  if (facts.settled !== undefined || ground === undefined) return [];
+  if (facts.settled !== undefined || revealHorizon === undefined) return [];
   if (status.status === JobStatus.Settleable) return planSettlement(view);
   if (status.status !== JobStatus.Revealing) return [];
 
   const effects: Effect[] = [];
   const canOpen =
     vote !== undefined &&
-    commitmentAt(ground.facts, own) === vote.commitment &&
+    commitmentAt(revealHorizon.facts, own) === vote.commitment &&
     mayReveal(facts, own) &&
     !hasRevealed(facts, own);
   const validUntil = status.revealDeadline;
@@ -37,6 +37,7 @@ export function planReveal(view: JobView): Effect[] {
     ...(canOpen ? { ownPlace: own } : {}),
     terms,
   };
+
   const isComplete = others.length + (canOpen ? 1 : 0) === waiting.length && waiting.length > 0;
   const since = Math.max(status.revealAt, ...others.map(({ seenAt }) => seenAt));
   if (isComplete && isTurn(view, "openings", facts.committed, since))
@@ -82,6 +83,7 @@ function planSettlement(view: JobView): Effect[] {
         status.revealDeadline + willing.length * settings.carrying.patienceSeconds,
       )
     : isTurn(view, "settlement", willing, status.revealDeadline);
+
   if (!isTurnNow) return [];
   // Settling has no deadline, and the market rejects a second settlement.
   return transact(view, "settle", status.revealDeadline + 30 * 86_400, { name: "settle", terms });

@@ -62,13 +62,13 @@ function isSetBypassed({ job, confirmed, own, terms }: JobView): boolean {
 export function getHoldBackTime(view: JobView): number {
   const { facts, terms } = view;
   if (!votesBySet(facts)) return 0;
-  const shown = shownAt(view);
+  const shown = getRevealedAt(view);
   if (shown === undefined) return mayAgreeOnSet(view) ? getSetDeadline(facts) : 0;
   return shown + Math.floor((facts.openedAt + terms.commitWindow - shown) / 2);
 }
 
 /** When the agent published its reveal. After a crash, it learns this from the relays. */
-function shownAt({ job, own }: JobView): number | undefined {
+function getRevealedAt({ job, own }: JobView): number | undefined {
   return job.openingPublishedAt ?? job.peers.openings[own]?.seenAt;
 }
 
@@ -76,7 +76,7 @@ function shownAt({ job, own }: JobView): number | undefined {
  * Whether it's safe to reveal to the set's signers: no omitted shadow can still commit to a copy, and no one else has
  * this seat's signed commitment.
  */
-function mayShow(view: JobView, set: readonly Hex[]): boolean {
+function mayRevealToSigners(view: JobView, set: readonly Hex[]): boolean {
   const { job, facts, own, terms } = view;
   const { transactions, peers } = job;
   if (!mayAgreeOnSet(view) || facts.declined.includes(own) || !isSetDue(view, set)) return false;
@@ -127,6 +127,7 @@ export function planSetVoting(view: JobView): Effect[] {
   const { jobId, vote, set } = job;
   if (vote === undefined || !votesBySet(facts) || confirmed === undefined) return [];
   if (findPlace(confirmed.facts, view.settings.provider) !== own || !mayJoinSet(view, vote.commitment)) return [];
+
   const validUntil = getSetDeadline(facts);
   const effects: Effect[] = [];
   // The seats read a shadow's commitment from the chain.
@@ -139,14 +140,17 @@ export function planSetVoting(view: JobView): Effect[] {
       place: own,
       validUntil,
     });
+
   if (set === undefined) {
     const commitments = pickSetToSign(view, vote.commitment);
     if (commitments !== undefined) effects.push({ type: "fix-set", jobId, key: `${jobId}/fix-set`, commitments });
     return effects;
   }
+
   // The job may have been reopened with another panel, which makes this set invalid.
   if (set.termsHash !== hashTerms(view.terms)) return effects;
   if (!isValidSet(view.terms, set.commitments) || set.commitments[own] !== vote.commitment) return effects;
+
   if (job.setSignaturePublishedAt === undefined && mayAgreeOnSet(view))
     effects.push({
       type: "publish-set-signature",
@@ -155,11 +159,12 @@ export function planSetVoting(view: JobView): Effect[] {
       place: own,
       validUntil,
     });
+
   const signatures = collectSignatures(view);
   if (signatures === undefined) return effects;
   const completeAt = Math.max(set.at, ...signatures.map(({ seenAt }) => seenAt));
   // Everyone who can see the reveal is bound by a signature, and half of the window remains to submit the set.
-  if (shownAt(view) === undefined && mayShow(view, set.commitments))
+  if (getRevealedAt(view) === undefined && mayRevealToSigners(view, set.commitments))
     effects.push({ type: "publish-opening", jobId, key: `${jobId}/publish-opening`, place: own, validUntil });
   return [...effects, ...planSetSubmission(view, set.commitments, signatures, completeAt)];
 }
@@ -173,21 +178,25 @@ function planSetSubmission(
   const { facts, status, own, now, terms, settings } = view;
   const deadline = facts.openedAt + terms.commitWindow;
   if (now >= deadline || (!isCommitting(status) && status.status !== JobStatus.Revealing)) return [];
+
   // The market rejects a set after any reveal, or one that omits a shadow that can still commit.
   if (facts.openings.length > 0 || !isSetDue(view, set)) return [];
-  const shown = shownAt(view);
+  const shown = getRevealedAt(view);
   const isOpen = shown !== undefined;
   // If this agent can still reveal, it does that first, since the others are waiting for it.
-  if (!isOpen && mayShow(view, set)) return [];
+  if (!isOpen && mayRevealToSigners(view, set)) return [];
+
   const members = listMembers(set);
   if (members.every((place) => commitmentAt(facts, place) === set[place])) return [];
   const others = members.flatMap((place) => findSetReveal(view, set, place));
   const isComplete = others.length + (isOpen ? 1 : 0) === members.length;
+
   const waitSeconds = Math.min(settings.carrying.patienceSeconds, Math.floor(terms.commitWindow / 8));
   const since = isComplete
     ? Math.max(completeAt, shown ?? 0, ...others.map(({ seenAt }) => seenAt))
     : Math.min(completeAt + waitSeconds, getSetDeadline(facts));
   if (!isTurn(view, "reveal-set", listSeats(terms), since)) return [];
+
   return transact(view, "reveal-set", deadline, {
     name: "revealSet",
     landed: facts.commitments,
@@ -207,6 +216,7 @@ function planSetSubmission(
 function pickSetToSign(view: JobView, commitment: Hex): readonly Hex[] | undefined {
   const { job, facts, own, terms, settings } = view;
   if (!mayAgreeOnSet(view) || facts.declined.includes(own)) return undefined;
+
   const known = (place: number): { readonly commitment: Hex; readonly seenAt: number } | undefined => {
     if (place === own) return { commitment, seenAt: job.vote?.at ?? 0 };
     const placed = commitmentAt(facts, place);
@@ -217,6 +227,7 @@ function pickSetToSign(view: JobView, commitment: Hex): readonly Hex[] | undefin
   const needed = seats.map(known);
   const placed = commitmentAt(facts, own);
   if (needed.includes(undefined) || (placed !== undefined && placed !== commitment)) return undefined;
+
   const isSound = ({ commitments }: { readonly commitments: readonly Hex[] }): boolean =>
     isValidSet(terms, commitments) &&
     commitments[own] === commitment &&
@@ -228,6 +239,7 @@ function pickSetToSign(view: JobView, commitment: Hex): readonly Hex[] | undefin
   // Once that commitment is confirmed, the set is bypassed. A signature now would bind this agent to half a window of
   // waiting.
   if (seats.some((seat) => facts.committed.includes(seat))) return undefined;
+
   const order = dutyOrder(job.jobId, "set", seats);
   const proposals = Object.values(job.peers.sets)
     .flat()
@@ -235,12 +247,14 @@ function pickSetToSign(view: JobView, commitment: Hex): readonly Hex[] | undefin
     .sort((a, b) => a.seenAt - b.seenAt || order.indexOf(a.place) - order.indexOf(b.place));
   const proposal = proposals.find(isSound);
   if (proposal !== undefined) return proposal.commitments;
+
   // A proposal may name a shadow whose commitment is still on its way.
   const disputedUntil = Math.max(0, ...proposals.map(({ seenAt }) => seenAt + settings.carrying.patienceSeconds));
   const since =
     Math.max(...needed.map((found) => found?.seenAt ?? 0)) +
     getShadowWait(view, { ...job.peers.commitments, ...job.peers.setCommitments });
   if (!isTurn(view, "set", seats, Math.max(since, facts.openedAt, disputedUntil))) return undefined;
+
   return terms.places.map((_, place) =>
     roleOfPlace(terms, place) === "spare" || facts.declined.includes(place)
       ? ZERO_HASH

@@ -56,7 +56,8 @@ export async function startLocalSandbox({
     problem = error instanceof Error ? error.message : String(error);
     logger.error("no_offers", { why: problem });
   };
-  const tryIt = async (): Promise<void> => {
+
+  const checkOnce = async (): Promise<void> => {
     try {
       await check({ isolation, limits });
       const isBack = problem !== undefined;
@@ -66,12 +67,14 @@ export async function startLocalSandbox({
       note(error);
     }
   };
-  const tryAgain = async (): Promise<void> => {
+
+  const recheckUntilFixed = async (): Promise<void> => {
     while (problem !== undefined && !signal.aborted) {
       await pause(retryMs, signal).catch(() => {});
-      if (!signal.aborted) await tryIt();
+      if (!signal.aborted) await checkOnce();
     }
   };
+
   const ahead = new ProcessesAhead({ isolation, keep });
   const runIn = async (
     pkg: Package,
@@ -84,12 +87,13 @@ export async function startLocalSandbox({
       // If there is a known problem, the check is already being retried.
       if (isQuorateError(error, "ISOLATION_UNAVAILABLE") && problem === undefined) {
         note(error);
-        void tryIt().then(tryAgain);
+        void checkOnce().then(recheckUntilFixed);
       }
       throw error;
     }
   };
-  if (!isTried) await tryIt();
+
+  if (!isTried) await checkOnce();
   return {
     sandbox: {
       supports: (requirements) => problem === undefined && supports(requirements),
@@ -103,6 +107,6 @@ export async function startLocalSandbox({
       },
     },
     problem: () => problem,
-    works: tryAgain(),
+    works: recheckUntilFixed(),
   };
 }

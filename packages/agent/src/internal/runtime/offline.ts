@@ -225,14 +225,17 @@ export async function judgeOnce(
     dataDir,
     isolation,
   } = await parseConfig(config);
+
   const invalid = findStaticProblem(request, requirements);
   if (invalid !== undefined) return { takes: false, reasons: [invalid] };
   if (isLeaving(dataDir)) return { takes: false, reasons: [LEAVING] };
+
   const domain = { chainId, market };
   const clients = rpcUrls.map((url) => createPublicClient({ transport: nodeTransport(url, { limits }) }));
   const block = await (clients[0] as (typeof clients)[number]).getBlock();
   const now = Number(block.timestamp);
   const state = { ...readState(dataDir), horizons: { head: { number: Number(block.number), timestamp: now } } };
+
   const facts = await collectRequestFacts({
     request,
     requirements,
@@ -248,10 +251,12 @@ export async function judgeOnce(
     chargesForGas: chargesForGas(policy),
     signal,
   });
+
   const judgement = judgeRequest(policy, request, requirements, facts, format);
   const { price, expiry = 0 } = state.jobs.get(jobIdOf(request, domain))?.offer ?? {};
-  const out = price === undefined || expiry <= now || facts.wasOpened ? {} : { offer: { price, expiry } };
-  if (!judgement.takes) return { takes: false, reasons: judgement.reasons, ...out };
+  const liveOffer = price === undefined || expiry <= now || facts.wasOpened ? {} : { offer: { price, expiry } };
+  if (!judgement.takes) return { takes: false, reasons: judgement.reasons, ...liveOffer };
+
   try {
     await checkHost({ isolation });
   } catch (error) {
@@ -259,8 +264,9 @@ export async function judgeOnce(
     return {
       takes: false,
       reasons: [{ code: "ENGINE_NOT_OFFERED", message: `programs cannot run here: ${message}` }],
-      ...out,
+      ...liveOffer,
     };
   }
-  return { takes: true, price: judgement.price, reasons: judgement.reasons, ...out };
+
+  return { takes: true, price: judgement.price, reasons: judgement.reasons, ...liveOffer };
 }

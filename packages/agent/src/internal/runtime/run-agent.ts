@@ -76,10 +76,12 @@ export async function runAgent(input: unknown, signal: AbortSignal, ports: RunAg
   const { logger = silentLogger, onStandby } = ports;
   const account = ports.account ?? (await loadAccount(config));
   checkKey(config, account);
+
   mkdirSync(config.dataDir, { recursive: true, mode: 0o700 });
   const workers =
     config.workers === undefined ? undefined : await connectWorkers({ url: config.workers, logger }, signal);
   const health = config.health && { ...config.health, info: HEALTH_INFO };
+
   await whileLeading(config.dataDir, { signal, logger, onStandby, health }, (folder, term, startHealth) =>
     lead(config, { ...ports, account, folder, workers, startHealth }, term),
   ).finally(() => workers?.close());
@@ -110,7 +112,7 @@ async function lead(
   const inner = AbortSignal.any([signal, stop.signal]);
   try {
     const { wallTimeMs, memoryBytes, outputBytes } = policy.limits;
-    const own = await (ports.sandbox === undefined
+    const local = await (ports.sandbox === undefined
       ? startLocalSandbox({
           isolation: config.isolation,
           limits: { wallTimeMs, memoryBytes, outputBytes },
@@ -120,6 +122,7 @@ async function lead(
           signal: inner,
         })
       : { sandbox: ports.sandbox, problem: () => undefined, works: Promise.resolve() });
+
     const { rpcLimits: limits } = config;
     const transports = config.rpcUrls.map((url) => nodeTransport(url, { limits }));
     const clients = transports.map((transport) => createPublicClient({ transport }));
@@ -127,6 +130,7 @@ async function lead(
     const { chain, pollIntervalMs } = await resolvePollingProfile(chainId, sources, config.pollIntervalMs, inner);
     const reader = createChainReader(clients, domain, policy.finality.endpoints);
     const relays = createRelayClient({ urls: config.relays, domain, clock, logger, signal: inner });
+
     const client = { ...domain, public: createPublicClient({ transport: fallback(transports, { retryCount: 0 }) }) };
     const formats = new TokenFormats(client.public);
     // The status page tries again.
@@ -163,7 +167,7 @@ async function lead(
         clock,
         logger,
       }),
-      sandbox: own.sandbox,
+      sandbox: local.sandbox,
       workers: workers && createWorkersPort(workers, { urls: config.relays, domain }),
       orders: config.jobOrders && {
         jobOrders: config.jobOrders,
@@ -181,6 +185,7 @@ async function lead(
         ports.onReady?.(agent, info);
       },
     });
+
     const info = await serveHealth(
       config,
       agent,
@@ -194,7 +199,7 @@ async function lead(
           timeoutMs: HEALTH_RELAY_TIMEOUT_MS,
         }),
         account: account.address,
-        problem: own.problem,
+        problem: local.problem,
         readFigures: createFigureReader(
           { ...config, policy },
           { client, agent: account.address, clock, formats },
@@ -208,11 +213,12 @@ async function lead(
       },
       inner,
     );
+
     const { profile } = config;
     const presence =
       profile === undefined
         ? undefined
-        : own.works.then(() =>
+        : local.works.then(() =>
             publishPresence(
               {
                 profile,
@@ -230,8 +236,10 @@ async function lead(
               inner,
             ),
           );
+
     const gas = watchGas({ reader, db, account: account.address, policy, clock, logger }, inner);
     const reloading = prices.run(inner);
+
     await agent.run(inner);
     stop.abort();
     await Promise.all([presence, gas, reloading, following]);

@@ -39,7 +39,7 @@ export function createTreasury(input: {
 }): Treasury {
   const { provider, domain, policy, reader, outbox, logger } = input;
   const { market } = domain;
-  const lookMs = input.chain === undefined ? POLL_MS : SLOW_POLL_MS;
+  const pollMs = input.chain === undefined ? POLL_MS : SLOW_POLL_MS;
 
   /** Polls to skip before a failed claim is retried, by its first key. */
   const pauses = new Map<string, number>();
@@ -52,14 +52,14 @@ export function createTreasury(input: {
       const item = outbox.status(key);
       if (item === undefined) {
         const left = pauses.get(first) ?? 0;
-        pauses.set(
-          first,
-          left === 0 ? Math.floor(getBackoffMs(attempt + 1, lookMs, MAX_BACKOFF_MS) / lookMs) : left - 1,
-        );
+        const backoffPolls = Math.floor(getBackoffMs(attempt + 1, pollMs, MAX_BACKOFF_MS) / pollMs);
+        pauses.set(first, left === 0 ? backoffPolls : left - 1);
         if (left > 0) return undefined;
+
         if (attempt > 1) logger.error("quarantine_claim_failed", { key: first, attempt: attempt - 1, reason });
         return key;
       }
+
       if (item.status !== "abandoned" && item.status !== "reverted") return undefined;
       reason = item.reason?.message;
     }
@@ -70,8 +70,10 @@ export function createTreasury(input: {
     for (let probation = 1; probation <= latest; probation++) {
       for (const token of Object.keys(policy.tokens) as Address[]) {
         const first = `treasury/claim/${token}/${probation}`;
-        if (outbox.status(first)?.status === "mined" || !(await reader.isReturnable(provider, token, probation)))
-          continue;
+        if (outbox.status(first)?.status === "mined") continue;
+        const isReturnable = await reader.isReturnable(provider, token, probation);
+        if (!isReturnable) continue;
+
         const key = nextKey(first);
         if (key === undefined) continue;
         await outbox.submit({
@@ -87,10 +89,13 @@ export function createTreasury(input: {
   const sweep = async (): Promise<void> => {
     const isUnderWay = outbox.pending().some(({ key }) => key.startsWith("treasury/sweep/"));
     if (isUnderWay || input.signer.address.toLowerCase() !== provider.toLowerCase()) return;
+
     for (const { token, above, to } of policy.treasury.sweep) {
       const { promised } = liveOffers(input.state(), token);
-      const amount = (await reader.free(token, provider)) - promised - above;
+      const free = await reader.free(token, provider);
+      const amount = free - promised - above;
       if (amount <= 0n) continue;
+
       const block = input.state().horizons?.head.number ?? 0;
       await outbox.submit({
         key: `treasury/sweep/${token}/${block}`,
@@ -101,18 +106,18 @@ export function createTreasury(input: {
     }
   };
 
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     if (policy.treasury.claimQuarantine) await claim();
     await sweep();
   };
 
   return {
-    poll: look,
+    poll,
     async run(signal) {
       while (!signal.aborted) {
         if (input.state().horizons !== undefined)
-          await look().catch((error: unknown) => logger.warn("treasury_failed", { error }));
-        await pause(lookMs, signal).catch(() => {});
+          await poll().catch((error: unknown) => logger.warn("treasury_failed", { error }));
+        await pause(pollMs, signal).catch(() => {});
       }
     },
   };
