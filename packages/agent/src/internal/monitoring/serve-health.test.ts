@@ -105,7 +105,7 @@ test("an agent that can't run programs is not ready, and says why", async () => 
 test("isn't ready, and says why, without final blocks, after a clock change, or with another copy's jobs", async () => {
   const cases: [name: string, changes: Partial<AgentStatus>, detail: RegExp][] = [
     ["finality", { standstill: "fewer than 2 endpoints" }, /^fewer than 2 endpoints$/],
-    ["chain", { lastBlockAt: 3_600_000 }, /3598 s ago\. Check your nodes/],
+    ["chain", { lastBlockAt: 3_600_000 }, /3598 s ago\. Check your RPC endpoints/],
     ["folder", { foreignJobs: 2 }, /^2 of the last hour's jobs .* stop one\.$/],
   ];
   for (const [name, changes, detail] of cases) {
