@@ -258,7 +258,7 @@ class ChainFollower<T> implements Follower {
     let input: FollowInput = {
       type: "head",
       head: agreed.head,
-      ...(finalized === undefined ? {} : { finalized }),
+      finalized,
       ...(sparse ? { readFrom: await readFrom(agreed.head.number, getLogRange(agreed), pace), isCalm: isCalm() } : {}),
     };
 

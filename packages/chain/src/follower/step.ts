@@ -86,7 +86,7 @@ export type FollowInput =
   | {
       readonly type: "head";
       readonly head: Head;
-      readonly finalized?: number;
+      readonly finalized?: number | undefined;
       readonly isCalm?: boolean;
       readonly readFrom?: number;
     }

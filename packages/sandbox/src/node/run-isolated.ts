@@ -39,7 +39,7 @@ export type IsolatedRunOptions = {
   /** This host's limits. A package that exceeds them gets a report without running. */
   readonly limits?: Partial<HostLimits>;
   /** Cache folder for shared programs, such as interpreters. Only this user may have write access. */
-  readonly keep?: string;
+  readonly keep?: string | undefined;
   /**
    * Binary of the pinned Node version, if it's installed elsewhere than beside this package. The caller vouches for its
    * version.

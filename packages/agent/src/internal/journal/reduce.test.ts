@@ -390,7 +390,7 @@ describe("a reveal", () => {
     subject.mine([], revealAt + 200);
     const ownCall = subject.transaction("reveal")?.call;
     assert(ownCall?.name === "reveal");
-    assert.deepEqual([ownCall.others, alone.ownPlace], [[], 0]);
+    assert.deepEqual([ownCall.others, ownCall.ownPlace], [[], 0]);
   });
 
   it("is never carried for a peer if it doesn't match the on-chain commitment", () => {

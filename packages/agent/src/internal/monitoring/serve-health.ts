@@ -101,7 +101,8 @@ export async function serveHealth(
         // An idle agent reads only final blocks, so the block itself may be much older.
         const block = head === undefined ? "last block" : `block ${head.number}`;
         const detail = age === undefined ? "no block yet" : `${block}, read ${Math.round(age / 1000)} s ago`;
-        const advice = age !== undefined && age >= QUIET_MS ? ". Check your RPC endpoints: the log says which one fails" : "";
+        const advice =
+          age !== undefined && age >= QUIET_MS ? ". Check your RPC endpoints: the log says which one fails" : "";
         return {
           ok: caughtUp && age !== undefined && age < STALE_MS,
           detail: `${caughtUp ? "" : "catching up: "}${detail}${advice}`,

@@ -51,11 +51,13 @@ export type RequestFacts = {
   /** Total callback gas of those jobs and of live offers. */
   readonly callbackGas: number;
   /** The signing key's authorization, or undefined if it's the provider's own key. */
-  readonly authorization?: { readonly maxBond: bigint; readonly minCommitWindow: number; readonly validUntil: number };
+  readonly authorization?:
+    | { readonly maxBond: bigint; readonly minCommitWindow: number; readonly validUntil: number }
+    | undefined;
   /** Whether the sandbox runs this engine, version and limits. */
   readonly engineSupported: boolean;
   /** Encrypted size in bytes, when a relay already has the root block. */
-  readonly packageBytes?: number;
+  readonly packageBytes?: number | undefined;
 };
 
 /** The decision on a request. `reasons` lists the objections, or has one line with the figures if it's accepted. */

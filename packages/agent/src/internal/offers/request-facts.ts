@@ -149,8 +149,8 @@ export async function collectRequestFacts(input: {
     openJobs: open.length,
     callbackGas: callbackGas + sumCallbackGas(open),
     engineSupported: sandbox.supports(requirements),
-    ...(authorization === undefined ? {} : { authorization }),
-    ...(packageBytes === undefined ? {} : { packageBytes }),
+    authorization,
+    packageBytes,
   };
 }
 

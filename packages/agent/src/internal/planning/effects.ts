@@ -67,7 +67,7 @@ function planJobEffects(job: JobState, horizons: Horizons, settings: ReducerSett
 
   const confirmed = at(job, horizons.confirmed);
   const status = statusAt(facts, now);
-  const ground = pickRevealHorizon(job, horizons, status, facts.terms.revealWindow);
+  const revealHorizon = pickRevealHorizon(job, horizons, status, facts.terms.revealWindow);
   const view: JobView = {
     job,
     settings,
@@ -76,9 +76,9 @@ function planJobEffects(job: JobState, horizons: Horizons, settings: ReducerSett
     status,
     terms: facts.terms,
     own,
-    ...(confirmed === undefined ? {} : { confirmed }),
-    ...(final === undefined ? {} : { final }),
-    ...(ground === undefined ? {} : { revealHorizon: ground }),
+    confirmed,
+    final,
+    revealHorizon,
   };
   const votes = isPanelAccepted(view)
     ? [...planOwnCommitment(view), ...planCommitmentBatch(view), ...planSetVoting(view)]

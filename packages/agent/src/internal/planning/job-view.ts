@@ -15,11 +15,11 @@ export type JobView = {
   readonly terms: Terms;
   readonly own: number;
   /** Facts and status with the policy's confirmations. */
-  readonly confirmed?: { readonly facts: JobFacts; readonly status: StatusView };
+  readonly confirmed?: { readonly facts: JobFacts; readonly status: StatusView } | undefined;
   /** Facts and status that are final. */
-  readonly final?: { readonly facts: JobFacts; readonly status: StatusView };
+  readonly final?: { readonly facts: JobFacts; readonly status: StatusView } | undefined;
   /** The facts and status on which revealing and settling are based. */
-  readonly revealHorizon?: { readonly facts: JobFacts; readonly status: StatusView };
+  readonly revealHorizon?: { readonly facts: JobFacts; readonly status: StatusView } | undefined;
 };
 
 /** Maximum attempts per duty and job. More would only waste gas. */

@@ -46,7 +46,7 @@ export type AgentPorts = {
   readonly clock: Clock;
   readonly logger: Logger;
   /** The chain's timing. If set, the agent polls less often while it's idle. */
-  readonly chain?: ChainProfile;
+  readonly chain?: ChainProfile | undefined;
   /** Time between polls of the chain, in milliseconds. 1000 by default. */
   readonly pollIntervalMs?: number;
   /** The gas price that published prices and keeper fees follow, in wei with a rollup's data fee. */

@@ -82,7 +82,7 @@ export async function startLocalSandbox({
     started?: StartedProcess,
   ): Promise<RunResult> => {
     try {
-      return await run(pkg, { isolation, limits, ...(keep === undefined ? {} : { keep }), started, ...options });
+      return await run(pkg, { isolation, limits, keep, started, ...options });
     } catch (error) {
       // If there is a known problem, the check is already being retried.
       if (isQuorateError(error, "ISOLATION_UNAVAILABLE") && problem === undefined) {

@@ -148,7 +148,7 @@ async function lead(
       db,
       votesDb,
       sources,
-      ...(chain === undefined ? {} : { chain }),
+      chain,
       fromBlock: config.fromBlock,
       reader,
       relays,

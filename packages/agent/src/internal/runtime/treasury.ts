@@ -35,7 +35,7 @@ export function createTreasury(input: {
   readonly logger: Logger;
   readonly state: () => AgentState;
   /** The chain's timing, unless it's a local chain. */
-  readonly chain?: ChainProfile;
+  readonly chain?: ChainProfile | undefined;
 }): Treasury {
   const { provider, domain, policy, reader, outbox, logger } = input;
   const { market } = domain;
