@@ -163,7 +163,8 @@ export function renderPage(uses: readonly ErrorUse[], current: string): string {
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([code, same]) => {
       const kinds = new Set(same.map(({ retryable }) => retryable));
-      const retry = kinds.has(true) ? (kinds.has(false) ? "sometimes" : "yes") : "no";
+      const ifRetryable = kinds.has(false) ? "sometimes" : "yes";
+      const retry = kinds.has(true) ? ifRetryable : "no";
       return [asCode(code), ...(catalog.get(code) ?? ["", ""]), retry];
     });
   const sections = Array.from(

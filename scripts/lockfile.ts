@@ -22,7 +22,8 @@ export function completeLockfile(lockfile: Lockfile): Lockfile {
         throw new Error(`${name}@${version} is not in package-lock.json: restore its entry from git`);
       const words = name.replace("amd64", "x64").split(/[/-]/);
       const [os, cpu] = [SYSTEMS, PROCESSORS].map((known) => words.filter((word) => known.includes(word)));
-      const libc = words.includes("musl") ? ["musl"] : words.includes("gnu") ? ["glibc"] : undefined;
+      const glibc = words.includes("gnu") ? ["glibc"] : undefined;
+      const libc = words.includes("musl") ? ["musl"] : glibc;
       if (os?.length !== 1 || cpu?.length !== 1 || !/^\d+\.\d+\.\d+$/.test(version))
         throw new Error(`${name}@${version} of ${path || "package.json"} is not in package-lock.json: run npm install`);
       const dev = entry.dev === true ? { dev: true } : {};

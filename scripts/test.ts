@@ -78,7 +78,8 @@ function chooseSteps(all: readonly Step[]): readonly Step[] {
     throw new Error(`To run one step, write --only "${options.positionals.join(" ")}".`);
   if (options.only.length > 0) return takeShard(findSteps(all, options.only), options.shard);
   // --fast is the deprecated name of --tier check.
-  const tiers = options.fast ? ["check"] : options.tier === "quick" ? ["check", "quick"] : [options.tier];
+  const tier = options.fast ? "check" : options.tier;
+  const tiers = tier === "quick" ? ["check", "quick"] : [tier];
   return takeShard(
     all.filter(({ tier }) => tiers.includes(tier)),
     options.shard,

@@ -110,7 +110,8 @@ export async function judge(rpc: string, address: Address, windows: readonly num
     .catch(() => undefined);
   // The constructor of JobOrders reads its windows from there.
   if (market !== undefined) await chain.setCode({ address: market, bytecode: await codeAt(market) });
-  const name = market !== undefined ? "JobOrders" : poseidon2 === undefined ? "JobMarket" : "QueryMarket";
+  const marketName = poseidon2 === undefined ? "JobMarket" : "QueryMarket";
+  const name = market === undefined ? marketName : "JobOrders";
   const facts = market !== undefined ? { market } : { minWindow, maxWindow, ...(poseidon2 && { poseidon2 }) };
   const creation = getCreation(name, Object.values(facts));
   if ((await construct(chain, address, creation)) !== code) {

@@ -134,7 +134,8 @@ async function runRound(
     tally.settled += 1;
     tally.wrongAccepted += isWrong ? 1 : 0;
     tally.honestBondsLost += bondsLost;
-    say(`    ${isWrong ? "WRONG" : isAccepted ? "accepted" : "no majority"} after ${seconds} s: ${summary}`);
+    const verdict = isAccepted ? "accepted" : "no majority";
+    say(`    ${isWrong ? "WRONG" : verdict} after ${seconds} s: ${summary}`);
   }
   await Promise.all(strikes);
   // Restart any agent that a fault brought down, as a service manager would.

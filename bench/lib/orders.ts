@@ -168,7 +168,8 @@ async function place(site: Site, index: number, fault: Fault | undefined): Promi
   const input = encodeNumber(fault === "fail" ? 0 : 1_000 + index);
   const order = { consumer: address, nonce: consumer.nonce++, programId: squares.id, inputHash: sha256(input), terms };
   const isCheat = CHEATS.includes(fault as Cheat);
-  const first = isCheat ? getAddress(site.cheater) : fault === "kill" ? getVictim(site).provider : undefined;
+  const victim = fault === "kill" ? getVictim(site).provider : undefined;
+  const first = isCheat ? getAddress(site.cheater) : victim;
   const args = [squares.id, input, first === undefined ? terms.timeout : findTimeout(order, first)];
   const data = encodeFunctionData({ abi: site.abi, functionName: "place", args });
   const { logs, blockNumber } = (await sendCall(site.owner, { to: address, data, value: 0n })).receipt;

@@ -8,12 +8,14 @@ export const banner = (source: string): string =>
 /** Text as inline code. */
 export const code = (text: string): string => `\`${text}\``;
 
+const ESCAPES: Readonly<Record<string, string>> = { "<": "&lt;", "*": "\\*" };
+
 /** Text on one line, with whatever would read as HTML escaped outside of inline code. */
 export function inline(text: string): string {
   return text
     .replaceAll(/\s+/g, " ")
     .trim()
-    .replaceAll(/`[^`]*`|[<*]/g, (found) => (found === "<" ? "&lt;" : found === "*" ? "\\*" : found));
+    .replaceAll(/`[^`]*`|[<*]/g, (found) => ESCAPES[found] ?? found);
 }
 
 /** A table, or nothing if it has no rows. */

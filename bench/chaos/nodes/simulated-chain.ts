@@ -82,7 +82,8 @@ export function simulateChain({ chainId, blockMs }: ChainProfile, history: numbe
         case "eth_blockNumber":
           return hex(head());
         case "eth_getBlockByNumber":
-          return at(first === "latest" ? head() : first === "finalized" ? Math.max(0, head() - 64) : Number(first));
+          if (first === "latest") return at(head());
+          return at(first === "finalized" ? Math.max(0, head() - 64) : Number(first));
         case "eth_getBlockByHash":
           return known === undefined ? null : at(known);
         case "eth_getBlockReceipts":

@@ -51,9 +51,11 @@ export type PreparedTable = {
 /** Returns what a ready program expects of its table, for the `expected` option of `readCells`. */
 export function expectTable({ columns }: TableProgram, settings: Readonly<Record<string, string>> = {}): Expected {
   const isLists = columns.length > 1 && columns.every(({ holds }) => holds === "name");
+  const isBallots = columns.some(({ seriesUpTo }) => seriesUpTo !== undefined);
+  const otherShape = isLists ? "lists" : undefined;
   return {
     columns: columns.map(({ name }) => name),
-    shape: columns.some(({ seriesUpTo }) => seriesUpTo !== undefined) ? "ballots" : isLists ? "lists" : undefined,
+    shape: isBallots ? "ballots" : otherShape,
     isLenient: true,
     hasNoTotals: settings["total-line"] === "data",
   };

@@ -191,7 +191,7 @@ function getBit(a: Combination, b: Combination, c: Combination): number | undefi
  */
 function hasUniqueBits(open: Combination): boolean {
   const weights = open.map(([, value]) => (value > P / 2n ? P - value : value));
-  weights.sort((x, y) => (x < y ? -1 : x > y ? 1 : 0));
+  weights.sort((x, y) => Number(x - y));
   let sum = 0n;
   for (const weight of weights) {
     if (weight <= sum) return false;

@@ -289,8 +289,8 @@ export class Chain {
       } else throw new Disagreement(`succeeded, expected ${show(result.error)}`);
     }
     // A failed call changes nothing but the time, and no call affects the other market.
-    const reached = result.ok ? (call.on === "queries" ? "queries" : "jobs") : undefined;
-    await this.#observe(world, now, reached === undefined ? [] : [reached]);
+    const market = call.on === "queries" ? "queries" : "jobs";
+    await this.#observe(world, now, result.ok ? [market] : []);
   }
 
   /** Compares every view with the model, at the time of the latest block. */
@@ -488,7 +488,8 @@ export class Chain {
 
   #nameOf(address: Address): string {
     const { jobs, queries, tokens } = this.cast;
-    return address === jobs ? "jobs" : address === queries ? "queries" : `token ${tokens.indexOf(address)}`;
+    if (address === jobs) return "jobs";
+    return address === queries ? "queries" : `token ${tokens.indexOf(address)}`;
   }
 
   #showError(data: Hex): string {

@@ -365,12 +365,11 @@ function openJob(scene: Scene): Step {
   const { cast, dice, memory, world } = scene;
   const now = scene.at();
   const unopened = memory.drafts.filter(({ jobId }) => !world.jobs.jobs.has(jobId));
-  const old = dice.chance(0.05)
-    ? memory.drafts.at(-1)
-    : unopened.length > 0 && dice.chance(0.3)
-      ? dice.pick(unopened)
-      : undefined;
-  const { request, spares, offers } = old ?? draftJob(scene, now);
+  const pickOld = () => {
+    if (dice.chance(0.05)) return memory.drafts.at(-1);
+    return unopened.length > 0 && dice.chance(0.3) ? dice.pick(unopened) : undefined;
+  };
+  const { request, spares, offers } = pickOld() ?? draftJob(scene, now);
   const sender = dice.chance(0.03) ? cast.carrier.address : request.requester;
   return { sender, call: { on: "jobs", name: "open", args: [request, spares, offers] }, now };
 }
@@ -466,11 +465,12 @@ function commitJob(scene: Scene): Step | undefined {
   const places = job.terms.places.length;
   const place = able.length > 0 && !dice.chance(0.15) ? dice.pick(able) : dice.upTo(places);
   const provider = job.terms.places[place]?.provider ?? cast.carrier.address;
-  const commitment = dice.chance(0.02)
-    ? ZERO_HASH
-    : dice.chance(0.02)
-      ? (job.commitments[0]?.commitment ?? ZERO_HASH)
-      : planVote(scene, job, place, dice.chance(0.08)).commitment;
+  const pickCommitment = () => {
+    if (dice.chance(0.02)) return ZERO_HASH;
+    if (dice.chance(0.02)) return job.commitments[0]?.commitment ?? ZERO_HASH;
+    return planVote(scene, job, place, dice.chance(0.08)).commitment;
+  };
+  const commitment = pickCommitment();
   const sender = actorFor(scene, provider, job.terms.token, now);
   return {
     sender,
@@ -794,11 +794,8 @@ function changeRoots(scene: Scene, name: "publishRoot" | "revokeRoot" | "setPubl
     provider: cast.carrier.address,
     publisher: ZERO_ADDRESS,
   };
-  const sender = dice.chance(0.1)
-    ? dice.pick(everybody(cast))
-    : publisher !== ZERO_ADDRESS && dice.chance(0.4)
-      ? publisher
-      : provider;
+  const pickOwner = () => (publisher !== ZERO_ADDRESS && dice.chance(0.4) ? publisher : provider);
+  const sender = dice.chance(0.1) ? dice.pick(everybody(cast)) : pickOwner();
   if (name === "setPublisher") {
     const args = [dataset, dice.pick([cast.carrier.address, ZERO_ADDRESS])] as const;
     return { sender, call: { on: "queries", name, args }, now };

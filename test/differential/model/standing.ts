@@ -160,7 +160,8 @@ export function record(context: Context, ledger: Ledger, standings: Standings, r
       const key = `${provider}/${token}/${probation}`;
       const found = standings.quarantine.get(key) ?? 0n;
       // T7: as much as was at stake in this job, if there is as much.
-      const burnt = counts ? (found < bond ? found : bond) : 0n;
+      const atStake = found < bond ? found : bond;
+      const burnt = counts ? atStake : 0n;
       standings.quarantine.set(key, found + bond - burnt);
       if (burnt === 0n) return;
       burn(ledger, token, burnt);

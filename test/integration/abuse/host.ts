@@ -81,7 +81,7 @@ async function findLeak(
   result: RunResult | undefined,
 ): Promise<string | undefined> {
   const ending = describeEnding(result);
-  const words = result === undefined ? "" : result.kind === "report" ? result.detail : result.diagnostics;
+  const words = (result?.kind === "report" ? result.detail : result?.diagnostics) ?? "";
   if (!program.ends.includes(ending))
     return `it ended with ${ending} in place of ${program.ends.join(" or ")}. ${words}`;
   if (result?.kind !== "ok") return words.includes(SECRET) ? "it told the secret" : undefined;

@@ -143,7 +143,7 @@ test("with Glamsterdam's prices, every transaction stays within its limits", asy
       return { ...client, market, signer, wallet: createWalletClient({ account: signer, transport }) };
     }) as [Member, Member, Member];
     const send = (from: Member, to: Address, functionName: string, ...args: unknown[]) => {
-      const abi = to === token ? testTokenAbi : to === market ? jobMarketAbi : jobOrdersAbi;
+      const abi = { [token]: testTokenAbi, [market]: jobMarketAbi }[to] ?? jobOrdersAbi;
       return sendCall(from, { to, data: encodeFunctionData({ abi, functionName, args } as never), value: 0n });
     };
     const data = encodeDeployData({ ...jobOrdersArtifact, args: [market] });

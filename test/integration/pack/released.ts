@@ -123,7 +123,8 @@ export function findNarrower(project: string, release: string): readonly string[
       for (const each of exported) {
         const old = `typeof ${before}.${each}`;
         const sameParameters = `${old} extends (...given: infer T) => unknown ? (...given: T) => unknown : unknown`;
-        const wanted = takeMore.includes(each) ? "unknown" : changed[entry]?.includes(each) ? sameParameters : old;
+        const compatible = changed[entry]?.includes(each) ? sameParameters : old;
+        const wanted = takeMore.includes(each) ? "unknown" : compatible;
         const now = `typeof ${after}.${each}`;
         const isAbi = name === "abi" && wanted === old && /(Abi|Artifact)$/.test(each);
         const check = isAbi ? keepsAbiItems(old, now) : `(now: ${now}): ${wanted} => now`;

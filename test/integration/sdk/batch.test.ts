@@ -121,7 +121,8 @@ describe("a wallet that batches calls", { timeout: 120_000 }, () => {
             const hash = batches.get(first as string);
             if (hash === undefined || !knows) throw failure(5730);
             const receipt = await chain.public.request({ method: "eth_getTransactionReceipt", params: [hash] });
-            const status = receipt === null ? 100 : receipt.status === "0x1" ? 200 : 500;
+            const minedStatus = receipt?.status === "0x1" ? 200 : 500;
+            const status = receipt === null ? 100 : minedStatus;
             return {
               version: "2.0.0",
               id: first,

@@ -319,14 +319,12 @@ export async function scriptedDomain(chain: Chain, queries: QueryChain, index: n
       const path = new URL(String(input)).pathname;
       const raw = init?.body === undefined ? "" : await new Response(init.body).text();
       const body = raw === "" ? {} : JSON.parse(raw);
-      const value =
-        path === "/v1/info"
-          ? info
-          : path === "/v1/keys"
-            ? await postKey(body)
-            : path === "/v1/questions"
-              ? await postQuestion(body, raw)
-              : await postSubject(body);
+      const route = async () => {
+        if (path === "/v1/info") return info;
+        if (path === "/v1/keys") return postKey(body);
+        return path === "/v1/questions" ? postQuestion(body, raw) : postSubject(body);
+      };
+      const value = await route();
       if (path === "/v1/questions" && faults.loseReplies > 0) {
         faults.loseReplies -= 1;
         throw new TypeError("the connection was lost");

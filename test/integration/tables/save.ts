@@ -67,7 +67,8 @@ export function save({ columns, foreign, rows }: Known, random: () => number): S
     if (numeric[n]) {
       if (isSheet && how.isTyped) return { number: text };
       const [whole = "", part] = text.split(".");
-      const group = how.group === "marks" ? (how.mark === "." ? "," : ".") : how.group;
+      const otherMark = how.mark === "." ? "," : ".";
+      const group = how.group === "marks" ? otherMark : how.group;
       const unit = columns[n] === "amount" ? how.unit : "";
       return whole.replace(/\B(?=(\d{3})+$)/g, group) + (part === undefined ? "" : how.mark + part) + unit;
     }
@@ -98,7 +99,8 @@ export function save({ columns, foreign, rows }: Known, random: () => number): S
   if (hasTotal) {
     const sum = (n: number): string =>
       String(Number(rows.reduce((total, row) => total + Number(row[n]), 0).toFixed(6)));
-    const cells = columns.map((_, n) => (numeric[n] ? spell(sum(n), n) : n === labelAt ? how.total : ""));
+    const label = (n: number): string => (n === labelAt ? how.total : "");
+    const cells = columns.map((_, n) => (numeric[n] ? spell(sum(n), n) : label(n)));
     all.push({ role: "footer", cells: [...cells, ...notes] });
   }
   if (how.remark !== "") all.push(lone("blank", ""), lone("footer", how.remark));
@@ -132,7 +134,7 @@ export function save({ columns, foreign, rows }: Known, random: () => number): S
   const roleOf = (lines: string): string | undefined => all[Number.parseInt(lines, 10) - 1]?.role;
   const fileNames = [...(names ?? columns.map((_, n) => `Column ${n + 1}`))];
   return {
-    bytes: how.format === "xlsx" ? xlsx(sheet) : how.format === "ods" ? ods(sheet) : encoded(),
+    bytes: { xlsx, ods, csv: encoded }[how.format](sheet),
     how: `${JSON.stringify(how)}\n${isSheet ? JSON.stringify(sheet) : text}`,
     isClear:
       (how.heading === "own" || how.heading === "capitals") &&

@@ -51,13 +51,11 @@ export function xlsx(...sheets: readonly Sheet[]): Uint8Array {
 export function ods({ rows, hiddenLines = [] }: Sheet): Uint8Array {
   const cell = (value: Cell): string => {
     if (value === "") return "<table:table-cell/>";
-    const [type, text] =
-      typeof value === "string"
-        ? ['"string"', escaped(value)]
-        : "number" in value
-          ? [`"float" office:value="${value.number}"`, value.number]
-          : [`"date" office:date-value="${value.day}"`, value.day];
-    return `<table:table-cell office:value-type=${type}><text:p>${text}</text:p></table:table-cell>`;
+    const write = (type: string, text: string): string =>
+      `<table:table-cell office:value-type=${type}><text:p>${text}</text:p></table:table-cell>`;
+    if (typeof value === "string") return write('"string"', escaped(value));
+    if ("number" in value) return write(`"float" office:value="${value.number}"`, value.number);
+    return write(`"date" office:date-value="${value.day}"`, value.day);
   };
   const lines = rows.map(
     (row, n) =>

@@ -109,7 +109,8 @@ export class Model {
   /** A later fault burns as much as its bond of what the entry held. */
   #fault(entry: string, bond: bigint, burns: boolean): void {
     const held = this.#entries.get(entry) ?? 0n;
-    const loss = burns ? (held < bond ? held : bond) : 0n;
+    const atStake = held < bond ? held : bond;
+    const loss = burns ? atStake : 0n;
     this.#entries.set(entry, held + bond - loss);
     this.burnt += loss;
     this.quarantine -= loss;

@@ -192,10 +192,12 @@ export class HostFunction implements HostCalls, ReasonKeeper {
   loadModule(context: number, name: string): number {
     this.#interpreter.charge(FuelCost.module);
     const bytes = this.#files.get(name);
-    const builtin = bytes === undefined && !this.#isBare ? builtinModule(this.#engine, name) : undefined;
-    const source =
-      bytes === undefined ? (builtin === undefined ? undefined : new TextEncoder().encode(builtin)) : readSource(bytes);
+    const source = bytes === undefined ? undefined : readSource(bytes);
     if (source !== undefined) return this.#newText(source);
+
+    const builtin = bytes === undefined && !this.#isBare ? builtinModule(this.#engine, name) : undefined;
+    if (builtin !== undefined) return this.#newText(new TextEncoder().encode(builtin));
+
     const why = `There is no module "${name}" in the package.`;
     const ffi = this.#ffi;
     const error = ffi.QTS_NewError(context as never);

@@ -88,18 +88,19 @@ export class VirtualClock {
       return { ...base, kind: "clock", time: time < 2n ** 63n ? time : 2n ** 63n };
     }
     const descriptor = this.#descriptors.find(source.getUint32(offset + 16, true));
-    const fits = type === 1 ? descriptor?.kind === "file" : type === 2 ? descriptor?.kind === "output" : false;
-    if (!fits) {
-      const errno = type > 2 ? Errno.Invalid : descriptor === undefined ? Errno.BadFileDescriptor : Errno.NotCapable;
-      return { ...base, kind: "failed", errno };
-    }
+    if (type > 2) return { ...base, kind: "failed", errno: Errno.Invalid };
+    if (descriptor === undefined) return { ...base, kind: "failed", errno: Errno.BadFileDescriptor };
+    const fits = (type === 1 && descriptor.kind === "file") || (type === 2 && descriptor.kind === "output");
+    if (!fits) return { ...base, kind: "failed", errno: Errno.NotCapable };
+
     const left =
-      descriptor?.kind === "file" ? BigInt(descriptor.node.content.length) - descriptor.position : BigInt(PIPE_BYTES);
+      descriptor.kind === "file" ? BigInt(descriptor.node.content.length) - descriptor.position : BigInt(PIPE_BYTES);
     return { ...base, kind: "stream", available: left > 0n ? left : 0n };
   }
 }
 
 /** The sort is stable in every engine, so equal times keep their order. */
 function byTime(a: PollEvent, b: PollEvent): number {
-  return a.time < b.time ? -1 : a.time > b.time ? 1 : 0;
+  if (a.time === b.time) return 0;
+  return a.time < b.time ? -1 : 1;
 }

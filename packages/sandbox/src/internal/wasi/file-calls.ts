@@ -53,23 +53,23 @@ export class FileCalls {
   statDescriptor(fd: number, result: number): number {
     const descriptor = this.#descriptors.get(fd);
     const view = this.#guest.view(result, 24);
-    const changing = this.#canWrite ? CHANGING_RIGHTS : 0n;
-    const [type, rights, inheriting] =
-      descriptor.kind === "directory"
-        ? [
-            FileType.Directory,
-            DIRECTORY_RIGHTS | changing,
-            INHERITED_RIGHTS | (this.#canWrite ? WRITING_RIGHTS | changing : 0n),
-          ]
-        : descriptor.kind === "file"
-          ? [FileType.RegularFile, descriptor.canWrite ? FILE_RIGHTS | WRITING_RIGHTS : FILE_RIGHTS, 0n]
-          : [FileType.Unknown, OUTPUT_RIGHTS, 0n];
+    const [type, rights, inheriting] = this.#getRights(descriptor);
     view.setBigUint64(0, 0n, true);
     view.setUint8(0, type);
     if (descriptor.kind === "file" && descriptor.appends) view.setUint16(2, DescriptorFlag.Append, true);
     view.setBigUint64(8, rights, true);
     view.setBigUint64(16, inheriting, true);
     return Errno.Success;
+  }
+
+  #getRights(descriptor: Descriptor): readonly [type: number, rights: bigint, inheriting: bigint] {
+    if (descriptor.kind === "file")
+      return [FileType.RegularFile, descriptor.canWrite ? FILE_RIGHTS | WRITING_RIGHTS : FILE_RIGHTS, 0n];
+    if (descriptor.kind !== "directory") return [FileType.Unknown, OUTPUT_RIGHTS, 0n];
+
+    const changing = this.#canWrite ? CHANGING_RIGHTS : 0n;
+    const inheriting = INHERITED_RIGHTS | (this.#canWrite ? WRITING_RIGHTS | changing : 0n);
+    return [FileType.Directory, DIRECTORY_RIGHTS | changing, inheriting];
   }
 
   statFile(target: Descriptor | Node, result: number): number {

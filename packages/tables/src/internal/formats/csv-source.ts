@@ -19,11 +19,8 @@ export async function openCsv(bytes: Bytes, options: ReadOptions): Promise<Sourc
   const { encoding, evidence } = source;
   const { text, isWhole } = await readHead(source);
   const isList = (options.delimiter ?? "|") === "|" && isSapList(text);
-  const delimiters = isList
-    ? ["|"]
-    : options.delimiter === undefined
-      ? findDelimiters(text, isWhole, options.expected)
-      : [options.delimiter];
+  const known = isList ? "|" : options.delimiter;
+  const delimiters = known === undefined ? findDelimiters(text, isWhole, options.expected) : [known];
   const delimiter = delimiters[0] as string;
   const isLenient = options.expected?.isLenient;
   const plain = (rows: readonly RawRow[]): RawRow[] => (isList ? stripSapBorders(rows) : rows.filter(isNoDirective));

@@ -149,7 +149,10 @@ function getCount(attributes: Attributes, name: string): number {
 }
 
 function getWhitespace(name: string, attributes: Attributes): string {
-  if (name !== "s") return name === "tab" ? "\t" : name === "line-break" ? "\n" : "";
+  if (name === "tab") return "\t";
+  if (name === "line-break") return "\n";
+  if (name !== "s") return "";
+
   const count = getCount(attributes, "c");
   if (count > MAX_SPACES) throw damaged(`a cell has more than ${MAX_SPACES} spaces`);
   return " ".repeat(count);

@@ -24,9 +24,10 @@ export function openSheet(bytes: Uint8Array, options: ReadOptions): Source {
       : (filled.find(({ name }) => name === said) ?? filled.find(({ name }) => name.trim() === said.trim()));
   if (chosen === undefined) throw noSuchSheet(filled, said);
   const only = hiddenSheets.length === 0 ? "there is no other" : "the others are hidden";
+  const byDefault = sheets.length === 1 ? only : "it's the first one";
   return {
     known: { format: book.format, sheet: chosen.name, sheets, ...(hiddenSheets.length > 0 ? { hiddenSheets } : {}) },
-    evidence: { sheet: said !== undefined ? "as you said" : sheets.length === 1 ? only : "it's the first one" },
+    evidence: { sheet: said === undefined ? byDefault : "as you said" },
     doubts: said === undefined && sheets.length > 1 ? [sheetDoubt(visible)] : [],
     head: chosen.head,
     async *rows() {
