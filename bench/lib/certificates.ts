@@ -39,9 +39,9 @@ async function check(local: WebMarket, reader: Reader, { title, version }: Progr
   const { sentence, package: pkg } = await checkCertificate(text, { accepts: { chainId, market }, rpc });
   const seconds = (performance.now() - began) / 1_000;
   if (pkg === undefined) throw new Error(sentence);
-  for (const [checker, said] of Object.entries(await reader.ask(certificate, { again: true }))) {
-    const isNamed = said.sentence.includes(` as the result of ${title} ${version}`);
-    if (!isNamed || /hidden|trust list/.test(said.sentence)) throw new Error(`${checker}: ${said.sentence}`);
+  for (const [checker, reading] of Object.entries(await reader.ask(certificate, { again: true }))) {
+    const isNamed = reading.sentence.includes(` as the result of ${title} ${version}`);
+    if (!isNamed || /hidden|trust list/.test(reading.sentence)) throw new Error(`${checker}: ${reading.sentence}`);
   }
   return { seconds, pkg, bytes: text.length };
 }

@@ -61,8 +61,8 @@ export async function measureUnfairJobs(local: WebMarket, reader: Reader) {
   for (let first = 0; first < kinds.length; first += CONCURRENCY) {
     for (const { job, certificate } of await Promise.all(kinds.slice(first, first + CONCURRENCY).map(settle))) {
       const answers = await reader.ask(certificate);
-      for (const [checker, said] of Object.entries(answers)) {
-        const how = findMisleading(job, said);
+      for (const [checker, reading] of Object.entries(answers)) {
+        const how = findMisleading(job, reading);
         if (how !== undefined) misled.push(`${job.name} (${checker}): ${how}`);
       }
       console.log(`${job.name}: ${answers.sdk?.sentence}`);

@@ -72,7 +72,7 @@ export async function buildCommand(target: string): Promise<void> {
   const shared = { external: EXTERNAL, place, plugins: [sqlite] };
   const [sandbox, prover] = [dist("sandbox"), join(dist("proofs"), "prover")];
   /** A process that may only read its own folder, and starts its threads from there. */
-  const alone = (child: string, folder: string) =>
+  const bundleStandalone = (child: string, folder: string) =>
     bundle({
       ...shared,
       entries: { [basename(child, ".ts")]: child },
@@ -85,11 +85,11 @@ export async function buildCommand(target: string): Promise<void> {
     ...(await bundle({ ...shared, entries: commandLine, folder: dist("cli") })),
     // Split into chunks, so that a process loads only one engine.
     ...(await bundle({ ...shared, entries: SANDBOX_CHILDREN, folder: sandbox })),
-    ...(await alone("packages/sandbox/src/testing/check-node.ts", sandbox)),
-    ...(await alone("packages/proofs/src/prover/child.ts", prover)),
-    ...(await alone("packages/proofs/src/prover/setup-child.ts", prover)),
-    ...(await alone("packages/cluster/src/state/child.ts", join(dist("cluster"), "state"))),
-    ...(await alone("packages/service/src/host/health-child.ts", join(dist("service"), "host"))),
+    ...(await bundleStandalone("packages/sandbox/src/testing/check-node.ts", sandbox)),
+    ...(await bundleStandalone("packages/proofs/src/prover/child.ts", prover)),
+    ...(await bundleStandalone("packages/proofs/src/prover/setup-child.ts", prover)),
+    ...(await bundleStandalone("packages/cluster/src/state/child.ts", join(dist("cluster"), "state"))),
+    ...(await bundleStandalone("packages/service/src/host/health-child.ts", join(dist("service"), "host"))),
     require.resolve(THREADS),
   ];
   cpSync(require.resolve(THREADS), join(prover, `${THREADS}.cjs`));

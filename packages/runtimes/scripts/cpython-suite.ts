@@ -48,8 +48,8 @@ async function runSuite(library: string, chosen: readonly string[]): Promise<voi
     totals.modules += 1;
     if (json === null) {
       totals.unfinished += 1;
-      const said = result.kind === "report" ? result.detail : result.diagnostics.slice(-300);
-      console.log(JSON.stringify({ module, unfinished: said, fuel: result.usage.fuel }));
+      const reason = result.kind === "report" ? result.detail : result.diagnostics.slice(-300);
+      console.log(JSON.stringify({ module, unfinished: reason, fuel: result.usage.fuel }));
       continue;
     }
     const outcome = JSON.parse(json[0]) as Outcome;

@@ -22,11 +22,15 @@ const NUMBERS = new Set(["amount", "value", "reading", "price", "quantity"]);
 /**
  * Matches a program's columns to a table's, by name and then by content.
  *
- * @param said The user's choices.
+ * @param specified The user's choices.
  * @deprecated It guesses. Use `prepareTable`, which reports a doubt instead.
  */
-export function matchColumns(needed: readonly NeededColumn[], table: Columns, said: ColumnChoice = {}): ColumnChoice {
-  const choice = new Map(Object.entries(said));
+export function matchColumns(
+  needed: readonly NeededColumn[],
+  table: Columns,
+  specified: ColumnChoice = {},
+): ColumnChoice {
+  const choice = new Map(Object.entries(specified));
   for (const { name } of needed) {
     if (choice.has(name)) continue;
     const same = listUnusedColumns(table, choice).find((column) => isSameColumn(column, name));

@@ -163,10 +163,10 @@ export async function startLimitedNode(
         }
       }),
     );
-    const said = JSON.stringify(Array.isArray(body) ? all : all[0]);
-    if (random() >= (rules.cut ?? 0)) return void response.end(said);
-    response.setHeader("content-length", said.length);
-    response.write(said.slice(0, said.length / 2), () => response.destroy());
+    const responseText = JSON.stringify(Array.isArray(body) ? all : all[0]);
+    if (random() >= (rules.cut ?? 0)) return void response.end(responseText);
+    response.setHeader("content-length", responseText.length);
+    response.write(responseText.slice(0, responseText.length / 2), () => response.destroy());
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return {

@@ -75,12 +75,12 @@ const sentBy = (address: Address): Promise<number> => anvil.public.getTransactio
 
 /** A command's JSON output and progress messages. */
 async function quorate(who: string, ...words: readonly string[]) {
-  const text = { out: "", said: "" };
+  const text = { out: "", notices: "" };
   const into = (name: keyof typeof text) => ({ write: (more: unknown) => (text[name] += String(more)) });
   await run(["--home", join(folder, who), "--passphrase-file", passphrase, "--json", ...words], () =>
-    createOutput({ json: true, stdout: into("out"), stderr: into("said") }),
+    createOutput({ json: true, stdout: into("out"), stderr: into("notices") }),
   );
-  return { ...JSON.parse(text.out), said: text.said };
+  return { ...JSON.parse(text.out), notices: text.notices };
 }
 
 const deployAs = (who: string, ...more: readonly string[]) =>
@@ -164,9 +164,9 @@ test("one command deploys a market", async (t) => {
       assert.equal((await deploy("-y")).error.code, "INTERRUPTED");
       onBroadcast = () => {};
       await fund(anvil.url, [], founder);
-      const { findings, error, said } = await deploy("--ceremony", ceremony, "-y");
+      const { findings, error, notices } = await deploy("--ceremony", ceremony, "-y");
       assert.equal(error, undefined);
-      assert.match(said, /The ceremony wasn't verified/);
+      assert.match(notices, /The ceremony wasn't verified/);
       assert.deepEqual(
         findings.map(({ confirmedBy }: { confirmedBy: number }) => confirmedBy),
         [1, 1, 1, 1, 1],
@@ -178,7 +178,7 @@ test("one command deploys a market", async (t) => {
       assert.notEqual(await anvil.public.getCode({ address: DRAW_REGISTRY }), undefined);
       assert.deepEqual((await quorate("founder", "network", "deploy-draws")).isNew, false);
       // The draw registry is the chain's: another test may have deployed it.
-      const registries = said.includes("deployed the draw registry") ? 1 : 0;
+      const registries = notices.includes("deployed the draw registry") ? 1 : 0;
       assert.deepEqual([await sentBy(founder), publishedBy("founder")], [6 + registries, first]);
     },
   );
@@ -207,23 +207,23 @@ test("others join by the file, which sets neither their trust nor their fees, an
     assert.equal((await joinWith("victim", changes)).error.code, "BYTECODE_DIFFERS");
   assert.deepEqual((await quorate("victim", "network", "list")).networks, {});
   assert.match(
-    (await joinWith("victim", { deployments: undefined, token: impostor.address })).said,
+    (await joinWith("victim", { deployments: undefined, token: impostor.address })).notices,
     /don't pay in.*calls itself USDC, but/s,
   );
   assert.equal((await quorate("victim", "network", "verify-bytecode")).error.code, "BYTECODE_UNCHECKED");
-  assert.match((await quorate("victim", "account", "show", testAddress(1))).said, /calls itself USDC, but/);
+  assert.match((await quorate("victim", "account", "show", testAddress(1))).notices, /calls itself USDC, but/);
   assert.equal(
     (await quorate("victim", "account", "show", testAddress(1), "--token", "usdc")).token,
     getTokenAddress("USDC"),
   );
 
-  const { said: _, ...site } = await quorate("guest", "network", "export", "--web", "--public-rpc", node.url);
+  const { notices: _, ...site } = await quorate("guest", "network", "export", "--web", "--public-rpc", node.url);
   assert.deepEqual(parseSiteConfig(site).networks[0]?.tokens, tokensOf(137));
 
   const web = ["network", "export", "--web", "--public-rpc", node.url];
   const [projectId, origin, url] = ["a".repeat(32), "https://app.safe.global", "https://paymaster.example"];
   const options = ["--walletconnect-project", projectId, "--frame-ancestor", origin, "--paymaster", url];
-  const { said: __, ...exported } = await quorate("guest", ...web, ...options);
+  const { notices: __, ...exported } = await quorate("guest", ...web, ...options);
   const { walletConnect, frameAncestors, networks } = parseSiteConfig(exported);
   assert.deepEqual([walletConnect, frameAncestors, networks[0]?.paymaster], [{ projectId }, [origin], { url }]);
   assert.equal((await quorate("guest", ...web, "--frame-ancestor", `${origin}/apps`)).error.code, "USAGE_NETWORK");

@@ -642,9 +642,9 @@ describe("a relying party's check", () => {
     const [liar, one, two] = [await start(true), await start(false), await start(false)];
     const at = (given: Receipt, ...rpc: readonly string[]): Promise<CheckedReceipt> =>
       checkReceipt(receiptToJson(given), { accepts: accepts(), rpc, now: accepted.now });
-    const alone = await at(unpaidReceipt, liar);
-    assert.deepEqual([alone.verdict, alone.confirmed], ["accepted", false]);
-    assert.match(alone.steps[1]?.words ?? "", /Only one node says so/);
+    const unconfirmed = await at(unpaidReceipt, liar);
+    assert.deepEqual([unconfirmed.verdict, unconfirmed.confirmed], ["accepted", false]);
+    assert.match(unconfirmed.steps[1]?.words ?? "", /Only one node says so/);
     // An attacker who controls one endpoint may be able to silence the other.
     const cutOff = await at(unpaidReceipt, liar, "http://127.0.0.1:9");
     assert.deepEqual([cutOff.verdict, cutOff.isYes, codesOf(cutOff).chain], ["unknown", false, "NODES_SILENT"]);

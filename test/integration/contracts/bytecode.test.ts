@@ -54,7 +54,7 @@ describe("contracts bytecode", () => {
     const windows = [of("--min-window", "300"), of("--max-window", "604800")].map(Number);
     const hash = more.includes("--transaction") ? (of("--transaction", "0x") as Hex) : undefined;
     const lines: string[] = [];
-    const said = (["log", "error"] as const).map((name) =>
+    const printed = (["log", "error"] as const).map((name) =>
       mock.method(console, name, (line: string) => lines.push(line)),
     );
     try {
@@ -63,7 +63,7 @@ describe("contracts bytecode", () => {
     } catch (error) {
       return { code: 1, text: String(error) };
     } finally {
-      for (const { mock } of said) mock.restore();
+      for (const { mock } of printed) mock.restore();
     }
   }
 

@@ -49,7 +49,7 @@ test("rejects missing or non-integer tickets, and more seats than names with tic
     ["Ada,1\nBela,0", /there are 1 names with tickets/],
     [Array.from({ length: 10 }, (_, n) => `N${n},${"9".repeat(15)}`).join("\n"), /too many tickets/],
   ] as const;
-  for (const [lines, said] of refused) {
-    assert.match(await run("draw", `name,tickets\n${lines}\n`, ...seeded(0), "seats=2"), said);
+  for (const [lines, expectedError] of refused) {
+    assert.match(await run("draw", `name,tickets\n${lines}\n`, ...seeded(0), "seats=2"), expectedError);
   }
 });

@@ -49,7 +49,7 @@ test("gives the root that reward-root gives for the shares, rounded down", async
 });
 
 test("stops rather than pay by an incomplete history or a mistyped setting", async () => {
-  const refused: readonly (readonly [table: string, settings: string, said: RegExp])[] = [
+  const refused: readonly (readonly [table: string, settings: string, expectedError: RegExp])[] = [
     [toTable([[5, 1, 2, 40]]), "total=9", /line 2: 0x0+1 sends more than it has received/],
     [
       toTable([
@@ -65,8 +65,8 @@ test("stops rather than pay by an incomplete history or a mistyped setting", asy
     [history, "total=1.250", /isn't a whole number/],
     [history, "total=1", /rounds down to nothing/],
   ];
-  for (const [table, settings, said] of refused)
-    assert.match(await run("holder-rewards", table, ...settings.split(" ")), said);
+  for (const [table, settings, expectedError] of refused)
+    assert.match(await run("holder-rewards", table, ...settings.split(" ")), expectedError);
 });
 
 test("ten thousand transfers among a thousand holders fit the default limits", async () => {

@@ -248,6 +248,6 @@ test("statistics: tiny values aren't rounded to zero", async () => {
 });
 
 test("tender: refuses a criterion that is named twice", async () => {
-  const said = await run("tender", "bidder,price\nA,1\n", "weights=price 60 lowest, Price 40 lowest");
-  assert.match(said, /the column "price" is used twice/);
+  const failure = await run("tender", "bidder,price\nA,1\n", "weights=price 60 lowest, Price 40 lowest");
+  assert.match(failure, /the column "price" is used twice/);
 });

@@ -48,8 +48,8 @@ test("root and proof match OpenZeppelin's StandardMerkleTree in any row order", 
   for (const lines of [rows, [...rows].reverse()]) assert.deepEqual(await rewardOf(makeTable(lines), ANNA), found);
   const nobody = await rewardOf(makeTable(rows), `0x${"0".repeat(40)}`);
   assert.deepEqual([nobody.amount, nobody.proof], [0n, []]);
-  const alone = await rewardOf(makeTable(rows.slice(0, 1)), ANNA);
-  assert.deepEqual([alone.proof, alone.amount], [[], 7n]);
+  const single = await rewardOf(makeTable(rows.slice(0, 1)), ANNA);
+  assert.deepEqual([single.proof, single.amount], [[], 7n]);
 });
 
 test("a thousand accounts fit into the default limits", async () => {
@@ -76,7 +76,7 @@ test("amounts in whole tokens, and accounts with several lines, count if the set
 });
 
 test("a list that would pay somebody else, or another amount, is refused", async () => {
-  const refused: readonly (readonly [row: string, said: RegExp])[] = [
+  const refused: readonly (readonly [row: string, expectedError: RegExp])[] = [
     [`${ANNA.replace("5B", "5C")},7`, /line 2: 0x5C38.* has a wrong letter or digit/],
     [`0x${"0".repeat(40)},7`, /line 2: nobody owns the zero address/],
     ["0x5B38,7", /line 2: "0x5B38" isn't an address/],
@@ -85,7 +85,7 @@ test("a list that would pay somebody else, or another amount, is refused", async
     [`${ANNA},1e18`, /line 2: "1e18" isn't an amount/],
     [`${ANNA},${2n ** 256n}`, /The sum of all amounts is too large/],
   ];
-  for (const [row, said] of refused) assert.match(await run("reward-root", makeTable([row])), said);
+  for (const [row, expectedError] of refused) assert.match(await run("reward-root", makeTable([row])), expectedError);
   await assert.rejects(rewardOf(makeTable(["0x5B38,7"]), ANNA), /the list, line 2: "0x5B38" isn't an address/);
   assert.match(await run("reward-root", makeTable(rows), "tree=other"), /tree: write standard or packed/);
 });

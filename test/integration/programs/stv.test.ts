@@ -49,7 +49,7 @@ test("refuses a BLT file that is damaged or can't be counted", async () => {
     ['2 1\n4 1 0\n0\n"A" "B"\n"Title"\n"Source"', /the names of 2 candidates/],
     [`2 1\n${names}`, /No ballot names a candidate/],
   ] as const;
-  for (const [text, said] of refused) assert.match(await run("stv", { "a.blt": text }), said);
+  for (const [text, expectedError] of refused) assert.match(await run("stv", { "a.blt": text }), expectedError);
   assert.match(await run("stv", { "a.blt": `2 1\n4 1 0\n${names}` }, "seats=2"), /seats: a.blt says 1/);
 });
 
@@ -65,7 +65,7 @@ test("refuses columns and cells that would be miscounted", async () => {
     ["1,2\nA,skipped\nundervote,B", /would count as a candidate.*withdrawn="skipped; undervote"/],
     ["1,2\n-,A\n-,A\nB,-", /line 2: "-" would count as a candidate.*withdrawn="-"/],
   ] as const;
-  for (const [table, said] of refused) assert.match(await run("stv", table, "seats=1"), said);
+  for (const [table, expectedError] of refused) assert.match(await run("stv", table, "seats=1"), expectedError);
   assert.deepEqual((await getResult("stv", "1,2\n-,A\n-,A\nB,-", "seats=1", 'withdrawn="-"')).elected, ["A"]);
 });
 

@@ -29,7 +29,7 @@ test("separators, quotes, line endings and spreadsheet markers make no differenc
 });
 
 test("an unusable table gets an error with the line and a fix", async () => {
-  const refused: readonly (readonly [table: string, said: RegExp])[] = [
+  const refused: readonly (readonly [table: string, expectedError: RegExp])[] = [
     ["", /needs a line with the names/],
     ["meter,reading\n", /at least one line below/],
     ["meter,value\nA,1\n", /line 1: there is no column "reading", only meter, value/],
@@ -44,7 +44,7 @@ test("an unusable table gets an error with the line and a fix", async () => {
     ["meter,reading\nA,5\nA,4\n", /line 3: A shows less than in table.csv, line 2/],
     ["meter,reading\nA,\uFFFD\n", /isn't text in UTF-8/],
   ];
-  for (const [table, said] of refused) assert.match(await run("settlement", table, "price=1"), said);
+  for (const [table, expectedError] of refused) assert.match(await run("settlement", table, "price=1"), expectedError);
   assert.match(await run("settlement", "meter;reading\nA;0\nA;1.250\n", "price=1", "decimal=comma"), /"used": "1250"/);
 });
 

@@ -27,11 +27,11 @@ export async function startGuideSite(settings: string, port: number): Promise<Gu
     await ended;
     rmSync(folder, { recursive: true, force: true });
   };
-  let said = "";
+  let printed = "";
   const url = await new Promise<string | undefined>((resolve) => {
     const hear = (chunk: Buffer): void => {
-      said += chunk.toString();
-      const [address] = /^http:\/\/\S+$/m.exec(said) ?? [];
+      printed += chunk.toString();
+      const [address] = /^http:\/\/\S+$/m.exec(printed) ?? [];
       if (address !== undefined) resolve(address);
     };
     child.stdout.on("data", hear);
@@ -40,5 +40,5 @@ export async function startGuideSite(settings: string, port: number): Promise<Gu
   });
   if (url !== undefined) return { url, stop };
   await stop();
-  throw new Error(`The site of the guide ended: ${said}`);
+  throw new Error(`The site of the guide ended: ${printed}`);
 }

@@ -14,7 +14,7 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
   const { tasks = [], ...rest } = input.manifest;
   const limits = getTaskLimits(rest, tasks.length);
   const entries: Entry[] = [];
-  const said: string[] = [];
+  const logs: string[] = [];
   let usage: EngineUsage = NO_USAGE;
   let wasRefusedMemory = false;
   for (const [index, { args, stdin = rest.stdin }] of tasks.entries()) {
@@ -35,14 +35,14 @@ export async function runTasks(input: EngineInput, run: Run): Promise<EngineResu
       entries.push({ name: `${index + 1}.failed`, content });
     }
     wasRefusedMemory ||= result.kind === "ok" && result.wasRefusedMemory === true;
-    if (result.diagnostics !== "") said.push(`task ${index + 1}: ${result.diagnostics.trimEnd()}`);
+    if (result.diagnostics !== "") logs.push(`task ${index + 1}: ${result.diagnostics.trimEnd()}`);
   }
   const output = createArchive(entries);
   return {
     kind: "ok",
     output,
     usage: { ...usage, outputBytes: output.length },
-    diagnostics: said.join("\n").slice(0, DIAGNOSTICS_BYTES),
+    diagnostics: logs.join("\n").slice(0, DIAGNOSTICS_BYTES),
     ...(wasRefusedMemory && { wasRefusedMemory }),
   };
 }

@@ -265,8 +265,8 @@ class ChildRun {
           return;
         }
         const why = killedBy === null ? `exit code ${code}` : `signal ${killedBy}`;
-        const [said = ""] = this.#stderr.split(TRACE);
-        const words = said.replaceAll(/[^\x20-\x7e]+/g, " ").trim();
+        const [beforeTrace = ""] = this.#stderr.split(TRACE);
+        const words = beforeTrace.replaceAll(/[^\x20-\x7e]+/g, " ").trim();
         const detail = words === "" ? why : `${why}; it said: ${words.slice(-400)}`;
         const ending = this.#ending ?? { kind: "died", detail };
         if (this.#ready || ending.kind !== "died") resolve(ending);

@@ -52,8 +52,8 @@ export function splitsAlike({ bytes, rows, source }: Cells): boolean {
   // A program takes the mark that its first line has most of, unless that line is `sep=`.
   const first = (lines.find((line) => line.trim() !== "") ?? "").replace(/"[^"]*"/g, "");
   const count = (mark: string): number => first.split(mark).length;
-  const [, said] = /^sep=([,;\t])\s*$/i.exec(lines[0] ?? "") ?? [];
-  const own = said ?? [",", ";", "\t"].reduce((best, mark) => (count(mark) > count(best) ? mark : best));
+  const [, declared] = /^sep=([,;\t])\s*$/i.exec(lines[0] ?? "") ?? [];
+  const own = declared ?? [",", ";", "\t"].reduce((best, mark) => (count(mark) > count(best) ? mark : best));
   if (own !== delimiter && (source.names.length > 1 || text.includes(own) || text.includes(delimiter ?? "")))
     return false;
 

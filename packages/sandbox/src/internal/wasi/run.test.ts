@@ -216,8 +216,8 @@ describe("files that a program writes", () => {
       ["a.csv", "", ""],
       ["b.csv", say, "b."],
     ] as const) {
-      const { output: said, files } = readProgramResult(output(await run(program(name, 3, body))));
-      assert.deepEqual([new TextDecoder().decode(said), [...files]], [expected, [[name, new Uint8Array(3)]]]);
+      const { output: printed, files } = readProgramResult(output(await run(program(name, 3, body))));
+      assert.deepEqual([new TextDecoder().decode(printed), [...files]], [expected, [[name, new Uint8Array(3)]]]);
     }
     const text = program(long, 3);
     const { files } = readProgramResult(output(await run(text, { files: { [long]: "a long name" } })));

@@ -47,7 +47,7 @@ export function createEvidence(
   places: readonly number[] = [...names.keys()],
 ): {
   see(row: RawRow): void;
-  end(said: { readonly decimal?: DecimalMark | undefined; readonly dates?: DateOrder | undefined }): Notation;
+  end(specified: { readonly decimal?: DecimalMark | undefined; readonly dates?: DateOrder | undefined }): Notation;
 } {
   const columns = names.map(
     (name): Column => ({
@@ -71,9 +71,9 @@ export function createEvidence(
         look(column, { line, text }, typed?.[place] === true);
       }
     },
-    end(said) {
-      const marks = decide<DecimalMark>(columns, said.decimal, getDecimalMarks, [".", ","]);
-      const orders = decide<DateOrder>(columns, said.dates, getDateOrders, ["dmy", "mdy"]);
+    end(specified) {
+      const marks = decide<DecimalMark>(columns, specified.decimal, getDecimalMarks, [".", ","]);
+      const orders = decide<DateOrder>(columns, specified.dates, getDateOrders, ["dmy", "mdy"]);
       const kinds = columns.map(getColumnKind);
       const doubts = columns.flatMap((column, n) => {
         const { name, twoNumbers, twoDays } = column;
@@ -159,11 +159,11 @@ function getDateOrders({ orders, dotted }: Column): Column["orders"] {
 /** Uses one notation for the whole table if there is no conflict, and otherwise one per column. */
 function decide<K extends string>(
   columns: readonly Column[],
-  said: K | undefined,
+  specified: K | undefined,
   proofsOf: (column: Column) => Partial<Record<K, Place>>,
   choices: readonly [K, K],
 ): { readonly by: readonly (K | undefined)[]; readonly why?: string } {
-  if (said !== undefined) return { by: columns.map(() => said), why: "as you said" };
+  if (specified !== undefined) return { by: columns.map(() => specified), why: "as you said" };
   const own = columns.map((column) => {
     const proven =
       getColumnKind(column).kind === "text" ? [] : choices.filter((choice) => proofsOf(column)[choice] !== undefined);

@@ -17,18 +17,18 @@ export function openSheet(bytes: Uint8Array, options: ReadOptions): Source {
   const visible = filled.filter(({ isHidden }) => !isHidden);
   const sheets = visible.map(({ name }) => name);
   const hiddenSheets = filled.filter(({ isHidden }) => isHidden).map(({ name }) => name);
-  const said = options.sheet;
+  const specified = options.sheet;
   const chosen =
-    said === undefined
+    specified === undefined
       ? visible[0]
-      : (filled.find(({ name }) => name === said) ?? filled.find(({ name }) => name.trim() === said.trim()));
-  if (chosen === undefined) throw noSuchSheet(filled, said);
+      : (filled.find(({ name }) => name === specified) ?? filled.find(({ name }) => name.trim() === specified.trim()));
+  if (chosen === undefined) throw noSuchSheet(filled, specified);
   const only = hiddenSheets.length === 0 ? "there is no other" : "the others are hidden";
   const byDefault = sheets.length === 1 ? only : "it's the first one";
   return {
     known: { format: book.format, sheet: chosen.name, sheets, ...(hiddenSheets.length > 0 ? { hiddenSheets } : {}) },
-    evidence: { sheet: said === undefined ? byDefault : "as you said" },
-    doubts: said === undefined && sheets.length > 1 ? [sheetDoubt(visible)] : [],
+    evidence: { sheet: specified === undefined ? byDefault : "as you said" },
+    doubts: specified === undefined && sheets.length > 1 ? [sheetDoubt(visible)] : [],
     head: chosen.head,
     async *rows() {
       yield* chosen.rows();
@@ -50,11 +50,11 @@ export function openWorkbook(bytes: Uint8Array): Workbook {
   throw new TableProblem("it's an archive, or a document without sheets; name a workbook (.xlsx, .ods) or a CSV file");
 }
 
-function noSuchSheet(filled: readonly Sheet[], said: string | undefined): TableProblem {
+function noSuchSheet(filled: readonly Sheet[], specified: string | undefined): TableProblem {
   if (filled.length === 0) return new TableProblem("no sheet of it holds a table");
   const names = filled.map(({ name, isHidden }) => `"${name}"${isHidden ? " (hidden)" : ""}`).join(", ");
   return new TableProblem(
-    said === undefined
+    specified === undefined
       ? `only hidden sheets hold a table; unhide the one you mean and save the file: ${names}`
       : `it has no such sheet; there is ${names}`,
   );

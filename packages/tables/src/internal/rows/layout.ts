@@ -19,8 +19,8 @@ export function countFilledCells(cells: readonly string[]): number {
  * @returns The best delimiter first, then any that fit equally well.
  */
 export function findDelimiters(text: string, isWhole: boolean, expected?: Expected): readonly string[] {
-  const [, said] = /^\ufeff?sep=([^\r\n])\r?\n/i.exec(text) ?? [];
-  if (said !== undefined) return [said];
+  const [, declared] = /^\ufeff?sep=([^\r\n])\r?\n/i.exec(text) ?? [];
+  if (declared !== undefined) return [declared];
   const splits = DELIMITERS.map((delimiter) => {
     const rows = split(text, delimiter, isWhole, expected);
     return { delimiter, rows, divided: rows.filter((cells) => cells.length > 1), share: scoreConsistency(rows) };
