@@ -48,7 +48,7 @@ export {
 } from "./internal/offline.ts";
 export type { AuditLogEntry, RegisteredSubject, StateSummary } from "./internal/operations.ts";
 export { type RunDomainPorts, runDomain } from "./internal/run-domain.ts";
-export type { AnswerStep, ProverPort } from "./internal/serving/answerer.ts";
+export type { AnswerStep, ProverPort } from "./internal/serving/answer-context.ts";
 export { signDomainProfile } from "./internal/serving/profile.ts";
 export { proofTasks } from "./internal/serving/workers.ts";
 export type { QuestionPhase } from "./internal/storage/questions.ts";

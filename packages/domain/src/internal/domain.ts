@@ -30,8 +30,10 @@ import { createLiabilities } from "./chain/liabilities.ts";
 import { createPollingPolicy, type PollingPolicy } from "./chain/polling-policy.ts";
 import type { DomainConfig } from "./config.ts";
 import { bindIdentity, type Dataset, findDataset, type Identity, readDatasets } from "./context.ts";
-import { type Answerer, type AnswerStep, createAnswerer, type ProverPort } from "./serving/answerer.ts";
-import { createQuoteService, type QuoteService, type QuoteSigner } from "./serving/quote-service.ts";
+import type { AnswerStep, ProverPort } from "./serving/answer-context.ts";
+import { type Answerer, createAnswerer } from "./serving/answerer.ts";
+import type { QuoteSigner } from "./serving/quote-context.ts";
+import { createQuoteService, type QuoteService } from "./serving/quote-service.ts";
 import { createSubjectService, type SubjectService } from "./serving/subject-service.ts";
 import { createPublications, type Publication, type Publications, type SendRoot } from "./storage/publications.ts";
 import { createQuestions, type QuestionPhase, type Questions } from "./storage/questions.ts";
@@ -402,6 +404,7 @@ class DomainAgent implements Domain {
     const { config, identity, state, sources, outbox, clock, logger } = this.#ports;
     const stop = new AbortController();
     const signal = AbortSignal.any([outer, stop.signal]);
+
     const store = sqliteStore(state.db, "market");
     const snapshot = await store.load();
     this.#follower = createFollower({
@@ -420,6 +423,7 @@ class DomainAgent implements Domain {
       clock,
       logger,
     });
+
     logger.info("domain_started", { provider: identity.provider, datasets: this.datasets.length });
     const tasks = [
       this.#follower.run(signal),
@@ -429,6 +433,7 @@ class DomainAgent implements Domain {
       this.#every(Math.max(1_000, config.publish.everyS * 1_000), () => this.publishDue(), signal),
       this.#work(signal),
     ];
+
     try {
       // A task only ends on its own with a fatal error.
       await Promise.race([...tasks, untilAborted(signal)]);

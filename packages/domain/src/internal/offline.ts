@@ -241,14 +241,17 @@ export async function publishOnce(
   const { logger = silentLogger, clock = systemClock } = ports;
   const account = ports.account ?? (await loadAccount(config));
   const { chainId, market, provider } = config;
+
   return withOwnState({ dataDir: config.dataDir, account }, async (state) => {
     bindIdentity(state.db, { chainId, market, provider });
     const datasets = readDatasets(state.db);
     const records = createRecords(state);
     const publications = createPublications(state, datasets, records, logger);
+
     const clients = createClients(config);
     const reader = createChainReader(clients, { chainId, market });
     const outbox = createDomainOutbox(config, state.db, clients, account, { clock, logger });
+
     const stop = new AbortController();
     const running = outbox.run(AbortSignal.any([signal, stop.signal]));
     try {
@@ -262,8 +265,10 @@ export async function publishOnce(
             simulate: true,
           });
         await finishEarlier(dataset, publications, outbox, send, signal, clock.now());
+
         const publication = publications.publish(dataset.id, unixSeconds(clock), send);
         if (publication === undefined) continue;
+
         const { item } = await mined(outbox, publication, dataset, signal);
         // Use local time until the follower reads the chain's time at the agent's next start.
         publications.published(dataset.id, publication.root, unixSeconds(clock));

@@ -35,7 +35,7 @@ import {
   readAuditEntries,
   summarizeState,
 } from "./operations.ts";
-import type { ProverPort } from "./serving/answerer.ts";
+import type { ProverPort } from "./serving/answer-context.ts";
 import { createDomainApp, listen } from "./serving/http.ts";
 import { LiveOffers } from "./serving/live-offers.ts";
 import { assertProfile } from "./serving/profile.ts";
@@ -309,14 +309,12 @@ function readyChecks(
       for (const { token, bond, window, dataset, circuit } of offers) {
         const { maxBond, minWindow, validUntil } = await reader.authorization(provider, address, token);
         funds.authorization(token, validUntil);
-        const problem =
-          validUntil <= clock.now() / 1000
-            ? "has ended, or was never given"
-            : bond > maxBond
-              ? `covers bonds up to ${maxBond}`
-              : window < minWindow
-                ? `covers windows from ${minWindow} s`
-                : undefined;
+        const findProblem = (): string | undefined => {
+          if (validUntil <= clock.now() / 1000) return "has ended, or was never given";
+          if (bond > maxBond) return `covers bonds up to ${maxBond}`;
+          return window < minWindow ? `covers windows from ${minWindow} s` : undefined;
+        };
+        const problem = findProblem();
         if (problem !== undefined)
           return { ok: false, detail: `${dataset}, ${circuit}: the provider's authorization ${problem}` };
       }

@@ -148,14 +148,12 @@ export class FakeMarket {
     const answer = (quote: Quote, cipher: bigint, nullifier: bigint, skip: boolean): void => {
       const asked = this.statusOf(quote);
       if (this.refuses !== undefined) throw new Reverted(this.refuses);
-      const fault =
-        asked?.status !== "pending"
-          ? "QuestionNotPending"
-          : this.#state.time > asked.deadline
-            ? "AnswerTooLate"
-            : this.#state.nullifiers.has(nullifier)
-              ? "NullifierUsed"
-              : undefined;
+      const findFault = (): string | undefined => {
+        if (asked?.status !== "pending") return "QuestionNotPending";
+        if (this.#state.time > asked.deadline) return "AnswerTooLate";
+        return this.#state.nullifiers.has(nullifier) ? "NullifierUsed" : undefined;
+      };
+      const fault = findFault();
       if (fault !== undefined && skip) return;
       if (fault !== undefined || asked === undefined) throw new Reverted(fault ?? "QuestionNotPending");
       if (simulate) return;

@@ -1,6 +1,6 @@
 /** A test prover that computes the public signals without a real proof. */
 import { FIELD_MODULUS, hash, pathRoot } from "@quorate/proofs";
-import type { ProverPort } from "../internal/serving/answerer.ts";
+import type { ProverPort } from "../internal/serving/answer-context.ts";
 
 /** Recomputes the signals from the inputs of the single-attribute circuit. */
 export const stubProver: ProverPort = {

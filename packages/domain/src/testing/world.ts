@@ -53,7 +53,7 @@ import { type Identity, openState } from "../internal/context.ts";
 import { createDomain, type Domain, type DomainStep } from "../internal/domain.ts";
 import type { ImportMapping } from "../internal/import/mapping.ts";
 import { importRecords, initDomain, registerSubject } from "../internal/offline.ts";
-import type { ProverPort } from "../internal/serving/answerer.ts";
+import type { ProverPort } from "../internal/serving/answer-context.ts";
 import type { State } from "../internal/storage/state.ts";
 import { FakeMarket, type FakeOutbox, fakeOutbox } from "./fake-market.ts";
 import { stubProver } from "./stub-prover.ts";

@@ -86,7 +86,7 @@ describe("several endpoints", () => {
       ]),
     ) as unknown as PublicClient;
 
-  for (const [said, expected] of [
+  for (const [responses, expected] of [
     [[true], "used"],
     [[false], "free"],
     [[true, false], "unsure"],
@@ -96,9 +96,9 @@ describe("several endpoints", () => {
     [[false, new Error("down"), new Error("down")], "free"],
     [[true, false, new Error("down")], "unsure"],
   ] as const) {
-    it(`that report ${said.map(String).join(", ")} for a used nullifier make it ${expected}`, async () => {
+    it(`that report ${responses.map(String).join(", ")} for a used nullifier make it ${expected}`, async () => {
       const reader = createChainReader(
-        said.map((readContract) => saying({ readContract })),
+        responses.map((readContract) => saying({ readContract })),
         testDomain,
       );
       assert.equal(await reader.nullifier(owner.address, 5n), expected);

@@ -194,7 +194,7 @@ async function isApprovedOnChain(client: PublicClient, account: Address, digest:
 }
 
 function ascending(a: bigint, b: bigint): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+  return Number(a - b);
 }
 
 /**

@@ -93,6 +93,7 @@ export function createChainState(ports: {
         dropEvents.run(rollback.toBlock);
         dropBlocks.run(rollback.toBlock);
       }
+
       for (const { number, timestamp, logs } of blocks) {
         addBlock.run(number, timestamp);
         for (const log of logs) {
@@ -102,10 +103,12 @@ export function createChainState(ports: {
       }
       headTime = Math.max(headTime, head.timestamp);
       finalBlock = finalTo;
+
       for (const row of finalEvents.all(finalTo)) {
         const { event, at } = decodeState(row.body as string) as { event: DomainEvent; at: number };
         apply(event, at);
       }
+
       const newest = newestFinal.get(finalTo)?.timestamp as number | undefined;
       if (newest !== undefined && newest > finalTime) {
         finalTime = newest;
@@ -113,6 +116,7 @@ export function createChainState(ports: {
         // A timely `ask` would be in a final block by now.
         for (const question of questions.quotedBefore(newest)) questions.end(question, "lapsed", newest, true);
       }
+
       forgetEvents.run(finalTo);
       forgetBlocks.run(finalTo);
     },

@@ -154,13 +154,17 @@ export function readDates(text: string, known: DateOrder | undefined): readonly 
 /**
  * Reads a birth date as `YYYY-MM-DD`. Returns an empty string for an empty cell.
  *
- * @param said The date order and time zone, if specified.
+ * @param specified The date order and time zone, if specified.
  * @throws FatalError `PAPERS_INVALID`
  */
-export function readBirthDateCell(row: Row, column: string, said: Pick<ImportMapping, "dates" | "timeZone">): string {
+export function readBirthDateCell(
+  row: Row,
+  column: string,
+  specified: Pick<ImportMapping, "dates" | "timeZone">,
+): string {
   const text = readDateText(row, column) ?? "";
-  const [day, other] = readDates(text, row.notation?.dates.get(column) ?? said.dates).map((date) =>
-    toBirthDay(date, said.timeZone),
+  const [day, other] = readDates(text, row.notation?.dates.get(column) ?? specified.dates).map((date) =>
+    toBirthDay(date, specified.timeZone),
   );
   if (text === "" || (day !== undefined && other === undefined && !day.includes("T"))) return day ?? "";
   if (day === undefined && /^\d{5}$/.test(text))
@@ -169,15 +173,15 @@ export function readBirthDateCell(row: Row, column: string, said: Pick<ImportMap
       `The column "${column}" has a number instead of a date. ` +
         "Format it as a date in your spreadsheet, and save it again.",
     );
-  const why =
-    day?.includes("T") === true
-      ? 'has a time, so the day depends on the time zone: if it was converted to UTC, name the zone in which it is midnight with --time-zone (in the mapping: "timeZone")'
-      : day !== undefined
-        ? "has a date that can mean two days: say --dates dmy or --dates mdy"
-        : hasShortYear(text)
-          ? "has years of two digits"
-          : "isn't a valid date";
+  const why = explainInvalidDate(text, day);
   throw rowError("PAPERS_INVALID", `The column "${column}" ${why}. Write dates as 1990-05-17.`);
+}
+
+function explainInvalidDate(text: string, day: string | undefined): string {
+  if (day?.includes("T") === true)
+    return 'has a time, so the day depends on the time zone: if it was converted to UTC, name the zone in which it is midnight with --time-zone (in the mapping: "timeZone")';
+  if (day !== undefined) return "has a date that can mean two days: say --dates dmy or --dates mdy";
+  return hasShortYear(text) ? "has years of two digits" : "isn't a valid date";
 }
 
 /** Drops a time that's midnight, as written or in the zone that it was converted from. */

@@ -60,8 +60,11 @@ export function createColumnCheck(
       const [subject = ""] = needed;
       const isRenamed = (name: string): boolean =>
         missing.has(name) && suggestColumn(name, [...seen], mapped) !== undefined;
-      const wrong = missing.has(subject) ? subject : [...values].every(isRenamed) ? [...values][0] : undefined;
-      if (wrong !== undefined) throw describeMissing(wrong, [...seen], mapped, format);
+      if (missing.has(subject)) throw describeMissing(subject, [...seen], mapped, format);
+
+      const [firstValue] = values;
+      if (firstValue !== undefined && [...values].every(isRenamed))
+        throw describeMissing(firstValue, [...seen], mapped, format);
     },
     end() {
       if (isFirst || format !== "json") return;

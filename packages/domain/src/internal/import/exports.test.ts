@@ -107,7 +107,7 @@ describe("an organization's export", () => {
     ["with grouped digits and a currency", euros('"€ 104,500.50"'), ["E1 104500.5"]],
     ["with the code of the currency", euros("EUR 104500.50"), ["E1 104500.5"]],
     [
-      "whose decimal mark is said",
+      "whose decimal mark is specified",
       "id;income\nE1;58.200\nE2;1.234,5\nE3;+52.340,50\n",
       ["E1 58200", "E2 1234.5", "E3 52340.5"],
       { delimiter: ";", mapping: { ...mapping, decimal: "," } },
@@ -120,7 +120,7 @@ describe("an organization's export", () => {
     ],
     ["with numbers that a program wrote", "id,income\nE1,1.0450050E+05\nE2,9.9E-01\n", ["E1 104500.5", "E2 0.99"]],
     [
-      "of JSON with dates whose order is said",
+      "of JSON with dates whose order is specified",
       '[{"id":1,"name":"Ada","born":"03/04/1990","passport":"X1","income":5}]',
       ["1 5"],
       { format: "json", mapping: { ...withPapers, dates: "mdy" } },
@@ -189,7 +189,7 @@ describe("an organization's export", () => {
       ["0042 58200", "0043 1000.5"],
     ],
     [
-      "without names of columns, if that's said",
+      "without names of columns, if that's specified",
       "E1,5\nE2,6\n",
       ["E1 5", "E2 6"],
       {
@@ -208,13 +208,13 @@ describe("an organization's export", () => {
       { mapping: withPapers },
     ],
     [
-      "with a month's pay, if it's said how often it counts",
+      "with a month's pay, if it's specified how often it counts",
       "id,Monatsbrutto\nE1,4850.01\n",
       ["E1 58200.12"],
       times(12),
     ],
-    ["with thousands, if that's said", "id,gross (TEUR)\nE1,58.21\n", ["E1 58210"], times(1_000)],
-    ["with cents, if that's said", "id,gross in Cent\nE1,5820050\n", ["E1 58200.5"], times(0.01)],
+    ["with thousands, if that's specified", "id,gross (TEUR)\nE1,58.21\n", ["E1 58210"], times(1_000)],
+    ["with cents, if that's specified", "id,gross in Cent\nE1,5820050\n", ["E1 58200.5"], times(0.01)],
     ["with a month's pay that is right as it is", "id,Monatsbrutto\nE1,5\n", ["E1 5"], times(1)],
     ["with a yearly salary and weekly payments", "id,Annual Salary,Paid\nE1,5,Weekly\n", ["E1 5"], times()],
     ["with the currency of the dataset", "id,income,currency\nE1,5,EUR\nE2,6,\n", ["E1 5", "E2 6"]],
@@ -423,9 +423,9 @@ describe("an organization's export", () => {
 it("warns about a wrong total, empty values, rows inside a cell and missing people", async () => {
   await within(async ({ dataDir, account }) => {
     const source = { format: "csv", path: join(dir, "noted.csv") } as const;
-    const notesOf = async (rows: string, said = {}): Promise<string> => {
+    const notesOf = async (rows: string, overrides = {}): Promise<string> => {
       writeFileSync(source.path, `id,income,note\n${rows}\n`);
-      const order = { dataDir, account, source: { ...source, ...said }, mapping, mode: "correct" } as const;
+      const order = { dataDir, account, source: { ...source, ...overrides }, mapping, mode: "correct" } as const;
       return (await importRecords(order)).notes?.join("\n") ?? "";
     };
     assert.equal(await notesOf("A,500,\nB,600,\nC,700,\nTotal,1800,"), "");

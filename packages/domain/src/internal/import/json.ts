@@ -72,17 +72,17 @@ export async function scanJson(
 }
 
 async function* readObjects(
-  { list: said, habits = {} }: JsonSource,
+  { list: specifiedList, habits = {} }: JsonSource,
   text: OpenText,
   remarks: string[] = [],
 ): AsyncGenerator<Row, void> {
   const spell = createKeyNormalizer(habits.columns);
   let line = 0;
   try {
-    const list = said ?? (await findList(text, habits.columns?.[0]));
+    const list = specifiedList ?? (await findList(text, habits.columns?.[0]));
     const objects = pipeline(
       text.pieces(),
-      withParser.asStream(assembleObjects(list, said === undefined, remarks), OPTIONS),
+      withParser.asStream(assembleObjects(list, specifiedList === undefined, remarks), OPTIONS),
       () => {},
     );
     for await (const { value } of objects as unknown as AsyncIterable<{ value: unknown }>) {
@@ -96,7 +96,8 @@ async function* readObjects(
     if (!/^Parser /.test((error as Error).message)) throw error;
     throw new TableProblem("it isn't valid JSON: it may be cut off, or have a comment, a comma at an end or NaN");
   }
-  if (said !== undefined && line === 0) throw new TableProblem(`it has no list "${said}" with people in it`);
+  if (specifiedList !== undefined && line === 0)
+    throw new TableProblem(`it has no list "${specifiedList}" with people in it`);
 }
 
 /** Tracks the parser's position in the JSON structure. */
@@ -154,7 +155,7 @@ async function findList(text: OpenText, subject: string | undefined): Promise<st
  * Assembles objects from tokens. The library's assembler loses the distinction between numbers and strings, and has no
  * size limit.
  */
-function assembleObjects(list: string | undefined, mustBeAlone: boolean, remarks: string[]): () => Step {
+function assembleObjects(list: string | undefined, mustBeOnlyList: boolean, remarks: string[]): () => Step {
   return (() => {
     const take = streamValues(OPTIONS) as (token: Token) => unknown;
     const place = new JsonPosition();
@@ -163,7 +164,7 @@ function assembleObjects(list: string | undefined, mustBeAlone: boolean, remarks
       const isAnother = place.isOutside && token.name === "startObject" && list === "";
       place.see(token);
       if (list !== undefined && place.list !== list) {
-        if (isAnother || (mustBeAlone && token.name === "startObject" && place.list !== undefined))
+        if (isAnother || (mustBeOnlyList && token.name === "startObject" && place.list !== undefined))
           throw new TableProblem(
             "it has several lists of objects; say which has the people with --list and its path, such as " +
               "data.employees",

@@ -97,7 +97,7 @@ type Of<K extends string> = Extract<ImportMapping["records"][number], Record<K, 
 function createAttributeBuilder(
   mapping: Of<"attribute">,
   definition: DatasetDefinition,
-  said: Notation,
+  specified: Notation,
 ): RecordBuilder {
   const { unit, scale, signed } = mapping;
   const candidates = definition.attributes.filter(
@@ -128,8 +128,8 @@ function createAttributeBuilder(
         "VALUE_INVALID",
         `The column "${(unit as FromColumn).column}" names a unit in which the dataset has no "${mapping.attribute}".`,
       );
-    const value = readValue(row, { column: mapping.value.column, times }, attribute, said.decimal) as bigint;
-    const meta = readMeta(facts, mapping, said);
+    const value = readValue(row, { column: mapping.value.column, times }, attribute, specified.decimal) as bigint;
+    const meta = readMeta(facts, mapping, specified);
     return meta && toRecordBody({ kind: "attribute", attribute, value, ...meta });
   };
 }
@@ -137,7 +137,7 @@ function createAttributeBuilder(
 function createScorecardBuilder(
   mapping: Of<"scorecard">,
   definition: DatasetDefinition,
-  said: Notation,
+  specified: Notation,
 ): RecordBuilder {
   const candidates = definition.scorecards.filter(({ name }) => name === mapping.scorecard);
   const [scorecard] = candidates;
@@ -149,12 +149,12 @@ function createScorecardBuilder(
     const columns = scorecard.fields.map((field) => mapping.values[field.name] ?? { column: "" });
     if (columns.every(({ column }) => readText(row, column) === undefined)) return undefined;
     const values = scorecard.fields.map((field, n) => {
-      const value = readValue(row, columns[n] ?? { column: "" }, field, said.decimal);
+      const value = readValue(row, columns[n] ?? { column: "" }, field, specified.decimal);
       if (value !== undefined) return value;
       throw rowError("VALUE_MISSING", `The field "${field.name}" of "${scorecard.name}" is empty, others are not.`);
     });
     const padded = [...values, ...Array.from({ length: SCORECARD_FIELDS - values.length }, () => 0n)];
-    const meta = readMeta(facts, mapping, said);
+    const meta = readMeta(facts, mapping, specified);
     return meta && toRecordBody({ kind: "scorecard", scorecard, values: padded, ...meta });
   };
 }
@@ -190,10 +190,10 @@ function readName(row: Row, from: FromColumn | FromColumns): string {
   return columns.flatMap((column) => readText(row, column) ?? []).join(" ");
 }
 
-function readIdentity(row: Row, papers: NonNullable<ImportMapping["papers"]>, said: Notation): IdentityDocument {
+function readIdentity(row: Row, papers: NonNullable<ImportMapping["papers"]>, specified: Notation): IdentityDocument {
   const found = {
     name: readName(row, papers.name),
-    birthDate: readBirthDateCell(row, papers.birthDate.column, said),
+    birthDate: readBirthDateCell(row, papers.birthDate.column, specified),
     documentNumber: readIdentifier(row, papers.documentNumber.column, "PAPERS_INVALID") ?? "",
   };
   // Throws with its own code if the value is invalid.
@@ -205,10 +205,10 @@ function readIdentity(row: Row, papers: NonNullable<ImportMapping["papers"]>, sa
 function readMeta(
   { row, rehiredAt = 0, leftAt = Number.POSITIVE_INFINITY, isUndated }: RowFacts,
   mapping: RecordMapping,
-  said: Notation,
+  specified: Notation,
 ): { validFrom: number; validUntil: number; budget: number } | undefined {
-  const first = readTime(row, mapping.validFrom, "validFrom", said);
-  const end = readTime(row, mapping.validUntil, "validUntil", said);
+  const first = readTime(row, mapping.validFrom, "validFrom", specified);
+  const end = readTime(row, mapping.validUntil, "validUntil", specified);
   const isBeforeRehire = end < rehiredAt && typeof mapping.validUntil !== "string";
   const validFrom = isBeforeRehire ? first : Math.max(first, rehiredAt);
   if (isUndated === true && end > leftAt) return undefined;
@@ -222,7 +222,7 @@ function readMeta(
   throw rowError("VALIDITY_EMPTY", `The record ends before it begins.${leftAt < validFrom ? advice : ""}`);
 }
 
-function readTime(row: Row, from: FromColumn | string, which: "validFrom" | "validUntil", said: Notation): number {
+function readTime(row: Row, from: FromColumn | string, which: "validFrom" | "validUntil", specified: Notation): number {
   const text = typeof from === "string" ? from : readDateText(row, from.column);
   // No end date means still employed.
   if (text === undefined && which === "validUntil") return NO_END;
@@ -231,7 +231,7 @@ function readTime(row: Row, from: FromColumn | string, which: "validFrom" | "val
   const isEnd = which === "validUntil";
   // The source's date format doesn't apply to dates in the mapping itself.
   if (typeof from === "string") return parseMoment(text, where, isEnd);
-  return parseMoment(text, where, isEnd, row.notation?.dates.get(from.column) ?? said.dates, said);
+  return parseMoment(text, where, isEnd, row.notation?.dates.get(from.column) ?? specified.dates, specified);
 }
 
 function readBudget(row: Row, from: FromColumn | number): number {

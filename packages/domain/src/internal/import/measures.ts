@@ -205,14 +205,14 @@ function findMeasureMismatch(
     const stated = named ?? multiplier.period;
     const scale = multiple === undefined ? 1 : (TIMES[multiple] ?? 1) / (TIMES[meant.multiple[0] ?? ""] ?? 1);
     const count = Number((times / scale).toPrecision(12));
-    const said = stated === undefined || own.period.includes(stated) ? own.period : [stated];
-    const hasPeriods = said.length > 0 && meant.period.length > 0;
-    const periods = hasPeriods ? said : ["year", "month", "two weeks", "week"];
+    const statedPeriods = stated === undefined || own.period.includes(stated) ? own.period : [stated];
+    const hasPeriods = statedPeriods.length > 0 && meant.period.length > 0;
+    const periods = hasPeriods ? statedPeriods : ["year", "month", "two weeks", "week"];
     const fits = periods.some((period) => fitsPeriod(period, hasPeriods ? meant.period : ["year"], count));
     if (fits || (!hasPeriods && scale === 1)) return undefined;
 
     const where = named === undefined && stated !== undefined ? " in some rows" : "";
-    const what = scale === 1 ? `for ${article(said)}${where}` : `in ${multiple}`;
+    const what = scale === 1 ? `for ${article(statedPeriods)}${where}` : `in ${multiple}`;
     return { why: `is ${what}, so multiplying it by ${times} doesn't give "${name}"`, factor: undefined };
   }
 

@@ -289,7 +289,7 @@ function commitStaged(
   const toEnrol: string[] = [];
   const similar: { reference: string; known: string }[] = [];
   const changed: { reference: string; parts: readonly IdentityField[] }[] = [];
-  const said = normalizeReferences(newPapers);
+  const newDocuments = normalizeReferences(newPapers);
   const newOnes = typeof isNew === "boolean" ? undefined : normalizeReferences(isNew);
   const report = { rows, subjects: 0, added: 0, corrected: 0, unchanged: 0 };
   /**
@@ -377,7 +377,7 @@ function commitStaged(
     const before = mode === "correct" && papers !== undefined ? subjects.byReference(reference) : undefined;
     const isCorrection = before !== undefined && before.id <= named.lastPerson && isPresent[before.id] === 0;
     const { subject, hasNewPapers, isCutOff, changes, ...found } = subjects.upsert(reference, papers, {
-      correct: isCorrection && (said.has(reference) || "samePerson"),
+      correct: isCorrection && (newDocuments.has(reference) || "samePerson"),
     });
     if (subject.id <= named.lastPerson) isPresent[subject.id] = 1;
     for (const { validUntil } of bodies) lastEnd = Math.max(lastEnd, validUntil);

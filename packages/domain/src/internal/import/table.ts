@@ -57,18 +57,18 @@ export function withFormatHints(source: ImportSource, mapping: ImportMapping): I
 
 /** Opens a table file. */
 export async function openFile(source: TableSource): Promise<OpenTable> {
-  const { habits = {}, ...said } = source;
-  const options = { ...said, expected: { columns: habits.columns ?? [] } };
+  const { habits = {}, ...specified } = source;
+  const options = { ...specified, expected: { columns: habits.columns ?? [] } };
   const bytes = (): ReturnType<typeof createReadStream> => createReadStream(source.path, { highWaterMark: 16_384 });
   const table = await inspectTable(bytes, options);
   const decided: (readonly [string, unknown])[] = [];
   for (const { option, readings } of table.doubts) {
-    const said = habits[option as keyof FormatHints];
+    const specified = habits[option as keyof FormatHints];
     const sheets = readings.map(({ value }) => String(value));
     const value =
-      option === "sheet" && !sheets.includes(said as string)
+      option === "sheet" && !sheets.includes(specified as string)
         ? await findSheet(habits.columns, sheets, bytes, options)
-        : said;
+        : specified;
     if (readings.some((reading) => reading.value === value)) decided.push([option, value]);
   }
   const open = decided.length === 0 ? table : await inspectTable(bytes, { ...options, ...Object.fromEntries(decided) });
@@ -151,15 +151,15 @@ function getColumnNames({ names }: OpenTable): readonly string[] {
 /**
  * Detects number and date formats from all cells.
  *
- * @param said The formats that were specified.
+ * @param specified The formats that were specified.
  */
 export async function scanTable(
   table: Pick<OpenTable, "names"> & { rows(): AsyncIterable<readonly RawRow[]> | Iterable<readonly RawRow[]> },
-  said: Pick<TableSource, "decimal" | "dates">,
+  specified: Pick<TableSource, "decimal" | "dates">,
 ): Promise<{ readonly notation: Notation; readonly found: ReturnType<ReturnType<typeof createEvidence>["end"]> }> {
   const evidence = createEvidence(table.names);
   for await (const rows of table.rows()) for (const row of rows) evidence.see(row);
-  const found = evidence.end(said);
+  const found = evidence.end(specified);
   const byColumn = <T>(values: readonly (T | undefined)[]): ReadonlyMap<string, T> =>
     new Map(table.names.flatMap((name, n) => (values[n] === undefined ? [] : [[name, values[n]]])));
   return {

@@ -88,6 +88,7 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
           : `The code takes ${left} more ${left === 1 ? "try" : "tries"}`;
       return refused("PAPERS_DIFFER", `${problem.message} ${next}.`);
     }
+
     const claim = subjects.checkKeyClaim(subject.id, subjectKey, nk);
     if (claim === "retired") return keyRetired;
     if (claim === "bound") return keyTaken;
@@ -101,6 +102,7 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
         "The nullifier key belongs to someone else. The code is no longer valid.",
       );
     }
+
     const done = inTransaction(state.db, () => {
       const changed = subjects.enroll(subject.id, subjectKey, nk, papers);
       records.rekey(datasets, changed);
@@ -113,14 +115,16 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
   const show = (dataset: Dataset, subject: StoredSubject): SubjectReply => {
     const root = publications.current(dataset.id)?.root;
     const tree = root === undefined ? undefined : publications.findQueryable(dataset.id, root, ports.now(), 0)?.tree;
-    const pathOf = ({ slot, leaf }: StoredRecord): ReturnType<NonNullable<typeof tree>["path"]> | undefined =>
+    const getPath = ({ slot, leaf }: StoredRecord): ReturnType<NonNullable<typeof tree>["path"]> | undefined =>
       tree !== undefined && slot !== undefined && slot < tree.size && tree.get(slot) === leaf
         ? tree.path(slot)
         : undefined;
+
     const shown = records
       .of(subject.id, dataset.id)
       .filter(({ leaf }) => leaf !== undefined && leaf !== 0n)
       .slice(-MAX_REPLY_RECORDS);
+
     return {
       kind: "records",
       person: subject.person,
@@ -129,7 +133,7 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
       records: shown.map((record) => {
         const data = toRecordData(dataset.definition, record.body);
         const { topic, values, validFrom, validUntil, budget } = record.body;
-        const path = pathOf(record);
+        const path = getPath(record);
         return {
           kind: data.kind,
           name: data.kind === "attribute" ? data.attribute.name : data.scorecard.name,
@@ -162,20 +166,24 @@ export function createSubjectService(ports: SubjectServicePorts): SubjectService
     const context: QueryContext = { ...identity, dataset: dataset.dataset, asker: zeroAddress };
     const privateKey = questions.findKey(encryptionKey, dataset.id, zeroAddress, now);
     if (privateKey === undefined) throw refusal("KEY_UNKNOWN", "The one-time key is unknown, or expired.");
+
     const request = await openSubjectRequest(message.sealed, privateKey, context);
     const { signature, ...draft } = request;
     if (request.action !== action || Math.abs(request.at - now) > MAX_SUBJECT_SKEW_S)
       throw refusal("MESSAGE_STALE", "The message is for something else, or its time is wrong. Check your clock.");
     if (!verifySignature(request.subjectKey, subjectRequestHash(draft, encryptionKey, context), signature))
       throw refusal("SIGNATURE_INVALID", "The message isn't signed with the person's key.");
+
     // Each key is valid for one message, so a concurrent request finds it used.
     if (questions.findKey(encryptionKey, dataset.id, zeroAddress, now) === undefined)
       throw refusal("KEY_USED", "The one-time key was used before.");
+
     const reply = inTransaction(state.db, () => {
       const made = answer(request, dataset, now);
       questions.dropKey(encryptionKey);
       return made;
     });
+
     if (reply instanceof FatalError) throw reply;
     return { sealed: await sealSubjectReply(reply, request.replyKey, context) };
   };
@@ -221,11 +229,13 @@ function describeMismatch(
       message: "The provider registered you without ID details. Enroll without them, or ask it to add them.",
       isGuess: false,
     };
+
   try {
     if ((known === undefined ? personLike(papers, person) : personOf(papers)) === person) return undefined;
   } catch (error) {
     return { message: (error as Error).message, isGuess: false };
   }
+
   const differing = known && differingParts(known, papers);
   if (differing?.length === 0) return undefined;
   return {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { silentLogger } from "@quorate/core";
-import type { ProverPort } from "./answerer.ts";
+import type { ProverPort } from "./answer-context.ts";
 import { createWorkerProver, proofTasks } from "./workers.ts";
 
 test("proves on workers, and falls back to the local prover", async ({ signal }) => {

@@ -1,7 +1,7 @@
 // Both sides of remote proving. The worker sees only the record in question, and stores nothing.
 import type { Tasks, Workers } from "@quorate/cluster";
 import type { Logger } from "@quorate/core";
-import type { ProverPort } from "./answerer.ts";
+import type { ProverPort } from "./answer-context.ts";
 
 const KIND = "prove";
 /** Maximum wait for a free worker, since long programs may occupy all slots. */

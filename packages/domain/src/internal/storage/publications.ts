@@ -168,28 +168,33 @@ export function createPublications(
     publish(datasetId, now, send) {
       const before = last(datasetId);
       if (before !== undefined && before.publishedAt === undefined) return undefined;
+
       const held = treesOf(datasetId);
       return inTransaction(db, () => {
         const changes = records.place(datasetId);
         if (changes.length === 0) return undefined;
+
         const tree = held.latest.clone();
         for (const { slot, after } of changes) {
           tree.grow(slot + 1);
           tree.set(slot, after);
         }
         const { root } = tree;
+
         const previous = { latest: held.latest, sameRoot: held.byRoot.get(root) };
         onRollback(db, () => {
           held.latest = previous.latest;
           if (previous.sameRoot === undefined) held.byRoot.delete(root);
           else held.byRoot.set(root, previous.sameRoot);
         });
+
         const id = Number(insert.run(datasetId, root.toString(), now, changes.length, "").lastInsertRowid);
         const outboxKey = `publish/${id}`;
         setKey.run(outboxKey, id);
         for (const { slot, before: from, after } of changes)
           insertChange.run(id, slot, from.toString(), after.toString());
         send(outboxKey, root);
+
         held.latest = tree;
         held.byRoot.set(root, tree);
         return last(datasetId);

@@ -172,10 +172,12 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
      WHERE expiry > ? AND (asker = '${zeroAddress}') = ?`,
   );
   const expiredKeys = db.prepare("SELECT public FROM one_time_key WHERE expiry <= ?");
+
   const insert = db.prepare(
     `INSERT INTO question (id, quote_id, query, encryption_key, sealed_hash, dataset_id, asker, verifier, quote, signature,
      expiry, token, bond, status, key, body) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 'quoted', ?, ?)`,
   );
+
   const nextId = db.prepare("SELECT coalesce(max(id), 0) + 1 AS id FROM question");
   const columns = `id, quote_id, dataset_id, quote, signature, sealed_hash, status, deadline, proof, outbox_key, failures,
     retry_at`;
@@ -196,6 +198,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
     `SELECT status, bond, count(*) AS n FROM question WHERE status IN ('quoted', 'asked', 'proven', 'expiring') AND token = ?
      GROUP BY status, bond`,
   );
+
   const setAsked = db.prepare("UPDATE question SET status = 'asked', deadline = ? WHERE id = ?");
   const setProof = db.prepare("UPDATE question SET status = 'proven', proof = ?, outbox_key = NULL WHERE id = ?");
   const dropProof = db.prepare("UPDATE question SET status = 'asked', proof = NULL, outbox_key = NULL WHERE id = ?");
@@ -206,6 +209,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
     "UPDATE question SET key = zeroblob(length(key)), body = zeroblob(length(body)) WHERE id = ? AND key IS NOT NULL",
   );
   const erase = db.prepare("UPDATE question SET status = ?, key = NULL, body = NULL, proof = NULL WHERE id = ?");
+
   const insertAudit = db.prepare(
     `INSERT INTO audit (question_id, subject_id, leaf, query, asker, consent_hash, outcome, reason, quoted_at, ended_at)
      VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
@@ -285,6 +289,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
           vault.seal(`question-key/${id}`, key),
           vault.seal(`question/${id}`, body, key),
         );
+
         uses.reserve(id, body.lane, use);
         const { leaf } = body.consent;
         insertAudit.run(
@@ -299,6 +304,7 @@ export function createQuestions({ db, vault }: State, uses: Uses = createUses({ 
           now,
           null,
         );
+
         dropKey(encryptionKey);
         return read(selectByQuote.get(quoteId)) as StoredQuestion;
       });

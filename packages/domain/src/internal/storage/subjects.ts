@@ -214,14 +214,17 @@ export function createSubjects({ db, vault }: State): Subjects {
         insert.run(id, tag, nearTag(reference), vault.seal(context(id), body));
         return { subject: { id, ...body }, isNew: true, hasNewPapers: false, isCutOff: false, changes: [] };
       }
+
       const found = { subject: existing, isNew: false, hasNewPapers: false, isCutOff: false, changes: [] };
       if (papers === undefined) return found;
+
       // The first release only stored the derived number, so try other spellings.
       const person = existing.papers === undefined ? personLike(papers, existing.person) : typed;
       if (person === existing.person) {
         if (existing.papers === undefined && typed === person) write({ ...existing, papers });
         return found;
       }
+
       const differing = existing.papers && differingParts(existing.papers, papers);
       // Otherwise, an enrolled subject would have to accept the same document again.
       const isRespelled = respell || (correct && existing.keys === undefined);
@@ -233,6 +236,7 @@ export function createSubjects({ db, vault }: State): Subjects {
           `${describeDifference(differing)} not what this person was registered with. Check the reference. If it is the same person, correct their ID details: repeat with --correct.`,
           { docsPath: "operate/data-provider.md#subjects" },
         );
+
       const isKnown = differing !== undefined && differing.length <= 1;
       const { id, keys } = existing;
       const old = restoreFormerKeys(existing, papers);
@@ -242,6 +246,7 @@ export function createSubjects({ db, vault }: State): Subjects {
           `"${reference}" would become somebody else. ${describeDifference(differing)} not what this person was registered with. Correct the file. A new person needs a new reference. If it's the same person, repeat with --new-papers and this reference. To store the others meanwhile, use --leave-out.`,
           { docsPath: "operate/data-provider.md#import" },
         );
+
       const isCutOff =
         hasNewPapers && !isKnown && old === undefined && (keys !== undefined || openCode.get(id) !== undefined);
       const kept = old ?? (isKnown ? keys : undefined);
@@ -254,6 +259,7 @@ export function createSubjects({ db, vault }: State): Subjects {
         papers,
         ...(kept === undefined ? { former } : { keys: { ...kept, subjectId: subjectIdOf(kept.publicKey, person) } }),
       };
+
       write(subject);
       if (hasNewPapers && (!isKnown || old !== undefined)) dropCodes.run(id);
       const changes = existing.person === NOBODY ? [] : (differing ?? (Object.keys(partLabels) as IdentityField[]));

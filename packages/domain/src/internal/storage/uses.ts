@@ -57,6 +57,7 @@ export function createUses({ db, vault }: Pick<State, "db" | "vault">): Uses {
   const selectIndex = db.prepare("SELECT i FROM use WHERE question_id = ?");
   const detach = db.prepare("UPDATE use SET question_id = NULL WHERE question_id = ?");
   const remove = db.prepare("DELETE FROM use WHERE question_id = ?");
+
   const getTag = (nullifier: bigint): Uint8Array => vault.tag("nullifier", nullifier.toString());
   const uses: Uses = {
     getLane: (subjectId, topic, validFrom) => vault.tag("lane", `${subjectId}/${topic}/${validFrom}`),
@@ -81,6 +82,7 @@ export function createUses({ db, vault }: Pick<State, "db" | "vault">): Uses {
         break;
       }
       if (next === undefined) return;
+
       remove.run(questionId);
       uses.reserve(questionId, budget.lane, next);
     },

@@ -73,6 +73,7 @@ export function openVault(db: DatabaseSync, account: Pick<KeyAccount, "deriveSec
   const root = stored === undefined ? randomBytes(KEY_BYTES) : unwrap(wrapping, stored, account.address);
   if (stored === undefined)
     db.prepare("INSERT INTO meta (name, value) VALUES ('data-key', ?)").run(sealBytes(wrapping, "data-key", root));
+
   // Node would otherwise import the raw key on each use, which takes longer than encrypting a record.
   const derive = (info: string): KeyObject => {
     const bytes = hkdfSync("sha256", root, new Uint8Array(0), `quorate/domain/${info}/v1`, KEY_BYTES);
@@ -80,6 +81,7 @@ export function openVault(db: DatabaseSync, account: Pick<KeyAccount, "deriveSec
   };
   const dataKey = derive("data");
   const tagKey = derive("tags");
+
   return {
     seal: (context, value, key: KeyObject | Uint8Array = dataKey) =>
       sealBytes(key, context, Buffer.from(encodeState(value))),
