@@ -37,8 +37,10 @@ export function createReceipt({ question, quote, ...answered }: CreateReceiptPar
       docsPath: "protocol/queries.md#receipt",
     });
   }
+
   // The receipt's reader verifies its proof.
   openCipher(answered.cipher, k, query, { isProven: true });
+
   return {
     version: 1,
     chainId,

@@ -63,6 +63,7 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   const { statement, subjectNonce, k } = question;
   const encoded = encodeStatement(statement);
   const query = queryOfQuestion(question);
+
   verifyConsent({ consent, question, now });
   if (subjectKey[0] !== question.subjectKey[0] || subjectKey[1] !== question.subjectKey[1]) {
     throw refusal("SUBJECT_MISMATCH", "The question and the record are about different people.");
@@ -70,10 +71,12 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   if (person !== question.person) {
     throw refusal("PERSON_MISMATCH", "The record doesn't match the ID details the asker saw.");
   }
+
   checkProvable(record, statement);
   if (!Number.isInteger(i) || i < 0 || i >= record.budget) {
     throw refusal("BUDGET_SPENT", `The record allows ${record.budget} answers, so there's no answer number ${i + 1}.`);
   }
+
   const leaf = leafOf(record, { subjectId: subjectIdOf(subjectKey, person), nk: assertField(nk, "nk") });
   if (leaf !== consent.leaf) {
     throw refusal(
@@ -81,6 +84,7 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
       "The consent is for a different version of the record. Ask the person again.",
     );
   }
+
   checkPath(path);
   if (path.index.length !== TREE_DEPTH) {
     throw refusal("PATH_INVALID", `The path has ${path.index.length} levels, but the circuits need ${TREE_DEPTH}.`);
@@ -88,9 +92,11 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
   if (pathRoot(leaf, path) !== root) {
     throw refusal("ROOT_MISMATCH", "The record's path does not lead to the root of the question.");
   }
+
   const answer = evaluateStatement(statement, valuesOf(record));
   const nullifier = nullifierOf({ nk, nullifierTopic: encoded.nullifierTopic, validFrom: record.validFrom, i });
-  const own: CircuitInputs =
+
+  const recordInputs: CircuitInputs =
     record.kind === "attribute"
       ? { attribute: topicOf(record), value: record.value }
       : { schema: topicOf(record), value: record.values };
@@ -98,7 +104,7 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
     Ax: subjectKey[0],
     Ay: subjectKey[1],
     person,
-    ...own,
+    ...recordInputs,
     validFrom: BigInt(record.validFrom),
     validUntil: BigInt(record.validUntil),
     budget: BigInt(record.budget),
@@ -112,6 +118,7 @@ export function buildInputs(parameters: BuildInputsParameters): BuiltInputs {
     ...consent.signature,
     i: BigInt(i),
   };
+
   assertFieldElements(inputs);
   return { circuit: encoded.circuit, inputs, signals: [cipherOf(answer, k, query), nullifier, root, query], answer };
 }

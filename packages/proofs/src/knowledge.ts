@@ -63,9 +63,11 @@ export function findMatchingValues(
   const used = listAttributes(statement);
   if (used.size !== 1 || !used.has(number)) return undefined;
   if (statement.kind === "attribute") return remainingValues([{ statement, answer }]);
+
   const encoded = encodeStatement(statement);
   if (encoded.circuit !== "scorecard") return undefined;
   const at = statement.scorecard.fields.findIndex((field) => attributeOf(field) === number);
+
   // A clause flips once: c · v >= b holds from ⌈b / c⌉ up, or for a negative c up to ⌊b / c⌋.
   const changes = encoded.clauses.flatMap(({ coefficients, bound }) => {
     const coefficient = coefficients[at] ?? 0n;
@@ -75,6 +77,7 @@ export function findMatchingValues(
   const starts = [...new Set([0n, ...changes.filter((value) => value > 0n && value < VALUE_LIMIT)])].sort((a, b) =>
     a < b ? -1 : 1,
   );
+
   const found: { low: bigint; high: bigint }[] = [];
   for (const [n, low] of starts.entries()) {
     const values = Array.from({ length: SCORECARD_FIELDS }, (_, field) => (field === at ? low : 0n));

@@ -277,9 +277,11 @@ function checkContext({ request, subject, chainFacts, knownVerifiers, domain, no
   if (request.chainId !== domain.chainId || !sameAddress(request.market, domain.market)) {
     refuse("MARKET", `it is for market ${request.market} on chain ${request.chainId}, which you do not use`);
   }
+
   const dataset = datasetIdOf(request.provider, definitionHash(request.definition));
   if (dataset !== request.dataset)
     refuse("DATASET", "it describes the data differently than the provider registered it");
+
   const { key } = request.questionKey;
   if (!chainFacts.keySignerOk) refuse("KEY", "its one-time key isn't signed by the provider or one of its agents");
   if (!sameAddress(key.provider, request.provider) || !sameAddress(key.asker, request.asker)) {
@@ -288,9 +290,11 @@ function checkContext({ request, subject, chainFacts, knownVerifiers, domain, no
   if (key.dataset !== request.dataset) refuse("KEY", "its one-time key is for another dataset");
   if (key.expiry < now)
     refuse("KEY", `its one-time key expired on ${dateOf(key.expiry)}, so the asker has to start again`);
+
   if (!sameAddress(subject.provider, request.provider) || !samePoint(request.subjectKey, subject.publicKey)) {
     refuse("SUBJECT", "it's about someone else's key");
   }
+
   const { circuit, nullifierTopic } = orRefuse(
     () => encodeStatement(request.statement),
     (why, cause) => refuse("STATEMENT", why, cause),
@@ -299,12 +303,14 @@ function checkContext({ request, subject, chainFacts, knownVerifiers, domain, no
   if (![...attributes.map(attributeOf), ...scorecards.map(schemaOf)].includes(nullifierTopic)) {
     refuse("STATEMENT", "it asks about something the data doesn't describe");
   }
+
   if (!knownVerifiers[circuit].some((known) => known.toLowerCase() === chainFacts.verifierCodeHash.toLowerCase())) {
     refuse(
       "VERIFIER",
       `the contract ${request.verifier} that would check the proof isn't a known verifier for ${circuit}`,
     );
   }
+
   const { root } = chainFacts;
   if (root.publishedAt === 0) refuse("ROOT", "it's about data that was never published by the provider");
   if (root.revoked) refuse("ROOT", "the provider has revoked the data it's about");
@@ -318,6 +324,7 @@ function checkRecord({ request, subject, record: own }: ReviewParameters): bigin
   if (nk !== undefined && nk !== subject.nk) {
     refuse("NULLIFIER_KEY", "the provider put a nullifier key in your record that isn't yours");
   }
+
   const before = stored.find((kept) => topicOf(kept) === topicOf(record) && kept.validFrom === record.validFrom);
   const changes = before === undefined ? [] : recordChanges(before, record);
   if (changes.length > 0) {
@@ -327,6 +334,7 @@ function checkRecord({ request, subject, record: own }: ReviewParameters): bigin
         "If the change is right, accept it",
     );
   }
+
   const notThere = (why: string, cause?: unknown): never => {
     return refuse("PATH", `your record isn't in the provider's published data. ${why}`, cause);
   };
@@ -350,6 +358,7 @@ function collectWarnings(
   const warn = (code: WarningCode, text: string): void => {
     warnings.push({ code, text });
   };
+
   const same = stored.filter((kept) => topicOf(kept) === topicOf(record));
   if (!same.some((kept) => kept.validFrom === record.validFrom)) {
     warn("FIRST_SEEN", `This record is new to you. Is it right? ${describeRecord(record)}`);
@@ -362,11 +371,13 @@ function collectWarnings(
         `Each renewal allows ${record.budget} more answers, and with many answers people can guess the value.`,
     );
   }
+
   const left = record.budget - earlier.length;
   if (left <= 1) {
     const uses = earlier.length === 1 ? "1 time" : `${earlier.length} times`;
     warn("BUDGET_TIGHT", `You've agreed ${uses}, and this record gives only ${record.budget} answers.`);
   }
+
   if (chainFacts.root.supersededAt !== 0) {
     const since = dateOf(chainFacts.root.supersededAt);
     warn("ROOT_SUPERSEDED", `The provider published newer data on ${since}. This question is about the older data.`);
@@ -378,12 +389,14 @@ function collectWarnings(
       warn("EXACT_RELATION", "The question is about one exact value, so the answer may give the value away.");
     }
   }
+
   if (knowledge.isOld) warn("TELLS_NOTHING_NEW", "Earlier answers already give this one away.");
   if (knowledge.exact.length > 0) {
     const what =
       statement.kind === "attribute" ? "the exact value" : `the exact value of ${knowledge.exact.join(", ")}`;
     warn("REVEALS_VALUE", `Together with earlier answers, this one gives away ${what}.`);
   }
+
   return warnings;
 }
 

@@ -78,17 +78,20 @@ export function loadTree(bytes: Uint8Array): RecordTree {
   const damaged = (why: string): never => {
     throw new FatalError("TREE_DAMAGED", `The stored tree ${why}. Build it again from the records.`);
   };
+
   const headBytes = MAGIC.length + 5;
   if (bytes.length < headBytes + CHECKSUM_BYTES || !equalBytes(bytes.subarray(0, MAGIC.length), MAGIC)) {
     return damaged("isn't in this version's format");
   }
   const body = bytes.subarray(0, bytes.length - CHECKSUM_BYTES);
   if (!equalBytes(sha256(body), bytes.subarray(body.length))) return damaged("doesn't match its checksum");
+
   const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
   const depth = view.getUint8(MAGIC.length);
   const counts = nodeCounts(view.getUint32(MAGIC.length + 1), depth);
   const total = counts.reduce((sum, count) => sum + count, 0);
   if (depth < 1 || depth > 10 || body.length !== headBytes + total * NODE_BYTES) return damaged("has the wrong length");
+
   let offset = headBytes;
   const levels = counts.map((count) =>
     Array.from({ length: count }, () => {

@@ -58,7 +58,8 @@ export function admit(candidate: Candidate, standing: Standing, ledger: Ledger, 
   const isCancellation = kind === "handover" && topic === CANCELLATIONS_TOPIC;
   const isRequest = kind === "request" || kind === "requirements" || isCancellation;
   const perSender = isRequest ? limits.requestsPerSender : limits.perSenderAndTopic;
-  const poolSize = isRequest ? limits.requests : kind === "offer" ? limits.offersPerTopic : limits.othersPerTopic;
+  const perTopic = kind === "offer" ? limits.offersPerTopic : limits.othersPerTopic;
+  const poolSize = isRequest ? limits.requests : perTopic;
   const size = { items: 1, bytes };
   const conditions: Slack[] = [];
   const fits = (key: string, unit: Unit, max: number): boolean => {

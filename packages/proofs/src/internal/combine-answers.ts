@@ -80,6 +80,7 @@ export function combineAnswers(statement: Statement, parameters: KnowledgeParame
   const answer = evaluateStatement(statement, valuesOf(record));
   const used = listAttributes(statement);
   const fields = listFields(record).filter(({ attribute }) => used.has(attributeOf(attribute)));
+
   const figures = fields.map(({ attribute, value }) => {
     const told = findEarlierAnswers(attribute, value, statement.asOf, parameters);
     const known = intersectAnswers(told);
@@ -94,11 +95,13 @@ export function combineAnswers(statement: Statement, parameters: KnowledgeParame
       isTold: now !== undefined,
     };
   });
+
   const [only] = figures;
   const related = parameters.earlier.filter((question) =>
     [...listAttributes(question.statement)].some((number) => used.has(number)),
   );
   const uncounted = figures.flatMap(({ told }) => told.filter(({ left }) => left === undefined));
+
   const revealed: Revealed = {
     values: figures
       .filter(({ isTold, told }) => isTold || told.some(({ left }) => left !== undefined))
@@ -109,6 +112,7 @@ export function combineAnswers(statement: Statement, parameters: KnowledgeParame
     }),
     uncounted: new Set(uncounted.map(({ question }) => question)).size,
   };
+
   return {
     revealed,
     words:
@@ -175,13 +179,11 @@ function intersectAnswers(told: readonly EarlierAnswer[]): readonly Interval[] {
 
 function describeAttribute({ attribute, told, known, after }: AttributeKnowledge): string {
   const counted = told.flatMap(({ question, left }) => (left === undefined ? [] : [question]));
-  const before =
-    told.length === 0
-      ? "Nothing is known before this question."
-      : counted.length === 0
-        ? ""
-        : `With ${describeConsentCount(counted)}, all put together: ${describeIntervals(known, attribute)}. `;
-  return `${before.trim()} ${describeUncounted(told)}After it: ${describeIntervals(after, attribute)}.`.trim();
+  const outlook = `${describeUncounted(told)}After it: ${describeIntervals(after, attribute)}.`;
+  if (told.length === 0) return `Nothing is known before this question. ${outlook}`;
+  if (counted.length === 0) return outlook.trim();
+
+  return `With ${describeConsentCount(counted)}, all put together: ${describeIntervals(known, attribute)}. ${outlook}`;
 }
 
 function describeList(related: readonly AnsweredQuestion[], { values, earlier }: Revealed): string {

@@ -85,8 +85,12 @@ function limitRates({ config, getSource: sourceOf }: RelayContext): RequestHandl
   const writes = createRateLimiter(config.limits.writesPerMinute);
   const uploads = createRateLimiter(config.limits.uploadsPerMinute);
   const reads = createRateLimiter(config.limits.readsPerMinute);
+
   return limitCalls(
-    ({ method, url }) => (method === "GET" || method === "HEAD" ? reads : url?.startsWith("/ipfs/") ? uploads : writes),
+    ({ method, url }) => {
+      if (method === "GET" || method === "HEAD") return reads;
+      return url?.startsWith("/ipfs/") ? uploads : writes;
+    },
     sourceOf,
     (res, message) => sendError(res as Response, "RATE_LIMITED", message),
   );

@@ -21,8 +21,10 @@ const BOOLEAN_TYPE = 16;
 export const clientOptions: NonNullable<Parameters<typeof connectSession>[1]> = {
   application_name: "quorate relay",
   types: {
-    getTypeParser: (type: number) =>
-      NUMBER_TYPES.includes(type) ? Number : type === BOOLEAN_TYPE ? (text: string) => text === "t" : String,
+    getTypeParser: (type: number) => {
+      if (NUMBER_TYPES.includes(type)) return Number;
+      return type === BOOLEAN_TYPE ? (text: string) => text === "t" : String;
+    },
   },
 };
 
