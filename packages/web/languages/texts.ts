@@ -236,9 +236,11 @@ export function rewriteTexts(file: string, source: string, translate: (text: Tex
           const expression = expressions[index];
           return expression ? [words, formsOf(expression) ?? { kind: "value", node: expression }] : [words];
         });
-        const example = parts.map((part) =>
-          part.kind === "words" ? part.words : "forms" in part ? part.forms[0] : "1",
-        );
+        const example = parts.map((part) => {
+          if (part.kind === "words") return part.words;
+          if ("forms" in part) return part.forms[0];
+          return "1";
+        });
         // A value has words around it, if only one: "in 5 min".
         const isSaid = quasis.some((quasi) => /(^| )\p{Ll}{2,}( |$)/u.test((quasi.value as { cooked: string }).cooked));
         return isProse(example.join(""), isSaid ? "children" : place)

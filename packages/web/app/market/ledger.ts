@@ -50,7 +50,8 @@ export function getLedger(
   const transfers = movements.flatMap(({ kind, token: moved, ...movement }): Entry[] => {
     // A quarantined bond left the balance when its job opened, so neither holding nor burning it changes the balance.
     if (kind === "quarantined" || !isAddressEqual(moved, token)) return [];
-    const amount = kind === "burnt" ? 0n : kind === "withdrawn" ? -movement.amount : movement.amount;
+    const signed = kind === "withdrawn" ? -movement.amount : movement.amount;
+    const amount = kind === "burnt" ? 0n : signed;
     return [{ ...movement, kind, amount }];
   });
   const entries = [...work, ...transfers.filter(isOwn)].sort((a, b) => a.block - b.block || a.logIndex - b.logIndex);

@@ -129,15 +129,12 @@ function foldJobs(draft: Draft, event: MarketEvent, log: StoredLog): void {
     const before = draft.jobs.get(job.args.jobId);
     // Opened before the first block of the index: its later events cannot be understood.
     if (before === undefined && name !== "JobOpened") return;
+    const settledIn = name === "JobSettled" ? log.transactionHash : before?.settledIn;
     draft.jobs.set(job.args.jobId, {
       facts: foldJobEvent(before?.facts, job),
       openedIn: before?.openedIn ?? log.transactionHash,
       openedAtBlock: before?.openedAtBlock ?? log.blockNumber,
-      ...(name === "JobSettled"
-        ? { settledIn: log.transactionHash }
-        : before?.settledIn === undefined
-          ? {}
-          : { settledIn: before.settledIn }),
+      ...(settledIn && { settledIn }),
       events: [...(before?.events ?? []), { ...locate(log), event: job }],
     });
     return;
@@ -150,7 +147,8 @@ function foldJobs(draft: Draft, event: MarketEvent, log: StoredLog): void {
     case "BondQuarantined":
     case "QuarantineClaimed": {
       const { provider: account, token, amount } = event.args;
-      const kind = event.name === "BondQuarantined" ? "quarantined" : event.args.burnt ? "burnt" : "claimed";
+      const ending = event.name !== "BondQuarantined" && event.args.burnt ? "burnt" : "claimed";
+      const kind = event.name === "BondQuarantined" ? "quarantined" : ending;
       draft.movements.push({ ...locate(log), kind, account, token, amount });
       return;
     }

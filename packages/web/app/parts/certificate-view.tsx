@@ -203,6 +203,18 @@ function CertificateDocument({
   const again = steps.find(({ id }) => id === "again");
   const { providers = [], settledAt } = settlement ?? {};
   const signers = providers.filter(({ verdict }) => verdict === Verdict.Aligned);
+
+  const renderRerun = (): ReactNode => {
+    if (isRunning) return <Wait>Running {shown.manifest.program}</Wait>;
+
+    if (again === undefined) return undefined;
+    return (
+      <Note tone={again.state === "passed" ? "good" : "warn"}>
+        {again.state === "passed" ? "Same result here." : again.words}
+      </Note>
+    );
+  };
+
   return (
     <>
       <article className={styles.document}>
@@ -262,13 +274,7 @@ function CertificateDocument({
                   <DownloadButton key={name} bytes={bytes} name={name} />
                 ))}
               </div>
-              {isRunning ? (
-                <Wait>Running {shown.manifest.program}</Wait>
-              ) : again === undefined ? undefined : (
-                <Note tone={again.state === "passed" ? "good" : "warn"}>
-                  {again.state === "passed" ? "Same result here." : again.words}
-                </Note>
-              )}
+              {renderRerun()}
               {program !== undefined && "file" in program && !program.file.endsWith(".wasm") ? (
                 <Disclosure title={`Read ${program.file}`}>
                   <ResultView bytes={shown.files.get(program.file) ?? new Uint8Array()} name={program.file} />

@@ -81,7 +81,12 @@ export function JobTable({
 }): ReactNode {
   const shown = isShort ? columns.filter((column) => column !== providersColumn) : columns;
   const withOwnCell = (column: Column<MarketJob>): Column<MarketJob> => {
-    const cell = column === jobColumn ? cells.job : column === statusColumn ? cells.status : undefined;
+    const getOwnCell = () => {
+      if (column === jobColumn) return cells.job;
+      if (column === statusColumn) return cells.status;
+      return undefined;
+    };
+    const cell = getOwnCell();
     return cell === undefined ? column : { ...column, cell };
   };
   return <Table label={label} columns={shown.map(withOwnCell)} rows={jobs} keyOf={({ facts }) => facts.jobId} />;

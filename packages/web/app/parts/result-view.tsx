@@ -70,13 +70,19 @@ function Content({ bytes, name, headings, summary, file }: ResultProps & { reado
     [summary, found, headings],
   );
   const table = useMemo(() => found ?? (shown.kind === "json" ? toSingleRow(shown.text) : undefined), [found, shown]);
+
+  const renderResult = (): ReactNode => {
+    if (display !== undefined && "text" in shown)
+      return <Tabular display={display} title={found?.title} text={shown.text} />;
+
+    if (summary === undefined) return <Shown bytes={bytes} shown={shown} />;
+
+    return undefined;
+  };
+
   return (
     <div className="stack">
-      {display !== undefined && "text" in shown ? (
-        <Tabular display={display} title={found?.title} text={shown.text} />
-      ) : summary === undefined ? (
-        <Shown bytes={bytes} shown={shown} />
-      ) : undefined}
+      {renderResult()}
       {summary === undefined && found !== undefined && found.beside.length > 0 ? (
         <Values values={found.beside} />
       ) : undefined}

@@ -36,6 +36,27 @@ export default function RewardCard({
     },
   });
   const decimals = Number(args.find((arg) => arg.startsWith("decimals="))?.slice(9) ?? 0);
+
+  const renderFinding = (): ReactNode => {
+    if (finding.data === undefined) return undefined;
+    if (finding.data.amount === 0n)
+      return (
+        <Note>
+          <p>This address isn't in the list.</p>
+        </Note>
+      );
+
+    return (
+      <>
+        <p>
+          <strong className="numeric">{formatNumber(finding.data.amount, decimals)}</strong> in all, since the first
+          list. What you claimed before is taken off.
+        </p>
+        <Claim reward={finding.data} />
+      </>
+    );
+  };
+
   return (
     <Card title="What you earned">
       <div className="stack">
@@ -57,19 +78,7 @@ export default function RewardCard({
           {finding.isPending ? <Wait>Looking in the list</Wait> : undefined}
         </div>
         {finding.error === null ? undefined : <ErrorNote error={finding.error} />}
-        {finding.data === undefined ? undefined : finding.data.amount === 0n ? (
-          <Note>
-            <p>This address isn't in the list.</p>
-          </Note>
-        ) : (
-          <>
-            <p>
-              <strong className="numeric">{formatNumber(finding.data.amount, decimals)}</strong> in all, since the first
-              list. What you claimed before is taken off.
-            </p>
-            <Claim reward={finding.data} />
-          </>
-        )}
+        {renderFinding()}
       </div>
     </Card>
   );

@@ -58,7 +58,11 @@ export function listCandidates({ providers, ...work }: Supply, options: PlannedJ
       if (takesOtherTokens || objections.some(({ figure }) => figure === undefined)) return [];
       return [{ provider, name: body.name, price, ...(objections.length > 0 && { needs: changes }) }];
     })
-    .sort(({ price: a }, { price: b }) => (a === undefined ? 1 : b === undefined ? -1 : Number(a - b)));
+    .sort(({ price: a }, { price: b }) => {
+      if (a === undefined) return 1;
+      if (b === undefined) return -1;
+      return Number(a - b);
+    });
 }
 
 /**

@@ -116,7 +116,8 @@ function highest(bars: readonly { readonly at: number; readonly value: number }[
 }
 
 function getTickFormat(size: number): (date: Date) => string {
-  const format = size >= DAY_S ? day : size >= 3_600 ? dayAndClock : clock;
+  const withClock = size >= 3_600 ? dayAndClock : clock;
+  const format = size >= DAY_S ? day : withClock;
   return (date) => format.format(date);
 }
 

@@ -16,7 +16,13 @@ export function useNews(
   const isRunning = state === "running";
   const [wasRunning, setWasRunning] = useState(isRunning);
   if (isRunning && !wasRunning) setWasRunning(true);
-  const endWords = state === "done" ? `✓ Done: ${name}` : state === "failed" ? `No result: ${name}` : undefined;
+
+  const describeEnd = () => {
+    if (state === "done") return `✓ Done: ${name}`;
+    if (state === "failed") return `No result: ${name}`;
+    return undefined;
+  };
+  const endWords = describeEnd();
   const news = wasRunning ? endWords : undefined;
   useEffect(() => {
     if (news === undefined || document.hasFocus() || permission !== "granted") return;

@@ -16,11 +16,18 @@ const OtherWallets = lazy(() => import("./other-wallets.tsx"));
 export function Connect({ kind = "secondary" }: { readonly kind?: "primary" | "secondary" }): ReactNode {
   const { account } = useSession();
   const [isOpen, setOpen] = useState(false);
+
+  const getLabel = () => {
+    if (account === undefined) return "Connect a wallet";
+    if (account.isBurner) return "Test wallet";
+    return shortHex(account.address);
+  };
+
   return (
     <>
       <Button kind={account === undefined ? kind : "secondary"} isSmall onPress={() => setOpen(true)}>
         <Wallet size={16} aria-hidden />
-        {account === undefined ? "Connect a wallet" : account.isBurner ? "Test wallet" : shortHex(account.address)}
+        {getLabel()}
       </Button>
       <Dialog
         title={account === undefined ? "Connect a wallet" : "Your wallet"}

@@ -97,24 +97,32 @@ function Pairing({
   readonly onCancel: () => void;
 }): ReactNode {
   const preparing = <Wait>Contacting WalletConnect</Wait>;
-  return (
-    <>
-      {link === undefined ? (
-        preparing
-      ) : isPhone ? (
+
+  const renderPairing = (): ReactNode => {
+    if (link === undefined) return preparing;
+
+    if (isPhone)
+      return (
         <>
           <p>Open your wallet app and approve the connection. Then come back here.</p>
           <WalletLinks links={listPairingLinks(link)} />
           <ButtonLink href={link}>Open another wallet app</ButtonLink>
         </>
-      ) : (
-        <Suspense fallback={preparing}>
-          <p>Scan this code with your wallet app, and approve the connection there.</p>
-          <div style={{ display: "grid", justifyItems: "center" }}>
-            <QrCode text={link} label="QR code for your wallet app" />
-          </div>
-        </Suspense>
-      )}
+      );
+
+    return (
+      <Suspense fallback={preparing}>
+        <p>Scan this code with your wallet app, and approve the connection there.</p>
+        <div style={{ display: "grid", justifyItems: "center" }}>
+          <QrCode text={link} label="QR code for your wallet app" />
+        </div>
+      </Suspense>
+    );
+  };
+
+  return (
+    <>
+      {renderPairing()}
       <div className="row-apart">
         {link === undefined ? undefined : (
           <CopyTextButton kind="secondary" text={link} label="Copy the code" done="Copied: paste it in your wallet" />
@@ -130,18 +138,24 @@ function Pairing({
 /** Takes this page to a browser that has a wallet. */
 function Elsewhere({ isPhone, isOnlyWay }: { readonly isPhone: boolean; readonly isOnlyWay: boolean }): ReactNode {
   const page = location.href;
-  return (
-    <>
-      {!isPhone ? (
+
+  const renderAdvice = (): ReactNode => {
+    if (!isPhone)
+      return (
         <p>
           This browser has no wallet. Install a wallet extension and reload, or open this page in a browser that has
           one.
         </p>
-      ) : isOnlyWay ? (
-        <p>This browser has no wallet. Continue in the browser of your wallet app:</p>
-      ) : (
-        <p>Or continue in the browser of your wallet app:</p>
-      )}
+      );
+
+    if (isOnlyWay) return <p>This browser has no wallet. Continue in the browser of your wallet app:</p>;
+
+    return <p>Or continue in the browser of your wallet app:</p>;
+  };
+
+  return (
+    <>
+      {renderAdvice()}
       {isPhone ? <WalletLinks links={listBrowserLinks(page)} /> : undefined}
       <CopyTextButton kind="secondary" text={page} label="Copy this page's link" done="Copied: paste it there" />
       {isPhone ? (

@@ -18,22 +18,30 @@ const words = { done: "done", current: "now", ahead: "ahead", failed: "failed" }
 export function Stepper({ label, steps }: { readonly label: string; readonly steps: readonly Step[] }): ReactNode {
   return (
     <ol className={styles.steps} aria-label={label}>
-      {steps.map(({ title, state, note, href }, index) => (
-        <li
-          key={title}
-          className={`${styles.step} ${state === "ahead" ? "" : styles[state]}`}
-          aria-current={state === "current" ? "step" : undefined}
-        >
-          <span className={styles.mark} aria-hidden="true">
-            {state === "done" ? <Check size={14} /> : state === "failed" ? <X size={14} /> : index + 1}
-          </span>
-          <span>
-            {href === undefined ? title : <a href={href}>{title}</a>}
-            <span className="visually-hidden"> ({words[state]})</span>
-            {note === undefined ? undefined : <div className="soft small">{note}</div>}
-          </span>
-        </li>
-      ))}
+      {steps.map(({ title, state, note, href }, index) => {
+        const renderMark = (): ReactNode => {
+          if (state === "done") return <Check size={14} />;
+          if (state === "failed") return <X size={14} />;
+          return index + 1;
+        };
+
+        return (
+          <li
+            key={title}
+            className={`${styles.step} ${state === "ahead" ? "" : styles[state]}`}
+            aria-current={state === "current" ? "step" : undefined}
+          >
+            <span className={styles.mark} aria-hidden="true">
+              {renderMark()}
+            </span>
+            <span>
+              {href === undefined ? title : <a href={href}>{title}</a>}
+              <span className="visually-hidden"> ({words[state]})</span>
+              {note === undefined ? undefined : <div className="soft small">{note}</div>}
+            </span>
+          </li>
+        );
+      })}
     </ol>
   );
 }

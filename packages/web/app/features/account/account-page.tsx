@@ -35,6 +35,14 @@ export default function AccountPage(): ReactNode {
     account && isAddressEqual(each.account, account.address) ? each.token : [],
   );
   const unlisted = [...new Set(moved)].filter((token) => !listed.includes(getAddress(token)));
+
+  const renderAccountExtras = (): ReactNode => {
+    if (account?.isBurner) return <BurnerCard />;
+
+    if (account === undefined) return undefined;
+    return <RunMoney tokens={[...listed, ...unlisted]} account={account} />;
+  };
+
   return (
     <Page
       title="Account"
@@ -65,11 +73,7 @@ export default function AccountPage(): ReactNode {
       )}
       <div className={`grid-2 ${styles.more}`}>
         <KeysCard />
-        {account?.isBurner ? (
-          <BurnerCard />
-        ) : account === undefined ? undefined : (
-          <RunMoney tokens={[...listed, ...unlisted]} account={account} />
-        )}
+        {renderAccountExtras()}
       </div>
     </Page>
   );

@@ -99,6 +99,50 @@ export function Activity({
       Read the whole history
     </Button>
   );
+
+  const renderLedger = (): ReactNode => {
+    if (rows.length > 0)
+      return (
+        <LongTable
+          label="Ledger"
+          columns={columns}
+          rows={show(rows)}
+          keyOf={({ index }) => String(index)}
+          moreLabel={() => "Show older entries"}
+        />
+      );
+
+    if (check === undefined || isPartial || all.length > 0) return undefined;
+    return <Empty>Nothing yet. Payments and refunds for your jobs and questions will show up here.</Empty>;
+  };
+
+  const renderReconciliation = (): ReactNode => {
+    if (error) return <ErrorNote error={error} />;
+
+    if (check === undefined || opening === undefined) return <Wait>Checking your balance on the chain</Wait>;
+
+    if (isPartial)
+      return (
+        <div className="row-apart">
+          <p className="soft small">
+            Opening balance: <Amount value={opening} token={token} />. Only recent blocks were read, so it's worked out
+            from today's balance. It includes later refunds and earnings from older jobs and questions.
+          </p>
+          {readAgain}
+        </div>
+      );
+
+    if (check.difference === 0n && rows.length > 0)
+      return (
+        <p className="soft small">
+          <span>These entries add up to your market balance on the chain.</span>{" "}
+          <span>A refund counts in its purchase's row, even if it came after later rows.</span>
+        </p>
+      );
+
+    return undefined;
+  };
+
   return (
     <Card isPlain title="Activity" aside={download}>
       <div className={`stack ${styles.ledger}`}>
@@ -112,35 +156,8 @@ export function Activity({
             <div>{readAgain}</div>
           </Note>
         )}
-        {rows.length > 0 ? (
-          <LongTable
-            label="Ledger"
-            columns={columns}
-            rows={show(rows)}
-            keyOf={({ index }) => String(index)}
-            moreLabel={() => "Show older entries"}
-          />
-        ) : check === undefined || isPartial || all.length > 0 ? undefined : (
-          <Empty>Nothing yet. Payments and refunds for your jobs and questions will show up here.</Empty>
-        )}
-        {error ? (
-          <ErrorNote error={error} />
-        ) : check === undefined || opening === undefined ? (
-          <Wait>Checking your balance on the chain</Wait>
-        ) : isPartial ? (
-          <div className="row-apart">
-            <p className="soft small">
-              Opening balance: <Amount value={opening} token={token} />. Only recent blocks were read, so it's worked
-              out from today's balance. It includes later refunds and earnings from older jobs and questions.
-            </p>
-            {readAgain}
-          </div>
-        ) : check.difference === 0n && rows.length > 0 ? (
-          <p className="soft small">
-            <span>These entries add up to your market balance on the chain.</span>{" "}
-            <span>A refund counts in its purchase's row, even if it came after later rows.</span>
-          </p>
-        ) : undefined}
+        {renderLedger()}
+        {renderReconciliation()}
         {orders.error ? <ErrorNote error={orders.error} /> : undefined}
         {orders.rows.length > 0 && (
           <>

@@ -42,6 +42,45 @@ export function RunMoney({
     await emptyAccount(purse, { token, to: account.address });
     await look();
   };
+
+  const renderSearch = (): ReactNode => {
+    if (found === undefined || isBusy)
+      return (
+        <div className="row">
+          <Button
+            isSmall
+            isDisabled={isBusy || account.signsPrivately === undefined || jobs.wallet === undefined}
+            onPress={() => void run(look)}
+          >
+            Look for it
+          </Button>
+          {isBusy ? (
+            <Wait>{account.signsPrivately ? "Looking, once your wallet has signed" : "Looking for the money"}</Wait>
+          ) : undefined}
+        </div>
+      );
+
+    if (found.length === 0)
+      return (
+        <Note tone="good">
+          <p>
+            {account.signsPrivately
+              ? "No forgotten money found."
+              : "No forgotten money found with the keys in this browser."}
+          </p>
+        </Note>
+      );
+
+    return found.map((purse) => (
+      <div className="row" key={purse.key + purse.token}>
+        <Amount value={purse.free} token={purse.token} />
+        <Button isSmall onPress={() => void run(() => takeBack(purse))}>
+          Take it back
+        </Button>
+      </div>
+    ));
+  };
+
   return (
     <Card isPlain title="Money left from earlier runs">
       <div className="stack">
@@ -50,37 +89,7 @@ export function RunMoney({
             ? "When you pay for several jobs at once, a separate account holds the money. Your wallet signs twice, for free, to find it. If you paid over WalletConnect, restore your keys from a file first."
             : "When you pay for several jobs at once, a separate account holds the money. If this browser has lost the run, restore your keys from a file first."}
         </p>
-        {found === undefined || isBusy ? (
-          <div className="row">
-            <Button
-              isSmall
-              isDisabled={isBusy || account.signsPrivately === undefined || jobs.wallet === undefined}
-              onPress={() => void run(look)}
-            >
-              Look for it
-            </Button>
-            {isBusy ? (
-              <Wait>{account.signsPrivately ? "Looking, once your wallet has signed" : "Looking for the money"}</Wait>
-            ) : undefined}
-          </div>
-        ) : found.length === 0 ? (
-          <Note tone="good">
-            <p>
-              {account.signsPrivately
-                ? "No forgotten money found."
-                : "No forgotten money found with the keys in this browser."}
-            </p>
-          </Note>
-        ) : (
-          found.map((purse) => (
-            <div className="row" key={purse.key + purse.token}>
-              <Amount value={purse.free} token={purse.token} />
-              <Button isSmall onPress={() => void run(() => takeBack(purse))}>
-                Take it back
-              </Button>
-            </div>
-          ))
-        )}
+        {renderSearch()}
         {error ? <ErrorNote error={error} /> : undefined}
       </div>
     </Card>

@@ -63,14 +63,14 @@ function TransferForm({ token, account, isDeposit }: Props & { readonly isDeposi
   const max = isDeposit ? balances?.wallet : balances?.[market]?.free;
   const { value: amount, problem } = parseAmount(text, unit);
   const limit = max === undefined ? undefined : `At most ${formatAmount(max, unit)}.`;
-  const objection =
-    amount === undefined
-      ? problem
-      : amount === 0n
-        ? "Enter an amount above 0."
-        : amount > (max ?? amount)
-          ? limit
-          : undefined;
+
+  const getAmountError = () => {
+    if (amount === undefined) return problem;
+    if (amount === 0n) return "Enter an amount above 0.";
+    if (amount > (max ?? amount)) return limit;
+    return undefined;
+  };
+  const objection = getAmountError();
 
   const send = async (target: MarketClient, value: bigint): Promise<void> => {
     const onSent = (): void => setStep("Waiting for the chain");

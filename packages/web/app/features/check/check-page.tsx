@@ -37,19 +37,22 @@ import { WhoseReceipt } from "./whose.tsx";
 /** A receipt, verified in the browser and on chain. */
 export default function CheckPage(): ReactNode {
   const { receipt: part } = useParams<{ receipt?: string }>();
+
+  const renderContent = (): ReactNode => {
+    if (part === undefined) return <Take />;
+
+    if (isHandoverSecret(part)) return <Fetched key={part} secret={part} />;
+
+    return <Check key={part} part={part} />;
+  };
+
   return (
     <Page
       width="narrow"
       title="Check a certificate or receipt"
       lead="A certificate shows a job's result, and a receipt a question's answer. You don't need a wallet to check them."
     >
-      {part === undefined ? (
-        <Take />
-      ) : isHandoverSecret(part) ? (
-        <Fetched key={part} secret={part} />
-      ) : (
-        <Check key={part} part={part} />
-      )}
+      {renderContent()}
     </Page>
   );
 }
@@ -233,14 +236,14 @@ function OnNetwork({
     () => (findPapersProblem(terms.papers) === undefined ? personLike(terms.papers, shown) : undefined),
     [terms.papers, shown],
   );
-  const whose =
-    receipt?.person === 0n
-      ? "nobody"
-      : person === undefined
-        ? "open"
-        : person === receipt?.person
-          ? "theirs"
-          : "another";
+
+  const comparePerson = () => {
+    if (receipt?.person === 0n) return "nobody";
+    if (person === undefined) return "open";
+    if (person === receipt?.person) return "theirs";
+    return "another";
+  };
+  const whose = comparePerson();
   return (
     <>
       {query.error && <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}

@@ -67,6 +67,14 @@ export function TermsForm({
   readonly receipt: Receipt;
 }): ReactNode {
   const [party, setParty] = useState("");
+
+  const getSignatureError = () => {
+    if (terms.signature !== "" && !isHex(terms.signature.trim()))
+      return "Paste the whole signature. It starts with 0x.";
+    if (terms.signature !== "" && terms.challenge === "") return "Enter the phrase they signed.";
+    return undefined;
+  };
+
   return (
     <div className="stack-wide">
       <Select
@@ -109,13 +117,7 @@ export function TermsForm({
           value={terms.signature}
           onChange={(signature) => onChange({ ...terms, signature })}
           placeholder="0x…"
-          error={
-            terms.signature !== "" && !isHex(terms.signature.trim())
-              ? "Paste the whole signature. It starts with 0x."
-              : terms.signature !== "" && terms.challenge === ""
-                ? "Enter the phrase they signed."
-                : undefined
-          }
+          error={getSignatureError()}
         />
       </div>
     </div>

@@ -36,6 +36,18 @@ export default function JobsPage(): ReactNode {
   const page = Math.min(filter.page, pages);
   const change = (changes: Partial<JobFilter>): void => setQuery(writeFilter({ ...filter, page: 1, ...changes }));
   const isFiltered = writeFilter({ ...filter, page: 1 }).size > 0;
+
+  const renderJobs = (): ReactNode => {
+    if (jobs.length > 0)
+      return <JobTable label="Jobs" cells={cells} jobs={jobs.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)} />;
+
+    if (isFiltered) return <Empty>No job matches these filters.</Empty>;
+
+    if (isCurrent) return <Empty>There are no jobs here yet.</Empty>;
+
+    return <Wait>Reading the jobs from the chain</Wait>;
+  };
+
   return (
     <Page
       title="Jobs"
@@ -64,15 +76,7 @@ export default function JobsPage(): ReactNode {
               </Button>
             ) : undefined}
           </div>
-          {jobs.length > 0 ? (
-            <JobTable label="Jobs" cells={cells} jobs={jobs.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE)} />
-          ) : isFiltered ? (
-            <Empty>No job matches these filters.</Empty>
-          ) : isCurrent ? (
-            <Empty>There are no jobs here yet.</Empty>
-          ) : (
-            <Wait>Reading the jobs from the chain</Wait>
-          )}
+          {renderJobs()}
           {pages > 1 ? (
             <nav className="row-apart" aria-label="Pages of the list">
               <Button isSmall isDisabled={page === 1} onPress={() => change({ page: page - 1 })}>

@@ -1,5 +1,5 @@
 import { getRunCost } from "@quorate/sdk/jobs";
-import type { ComponentProps } from "react";
+import type { ComponentProps, ReactNode } from "react";
 import { Amount } from "../../connection/index.ts";
 import { JobLink, JobStatusCell, type JobTable } from "../../parts/job-table.tsx";
 import { useOwnRuns } from "../../parts/own-runs.ts";
@@ -13,16 +13,20 @@ export function useRunCells(): NonNullable<ComponentProps<typeof JobTable>["cell
       const run = findRun(jobId);
       if (run === undefined || run.attempts.length < 2) return <JobLink jobId={jobId} />;
       const cost = <Amount value={getRunCost(run)} token={terms.token} />;
+
+      const renderRound = (): ReactNode => {
+        if (run.attempts[0]?.jobId === jobId) return <span className="soft small">First of two rounds</span>;
+
+        if (run.attempts.at(-1)?.end === undefined)
+          return <span className="soft small">Second round. The first cost {cost}</span>;
+
+        return <span className="soft small">Second round. Both cost {cost}</span>;
+      };
+
       return (
         <div className="stack-tight">
           <JobLink jobId={jobId} />
-          {run.attempts[0]?.jobId === jobId ? (
-            <span className="soft small">First of two rounds</span>
-          ) : run.attempts.at(-1)?.end === undefined ? (
-            <span className="soft small">Second round. The first cost {cost}</span>
-          ) : (
-            <span className="soft small">Second round. Both cost {cost}</span>
-          )}
+          {renderRound()}
         </div>
       );
     },

@@ -153,32 +153,37 @@ function Charts({ token }: { readonly token: Address }): ReactNode {
 
 function Online({ token }: { readonly token: Address }): ReactNode {
   const { online, isLoaded, error } = useProviders();
+
+  const renderProviders = (): ReactNode => {
+    if (error) return <ErrorNote error={error} />;
+
+    if (!isLoaded) return <Wait>Asking who is online</Wait>;
+
+    if (online.length === 0) return <Empty>Nobody is online right now.</Empty>;
+
+    return (
+      <ul className="stack" aria-label="Providers online">
+        {online.slice(0, SHOWN_PROVIDERS).map(({ profile }) => (
+          <li key={profile.provider} className="row-apart">
+            <AddressName address={profile.provider} />
+            <span className="soft small">
+              {(profile.body.prices ?? [])
+                .filter((price) => isAddressEqual(price.token, token))
+                .map(({ from }) => (
+                  <span key={token}>
+                    from <Amount value={from} token={token} />
+                  </span>
+                ))}
+            </span>
+          </li>
+        ))}
+      </ul>
+    );
+  };
+
   return (
     <Card isPlain title="Providers online" aside={<a href={routes.providers}>All of them</a>}>
-      {error ? (
-        <ErrorNote error={error} />
-      ) : !isLoaded ? (
-        <Wait>Asking who is online</Wait>
-      ) : online.length === 0 ? (
-        <Empty>Nobody is online right now.</Empty>
-      ) : (
-        <ul className="stack" aria-label="Providers online">
-          {online.slice(0, SHOWN_PROVIDERS).map(({ profile }) => (
-            <li key={profile.provider} className="row-apart">
-              <AddressName address={profile.provider} />
-              <span className="soft small">
-                {(profile.body.prices ?? [])
-                  .filter((price) => isAddressEqual(price.token, token))
-                  .map(({ from }) => (
-                    <span key={token}>
-                      from <Amount value={from} token={token} />
-                    </span>
-                  ))}
-              </span>
-            </li>
-          ))}
-        </ul>
-      )}
+      {renderProviders()}
     </Card>
   );
 }

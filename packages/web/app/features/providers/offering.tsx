@@ -16,9 +16,11 @@ export function Languages({ profile }: { readonly profile: Profile }): ReactNode
   const terms = data?.find((known) => isAddressEqual(known.profile.provider, profile.provider))?.terms;
   const memory = terms?.limits.memoryBytes ?? Number.POSITIVE_INFINITY;
   const interpreted = languages.filter(({ limits }) => limits.memoryBytes <= memory).map(({ title }) => title);
-  const names = profile.body.engines.flatMap(({ name }) =>
-    name === "quickjs" ? "JavaScript" : name === "wasi-p1" ? [...interpreted, "WebAssembly"] : name,
-  );
+  const names = profile.body.engines.flatMap(({ name }) => {
+    if (name === "quickjs") return "JavaScript";
+    if (name === "wasi-p1") return [...interpreted, "WebAssembly"];
+    return name;
+  });
   return [...new Set(names)].sort().join(", ") || "–";
 }
 

@@ -45,6 +45,15 @@ function Provider({ provider }: { readonly provider: Address }): ReactNode {
   const title = isOwn ? "Your work" : (name ?? shortHex(provider));
   const domain = useDomains().find(({ info }) => info !== undefined && isAddressEqual(info.provider, provider));
   const runsJobs = domain === undefined || profile !== undefined || seats.length > 0;
+
+  const renderProfile = (): ReactNode => {
+    if (profile !== undefined) return <ProfileFacts profile={profile.profile} />;
+
+    if (isLoaded) return <p className="soft">This account hasn't published a profile.</p>;
+
+    return <Wait>Loading the profile</Wait>;
+  };
+
   return (
     <Page
       title={title}
@@ -72,15 +81,7 @@ function Provider({ provider }: { readonly provider: Address }): ReactNode {
           <Card title="Track record">
             <Standing provider={provider} seats={seats} />
           </Card>
-          <Card title="In its own words">
-            {profile !== undefined ? (
-              <ProfileFacts profile={profile.profile} />
-            ) : isLoaded ? (
-              <p className="soft">This account hasn't published a profile.</p>
-            ) : (
-              <Wait>Loading the profile</Wait>
-            )}
-          </Card>
+          <Card title="In its own words">{renderProfile()}</Card>
         </div>
       )}
       <Money provider={provider} agents={profile?.profile.body.agents} />

@@ -75,6 +75,16 @@ export default function ProvidersPage(): ReactNode {
   const { providers, online, isLoaded, error } = useProviders();
   const listed = new Set(providers.map(({ profile }) => profile.provider.toLowerCase()));
   const others = isLoaded ? listSeatedProviders(model).filter((provider) => !listed.has(provider.toLowerCase())) : [];
+
+  const renderProviders = (): ReactNode => {
+    if (providers.length > 0)
+      return <Table label="Providers" columns={columns} rows={providers} keyOf={({ profile }) => profile.provider} />;
+
+    if (isLoaded) return <Empty>No provider has published a profile yet.</Empty>;
+
+    return <Wait>Loading the providers</Wait>;
+  };
+
   return (
     <Page
       title="Providers"
@@ -92,13 +102,7 @@ export default function ProvidersPage(): ReactNode {
           )
         }
       >
-        {providers.length > 0 ? (
-          <Table label="Providers" columns={columns} rows={providers} keyOf={({ profile }) => profile.provider} />
-        ) : isLoaded ? (
-          <Empty>No provider has published a profile yet.</Empty>
-        ) : (
-          <Wait>Loading the providers</Wait>
-        )}
+        {renderProviders()}
         {others.length === 0 ? undefined : (
           <Disclosure title={`${count(others.length, "other account")} took part in jobs without a profile`}>
             <Table label="Accounts without a profile" columns={otherColumns} rows={others} keyOf={String} />
@@ -135,15 +139,17 @@ function DataProviders(): ReactNode {
       ) : (
         <Table label="Data providers" columns={dataColumns} rows={rows} keyOf={({ provider }) => provider} />
       )}
-      {domains.map(({ url, info, error }) =>
-        info !== undefined ? undefined : error ? (
-          <ErrorNote key={url} error={error}>
-            <span className="soft small">{url}</span>
-          </ErrorNote>
-        ) : (
-          <Wait key={url}>Waiting for {url}</Wait>
-        ),
-      )}
+      {domains.map(({ url, info, error }) => {
+        if (info !== undefined) return undefined;
+        if (error)
+          return (
+            <ErrorNote key={url} error={error}>
+              <span className="soft small">{url}</span>
+            </ErrorNote>
+          );
+
+        return <Wait key={url}>Waiting for {url}</Wait>;
+      })}
     </Card>
   );
 }

@@ -7,7 +7,9 @@ import { Badge, Button, ErrorNote } from "../../ui/index.ts";
 function useTrustState(provider: Address): "allowed" | "denied" | undefined {
   const { allow, deny } = useTrust().policy;
   const matches = (entry: { readonly provider: Address }): boolean => isAddressEqual(entry.provider, provider);
-  return deny.some(matches) ? "denied" : allow.some(matches) ? "allowed" : undefined;
+  if (deny.some(matches)) return "denied";
+  if (allow.some(matches)) return "allowed";
+  return undefined;
 }
 
 /** Says so if the visitor trusts or has blocked a provider. */

@@ -39,18 +39,25 @@ export default function AskPage(): ReactNode {
     update(change);
     navigate("/ask", { replace: true });
   }, [card, isDemo, example.data, isLoaded, update]);
-  return (
-    <Page width="narrow" title="Ask a question" lead="You get a yes or no, and only if the person agrees.">
-      {network.queryMarket === undefined ? (
-        <NoQueryMarket />
-      ) : isDemo && example.error !== null ? (
-        <ErrorNote error={example.error} onRetry={() => void example.refetch()} />
-      ) : draft === undefined || card !== undefined || isDemo ? (
+
+  const renderContent = (): ReactNode => {
+    if (network.queryMarket === undefined) return <NoQueryMarket />;
+
+    if (isDemo && example.error !== null)
+      return <ErrorNote error={example.error} onRetry={() => void example.refetch()} />;
+
+    if (draft === undefined || card !== undefined || isDemo)
+      return (
         // Changing the address mounts the page again, which would lose a press or a keystroke.
         <Wait>Loading your draft</Wait>
-      ) : (
-        <Form draft={draft} update={update} discard={discard} />
-      )}
+      );
+
+    return <Form draft={draft} update={update} discard={discard} />;
+  };
+
+  return (
+    <Page width="narrow" title="Ask a question" lead="You get a yes or no, and only if the person agrees.">
+      {renderContent()}
     </Page>
   );
 }

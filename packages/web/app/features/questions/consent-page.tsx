@@ -33,21 +33,24 @@ const FETCH_TIMEOUT_MS = 15_000;
 export default function ConsentPage(): ReactNode {
   const { request: part } = useParams<{ request?: string }>();
   const { network } = useSession();
+
+  const renderContent = (): ReactNode => {
+    if (network.queryMarket === undefined) return <NoQueryMarket />;
+
+    if (part === undefined) return <Paste />;
+
+    if (isHandoverSecret(part)) return <Fetched key={part} secret={part} />;
+
+    return <Shown key={part} part={part} />;
+  };
+
   return (
     <Page
       width="narrow"
       title="Someone's asking about you"
       lead="They get an answer only if you agree. See what they'd learn, then decide."
     >
-      {network.queryMarket === undefined ? (
-        <NoQueryMarket />
-      ) : part === undefined ? (
-        <Paste />
-      ) : isHandoverSecret(part) ? (
-        <Fetched key={part} secret={part} />
-      ) : (
-        <Shown key={part} part={part} />
-      )}
+      {renderContent()}
     </Page>
   );
 }
@@ -112,16 +115,19 @@ function Request({
     request.chainId === network.chainId &&
     network.queryMarket !== undefined &&
     isAddressEqual(request.market, network.queryMarket);
-  return (
-    <>
-      <Question request={request} statement={statement} back={back} problem={problem} />
-      {!isHere ? (
-        <Refusal code="CONSENT_REFUSED_MARKET" />
-      ) : given.value !== undefined ? (
+
+  const renderDecision = (): ReactNode => {
+    if (!isHere) return <Refusal code="CONSENT_REFUSED_MARKET" />;
+
+    if (given.value !== undefined)
+      return (
         <Suspense>
           <Given file={given.value} back={back} secret={secret} />
         </Suspense>
-      ) : hasDeclined ? (
+      );
+
+    if (hasDeclined)
+      return (
         <Note tone="good">
           <p>
             <strong>You said no.</strong> Nothing was signed or sent, and they aren't told. You can open this link again
@@ -138,9 +144,12 @@ function Request({
             )}
           </div>
         </Note>
-      ) : domain === undefined && isWaiting ? (
-        <Wait>Connecting to the data provider</Wait>
-      ) : domain === undefined ? (
+      );
+
+    if (domain === undefined && isWaiting) return <Wait>Connecting to the data provider</Wait>;
+
+    if (domain === undefined)
+      return (
         <Note tone="warn">
           <p>
             <strong>You haven't used this data provider here before.</strong> The request gives its address as{" "}
@@ -151,23 +160,34 @@ function Request({
             My records
           </ButtonLink>
         </Note>
-      ) : demo?.isAbout(request.subjectKey) === true ? (
+      );
+
+    if (demo?.isAbout(request.subjectKey) === true)
+      return (
         <AsDemoPerson demo={demo}>
           {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}
         </AsDemoPerson>
-      ) : (
-        <Unlock
-          domain={domain}
-          dataset={request.dataset}
-          title="What they'd learn"
-          label="Show me"
-          words="Open your record to see what the answer would be. You aren't agreeing to anything yet, and nothing is sent."
-          wallet="Connect the wallet that your records are linked to."
-          actions={<Button onPress={() => setDeclined(true)}>Decline</Button>}
-        >
-          {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}
-        </Unlock>
-      )}
+      );
+
+    return (
+      <Unlock
+        domain={domain}
+        dataset={request.dataset}
+        title="What they'd learn"
+        label="Show me"
+        words="Open your record to see what the answer would be. You aren't agreeing to anything yet, and nothing is sent."
+        wallet="Connect the wallet that your records are linked to."
+        actions={<Button onPress={() => setDeclined(true)}>Decline</Button>}
+      >
+        {(subject) => <Review request={request} subject={subject} onDecline={() => setDeclined(true)} />}
+      </Unlock>
+    );
+  };
+
+  return (
+    <>
+      <Question request={request} statement={statement} back={back} problem={problem} />
+      {renderDecision()}
     </>
   );
 }

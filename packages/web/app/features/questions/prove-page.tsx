@@ -25,15 +25,12 @@ export default function ProvePage(): ReactNode {
       return { error };
     }
   }, [part, back]);
-  return (
-    <Page
-      width="narrow"
-      title="A site wants to know something about you"
-      lead="See the answer first, then decide if the site gets it. It only gets this answer, not your records."
-    >
-      {network.queryMarket === undefined ? (
-        <NoQueryMarket />
-      ) : back === undefined || read === undefined ? (
+
+  const renderContent = (): ReactNode => {
+    if (network.queryMarket === undefined) return <NoQueryMarket />;
+
+    if (back === undefined || read === undefined)
+      return (
         <ErrorNote
           error={
             new FatalError(
@@ -42,15 +39,27 @@ export default function ProvePage(): ReactNode {
             )
           }
         />
-      ) : read.wish === undefined ? (
+      );
+
+    if (read.wish === undefined)
+      return (
         <ErrorNote error={read.error}>
           <ButtonLink isSmall href={back}>
             Go back to {new URL(back).host}
           </ButtonLink>
         </ErrorNote>
-      ) : (
-        <Wished wish={read.wish} back={back} />
-      )}
+      );
+
+    return <Wished wish={read.wish} back={back} />;
+  };
+
+  return (
+    <Page
+      width="narrow"
+      title="A site wants to know something about you"
+      lead="See the answer first, then decide if the site gets it. It only gets this answer, not your records."
+    >
+      {renderContent()}
     </Page>
   );
 }

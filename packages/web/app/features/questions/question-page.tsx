@@ -33,7 +33,8 @@ export default function QuestionPage(): ReactNode {
 function Frame({ question, children }: { readonly question?: OwnQuestion; readonly children: ReactNode }): ReactNode {
   const title = question?.record.label || "Your question";
   const stage = question?.view.stage;
-  const ending = stage === "answered" ? "done" : stage === "overdue" || stage === "expired" ? "failed" : undefined;
+  const failure = stage === "overdue" || stage === "expired" ? "failed" : undefined;
+  const ending = stage === "answered" ? "done" : failure;
   const news = useNews(title, stage === "asking" || stage === "pending" ? "running" : ending);
   return (
     <Page

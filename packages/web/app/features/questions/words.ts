@@ -24,7 +24,10 @@ export function questionSteps(view: Pick<QueryView, "stage" | "price">): readonl
   const { step, verdict } = getQueryStatus(view);
   const at = verdict === "answered" ? order.length : positions[step];
   const current = verdict === "unanswered" ? "failed" : "current";
-  return order.map((title, index) => ({ title, state: index < at ? "done" : index > at ? "ahead" : current }));
+  return order.map((title, index) => {
+    if (index === at) return { title, state: current };
+    return { title, state: index < at ? "done" : "ahead" };
+  });
 }
 
 /** The answer to a statement in words, as a sentence. */

@@ -90,6 +90,33 @@ export function DataCard({
       if (isReady || draft.source === "example") change({ args: "", label: "" });
     }
   };
+
+  const renderSheet = (): ReactNode => {
+    if (pair !== undefined)
+      return (
+        <SheetView
+          label={`Your table ${pair.lists[pair.place]?.name}`}
+          sheet={pair.sheet}
+          answers={pair.lists[pair.place]?.reading}
+          onRead={(reading) =>
+            void join(pair.lists.map((file, n) => (n === pair.place ? { ...file, reading } : file))).catch(setFailure)
+          }
+        />
+      );
+
+    if (prepared.sheet === undefined) return undefined;
+    return (
+      <SheetView
+        label="Your table"
+        sheet={prepared.sheet}
+        answers={{ ...draft.reading, columns: draft.columns }}
+        onRead={({ columns, ...reading }) =>
+          change({ reading, ...(draft.source === "ready" && { columns: columns ?? {} }) })
+        }
+      />
+    );
+  };
+
   return (
     <Card isPlain title="Your files">
       <div className="stack">
@@ -135,25 +162,7 @@ export function DataCard({
             <p>{prepared.problem}</p>
           </Note>
         )}
-        {pair !== undefined ? (
-          <SheetView
-            label={`Your table ${pair.lists[pair.place]?.name}`}
-            sheet={pair.sheet}
-            answers={pair.lists[pair.place]?.reading}
-            onRead={(reading) =>
-              void join(pair.lists.map((file, n) => (n === pair.place ? { ...file, reading } : file))).catch(setFailure)
-            }
-          />
-        ) : prepared.sheet === undefined ? undefined : (
-          <SheetView
-            label="Your table"
-            sheet={prepared.sheet}
-            answers={{ ...draft.reading, columns: draft.columns }}
-            onRead={({ columns, ...reading }) =>
-              change({ reading, ...(draft.source === "ready" && { columns: columns ?? {} }) })
-            }
-          />
-        )}
+        {renderSheet()}
         {files.program === undefined || draft.source === "ready" ? undefined : <OwnTables stored={stored} />}
       </div>
     </Card>

@@ -61,9 +61,10 @@ export function LaterNumber({
     },
   });
   if (files === undefined || list === undefined) return undefined;
-  return (
-    <div className="stack">
-      {isFixed ? (
+
+  const renderSource = (): ReactNode => {
+    if (isFixed)
+      return (
         <Note tone="good">
           <Decided from={later[nameOf("source")] ?? ""} />
           <p>The list and the settings can't change any more.</p>
@@ -78,7 +79,21 @@ export function LaterNumber({
             </Button>
           )}
         </Note>
-      ) : isTrial ? (
+      );
+
+    const renderAction = (): ReactNode => {
+      if (drawing.isPending) return <Waiting progress={progress} />;
+
+      if (account === undefined) return <Connect />;
+
+      return (
+        <Button isSmall isDisabled={jobs.wallet === undefined} onPress={() => drawing.mutate({ given: files })}>
+          Lock the list and draw
+        </Button>
+      );
+    };
+    if (isTrial)
+      return (
         <Note>
           {isLocal ? (
             <p>
@@ -99,27 +114,26 @@ export function LaterNumber({
             isDisabled={drawing.isPending}
             onChange={(value) => stored.change({ drawName: value })}
           />
-          {drawing.isPending ? (
-            <Waiting progress={progress} />
-          ) : account === undefined ? (
-            <Connect />
-          ) : (
-            <Button isSmall isDisabled={jobs.wallet === undefined} onPress={() => drawing.mutate({ given: files })}>
-              Lock the list and draw
-            </Button>
-          )}
+          {renderAction()}
         </Note>
-      ) : (
-        <Note>
-          <p>
-            <strong>The random number was typed.</strong> Nothing checks where it comes from, so the certificate will
-            say that you could have chosen the winners.
-          </p>
-          <Button isSmall onPress={() => stored.change({ later: undefined })}>
-            Use a number that others can check
-          </Button>
-        </Note>
-      )}
+      );
+
+    return (
+      <Note>
+        <p>
+          <strong>The random number was typed.</strong> Nothing checks where it comes from, so the certificate will say
+          that you could have chosen the winners.
+        </p>
+        <Button isSmall onPress={() => stored.change({ later: undefined })}>
+          Use a number that others can check
+        </Button>
+      </Note>
+    );
+  };
+
+  return (
+    <div className="stack">
+      {renderSource()}
       {drawing.error === null ? undefined : (
         <ErrorNote error={drawing.error}>
           {isQuorateError(drawing.error, "TRANSACTION_UNKNOWN") ? (
@@ -182,24 +196,35 @@ function Decided({ from }: { readonly from: string }): ReactNode {
   const source = parseSeedSource(from) ?? readDrawSource(from);
   if (source === undefined) return undefined;
   const name = "id" in source && "name" in source.id ? source.id.name : undefined;
-  return (
-    <>
-      {"block" in source ? (
+
+  const renderDecision = (): ReactNode => {
+    if ("block" in source)
+      return (
         <p>
           <strong>Block {source.block.toString()} decided.</strong> Your list was locked before it, but whoever made
           that block could have chosen the number.
         </p>
-      ) : source.beacon === "drand quicknet" ? (
+      );
+
+    if (source.beacon === "drand quicknet")
+      return (
         <p>
           <strong>Round {source.round} of drand decided.</strong> Your list was locked before it, and this browser
           checked its signature.
         </p>
-      ) : (
-        <p>
-          <strong>Round {source.round} of the test beacon decided.</strong> Your list was locked before it, and this
-          browser checked its signature.
-        </p>
-      )}
+      );
+
+    return (
+      <p>
+        <strong>Round {source.round} of the test beacon decided.</strong> Your list was locked before it, and this
+        browser checked its signature.
+      </p>
+    );
+  };
+
+  return (
+    <>
+      {renderDecision()}
       {name === undefined ? (
         <p>The draw has no announced name, so the certificate will say that other tries can't be ruled out.</p>
       ) : (

@@ -164,6 +164,12 @@ function Options({
   readonly stored: StoredDraft;
   readonly problems: PartProblems | undefined;
 }): ReactNode {
+  const getArgumentsHint = () => {
+    if (draft.each === undefined) return "One per line. Python finds them in sys.argv, JavaScript as args.";
+    if (draft.each === "lines") return `One per line. ${"{column}"} stands for a cell.`;
+    return `One per line. ${"{file}"} stands for the file's name.`;
+  };
+
   return (
     <Disclosure
       title="Arguments, input and limits"
@@ -173,13 +179,7 @@ function Options({
         <div className="grid-2">
           <TextField
             label="Arguments"
-            hint={
-              draft.each === undefined
-                ? "One per line. Python finds them in sys.argv, JavaScript as args."
-                : draft.each === "lines"
-                  ? `One per line. ${"{column}"} stands for a cell.`
-                  : `One per line. ${"{file}"} stands for the file's name.`
-            }
+            hint={getArgumentsHint()}
             rows={3}
             value={draft.args}
             onChange={(args) => change({ args })}

@@ -57,6 +57,22 @@ export default function ReadyProgram({
       ))}
     </div>
   );
+
+  const renderColumns = (): ReactNode => {
+    if (sheet !== undefined)
+      return (
+        <Columns
+          needed={withNextRank(neededColumns(program, settings), choice)}
+          chosen={choice}
+          all={[...new Set([...sheet.columns, ...Object.values(choice)])].filter(Boolean)}
+          kept={sheet.report?.unused ?? []}
+          onChange={(name, column) => change({ columns: { ...columns, [name]: column } })}
+        />
+      );
+    if (prepared.files?.data.length) return undefined;
+    return <Example stored={stored} program={program} />;
+  };
+
   return (
     <div className="stack">
       <p>{program.about}</p>
@@ -68,19 +84,7 @@ export default function ReadyProgram({
           </p>
         </Note>
       )}
-      {sheet === undefined ? (
-        prepared.files?.data.length ? undefined : (
-          <Example stored={stored} program={program} />
-        )
-      ) : (
-        <Columns
-          needed={withNextRank(neededColumns(program, settings), choice)}
-          chosen={choice}
-          all={[...new Set([...sheet.columns, ...Object.values(choice)])].filter(Boolean)}
-          kept={sheet.report?.unused ?? []}
-          onChange={(name, column) => change({ columns: { ...columns, [name]: column } })}
-        />
-      )}
+      {renderColumns()}
       {first.length === 0 ? undefined : fields(first)}
       {program.options.some(({ comesLater }) => comesLater !== undefined) ? (
         <LaterNumber stored={stored} ready={ready} prepared={prepared} />

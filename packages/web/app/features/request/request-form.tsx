@@ -28,7 +28,8 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   const tasks = known.kind === "many" ? known.tasks : undefined;
   const prepared = usePrepared(stored);
   const ready = useReady(draft, prepared.files?.data[0]?.bytes, prepared.files?.args);
-  const args = tasks === undefined ? (ready?.isTrial ? ready.args : draft.args) : tasks.args.join("\n");
+  const typedArgs = ready?.isTrial ? ready.args : draft.args;
+  const args = tasks === undefined ? typedArgs : tasks.args.join("\n");
   const later = ready?.isTrial ? undefined : draft.later;
   const built = useMemo(
     () => prepared.files && buildParts({ args, later, stdin, limits }, prepared.files, engines),
@@ -47,16 +48,14 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
     known.kind === "doubt" ||
     [...stored.files.data, ...(stored.files.each ?? [])].some(({ from }) => from?.isInDoubt);
 
-  const waitsFor =
-    stored.files.program === undefined
-      ? "Choose what to do with your data, and the result appears here."
-      : !hasTable
-        ? "Drop your table, and the result appears here."
-        : known.kind === "missing"
-          ? known.problem
-          : isInDoubt
-            ? "Answer the question about your table, and the result appears here."
-            : (ready?.problem ?? built?.problems?.program);
+  const describeMissing = () => {
+    if (stored.files.program === undefined) return "Choose what to do with your data, and the result appears here.";
+    if (!hasTable) return "Drop your table, and the result appears here.";
+    if (known.kind === "missing") return known.problem;
+    if (isInDoubt) return "Answer the question about your table, and the result appears here.";
+    return ready?.problem ?? built?.problems?.program;
+  };
+  const waitsFor = describeMissing();
 
   const live = useLiveRun(waitsFor === undefined && key !== undefined ? parts : undefined, tasks, (plan) => {
     if (key !== undefined) change({ tried: { key, how: "ran", plan } });
@@ -65,12 +64,18 @@ export function RequestForm({ stored }: { readonly stored: StoredDraft }): React
   const paying = useSubmission();
   const hasProgram = stored.files.program !== undefined;
   const isIncomplete = waitsFor !== undefined || key === undefined;
+
+  const getObstacle = () => {
+    if (isIncomplete) return "Complete the form first";
+    if (ready?.isTrial) return "Lock your list first";
+    return undefined;
+  };
   const order: Order = {
     stored,
     parts,
     ready,
     batch: tasks && { tasks, perJob, jobs: Math.ceil(tasks.tasks.length / perJob), seconds: trial?.plan?.seconds },
-    obstacle: isIncomplete ? "Complete the form first" : ready?.isTrial ? "Lock your list first" : undefined,
+    obstacle: getObstacle(),
     live,
     tried,
     setSkipped: (isSkipped) => change({ tried: isSkipped && key !== undefined ? { key, how: "skipped" } : undefined }),

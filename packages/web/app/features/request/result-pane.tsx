@@ -47,6 +47,28 @@ export function ResultPane({
   const { state, isAutomatic, start, stop } = live;
   const cautions = useMemo(() => (parts === undefined ? [] : findScriptWarnings(parts)), [parts]);
   const isBusy = state.kind === "loading" || state.kind === "running";
+
+  const renderResult = (): ReactNode => {
+    if (state.kind !== "done") return undefined;
+    if (state.tried !== undefined && tasks !== undefined)
+      return (
+        <Suspense>
+          <TriedTasks tasks={tasks} tried={state.tried} />
+        </Suspense>
+      );
+
+    return (
+      <Tried
+        headings={headings}
+        parts={parts}
+        run={state.run}
+        isTrial={isTrial}
+        isEditing={isEditing}
+        outputLimit={parts.manifest.limits.outputBytes}
+      />
+    );
+  };
+
   return (
     <div className={styles.preview}>
       <Card isPlain title="Preview" aside={<Badge>Free, not verified</Badge>}>
@@ -96,20 +118,7 @@ export function ResultPane({
                 </Note>
               ))}
               {state.kind === "failed" ? <ErrorNote error={state.error} onRetry={start} /> : undefined}
-              {state.kind !== "done" ? undefined : state.tried !== undefined && tasks !== undefined ? (
-                <Suspense>
-                  <TriedTasks tasks={tasks} tried={state.tried} />
-                </Suspense>
-              ) : (
-                <Tried
-                  headings={headings}
-                  parts={parts}
-                  run={state.run}
-                  isTrial={isTrial}
-                  isEditing={isEditing}
-                  outputLimit={parts.manifest.limits.outputBytes}
-                />
-              )}
+              {renderResult()}
               {state.kind === "done" && tasks === undefined && needsMore(state.run) ? (
                 <Suspense>
                   <NeededLimits pkg={parts} onFound={(limits) => onLimits(formatLimits(limits))} />

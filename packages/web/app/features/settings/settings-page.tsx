@@ -229,6 +229,31 @@ function EndpointTest({ url }: { readonly url: string }): ReactNode {
       return { chainId, block: await node.getBlockNumber(), latencyMs };
     },
   });
+
+  const renderTestResult = (): ReactNode => {
+    if (isFetching) return <Wait>Waiting for the endpoint</Wait>;
+
+    if (error) return <ErrorNote error={error} />;
+
+    if (data === undefined) return undefined;
+    if (data.chainId === network.chainId)
+      return (
+        <Note tone="good">
+          <p>
+            Chain ID {data.chainId}, block {String(data.block)}, answered in {data.latencyMs} ms.
+          </p>
+        </Note>
+      );
+
+    return (
+      <Note tone="bad">
+        <p>
+          This endpoint is on chain {data.chainId}, and {network.name} is chain {network.chainId}. It can't be used.
+        </p>
+      </Note>
+    );
+  };
+
   return (
     <li className="stack-tight">
       <div className="row-apart">
@@ -237,23 +262,7 @@ function EndpointTest({ url }: { readonly url: string }): ReactNode {
           Test
         </Button>
       </div>
-      {isFetching ? (
-        <Wait>Waiting for the endpoint</Wait>
-      ) : error ? (
-        <ErrorNote error={error} />
-      ) : data === undefined ? undefined : data.chainId === network.chainId ? (
-        <Note tone="good">
-          <p>
-            Chain ID {data.chainId}, block {String(data.block)}, answered in {data.latencyMs} ms.
-          </p>
-        </Note>
-      ) : (
-        <Note tone="bad">
-          <p>
-            This endpoint is on chain {data.chainId}, and {network.name} is chain {network.chainId}. It can't be used.
-          </p>
-        </Note>
-      )}
+      {renderTestResult()}
     </li>
   );
 }
@@ -277,18 +286,23 @@ function RelayTest(): ReactNode {
       <ul className="stack-tight" aria-label="Relays">
         {relays.urls.map((url) => {
           const state = data?.find((entry) => entry.url === url);
+
+          const renderState = (): ReactNode => {
+            if (state === undefined) return <span className="soft small">Not tested</span>;
+
+            if (state.error === undefined) return <Badge tone="good">Responding</Badge>;
+
+            return (
+              <span className="small">
+                <Badge tone="bad">Not responding</Badge> {state.error.message}
+              </span>
+            );
+          };
+
           return (
             <li key={url} className="row-apart">
               <code>{url}</code>
-              {state === undefined ? (
-                <span className="soft small">Not tested</span>
-              ) : state.error === undefined ? (
-                <Badge tone="good">Responding</Badge>
-              ) : (
-                <span className="small">
-                  <Badge tone="bad">Not responding</Badge> {state.error.message}
-                </span>
-              )}
+              {renderState()}
             </li>
           );
         })}

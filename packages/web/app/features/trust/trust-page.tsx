@@ -58,6 +58,13 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
     return () => removeEventListener("beforeunload", warn);
   }, [isChanged]);
   const store = (next: unknown): void => void run(() => save(next));
+
+  const describeSaving = () => {
+    if (judged.policy === undefined) return "Fix the problem above first.";
+    if (isChanged) return "Not saved yet.";
+    return "Saved in this browser.";
+  };
+
   return (
     <>
       {judged.policy === undefined ? (
@@ -113,11 +120,7 @@ function Editor({ policy }: { readonly policy: TrustPolicy }): ReactNode {
             Undo changes
           </Button>
           <span className="soft small" role="status">
-            {judged.policy === undefined
-              ? "Fix the problem above first."
-              : isChanged
-                ? "Not saved yet."
-                : "Saved in this browser."}
+            {describeSaving()}
           </span>
         </div>
         {error ? <ErrorNote error={error} /> : undefined}

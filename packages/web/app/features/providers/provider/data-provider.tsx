@@ -40,18 +40,19 @@ function Dataset({ dataset, definition, offers }: DomainDataset): ReactNode {
       doesn't answer within {formatDuration(window)}.
     </p>
   ));
+
+  const renderRegistration = (): ReactNode => {
+    // The registration may be in blocks that weren't read.
+    if (registered === undefined && (isPartial || !isCurrent)) return undefined;
+    if (data && registered === definitionHash(data)) return <Badge tone="good">Registered on chain</Badge>;
+
+    return <Badge tone="warn">Not as registered on chain</Badge>;
+  };
+
   return (
     <Card
       title={data ? translateLabel(data.name) : "Records that this version can't describe"}
-      aside={
-        // The registration may be in blocks that weren't read.
-        registered === undefined && (isPartial || !isCurrent) ? undefined : data &&
-          registered === definitionHash(data) ? (
-          <Badge tone="good">Registered on chain</Badge>
-        ) : (
-          <Badge tone="warn">Not as registered on chain</Badge>
-        )
-      }
+      aside={renderRegistration()}
     >
       <Facts
         rows={[

@@ -65,6 +65,20 @@ function SiteProof({ profile }: { readonly profile: Profile }): ReactNode {
   const { isBusy, error, run } = useTask();
   const ask = () =>
     run(async () => setVerdict(await verifyProfileUrl(profile, { chainId: network.chainId, allowLocal: isLocal })));
+
+  const renderVerdict = (): ReactNode => {
+    if (verdict === undefined) return undefined;
+    if (verdict.proved)
+      return (
+        <Note tone="good">
+          <p>{verdict.origin} names this account as its own.</p>
+          {verdict.contact === undefined ? undefined : <p>Contact: {verdict.contact}</p>}
+        </Note>
+      );
+
+    return <ErrorNote error={verdict.error} />;
+  };
+
   return (
     <div className="stack-tight">
       <p className="soft small">
@@ -77,14 +91,7 @@ function SiteProof({ profile }: { readonly profile: Profile }): ReactNode {
         </Button>
         {isBusy ? <Wait>Waiting for {profile.body.url}</Wait> : undefined}
       </div>
-      {verdict === undefined ? undefined : verdict.proved ? (
-        <Note tone="good">
-          <p>{verdict.origin} names this account as its own.</p>
-          {verdict.contact === undefined ? undefined : <p>Contact: {verdict.contact}</p>}
-        </Note>
-      ) : (
-        <ErrorNote error={verdict.error} />
-      )}
+      {renderVerdict()}
       {error ? <ErrorNote error={error} /> : undefined}
     </div>
   );

@@ -20,7 +20,14 @@ export function SeatHistory({ seats }: { readonly seats: readonly ProviderSeat[]
 
 const seatColumns: readonly Column<ProviderSeat>[] = [
   { title: "Job", cell: ({ job }) => <JobLink jobId={job.facts.jobId} /> },
-  { title: "Role", cell: ({ role }) => (role === "seat" ? "Voting" : role === "spare" ? "Spare" : "Non-voting") },
+  {
+    title: "Role",
+    cell: ({ role }) => {
+      if (role === "seat") return "Voting";
+      if (role === "spare") return "Spare";
+      return "Non-voting";
+    },
+  },
   { title: "How it went", cell: (seat) => <Verdict seat={seat} /> },
   {
     title: "Paid",

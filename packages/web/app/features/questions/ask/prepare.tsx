@@ -68,12 +68,14 @@ export function Prepare({
       // The day may have changed since the draft was last shown.
       const { statement } = parseDraft(draft, dataset.definition);
       if (statement === undefined) return;
-      const identity =
-        draft.identity === "papers"
-          ? { papers: { name: draft.name, birthDate: draft.birthDate, documentNumber: draft.documentNumber } }
-          : draft.identity === "same"
-            ? { person: BigInt(draft.person) }
-            : {};
+
+      const getIdentity = () => {
+        if (draft.identity === "papers")
+          return { papers: { name: draft.name, birthDate: draft.birthDate, documentNumber: draft.documentNumber } };
+        if (draft.identity === "same") return { person: BigInt(draft.person) };
+        return {};
+      };
+      const identity = getIdentity();
       const { requestConsent } = await import("../workflow.ts");
       const { queryId } = await requestConsent(client as QueryClient, {
         providerUrl,

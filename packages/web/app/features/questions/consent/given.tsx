@@ -48,6 +48,14 @@ export default function Given({
       </Note>
     );
   }
+
+  const renderSending = (): ReactNode => {
+    if (secret === undefined) return undefined;
+    if (sent.error === null) return <Wait>Sending it</Wait>;
+
+    return <ErrorNote error={sent.error} onRetry={() => void sent.refetch()} />;
+  };
+
   return (
     <Card title="You agreed">
       <div className="stack">
@@ -55,11 +63,7 @@ export default function Given({
           Your consent is for this question only, until {formatMoment(file.notAfter)}. It's encrypted for the data
           provider, so the asker can pass it on but not read it.
         </p>
-        {secret === undefined ? undefined : sent.error === null ? (
-          <Wait>Sending it</Wait>
-        ) : (
-          <ErrorNote error={sent.error} onRetry={() => void sent.refetch()} />
-        )}
+        {renderSending()}
         <p>{back === undefined ? "Send it to whoever asked you." : "Go back with it, and you're done."}</p>
         <div className="row">
           {backLink}

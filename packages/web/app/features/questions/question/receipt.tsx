@@ -35,6 +35,45 @@ export function Receipt({ record }: { readonly record: QueryRecord }): ReactNode
     queryFn: () => (asker as Asker).receipt(record.queryId),
   });
   const returning = useSetting<Returning>(returningSetting(record.queryId));
+
+  const renderReceipt = (): ReactNode => {
+    if (receipt.data !== undefined)
+      return (
+        <>
+          {returning.value === undefined ? undefined : (
+            <TakeBack record={record} receipt={receipt.data} returning={returning.value} />
+          )}
+          <SharedLink
+            fragment={routes.receipt(toLinkPart(receiptToJson(receipt.data)))}
+            label="Link to the receipt"
+            copyLabel="Copy the link to the receipt"
+          >
+            <Button onPress={() => downloadJson("receipt.json", receiptToJson(receipt.data))}>
+              Download the receipt
+            </Button>
+            {network.relays.length === 0 || code.data !== undefined ? undefined : (
+              <Button isDisabled={code.isPending} onPress={() => code.mutate(receipt.data)}>
+                Show a QR code
+              </Button>
+            )}
+          </SharedLink>
+          {code.data === undefined ? undefined : (
+            <>
+              <LinkCode text={code.data} label="QR code of the receipt" />
+              <p className="soft small">The code works for a day.</p>
+            </>
+          )}
+          {code.error === null ? undefined : <ErrorNote error={code.error} />}
+          <Disclosure title="Prove the receipt is yours">
+            <SignWords record={record} receipt={receipt.data} />
+          </Disclosure>
+        </>
+      );
+    if (receipt.error === null) return <Wait>Loading the receipt</Wait>;
+
+    return undefined;
+  };
+
   return (
     <Card isPlain title="Receipt">
       <div className="stack">
@@ -42,41 +81,7 @@ export function Receipt({ record }: { readonly record: QueryRecord }): ReactNode
         {receipt.error === null ? undefined : (
           <ErrorNote error={receipt.error} onRetry={() => void receipt.refetch()} />
         )}
-        {receipt.data === undefined ? (
-          receipt.error === null ? (
-            <Wait>Loading the receipt</Wait>
-          ) : undefined
-        ) : (
-          <>
-            {returning.value === undefined ? undefined : (
-              <TakeBack record={record} receipt={receipt.data} returning={returning.value} />
-            )}
-            <SharedLink
-              fragment={routes.receipt(toLinkPart(receiptToJson(receipt.data)))}
-              label="Link to the receipt"
-              copyLabel="Copy the link to the receipt"
-            >
-              <Button onPress={() => downloadJson("receipt.json", receiptToJson(receipt.data))}>
-                Download the receipt
-              </Button>
-              {network.relays.length === 0 || code.data !== undefined ? undefined : (
-                <Button isDisabled={code.isPending} onPress={() => code.mutate(receipt.data)}>
-                  Show a QR code
-                </Button>
-              )}
-            </SharedLink>
-            {code.data === undefined ? undefined : (
-              <>
-                <LinkCode text={code.data} label="QR code of the receipt" />
-                <p className="soft small">The code works for a day.</p>
-              </>
-            )}
-            {code.error === null ? undefined : <ErrorNote error={code.error} />}
-            <Disclosure title="Prove the receipt is yours">
-              <SignWords record={record} receipt={receipt.data} />
-            </Disclosure>
-          </>
-        )}
+        {renderReceipt()}
       </div>
     </Card>
   );

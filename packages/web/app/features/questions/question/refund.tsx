@@ -46,23 +46,29 @@ export function Overdue({ record, view }: OwnQuestion): ReactNode {
 
 /** A question that ended without an answer. */
 export function Unanswered({ record, view }: OwnQuestion): ReactNode {
+  const renderReason = (): ReactNode => {
+    if (view.stage === "expired")
+      return (
+        <p>
+          The data provider didn't answer and lost its bond. Your{" "}
+          <Amount value={view.price ?? 0n} token={record.offer.token} /> came back. Withdraw the money under{" "}
+          <a href={routes.account}>Account</a>, or use it for another question.
+        </p>
+      );
+
+    if (view.stage === "refused")
+      return (
+        <p>
+          The data provider can't answer, and never says why. You haven't paid. The person can ask it for the reason.
+        </p>
+      );
+
+    return <p>Time ran out, so there's no answer. You haven't paid. You can ask again.</p>;
+  };
+
   return (
     <>
-      <Note tone={view.stage === "refused" ? "warn" : "info"}>
-        {view.stage === "expired" ? (
-          <p>
-            The data provider didn't answer and lost its bond. Your{" "}
-            <Amount value={view.price ?? 0n} token={record.offer.token} /> came back. Withdraw the money under{" "}
-            <a href={routes.account}>Account</a>, or use it for another question.
-          </p>
-        ) : view.stage === "refused" ? (
-          <p>
-            The data provider can't answer, and never says why. You haven't paid. The person can ask it for the reason.
-          </p>
-        ) : (
-          <p>Time ran out, so there's no answer. You haven't paid. You can ask again.</p>
-        )}
-      </Note>
+      <Note tone={view.stage === "refused" ? "warn" : "info"}>{renderReason()}</Note>
       <Again record={record} />
     </>
   );

@@ -101,16 +101,24 @@ export function Log({
         }),
       ),
   ].sort((a, b) => b.at - a.at);
+
+  const renderRows = (): ReactNode => {
+    if (rows.length === 0 && query.isFetched) return <Empty>Nobody has asked about you yet.</Empty>;
+
+    if (rows.length > 0)
+      return (
+        <Table label="Questions about you" columns={logColumns} rows={rows} keyOf={(row) => row.query.toString()} />
+      );
+
+    return undefined;
+  };
+
   return (
     <Card isPlain title="Who asked about you" aside={<ReadAgain query={query} />}>
       <div className="stack">
         {query.isPending ? <Wait>Loading the list</Wait> : undefined}
         {query.error === null ? undefined : <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}
-        {rows.length === 0 && query.isFetched ? (
-          <Empty>Nobody has asked about you yet.</Empty>
-        ) : rows.length > 0 ? (
-          <Table label="Questions about you" columns={logColumns} rows={rows} keyOf={(row) => row.query.toString()} />
-        ) : undefined}
+        {renderRows()}
       </div>
     </Card>
   );

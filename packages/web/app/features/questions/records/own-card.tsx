@@ -17,6 +17,24 @@ export function OwnCard({ subject }: { readonly subject: SubjectClient }): React
     staleTime: Number.POSITIVE_INFINITY,
   });
   const json = query.data === undefined ? undefined : toJson(query.data);
+
+  const renderLink = (): ReactNode => {
+    if (json !== undefined)
+      return (
+        <SharedLink
+          fragment={routes.askAbout(toDenseLinkPart(json))}
+          label="Link for asking about you"
+          copyLabel="Copy the link"
+          codeLabel="QR code of your link"
+        >
+          <Button onPress={() => downloadJson("card.json", json)}>Download as a file</Button>
+        </SharedLink>
+      );
+    if (query.error === null) return <Wait>Making the link</Wait>;
+
+    return undefined;
+  };
+
   return (
     <Card isPlain title="Your link">
       <div className="stack">
@@ -25,20 +43,7 @@ export function OwnCard({ subject }: { readonly subject: SubjectClient }): React
           question.
         </p>
         {query.error === null ? undefined : <ErrorNote error={query.error} onRetry={() => void query.refetch()} />}
-        {json === undefined ? (
-          query.error === null ? (
-            <Wait>Making the link</Wait>
-          ) : undefined
-        ) : (
-          <SharedLink
-            fragment={routes.askAbout(toDenseLinkPart(json))}
-            label="Link for asking about you"
-            copyLabel="Copy the link"
-            codeLabel="QR code of your link"
-          >
-            <Button onPress={() => downloadJson("card.json", json)}>Download as a file</Button>
-          </SharedLink>
-        )}
+        {renderLink()}
       </div>
     </Card>
   );

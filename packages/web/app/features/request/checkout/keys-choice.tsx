@@ -24,6 +24,27 @@ export function KeysChoice({
       }
     });
   const isRandomOnly = account?.signsPrivately === false;
+
+  const renderSigning = (): ReactNode => {
+    if (!derivedKeys || isRandomOnly) return undefined;
+    if (secret !== undefined)
+      return (
+        <Note tone="good">
+          <p>Your wallet can open this job in any browser.</p>
+        </Note>
+      );
+
+    if (asking.isBusy) return <Wait>Waiting for your wallet to sign the same message twice</Wait>;
+
+    return (
+      <div>
+        <Button isDisabled={!account?.signsPrivately} onPress={() => void unlock()}>
+          Sign now
+        </Button>
+      </div>
+    );
+  };
+
   return (
     <div className="stack">
       <h3>Who can open the result</h3>
@@ -41,21 +62,7 @@ export function KeysChoice({
           </span>
         </Checkbox>
       )}
-      {derivedKeys && !isRandomOnly ? (
-        secret !== undefined ? (
-          <Note tone="good">
-            <p>Your wallet can open this job in any browser.</p>
-          </Note>
-        ) : asking.isBusy ? (
-          <Wait>Waiting for your wallet to sign the same message twice</Wait>
-        ) : (
-          <div>
-            <Button isDisabled={!account?.signsPrivately} onPress={() => void unlock()}>
-              Sign now
-            </Button>
-          </div>
-        )
-      ) : undefined}
+      {renderSigning()}
       {asking.error === undefined ? undefined : <ErrorNote error={asking.error} />}
     </div>
   );

@@ -44,6 +44,20 @@ export function NextStep({ order, terms, quote }: Props): ReactNode {
   if (obstacle !== undefined) return <Button isDisabled>{obstacle}</Button>;
   const { kind } = live.state;
   const hasEnded = kind === "done" || kind === "failed";
+
+  const renderAction = (): ReactNode => {
+    if (tried === undefined)
+      return (
+        <Button kind="primary" isDisabled={kind !== "idle"} onPress={live.start}>
+          {describePreview(live.state)}
+        </Button>
+      );
+
+    if (account === undefined) return <WalletButtons />;
+
+    return <Pay order={order} terms={terms} quote={quote} isReviewing={isReviewing} isPolicyOpen={isPolicyOpen} />;
+  };
+
   return (
     <>
       {tried === "skipped" || (tried === undefined && hasEnded) ? (
@@ -51,15 +65,7 @@ export function NextStep({ order, terms, quote }: Props): ReactNode {
           Send it without a successful preview. <span className="soft">I pay even if it fails.</span>
         </Checkbox>
       ) : undefined}
-      {tried === undefined ? (
-        <Button kind="primary" isDisabled={kind !== "idle"} onPress={live.start}>
-          {describePreview(live.state)}
-        </Button>
-      ) : account === undefined ? (
-        <WalletButtons />
-      ) : (
-        <Pay order={order} terms={terms} quote={quote} isReviewing={isReviewing} isPolicyOpen={isPolicyOpen} />
-      )}
+      {renderAction()}
     </>
   );
 }
@@ -97,6 +103,14 @@ function Pay({
   const isTyped = ready?.isFixed === false && ready.program.options.some(({ comesLater }) => comesLater !== undefined);
   const start = (): Promise<void> =>
     batch === undefined ? startJob(parts, quote, isReviewing) : startBatch(account, parts, batch, quote);
+
+  const getAssurance = () => {
+    if (needsSecret) return "Under Advanced, let your wallet sign first.";
+    if (isReviewing) return "You pay nothing until you accept the offers.";
+    if (isPolicyOpen) return "Any provider that your trust settings accept may get your program and data.";
+    return "Only providers that you trust or chose can read your program and data.";
+  };
+
   return (
     <>
       {paying.error === undefined ? undefined : <ErrorNote error={paying.error} />}
@@ -119,13 +133,7 @@ function Pay({
         </>
       ) : (
         <p className="soft small">
-          {needsSecret
-            ? "Under Advanced, let your wallet sign first."
-            : isReviewing
-              ? "You pay nothing until you accept the offers."
-              : isPolicyOpen
-                ? "Any provider that your trust settings accept may get your program and data."
-                : "Only providers that you trust or chose can read your program and data."}{" "}
+          {getAssurance()}{" "}
           {!isReviewing && quote.maxCost > quote.takenNow
             ? `If their offers are higher than listed, up to ${formatAmount(quote.maxCost, terms.context)} is taken.`
             : undefined}

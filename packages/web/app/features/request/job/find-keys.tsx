@@ -17,10 +17,17 @@ export function FindKeys({
 }): ReactNode {
   const { account } = useSession();
   const isMine = account !== undefined && account.address.toLowerCase() === requester?.toLowerCase();
+
+  const renderRecovery = (): ReactNode => {
+    if (!isMine) return undefined;
+    if (account.isContract === true) return <Backup />;
+    return <Derive jobId={jobId} />;
+  };
+
   return (
     <Note>
       <p>Only whoever requested this job can read the result. This browser doesn't have the keys.</p>
-      {isMine ? account.isContract === true ? <Backup /> : <Derive jobId={jobId} /> : undefined}
+      {renderRecovery()}
     </Note>
   );
 }
@@ -68,6 +75,19 @@ function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
       </>
     );
   }
+
+  const renderAction = (): ReactNode => {
+    if (asking.isBusy) return <Wait>Waiting for your wallet to sign the same message twice</Wait>;
+
+    if (secret !== undefined && error === undefined) return <Wait>Looking for the job's keys</Wait>;
+
+    return (
+      <Button isSmall isDisabled={!account?.signsPrivately || jobs.wallet === undefined} onPress={() => void ask()}>
+        Open it with my wallet
+      </Button>
+    );
+  };
+
   return (
     <>
       <p>
@@ -75,15 +95,7 @@ function Derive({ jobId }: { readonly jobId: Hex }): ReactNode {
         free.
       </p>
       {error === undefined ? undefined : <ErrorNote error={error} />}
-      {asking.isBusy ? (
-        <Wait>Waiting for your wallet to sign the same message twice</Wait>
-      ) : secret !== undefined && error === undefined ? (
-        <Wait>Looking for the job's keys</Wait>
-      ) : (
-        <Button isSmall isDisabled={!account?.signsPrivately || jobs.wallet === undefined} onPress={() => void ask()}>
-          Open it with my wallet
-        </Button>
-      )}
+      {renderAction()}
     </>
   );
 }

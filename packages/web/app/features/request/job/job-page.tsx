@@ -156,19 +156,25 @@ function Open({ page }: { readonly page: PageRun }): ReactNode {
   const view = useJobView(current, page.view);
   // A settled job's own cards show its errors.
   const hasError = error !== undefined && (view === undefined || current.stage === "open");
-  return (
-    <div className="stack-wide">
-      {hasError ? <ErrorNote error={error} onRetry={() => resume()} retryLabel="Look again" /> : undefined}
-      {view !== undefined ? (
-        <WatchView page={page} view={view} />
-      ) : current.stage === "open" && canSend ? (
+
+  const renderProgress = (): ReactNode => {
+    if (view !== undefined) return <WatchView page={page} view={view} />;
+
+    if (current.stage === "open" && canSend)
+      return (
         // The contract may report the job as open before its events arrive, even before the payment's receipt does.
         <ProgressCard step="work" title="Starting your job">
           <Wait>Your payment went through. Loading the job</Wait>
         </ProgressCard>
-      ) : (
-        <Wait>Reading the job's history from the chain</Wait>
-      )}
+      );
+
+    return <Wait>Reading the job's history from the chain</Wait>;
+  };
+
+  return (
+    <div className="stack-wide">
+      {hasError ? <ErrorNote error={error} onRetry={() => resume()} retryLabel="Look again" /> : undefined}
+      {renderProgress()}
     </div>
   );
 }

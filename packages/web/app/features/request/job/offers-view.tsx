@@ -52,7 +52,9 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
     if (judgement.onAllowList && role === undefined) {
       return reasons.map(sentence).join(" ");
     }
-    return facts.onProbation ? "On probation" : role === "spare" ? "Spare" : undefined;
+    if (facts.onProbation) return "On probation";
+    if (role === "spare") return "Spare";
+    return undefined;
   };
   const offers = (
     <ul className="stack-tight" aria-label="Offers">
@@ -73,6 +75,15 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
       })}
     </ul>
   );
+
+  const renderOffers = (): ReactNode => {
+    if (state.rows.length > 0) return offers;
+
+    if (isExpired || !isListening) return <p className="soft">Nobody made an offer.</p>;
+
+    return <Wait>Waiting for providers to answer</Wait>;
+  };
+
   return (
     <ProgressCard
       step={isPaying && isSelected ? "payment" : "offers"}
@@ -98,13 +109,7 @@ export function OffersView({ record, page }: { readonly record: JobRecord; reado
         </>
       ) : (
         <>
-          {state.rows.length > 0 ? (
-            offers
-          ) : isExpired || !isListening ? (
-            <p className="soft">Nobody made an offer.</p>
-          ) : (
-            <Wait>Waiting for providers to answer</Wait>
-          )}
+          {renderOffers()}
           <OfferPayment record={record} selection={state.selection} page={page} isExpired={isExpired} />
         </>
       )}

@@ -35,6 +35,67 @@ export function OpeningView({ record, page }: { readonly record: JobRecord; read
   const pay = (pendingPayment: Consent["pendingPayment"]): void =>
     page.resume({ pay: { escrow: escrow ?? 0n }, secondPanel: page.current !== page.first, pendingPayment });
 
+  const renderFailure = (): ReactNode => {
+    if (isReplaced)
+      return (
+        <Note tone="warn">
+          <p>
+            <strong>This transaction was canceled or replaced in your wallet.</strong> The job hasn't started, and you
+            haven't paid for it. You can send it again.
+          </p>
+        </Note>
+      );
+
+    if (error === undefined || isUnknown) return undefined;
+    return <ErrorNote error={error} />;
+  };
+
+  const renderUncertainty = (): ReactNode => {
+    if (mayBeQueued)
+      return (
+        <Note>
+          <p>
+            <strong>The payment may be waiting in your wallet.</strong> If this account has several owners, they have to
+            confirm and execute it there before the offers expire. You pay only once.
+          </p>
+        </Note>
+      );
+
+    if (isUnanswered || (isUnknown && !isSent))
+      return (
+        <Note tone="warn">
+          <p>
+            <strong>Your wallet was asked to pay, and its answer was lost.</strong> Look at the wallet's own history. If
+            a transaction is pending there, wait for it and continue. You pay only once.
+          </p>
+        </Note>
+      );
+
+    return undefined;
+  };
+
+  const renderActions = (): ReactNode => {
+    if (isRunning) return undefined;
+    if (account === undefined) return <Connect kind="primary" />;
+
+    return (
+      <div className="row">
+        <Button
+          kind={isPaid ? "secondary" : "primary"}
+          isDisabled={!canSend}
+          onPress={() => pay({ onlyLook: isSent && isUnknown })}
+        >
+          {isReplaced ? "Send it again" : "Check again and continue"}
+        </Button>
+        {isUnanswered || isUnknown ? (
+          <Button isDisabled={!canSend} onPress={() => pay({ nothingIsPending: true })}>
+            My wallet shows nothing pending: send again
+          </Button>
+        ) : undefined}
+      </div>
+    );
+  };
+
   return (
     <ProgressCard step={isPaid ? "work" : "payment"} title="Starting your job" hasFailed={error !== undefined}>
       {escrow === undefined ? undefined : (
@@ -56,49 +117,9 @@ export function OpeningView({ record, page }: { readonly record: JobRecord; read
       {isAwaited && canSend && (isRunning || isUnknown) ? (
         <SlowTransaction sentAt={waiting.sentAt} onRaise={() => pay({ onlyLook: true, raiseFee: true })} />
       ) : undefined}
-      {isReplaced ? (
-        <Note tone="warn">
-          <p>
-            <strong>This transaction was canceled or replaced in your wallet.</strong> The job hasn't started, and you
-            haven't paid for it. You can send it again.
-          </p>
-        </Note>
-      ) : error === undefined || isUnknown ? undefined : (
-        <ErrorNote error={error} />
-      )}
-      {mayBeQueued ? (
-        <Note>
-          <p>
-            <strong>The payment may be waiting in your wallet.</strong> If this account has several owners, they have to
-            confirm and execute it there before the offers expire. You pay only once.
-          </p>
-        </Note>
-      ) : isUnanswered || (isUnknown && !isSent) ? (
-        <Note tone="warn">
-          <p>
-            <strong>Your wallet was asked to pay, and its answer was lost.</strong> Look at the wallet's own history. If
-            a transaction is pending there, wait for it and continue. You pay only once.
-          </p>
-        </Note>
-      ) : undefined}
-      {isRunning ? undefined : account === undefined ? (
-        <Connect kind="primary" />
-      ) : (
-        <div className="row">
-          <Button
-            kind={isPaid ? "secondary" : "primary"}
-            isDisabled={!canSend}
-            onPress={() => pay({ onlyLook: isSent && isUnknown })}
-          >
-            {isReplaced ? "Send it again" : "Check again and continue"}
-          </Button>
-          {isUnanswered || isUnknown ? (
-            <Button isDisabled={!canSend} onPress={() => pay({ nothingIsPending: true })}>
-              My wallet shows nothing pending: send again
-            </Button>
-          ) : undefined}
-        </div>
-      )}
+      {renderFailure()}
+      {renderUncertainty()}
+      {renderActions()}
       {account !== undefined && !isOwner ? (
         <p className="soft small">Connect the account that requested the job to continue.</p>
       ) : undefined}

@@ -27,6 +27,28 @@ export function SecondRound({
   const unit = useToken(record.request.token);
   if (run === undefined) return;
   const left = formatAmount(run.maxTotal - getRunCost(run), unit);
+
+  const renderAction = (): ReactNode => {
+    if (consent !== undefined) return <Wait>{getWaitWords(page, account?.isBurner === true)}</Wait>;
+
+    if (account === undefined) return <Connect kind="primary" />;
+
+    const getHint = () => {
+      if (!canSend) return "Connect the account that requested the job to continue.";
+      if (account.isBurner) return "";
+      return "Your wallet asks you to confirm the new request, and then the payment.";
+    };
+
+    return (
+      <div className="row">
+        <Button kind="primary" isDisabled={!canSend} onPress={() => resume({ secondPanel: true })}>
+          {`Pay up to ${left} for a second round`}
+        </Button>
+        <span className="soft small">{getHint()}</span>
+      </div>
+    );
+  };
+
   return (
     <Card title="A second round">
       <div className="stack">
@@ -48,24 +70,7 @@ export function SecondRound({
           </Note>
         ) : undefined}
         {error === undefined ? undefined : <ErrorNote error={error} />}
-        {consent !== undefined ? (
-          <Wait>{getWaitWords(page, account?.isBurner === true)}</Wait>
-        ) : account === undefined ? (
-          <Connect kind="primary" />
-        ) : (
-          <div className="row">
-            <Button kind="primary" isDisabled={!canSend} onPress={() => resume({ secondPanel: true })}>
-              {`Pay up to ${left} for a second round`}
-            </Button>
-            <span className="soft small">
-              {!canSend
-                ? "Connect the account that requested the job to continue."
-                : account.isBurner
-                  ? ""
-                  : "Your wallet asks you to confirm the new request, and then the payment."}
-            </span>
-          </div>
-        )}
+        {renderAction()}
       </div>
     </Card>
   );

@@ -61,6 +61,15 @@ export default function ShareDialog({
     },
   });
   const codeFiles = data === undefined ? [] : listCodeFiles(data.untitled);
+
+  const renderCertificate = (): ReactNode => {
+    if (error !== null) return <ErrorNote error={error} onRetry={() => void refetch()} />;
+
+    if (data === undefined) return <Wait>Making the certificate</Wait>;
+
+    return <CertificateLink key={title} jobId={jobId} {...data} title={title.trim()} />;
+  };
+
   return (
     <Dialog title="Share this result" isOpen onClose={onClose}>
       <p className="soft">
@@ -82,13 +91,7 @@ export default function ShareDialog({
         </Note>
       ) : undefined}
       <TextField label="Title (optional)" value={title} onChange={setTitle} />
-      {error !== null ? (
-        <ErrorNote error={error} onRetry={() => void refetch()} />
-      ) : data === undefined ? (
-        <Wait>Making the certificate</Wait>
-      ) : (
-        <CertificateLink key={title} jobId={jobId} {...data} title={title.trim()} />
-      )}
+      {renderCertificate()}
     </Dialog>
   );
 }

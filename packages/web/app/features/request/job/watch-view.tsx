@@ -35,24 +35,53 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
   const help = <HelpCard known={known} view={view} selfHelp={page.isHelping} onSelfHelp={page.setHelping} />;
   const isSecond = known !== page.first;
   const mayRepair = !isSecond && run?.secondPanel === true && run.finishedAt === undefined;
-  return (
-    <>
-      {!isOver ? (
-        <LiveCard view={view} />
-      ) : record === undefined ? (
+
+  const renderOutcome = (): ReactNode => {
+    if (!isOver) return <LiveCard view={view} />;
+
+    if (record === undefined)
+      return (
         <>
           {job?.facts.settled && getJobOutcome(job.facts.settled) === "result" ? <Agreement view={view} /> : undefined}
           {isOrdered ? undefined : <FindKeys jobId={jobId} requester={job?.facts.request.requester} />}
         </>
-      ) : end === undefined || end.outcome === "result" ? (
-        <ResultCard record={record} page={page} view={view} program={program} />
-      ) : end.outcome === "failed" ? (
-        <FailedCard jobId={page.first.jobId} />
-      ) : (
-        <Card title={mayRepair ? "No result yet" : "No result"}>
-          <RoundOutcome end={end} trust={page.trust} />
+      );
+
+    if (end === undefined || end.outcome === "result")
+      return <ResultCard record={record} page={page} view={view} program={program} />;
+
+    if (end.outcome === "failed") return <FailedCard jobId={page.first.jobId} />;
+
+    return (
+      <Card title={mayRepair ? "No result yet" : "No result"}>
+        <RoundOutcome end={end} trust={page.trust} />
+      </Card>
+    );
+  };
+
+  const renderParticipants = (): ReactNode => {
+    if (isOver)
+      return (
+        <Card title={isSecond ? "Second round" : "Who took part"}>
+          <div className="stack">
+            <LanesView view={view} differing={end?.dishonest} />
+            <Payment
+              view={view}
+              isOwn={record !== undefined}
+              firstCost={isSecond ? run?.attempts[0]?.end?.cost : undefined}
+            />
+          </div>
         </Card>
-      )}
+      );
+
+    if (isLate) return help;
+
+    return undefined;
+  };
+
+  return (
+    <>
+      {renderOutcome()}
       {isOrdered ? (
         <Note>
           <p>A smart contract ordered this job, so its program, input and result are public.</p>
@@ -66,20 +95,7 @@ export function WatchView({ page, view }: { readonly page: PageRun; readonly vie
       {mayRepair && record && end && end.outcome !== "result" && end.outcome !== "failed" ? (
         <SecondRound page={page} record={record} end={end} />
       ) : undefined}
-      {isOver ? (
-        <Card title={isSecond ? "Second round" : "Who took part"}>
-          <div className="stack">
-            <LanesView view={view} differing={end?.dishonest} />
-            <Payment
-              view={view}
-              isOwn={record !== undefined}
-              firstCost={isSecond ? run?.attempts[0]?.end?.cost : undefined}
-            />
-          </div>
-        </Card>
-      ) : isLate ? (
-        help
-      ) : undefined}
+      {renderParticipants()}
       <FirstRound page={page} />
       {isOver && record && end?.outcome !== "failed" ? <RunAgain jobId={page.first.jobId} /> : undefined}
       <Disclosure title="Details">
@@ -108,24 +124,33 @@ function Payment({
   if (terms === undefined) return;
   const amount = (value = 0n): ReactNode => <Amount value={value} token={terms.token} />;
   const [total, held, back] = [getJobCost(view) + (firstCost ?? 0n), money.escrow, money.refunded].map(amount);
+
+  const renderBreakdown = (): ReactNode => {
+    if (firstCost !== undefined)
+      return (
+        <>
+          {amount(firstCost)} for the first round + {held} held for the second − {back} back in your balance
+        </>
+      );
+
+    if (isOwn)
+      return (
+        <>
+          {held} held by the contract − {back} back in your balance
+        </>
+      );
+
+    return (
+      <>
+        {held} held by the contract − {back} refunded
+      </>
+    );
+  };
+
   return (
     <div>
       <p>{isOwn ? <strong>You paid {total}</strong> : <strong>The job cost {total}</strong>}</p>
-      <p className="soft small">
-        {firstCost !== undefined ? (
-          <>
-            {amount(firstCost)} for the first round + {held} held for the second − {back} back in your balance
-          </>
-        ) : isOwn ? (
-          <>
-            {held} held by the contract − {back} back in your balance
-          </>
-        ) : (
-          <>
-            {held} held by the contract − {back} refunded
-          </>
-        )}
-      </p>
+      <p className="soft small">{renderBreakdown()}</p>
     </div>
   );
 }

@@ -23,9 +23,11 @@ export function describeDoubt(doubt: TableDoubt): TableDoubt {
     case "sheet":
       return worded("Which sheet do you mean?", (value, meaning) => `${value}: ${meaning}`);
     case "header":
-      return worded(`Is line ${line} a heading?`, (value) =>
-        value === 0 ? "It's part of the list" : value === line ? "It's a heading" : `The heading is in line ${value}`,
-      );
+      return worded(`Is line ${line} a heading?`, (value) => {
+        if (value === 0) return "It's part of the list";
+        if (value === line) return "It's a heading";
+        return `The heading is in line ${value}`;
+      });
     case "lines":
       return worded(`This may be a title, total or remark. Does it count? (${listLines(lines)})`, countWords);
     case "hiddenRows":

@@ -38,9 +38,10 @@ function OwnTable({ file, stored }: { readonly file: DraftFile; readonly stored:
     import("./readable.ts").then(({ converted }) => converted(original, reading)).then(put, setFailure);
   };
   const isUnreadable = useMemo(() => problem !== undefined && !isText(file.bytes), [problem, file]);
-  return (
-    <>
-      {from !== undefined ? (
+
+  const renderNote = (): ReactNode => {
+    if (from !== undefined)
+      return (
         <Note>
           <p>
             Your program gets <code>{file.name}</code>, converted to UTF-8 with commas.
@@ -49,19 +50,32 @@ function OwnTable({ file, stored }: { readonly file: DraftFile; readonly stored:
             Use the original instead
           </Button>
         </Note>
-      ) : isUnreadable ? (
+      );
+
+    if (isUnreadable)
+      return (
         <Note tone="warn">
           <p>Your program gets {file.name} exactly as it is.</p>
           <p>{problem}</p>
         </Note>
-      ) : sheet !== undefined && shown === undefined && stored.draft.source !== "example" ? (
+      );
+
+    if (sheet !== undefined && shown === undefined && stored.draft.source !== "example")
+      return (
         <Note>
           <p>Your program gets {file.name} exactly as it is.</p>
           <Button isSmall onPress={() => convert()}>
             Read it as a table
           </Button>
         </Note>
-      ) : undefined}
+      );
+
+    return undefined;
+  };
+
+  return (
+    <>
+      {renderNote()}
       {failure === undefined ? undefined : <ErrorNote error={failure} />}
       {shown === undefined ? undefined : (
         <SheetView label={`Your table ${file.name}`} sheet={shown} answers={from?.reading} onRead={convert} />

@@ -8,9 +8,10 @@ export function PayCard({ jobs }: { readonly jobs: number }): ReactNode {
   const { account } = useSession();
   const needsPurse = useNeedsPurse();
   if (account === undefined || account.isBurner) return undefined;
-  return (
-    <Card title="What your wallet will ask">
-      {needsPurse(jobs) ? (
+
+  const renderRequests = (): ReactNode => {
+    if (needsPurse(jobs))
+      return (
         <div className="stack">
           <p>
             {account.signsPrivately ? "To sign once, for free, and then to pay. " : ""}
@@ -26,13 +27,17 @@ export function PayCard({ jobs }: { readonly jobs: number }): ReactNode {
               : "If this browser loses the run, your account's page finds the money."}
           </p>
         </div>
-      ) : account.takesPaymaster ? (
+      );
+
+    if (account.takesPaymaster)
+      return (
         <p>
           For each job, to confirm its request and then its payment. You need no gas money if a sponsor pays for it.
         </p>
-      ) : (
-        <p>First one signature under the request, which costs nothing. After the offers, two more to pay.</p>
-      )}
-    </Card>
-  );
+      );
+
+    return <p>First one signature under the request, which costs nothing. After the offers, two more to pay.</p>;
+  };
+
+  return <Card title="What your wallet will ask">{renderRequests()}</Card>;
 }

@@ -145,6 +145,27 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
     navigate(routes.jobs.slice(1));
   };
   const { step, problems, error } = running;
+
+  const renderActions = (): ReactNode => {
+    if (step !== undefined || (isDone && !hasMoney)) return undefined;
+    if (running.canStart)
+      return (
+        <div className="row">
+          {isDone ? undefined : (
+            <Button kind="primary" onPress={running.start}>
+              {problems.size > 0 || error !== undefined ? "Try again" : "Continue"}
+            </Button>
+          )}
+          {hasMoney ? <Button onPress={running.takeBack}>Send back what's left</Button> : undefined}
+          {!isDone && !hasMoney && opened === ended.length ? <Button onPress={forget}>Forget it</Button> : undefined}
+        </div>
+      );
+
+    if (account === undefined) return <Connect kind="primary" />;
+
+    return <p className="soft">Connect the account that started it to continue.</p>;
+  };
+
   return (
     <Card title="Progress">
       <div className="stack">
@@ -183,21 +204,7 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
             </p>
           </Note>
         ) : undefined}
-        {step !== undefined || (isDone && !hasMoney) ? undefined : running.canStart ? (
-          <div className="row">
-            {isDone ? undefined : (
-              <Button kind="primary" onPress={running.start}>
-                {problems.size > 0 || error !== undefined ? "Try again" : "Continue"}
-              </Button>
-            )}
-            {hasMoney ? <Button onPress={running.takeBack}>Send back what's left</Button> : undefined}
-            {!isDone && !hasMoney && opened === ended.length ? <Button onPress={forget}>Forget it</Button> : undefined}
-          </div>
-        ) : account === undefined ? (
-          <Connect kind="primary" />
-        ) : (
-          <p className="soft">Connect the account that started it to continue.</p>
-        )}
+        {renderActions()}
         {ended.length === 0 && total === 0n ? undefined : (
           <div className="stack-tight">
             <p>
@@ -219,14 +226,20 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
           <Disclosure title={jobs + replaced.length === 1 ? "Its job" : `Its ${count(jobs + replaced.length, "job")}`}>
             <div className="stack">
               <ul className="stack-tight">
-                {Object.entries(run.jobs).map(([number, jobId]) => (
-                  <li key={number} className="row">
-                    <JobLink jobId={jobId} />
-                    <span className="soft small">
-                      {Number(number) in costs ? "done" : run.opened.includes(Number(number)) ? "open" : "requested"}
-                    </span>
-                  </li>
-                ))}
+                {Object.entries(run.jobs).map(([number, jobId]) => {
+                  const renderState = (): ReactNode => {
+                    if (Number(number) in costs) return "done";
+                    if (run.opened.includes(Number(number))) return "open";
+                    return "requested";
+                  };
+
+                  return (
+                    <li key={number} className="row">
+                      <JobLink jobId={jobId} />
+                      <span className="soft small">{renderState()}</span>
+                    </li>
+                  );
+                })}
                 {replaced.map((jobId) => (
                   <li key={jobId} className="row">
                     <JobLink jobId={jobId} />

@@ -8,12 +8,13 @@ export function describeEndings(options: JobOptions): readonly Ending[] {
   const { spares } = resolveJobOptions(options);
   return listEndings(options).map((ending) => {
     const { burntBonds, quarantinedBonds } = ending;
-    const instead =
-      spares > 0
-        ? "A spare provider takes over."
-        : ending.hasResult
-          ? "The others are still enough."
-          : "Without it, and without spares, there's no result.";
+
+    const describeReplacement = () => {
+      if (spares > 0) return "A spare provider takes over.";
+      if (ending.hasResult) return "The others are still enough.";
+      return "Without it, and without spares, there's no result.";
+    };
+    const instead = describeReplacement();
     const words: Record<JobEnding["kind"], readonly [title: string, note: string]> = {
       "all-agree": ["All agree", "You get the result, and everybody is paid."],
       "one-late": ["One never answers", `${instead} The late one loses its bond, which nobody gets.`],

@@ -31,7 +31,8 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
   return {
     ...estimate,
     panel: able.slice(0, size).map((candidate, place) => {
-      const role = place < seats ? "seat" : place < seats + spares ? "spare" : "shadow";
+      const extraRole = place < seats + spares ? "spare" : "shadow";
+      const role = place < seats ? "seat" : extraRole;
       const { price } = candidate;
       return {
         ...candidate,

@@ -42,6 +42,19 @@ export function OfferPayment({
     ["Taken now", cost?.escrow],
     ["With a second round, at most", run?.secondPanel ? run.maxTotal : undefined],
   ] as const;
+
+  const renderError = (): ReactNode => {
+    if (isQuorateError(error, "RUN_DECLINED"))
+      return (
+        <Note tone="warn">
+          <p>The offers have changed since you saw the price. You haven't paid. Check them and pay again.</p>
+        </Note>
+      );
+
+    if (error === undefined || (isQuorateError(error, "TOO_FEW_OFFERS") && !selection.complete)) return undefined;
+    return <ErrorNote error={error} />;
+  };
+
   return (
     <>
       {providers.length === 0 ? undefined : (
@@ -59,13 +72,7 @@ export function OfferPayment({
           )}
         />
       )}
-      {isQuorateError(error, "RUN_DECLINED") ? (
-        <Note tone="warn">
-          <p>The offers have changed since you saw the price. You haven't paid. Check them and pay again.</p>
-        </Note>
-      ) : error === undefined || (isQuorateError(error, "TOO_FEW_OFFERS") && !selection.complete) ? undefined : (
-        <ErrorNote error={error} />
-      )}
+      {renderError()}
       {account !== undefined && account.address.toLowerCase() !== request.requester.toLowerCase() ? (
         <Note tone="warn">
           <p>

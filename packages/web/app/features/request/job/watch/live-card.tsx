@@ -11,6 +11,13 @@ export function LiveCard({ view }: { readonly view: JobView }): ReactNode {
   const now = useChainTime();
   const { status, revealAt = 0, revealDeadline = 0, terms } = view;
   const isCommitting = status === JobStatus.Committing;
+
+  const describePhase = () => {
+    if (isCommitting) return "Each provider runs the program alone and locks in its answer, so nobody can copy.";
+    if (status === JobStatus.Revealing) return "The answers are locked in. Now the providers reveal them.";
+    return "Somebody still has to finish the job on the chain, and earns a fee for that.";
+  };
+
   return (
     <ProgressCard
       step="work"
@@ -21,13 +28,7 @@ export function LiveCard({ view }: { readonly view: JobView }): ReactNode {
         </span>
       }
     >
-      <p className="soft">
-        {isCommitting
-          ? "Each provider runs the program alone and locks in its answer, so nobody can copy."
-          : status === JobStatus.Revealing
-            ? "The answers are locked in. Now the providers reveal them."
-            : "Somebody still has to finish the job on the chain, and earns a fee for that."}
-      </p>
+      <p className="soft">{describePhase()}</p>
       <LanesView view={view} />
       <p className="soft small">
         {terms?.quorum} of {terms?.seats} must agree. The job goes on if you close this page.

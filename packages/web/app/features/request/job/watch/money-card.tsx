@@ -23,7 +23,11 @@ export function MoneyCard({ view: { terms, panel, status } }: { readonly view: J
           { title: "Provider", cell: ({ provider }) => <AddressName address={provider} /> },
           {
             title: "Role",
-            cell: ({ role }) => (role === "seat" ? "Voting" : role === "spare" ? "Spare" : "Non-voting"),
+            cell: ({ role }) => {
+              if (role === "seat") return "Voting";
+              if (role === "spare") return "Spare";
+              return "Non-voting";
+            },
           },
           {
             title: "Bond",
