@@ -26,8 +26,8 @@ describe("texts are found where people read them", () => {
       wallet.signMessage({ message: "These words make the key." });
       const at = <a className="soft small" href="#/jobs/all of them" />;`;
     assert.deepEqual(wordsOf(source), []);
-    const purse = join(import.meta.dirname, "../app/connection/purse.ts");
-    assert.deepEqual(findTexts(purse, readFileSync(purse, "utf8")), []);
+    const payer = join(import.meta.dirname, "../app/connection/paying-account.ts");
+    assert.deepEqual(findTexts(payer, readFileSync(payer, "utf8")), []);
   });
 });
 

@@ -128,15 +128,15 @@ async function storeAsReleased(page: Page): Promise<void> {
 async function findMoney(visit: Visit, market: WebMarket, privateKey: Hex): Promise<void> {
   const { client } = market;
   const at = { address: market.network.market, abi: jobMarketAbi, fromBlock: 0n } as const;
-  const purse = (await client.getContractEvents({ ...at, eventName: "JobOpened" })).at(-1)?.args.requester as Address;
-  await market.fund(purse, 0);
+  const payer = (await client.getContractEvents({ ...at, eventName: "JobOpened" })).at(-1)?.args.requester as Address;
+  await market.fund(payer, 0);
   const { page, open, connect } = await visit({ wallet: { privateKey }, dollars: 0 });
   await open("#/account");
   await connect();
   await page.getByRole("button", { name: "Look for it" }).click();
   await page.getByRole("button", { name: "Take it back" }).click();
   await expect(page.getByText("No forgotten money found.")).toBeVisible();
-  expect(await client.getBalance({ address: purse })).toBeLessThan(parseEther("0.01"));
+  expect(await client.getBalance({ address: payer })).toBeLessThan(parseEther("0.01"));
 }
 
 async function balanceOf({ client, token: address }: WebMarket, account: Address): Promise<bigint> {

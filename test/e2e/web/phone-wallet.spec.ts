@@ -208,9 +208,9 @@ test("a batch that's paid over WalletConnect shows the relay only a permit, and 
     fromBlock: 0n,
     eventName: "JobOpened",
   });
-  const purse = opened.at(-1)?.args.requester;
-  assert.ok(purse && purse !== privateKeyToAddress(user.privateKey));
-  await market.fund(purse, 0);
+  const payer = opened.at(-1)?.args.requester;
+  assert.ok(payer && payer !== privateKeyToAddress(user.privateKey));
+  await market.fund(payer, 0);
 
   const next = await openAccount();
   await next.page.getByRole("button", { name: "Restore them from a file" }).click();
@@ -223,7 +223,7 @@ test("a batch that's paid over WalletConnect shows the relay only a permit, and 
   await next.page.getByRole("button", { name: "Take it back" }).click();
   await expect(next.page.getByText("No forgotten money found")).toBeVisible();
   await savePicture(next.page, "account-over-walletconnect");
-  expect(await market.client.getBalance({ address: purse })).toBeLessThan(parseEther("0.01"));
+  expect(await market.client.getBalance({ address: payer })).toBeLessThan(parseEther("0.01"));
   await next.leave();
 });
 

@@ -103,10 +103,12 @@ export async function fundFromFaucet(
       "This local chain has no unlocked account to pay from. Send ether and test tokens to your address yourself.",
     );
   }
+
   const send = async (transaction: { to: Address; value?: Hex; data?: Hex }): Promise<Hex> => {
     const params = [{ from, ...transaction }];
     return (await client.request({ method: "eth_sendTransaction", params } as never)) as unknown as Hex;
   };
+
   const data = encodeFunctionData({
     abi: testTokenAbi,
     functionName: "mint",
@@ -116,6 +118,7 @@ export async function fundFromFaucet(
     await send({ to: account, value: numberToHex(parseEther(GAS_ETHER)) }),
     await send({ to: token, data }),
   ];
+
   for (const hash of hashes) {
     const receipt = await client.waitForTransactionReceipt({ hash, timeout: 30_000 });
     if (receipt.status !== "success")

@@ -8,8 +8,8 @@ export {
   useProfiles,
 } from "./names.tsx";
 export { type Networks, networkKey, useNetworks } from "./networks.ts";
+export { createPayingKey, type FoundAccount, findPayingAccounts, getPayingClient } from "./paying-account.ts";
 export { promptsInWords } from "./prompts.ts";
-export { type FoundPurse, findPurses, getPurseClient, newPurse } from "./purse.ts";
 export { useJobClient, useRequester } from "./requester.ts";
 export { unlockSecret, useSecret } from "./secret.ts";
 export { type ConnectedAccount, type Session, SessionProvider, useSession } from "./session-provider.tsx";

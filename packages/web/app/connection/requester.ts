@@ -15,7 +15,7 @@ export type RequesterChoice = {
   /** Whether the keys of a new job are random although the wallet's secret was unlocked. */
   readonly hasRandomKeys?: boolean;
   /** Another account that asks and pays, by a key of this browser. */
-  readonly purse?: MarketClient | undefined;
+  readonly payer?: MarketClient | undefined;
   /** In place of the visitor's own. */
   readonly trustPolicy?: TrustPolicy;
   /** Whether the wallet sends what others are late with. Default: only one that signs without a prompt. */
@@ -30,7 +30,7 @@ export function useRequester(choice: RequesterChoice = {}): Requester {
 /** The client of the SDK's job workflows for the connected account. Without an account it can read and watch, but not send. */
 export function useJobClient({
   hasRandomKeys = false,
-  purse,
+  payer,
   trustPolicy,
   isHelping,
 }: RequesterChoice = {}): JobClient {
@@ -40,11 +40,11 @@ export function useJobClient({
   const policy = trustPolicy ?? trust.policy;
   const secrets = useSecrets();
   // Another wallet would open a prompt out of the blue.
-  const selfHelp = (isHelping ?? (purse !== undefined || account?.isBurner === true)) ? "late" : "off";
+  const selfHelp = (isHelping ?? (payer !== undefined || account?.isBurner === true)) ? "late" : "off";
   const isRandom = hasRandomKeys || account?.signsPrivately !== true;
   return useMemo(() => {
     const [secret] = isRandom ? [] : (secrets ?? []);
-    const paying = purse === undefined ? connection : { ...connection, jobs: purse };
+    const paying = payer === undefined ? connection : { ...connection, jobs: payer };
     return openJobClient(paying, {
       keyStore: jobStore,
       runStore,
@@ -57,5 +57,5 @@ export function useJobClient({
       earlierSecrets: secrets ?? [],
       ...(secret === undefined ? {} : { secret }),
     });
-  }, [connection, purse, selfHelp, policy, history, secrets, isRandom]);
+  }, [connection, payer, selfHelp, policy, history, secrets, isRandom]);
 }

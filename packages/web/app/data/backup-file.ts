@@ -6,7 +6,7 @@ const FORMAT = "quorate-backup";
 const VERSION = 1;
 /** As OWASP advises for PBKDF2 with SHA-256. */
 const ITERATIONS = 600_000;
-const MOST_ITERATIONS = 10_000_000;
+const MAX_ITERATIONS = 10_000_000;
 /** Largest file that is opened: ten thousands of records. */
 const MOST_BYTES = 256 * 1_048_576;
 
@@ -115,17 +115,20 @@ function readFile(text: string): Sealed {
   } catch (cause) {
     throw unreadable("it isn't from this app", cause);
   }
+
   if (json === null || typeof json !== "object" || json.format !== FORMAT) throw unreadable("it isn't from this app");
   if (json.version !== VERSION || json.kdf !== "PBKDF2-SHA-256" || json.cipher !== "AES-256-GCM")
     throw unreadable(`its version ${JSON.stringify(json.version)?.slice(0, 20)} belongs to another version of the app`);
+
   const { iterations } = json;
   if (
     typeof iterations !== "number" ||
     !Number.isSafeInteger(iterations) ||
     iterations < 1 ||
-    iterations > MOST_ITERATIONS
+    iterations > MAX_ITERATIONS
   )
     throw unreadable("its settings make no sense");
+
   try {
     return {
       format: FORMAT,

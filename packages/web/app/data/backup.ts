@@ -2,7 +2,7 @@ import { decodeJobRecord } from "@quorate/sdk";
 import { checkRunKey, parseRun, RUN_PREFIX } from "@quorate/sdk/internal";
 import { decodeQueryRecord, decodeSubjectState } from "@quorate/sdk/queries";
 import { type Database, notify, openDatabase, unavailable } from "./db.ts";
-import { decodePurse, readPurseRecords, writePurseRecord } from "./purse-keys.ts";
+import { decodePayingKey, readPayingKeyRecords, writePayingKeyRecord } from "./paying-keys.ts";
 import { decodeRecoveryRecord, readRecoveryRecords, writeRecoveryRecord } from "./recovery-keys.ts";
 import { runStore } from "./stores.ts";
 
@@ -24,7 +24,7 @@ const getId: Readonly<Record<BackedUp, (text: string, key: string) => string | u
   jobs: (text) => decodeJobRecord(text).jobId,
   queries: (text) => decodeQueryRecord(text).queryId,
   subjects: (text) => decodeSubjectState(text).stateId,
-  purses: (text) => decodePurse(text)?.address,
+  purses: (text) => decodePayingKey(text)?.address,
   recoveryKeys: (text) => decodeRecoveryRecord(text)?.id,
 };
 
@@ -43,7 +43,7 @@ export async function readRecords(): Promise<Records> {
     runs,
     queries: await read("queries"),
     subjects: await read("subjects"),
-    purses: await readPurseRecords(),
+    purses: await readPayingKeyRecords(),
     recoveryKeys: await readRecoveryRecords(),
   };
 }
@@ -133,7 +133,7 @@ export async function importRecords(entries: readonly ImportEntry[]): Promise<vo
   }
   for (const { store, key, text } of entries) {
     if (store === "runs") await runStore.put(key, text);
-    else if (store === "purses") await writePurseRecord(key, text);
+    else if (store === "purses") await writePayingKeyRecord(key, text);
     else if (store === "recoveryKeys") await writeRecoveryRecord(text);
     else notify(store, key);
   }

@@ -10,7 +10,7 @@ import { damagedRecords, importRecords, planImport, type Records, readRecords } 
 import { exportBackup, openBackup } from "./backup-file.ts";
 import { adoptHistory, followerStore, forgetIndex, historySetting, logsAbove, writeBatch } from "./follower-store.ts";
 import type { StoredLog } from "./log.ts";
-import { readPurseKeys } from "./purse-keys.ts";
+import { readPayingKeys } from "./paying-keys.ts";
 import { activateRecoveryKey } from "./recovery-keys.ts";
 import { readSetting, writeSetting } from "./settings.ts";
 
@@ -175,7 +175,7 @@ test("a backup carries the account of a batch that a release started", async () 
 
   await writeSetting(`tasks/${KEY}`, undefined);
   await importRecords(planImport(backup, await readRecords()).add);
-  assert.deepEqual(await readPurseKeys(owner), [purse]);
+  assert.deepEqual(await readPayingKeys(owner), [purse]);
 });
 
 test("a backup carries runs, and never takes one back to before its second panel", async () => {

@@ -55,10 +55,10 @@ test("orders the entries of one block by their logs", () => {
 });
 
 test("leaves out other tokens and other accounts, and includes a batch's own account", () => {
-  const purse = testAddress(7);
-  const logs = [deposit(5n, 1, purse), opened(job, 2, { token: testAddress(9) })];
+  const payer = testAddress(7);
+  const logs = [deposit(5n, 1, payer), opened(job, 2, { token: testAddress(9) })];
   assert.deepEqual(read(logs, requester), []);
-  assert.equal(sumEntries(read(logs, requester, purse)), 5n);
+  assert.equal(sumEntries(read(logs, requester, payer)), 5n);
 });
 
 test("pays a provider that was right, holds a wrong one's bond and burns a late one's", () => {

@@ -41,12 +41,14 @@ export function getLedger(
 ): readonly Entry[] {
   const own = new Set(accounts.map((account) => account.toLowerCase()));
   const isOwn = ({ account }: Entry): boolean => own.has(account.toLowerCase());
+
   const work = [
     ...[...jobs.values()].flatMap((job) => (isAddressEqual(job.facts.terms.token, token) ? listJobEntries(job) : [])),
     ...[...questions.values()].flatMap((each) =>
       isAddressEqual(each.quote.token, token) ? listQuestionEntries(each) : [],
     ),
   ].filter((entry) => isOwn(entry) && entry.amount !== 0n);
+
   const transfers = movements.flatMap(({ kind, token: moved, ...movement }): Entry[] => {
     // A quarantined bond left the balance when its job opened, so neither holding nor burning it changes the balance.
     if (kind === "quarantined" || !isAddressEqual(moved, token)) return [];
@@ -54,6 +56,7 @@ export function getLedger(
     const amount = kind === "burnt" ? 0n : signed;
     return [{ ...movement, kind, amount }];
   });
+
   const entries = [...work, ...transfers.filter(isOwn)].sort((a, b) => a.block - b.block || a.logIndex - b.logIndex);
   return entries.map((entry, index) => {
     const next = entries[index + 1];
@@ -77,9 +80,11 @@ function listJobEntries({ facts, events }: MarketJob): Entry[] {
   const subject = { kind: "job", id: facts.jobId } as const;
   const entry = (when: Position | undefined, kind: EntryKind, account: Address, amount: bigint) =>
     when === undefined ? [] : [{ ...when, kind, account, amount, subject }];
+
   const [opened] = events;
   const ended = events.find(({ event }) => event.eventName === "JobSettled");
   const escrow = getJobEscrow(facts);
+
   const forProviders = terms.places.flatMap(({ provider }, place) => {
     const result = settled?.results[place];
     // Declining frees the bond at once, unless the provider could still have signed a set of votes.
@@ -94,6 +99,7 @@ function listJobEntries({ facts, events }: MarketJob): Entry[] {
       ...entry(ended, "earning", provider, result?.paid ?? 0n),
     ];
   });
+
   if (settled === undefined) return [...entry(opened, "escrow", request.requester, -escrow), ...forProviders];
   return [
     ...entry(opened, "payment", request.requester, -escrow),

@@ -204,9 +204,8 @@ function CertificateDocument({
   const { providers = [], settledAt } = settlement ?? {};
   const signers = providers.filter(({ verdict }) => verdict === Verdict.Aligned);
 
-  const renderRerun = (): ReactNode => {
-    if (isRunning) return <Wait>Running {shown.manifest.program}</Wait>;
-
+  const renderRerun = (programName: string): ReactNode => {
+    if (isRunning) return <Wait>Running {programName}</Wait>;
     if (again === undefined) return undefined;
     return (
       <Note tone={again.state === "passed" ? "good" : "warn"}>
@@ -274,7 +273,7 @@ function CertificateDocument({
                   <DownloadButton key={name} bytes={bytes} name={name} />
                 ))}
               </div>
-              {renderRerun()}
+              {renderRerun(shown.manifest.program)}
               {program !== undefined && "file" in program && !program.file.endsWith(".wasm") ? (
                 <Disclosure title={`Read ${program.file}`}>
                   <ResultView bytes={shown.files.get(program.file) ?? new Uint8Array()} name={program.file} />

@@ -17,12 +17,8 @@ export function useNews(
   const [wasRunning, setWasRunning] = useState(isRunning);
   if (isRunning && !wasRunning) setWasRunning(true);
 
-  const describeEnd = () => {
-    if (state === "done") return `✓ Done: ${name}`;
-    if (state === "failed") return `No result: ${name}`;
-    return undefined;
-  };
-  const endWords = describeEnd();
+  const failureWords = state === "failed" ? `No result: ${name}` : undefined;
+  const endWords = state === "done" ? `✓ Done: ${name}` : failureWords;
   const news = wasRunning ? endWords : undefined;
   useEffect(() => {
     if (news === undefined || document.hasFocus() || permission !== "granted") return;

@@ -3,12 +3,12 @@ import type { Address } from "viem";
 import {
   Amount,
   type ConnectedAccount,
-  type FoundPurse,
-  findPurses,
-  getPurseClient,
+  type FoundAccount,
+  findPayingAccounts,
+  getPayingClient,
   useSession,
 } from "../../connection/index.ts";
-import { readPurseKeys } from "../../data/purse-keys.ts";
+import { readPayingKeys } from "../../data/paying-keys.ts";
 import { useTaskRuns } from "../../data/task-runs.ts";
 import { useTask } from "../../lib/use-task.ts";
 import { Button, Card, ErrorNote, Note, Wait } from "../../ui/index.ts";
@@ -26,20 +26,20 @@ export function RunMoney({
 }): ReactNode {
   const { jobs, networkKey } = useSession();
   const { value: runs } = useTaskRuns(networkKey);
-  const [found, setFound] = useState<readonly FoundPurse[]>();
+  const [found, setFound] = useState<readonly FoundAccount[]>();
   const { isBusy, error, run } = useTask();
   const look = async (): Promise<void> => {
     const known = new Set((runs ?? []).map(({ purse }) => purse));
-    const stored = await readPurseKeys(account.address);
-    setFound((await findPurses(jobs, tokens, stored)).filter(({ key }) => !known.has(key)));
+    const stored = await readPayingKeys(account.address);
+    setFound((await findPayingAccounts(jobs, tokens, stored)).filter(({ key }) => !known.has(key)));
   };
-  const takeBack = async ({ key, token }: FoundPurse): Promise<void> => {
-    const purse = getPurseClient(jobs, key);
+  const takeBack = async ({ key, token }: FoundAccount): Promise<void> => {
+    const payer = getPayingClient(jobs, key);
     const { maxFeePerGas } = await jobs.public.estimateFeesPerGas();
-    const address = purse.wallet?.account?.address ?? account.address;
+    const address = payer.wallet?.account?.address ?? account.address;
     const { emptyAccount, fundAccount } = await import("../../connection/funding.ts");
     await fundAccount(jobs, { account: address, token, amount: 0n, gas: GAS * maxFeePerGas, nothingIsPending: true });
-    await emptyAccount(purse, { token, to: account.address });
+    await emptyAccount(payer, { token, to: account.address });
     await look();
   };
 
@@ -71,10 +71,10 @@ export function RunMoney({
         </Note>
       );
 
-    return found.map((purse) => (
-      <div className="row" key={purse.key + purse.token}>
-        <Amount value={purse.free} token={purse.token} />
-        <Button isSmall onPress={() => void run(() => takeBack(purse))}>
+    return found.map((payer) => (
+      <div className="row" key={payer.key + payer.token}>
+        <Amount value={payer.free} token={payer.token} />
+        <Button isSmall onPress={() => void run(() => takeBack(payer))}>
           Take it back
         </Button>
       </div>

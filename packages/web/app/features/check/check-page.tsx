@@ -12,7 +12,7 @@ import { knownKeys, knownVerifiers } from "../../connection/verifiers.ts";
 import { useSetting } from "../../data/settings.ts";
 import { explain } from "../../lib/explain.ts";
 import { readShared, toLinkPart } from "../../lib/share.ts";
-import { findPapersProblem, noPapers } from "../../parts/papers-fields.tsx";
+import { emptyIdentity, findIdentityProblem } from "../../parts/identity-fields.tsx";
 import { PrintButton } from "../../parts/print-button.tsx";
 import { receiveReceipt } from "../../parts/receipt-link.ts";
 import { routes } from "../../routes.ts";
@@ -200,7 +200,7 @@ function OnNetwork({
 }): ReactNode {
   const key = networkKey(network);
   const trusted = useSetting<readonly Address[]>(`check/${key}`);
-  const [terms, setTerms] = useState<Terms>({ days: "30", papers: noPapers, challenge: "", signature: "" });
+  const [terms, setTerms] = useState<Terms>({ days: "30", papers: emptyIdentity, challenge: "", signature: "" });
   const [testKeys, setTestKeys] = useState(false);
   const providers = trusted.value ?? [];
   const accepts: AcceptedReceipts = {
@@ -233,7 +233,7 @@ function OnNetwork({
   const shown = receipt?.person ?? 0n;
   // Another spelling of the same ID details gives the receipt's number.
   const person = useMemo(
-    () => (findPapersProblem(terms.papers) === undefined ? personLike(terms.papers, shown) : undefined),
+    () => (findIdentityProblem(terms.papers) === undefined ? personLike(terms.papers, shown) : undefined),
     [terms.papers, shown],
   );
 

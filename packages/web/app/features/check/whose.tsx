@@ -1,6 +1,6 @@
 import type { IdentityDocument } from "@quorate/proofs";
 import type { ReactNode } from "react";
-import { findPapersProblem, PapersFields } from "../../parts/papers-fields.tsx";
+import { findIdentityProblem, IdentityFields } from "../../parts/identity-fields.tsx";
 import { Card } from "../../ui/index.ts";
 import styles from "./check.module.css";
 import type { Whose } from "./words.ts";
@@ -20,7 +20,7 @@ export function WhoseReceipt({
     nobody: "The record has no ID details, so this receipt can't tell you whose it is.",
     open: Object.values(papers).includes("")
       ? "A receipt doesn't show a name. Type what's on the person's ID. It stays in this browser."
-      : findPapersProblem(papers),
+      : findIdentityProblem(papers),
     theirs: `The ID details of ${name} match this receipt.`,
     another: `It isn't about ${name}, or there's a typo. Compare all three with the ID.`,
   }[whose];
@@ -29,7 +29,7 @@ export function WhoseReceipt({
       <div className="stack-tight">
         {whose === "nobody" ? undefined : (
           <div className={styles.screenOnly}>
-            <PapersFields papers={papers} onChange={onChange} />
+            <IdentityFields papers={papers} onChange={onChange} />
           </div>
         )}
         <p className="soft" role="status">

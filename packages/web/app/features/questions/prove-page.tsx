@@ -50,7 +50,7 @@ export default function ProvePage(): ReactNode {
         </ErrorNote>
       );
 
-    return <Wished wish={read.wish} back={back} />;
+    return <ReceiptRequest wish={read.wish} back={back} />;
   };
 
   return (
@@ -72,7 +72,7 @@ function readPart(part: string): unknown {
   }
 }
 
-function Wished({ wish, back }: { readonly wish: ReceiptWish; readonly back: string }): ReactNode {
+function ReceiptRequest({ wish, back }: { readonly wish: ReceiptWish; readonly back: string }): ReactNode {
   // A question is about the day on which it is asked.
   const statement = useMemo(() => ({ ...wish.statement, asOf: Math.floor(Date.now() / 1_000) }), [wish]);
   return (

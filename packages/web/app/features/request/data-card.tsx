@@ -22,7 +22,7 @@ export function DataCard({
   readonly prepared: Prepared;
 }): ReactNode {
   const { draft, files, latest, change, changeFiles } = stored;
-  const [said, setSaid] = useState<readonly string[]>([]);
+  const [notices, setNotices] = useState<readonly string[]>([]);
   const [failure, setFailure] = useState<unknown>();
   const [pair, setPair] = useState<{
     readonly lists: readonly DraftFile[];
@@ -35,7 +35,7 @@ export function DataCard({
     if ("sheet" in joined) return;
     changeFiles({ ...latest().files, data: [joined.file] });
     change({ columns: joined.columns, reading: { header: 1, delimiter: "," } });
-    setSaid([
+    setNotices([
       "Your two files are now side by side in one table.",
       ...joined.reports.map((report, n) => `${lists[n]?.name}: ${describeReport(report).join(" ")}`),
     ]);
@@ -57,7 +57,7 @@ export function DataCard({
       // One table, by any name: what will read it is chosen next.
       changeFiles({ ...files, data: given.slice(0, 1) });
       change({ columns: isReady ? {} : undefined, reading: undefined });
-      setSaid(
+      setNotices(
         given.length > 1
           ? [
               `Only ${given[0]?.name} is used. Put everything into one table. To compare two files, choose “Compare two lists” first.`,
@@ -74,7 +74,7 @@ export function DataCard({
       ? { ...(await getCustomProgramFiles(latest(), isWritten)), program: undefined }
       : latest().files;
     const added = addFiles(before, readable);
-    setSaid(added.said);
+    setNotices(added.notices);
     changeFiles(added.files);
     const name = added.files.program?.name;
     if (isNew && name !== undefined) {
@@ -131,7 +131,7 @@ export function DataCard({
           onFiles={(dropped) => void take(dropped).catch(setFailure)}
         />
         {failure === undefined ? undefined : <ErrorNote error={failure} />}
-        {said.map((words) => (
+        {notices.map((words) => (
           <Note key={words}>
             <p>{words}</p>
           </Note>

@@ -86,7 +86,7 @@ export function findProgramProblem(file: DraftFile): string | undefined {
 export function addFiles(
   files: DraftFiles,
   given: readonly DraftFile[],
-): { readonly files: DraftFiles; readonly said: readonly string[] } {
+): { readonly files: DraftFiles; readonly notices: readonly string[] } {
   const names = safeFileNames(given.map(({ name }) => name));
   const named = given.map((file, index) => ({ ...file, name: names[index] as string }));
   const found = files.program ?? named.find((file) => findProgramProblem(file) === undefined);
@@ -94,7 +94,7 @@ export function addFiles(
   const taken = new Set([...named.map(({ name }) => name), found?.name]);
   return {
     files: { ...files, program: found, data: [...files.data.filter(({ name }) => !taken.has(name)), ...data] },
-    said: [
+    notices: [
       ...(found === undefined ? named.flatMap((file) => findProgramProblem(file) ?? []) : []),
       ...given.flatMap(({ name }, index) =>
         name === names[index] || names[index] === found?.name

@@ -49,7 +49,7 @@ export function ResultPane({
   const isBusy = state.kind === "loading" || state.kind === "running";
 
   const renderResult = (): ReactNode => {
-    if (state.kind !== "done") return undefined;
+    if (state.kind !== "done" || parts === undefined) return undefined;
     if (state.tried !== undefined && tasks !== undefined)
       return (
         <Suspense>

@@ -2,7 +2,7 @@ import type { SubjectCard } from "@quorate/sdk/queries";
 import type { ReactNode } from "react";
 import { useDemo } from "../../../connection/demo.ts";
 import { AddressName } from "../../../connection/index.ts";
-import { PapersFields } from "../../../parts/papers-fields.tsx";
+import { IdentityFields } from "../../../parts/identity-fields.tsx";
 import { Button, Select } from "../../../ui/index.ts";
 import type { DraftProps } from "../ask-draft.ts";
 import { TextOrFile } from "../parts.tsx";
@@ -53,7 +53,7 @@ export function AboutWhom({
         options={identities.filter(({ id }) => id !== "same" || draft.person !== "")}
       />
       {draft.identity === "papers" ? (
-        <PapersFields papers={{ name, birthDate, documentNumber }} onChange={update} />
+        <IdentityFields papers={{ name, birthDate, documentNumber }} onChange={update} />
       ) : undefined}
     </div>
   );

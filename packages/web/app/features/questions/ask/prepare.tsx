@@ -10,7 +10,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import { isAddressEqual } from "viem";
 import { navigate } from "wouter/use-hash-location";
 import { useQueryClient } from "../../../connection/query-client.ts";
-import { findPapersProblem } from "../../../parts/papers-fields.tsx";
+import { findIdentityProblem } from "../../../parts/identity-fields.tsx";
 import { Button, Card, ErrorNote, Note, Wait } from "../../../ui/index.ts";
 import { type AskDraft, type DraftedStatement, parseDraft } from "../ask-draft.ts";
 import { NeedsWallet, Price, QuestionText, useCanSign } from "../parts.tsx";
@@ -31,7 +31,7 @@ function findMissing(
   if (draft.askerName.length > MAX_QUERY_LABEL || draft.label.length > MAX_QUERY_LABEL) {
     return `Shorten your name and the title to ${MAX_QUERY_LABEL} characters.`;
   }
-  return draft.identity === "papers" ? findPapersProblem(draft) : undefined;
+  return draft.identity === "papers" ? findIdentityProblem(draft) : undefined;
 }
 
 /** What it costs, and the button that prepares the question. */

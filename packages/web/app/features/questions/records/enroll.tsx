@@ -1,7 +1,7 @@
 import { parseEnrollmentCode, type SubjectClient } from "@quorate/sdk/queries";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { findPapersProblem, noPapers, PapersFields } from "../../../parts/papers-fields.tsx";
+import { emptyIdentity, findIdentityProblem, IdentityFields } from "../../../parts/identity-fields.tsx";
 import { Button, ErrorNote, TextField, Wait } from "../../../ui/index.ts";
 
 /** Binds the records behind a provider's code to the subject's key. */
@@ -13,12 +13,12 @@ export function Enroll({
   readonly onEnrolled: () => void;
 }): ReactNode {
   const [code, setCode] = useState("");
-  const [papers, setPapers] = useState(noPapers);
-  const hasPapers = Object.values(papers).some((text) => text !== "");
-  const problem = hasPapers ? findPapersProblem(papers) : undefined;
+  const [papers, setPapers] = useState(emptyIdentity);
+  const hasIdentity = Object.values(papers).some((text) => text !== "");
+  const problem = hasIdentity ? findIdentityProblem(papers) : undefined;
   const enrolling = useMutation({
     mutationFn: (isNew: boolean) =>
-      subject.enrol(isNew ? { code: parseEnrollmentCode(code), ...(hasPapers ? { papers } : {}) } : {}),
+      subject.enrol(isNew ? { code: parseEnrollmentCode(code), ...(hasIdentity ? { papers } : {}) } : {}),
     onSuccess: onEnrolled,
   });
   return (
@@ -34,7 +34,7 @@ export function Enroll({
         placeholder="XXXX-XXXX-XXXX-XXXX"
         hint="Spaces, dashes and lower case are fine. It works once."
       />
-      <PapersFields papers={papers} onChange={setPapers} />
+      <IdentityFields papers={papers} onChange={setPapers} />
       <p className="soft small">{problem ?? "If you showed your ID to get the code, type its details too."}</p>
       <div className="row">
         <Button

@@ -4,7 +4,7 @@ import { formatAmount } from "../../../lib/format.ts";
 import { filterSelected } from "../../../parts/supply.ts";
 import { TokenChoice } from "../../../parts/token-choice.tsx";
 import { Button, Disclosure, Note, Wait } from "../../../ui/index.ts";
-import { useNeedsPurse } from "../tasks/paying.ts";
+import { useNeedsPayingAccount } from "../tasks/paying.ts";
 import { getQuote, type Quote, withPrepayment } from "../terms/quote.ts";
 import { switchToken, type TermsContext } from "../terms/read-terms.ts";
 import type { Terms } from "../terms/use-terms.ts";
@@ -73,7 +73,7 @@ export function Checkout({ order, terms }: { readonly order: Order; readonly ter
 }
 
 function useQuote({ stored, batch }: Order, terms: Terms | undefined): Quote | undefined {
-  const hasOwnAccount = useNeedsPurse();
+  const hasOwnAccount = useNeedsPayingAccount();
   if (terms?.options === undefined) return undefined;
 
   const jobs = batch?.jobs ?? 1;
@@ -109,9 +109,9 @@ function NoPrice({ order, terms }: { readonly order: Order; readonly terms: Term
 function Warnings({ quote, context }: { readonly quote: Quote; readonly context: TermsContext }): ReactNode {
   const { account } = useSession();
   const { balances } = useBalances(account?.address, context.token);
-  const needsPurse = useNeedsPurse();
+  const needsPayingAccount = useNeedsPayingAccount();
   // A batch's own account is funded from the wallet, not from the balance in the market.
-  const free = needsPurse(quote.jobs) ? 0n : (balances?.jobs.free ?? 0n);
+  const free = needsPayingAccount(quote.jobs) ? 0n : (balances?.jobs.free ?? 0n);
   const owned = free + (balances?.wallet ?? 0n);
   const warnings = [...listWarnings(quote.options, context)];
   if (balances !== undefined && quote.maxCost > owned) {

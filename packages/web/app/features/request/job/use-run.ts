@@ -115,11 +115,14 @@ export function useRun(jobId: Hex): PageRun {
     const controller = new AbortController();
     const { signal } = controller;
     call.current = controller;
+
     const show = (change: Progress): void => {
       if (!signal.aborted) setProgress((before) => ({ ...before, ...change }));
     };
+
     const startedAt = Date.now();
     setProgress({ consent, startedAt, isQueued: true });
+
     let secondId = run?.attempts[1]?.jobId;
     let requestedAt: number | undefined;
     const options: RunOptions = {
@@ -131,6 +134,7 @@ export function useRun(jobId: Hex): PageRun {
       confirm: (proposal) => isCovered(proposal, consent),
       confirmSecondPanel(plan) {
         if (plan.obstacle === "budget") return true;
+
         // A run without its form came from a backup, and the browser that started it may have paid for a second panel.
         const isAutomatic = account?.isBurner === true && draft !== undefined && isConfirmed(firstId);
         if (plan.options !== undefined && canSend && (consent.secondPanel === true || isAutomatic)) return true;
@@ -153,6 +157,7 @@ export function useRun(jobId: Hex): PageRun {
         });
       },
     };
+
     void spending(firstId, async () => {
       signal.throwIfAborted();
       show({ isQueued: false });

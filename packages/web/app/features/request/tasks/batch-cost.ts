@@ -26,7 +26,7 @@ export function getBatchCost(
   stored: { readonly runs: readonly TaskRun[]; readonly requests: readonly StoredRequest[] },
 ): BatchCost {
   const payer = getPayer(run).toLowerCase();
-  // A purse pays for one batch and nothing else.
+  // A paying account pays for one batch and nothing else.
   const candidates = run.purse !== undefined ? jobs.keys() : (run.requested ?? findRequests(run, stored));
   const counted = new Set(Object.keys(run.costs).map((number) => run.jobs[Number(number)]));
   const withoutResults = new Map<Hex, bigint>();

@@ -1,16 +1,16 @@
 import type { ReactNode } from "react";
 import { useSession } from "../../../connection/index.ts";
 import { Card } from "../../../ui/index.ts";
-import { useNeedsPurse } from "./paying.ts";
+import { useNeedsPayingAccount } from "./paying.ts";
 
 /** How often the wallet asks, and where the money is meanwhile. */
 export function PayCard({ jobs }: { readonly jobs: number }): ReactNode {
   const { account } = useSession();
-  const needsPurse = useNeedsPurse();
+  const needsPayingAccount = useNeedsPayingAccount();
   if (account === undefined || account.isBurner) return undefined;
 
   const renderRequests = (): ReactNode => {
-    if (needsPurse(jobs))
+    if (needsPayingAccount(jobs))
       return (
         <div className="stack">
           <p>

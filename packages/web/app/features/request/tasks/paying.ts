@@ -10,7 +10,7 @@ export const GAS_PER_JOB = 4_000_000n;
  * relays can't verify a contract account's signatures. But no paymaster pays for that account, so a sponsored wallet
  * that can't give it gas money pays for each job itself.
  */
-export function useNeedsPurse(): (jobs: number) => boolean {
+export function useNeedsPayingAccount(): (jobs: number) => boolean {
   const { account, networkKey, publicClient } = useSession();
   const isSponsored = account?.takesPaymaster === true;
   const { data: affordable = 0n } = useQuery({

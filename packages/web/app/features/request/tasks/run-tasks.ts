@@ -22,7 +22,7 @@ export type RunPorts = {
   /** The client of the account that requests and pays. */
   readonly client: JobClient;
   /** That account, if it's one of the run's own. */
-  readonly purse: MarketClient | undefined;
+  readonly payer: MarketClient | undefined;
   /** The owner's wallet, which fills it. */
   readonly wallet: MarketClient;
   /** The user expects a wallet prompt, so the account can be topped up if gas has become more expensive. */
@@ -44,67 +44,84 @@ export type RunPorts = {
  * @throws What `fundAccount` and `emptyAccount` throw, FatalError `STORAGE_UNAVAILABLE`, the signal's reason.
  */
 export async function runTasks(id: string, ports: RunPorts): Promise<void> {
-  const { network, client, purse, signal, onStep, retry } = ports;
+  const { network, payer, onStep } = ports;
   const [run, work] = await Promise.all([readRun(network, id), readWork(id)]);
   if (run === undefined || work === undefined) return;
+
   if (!isComplete(run)) {
-    if (purse !== undefined && (run.purseState !== "full" || ports.mayAsk)) {
+    const needsFunds = run.purseState !== "full" || ports.mayAsk;
+    if (payer !== undefined && needsFunds) {
       onStep("paying");
-      await fill(run, purse, ports);
+      await fundPayer(run, payer, ports);
       await changeRun(network, id, () => ({ purseState: "full" }));
     }
+
     onStep("working");
-    const { perJob, wishes: options, secondPanel = false, jobs, costs, leftOut = [], progress } = run;
-    const hasBegun = run.secondPanel === undefined || Object.keys(jobs).length > 0;
-    const earlier = {
-      jobs,
-      costs,
-      lost: progress?.lost ?? 0n,
-      leftOut: Object.fromEntries(leftOut.map((task) => [task, ""])),
-    };
-    const { runBatch } = await import("../workflow.ts");
-    const { problems } = await runBatch(
-      client,
-      {
-        id,
-        fingerprint: id,
-        package: work,
-        tasks: work.tasks,
-        label: run.label,
-        perJob,
-        options,
-        secondPanel,
-        retry,
-        earlier: hasBegun ? earlier : undefined,
-      },
-      {
-        signal,
-        diagnose: { format: ports.formatAmount },
-        cache: getResultCache(id),
-        onProgress: (now) => saveProgress(network, id, now),
-        onWait: ({ reason }) => onStep(reason === "finality" ? "finality" : "working"),
-        onEvent({ type }) {
-          onStep(type === "localRun" ? "checking" : "working");
-          if (type === "secondPanel") ports.onSecondPanel();
-        },
-      },
-    );
-    for (const { error } of problems) ports.onProblem(error);
+    await runJobs(run, work, ports);
   }
+
   const ended = await readRun(network, id);
-  if (purse === undefined || ended === undefined || !isComplete(ended)) return;
+  if (payer === undefined || ended === undefined || !isComplete(ended)) return;
+
   onStep("returning");
-  await emptyPurse(ended, purse, ports);
+  await emptyPayingAccount(ended, payer, ports);
+}
+
+async function runJobs(
+  run: TaskRun,
+  work: NonNullable<Awaited<ReturnType<typeof readWork>>>,
+  ports: RunPorts,
+): Promise<void> {
+  const { network, client, signal, onStep, retry } = ports;
+  const { id, perJob, wishes: options, secondPanel = false, jobs, costs, leftOut = [], progress } = run;
+  const hasBegun = run.secondPanel === undefined || Object.keys(jobs).length > 0;
+  const earlier = {
+    jobs,
+    costs,
+    lost: progress?.lost ?? 0n,
+    leftOut: Object.fromEntries(leftOut.map((task) => [task, ""])),
+  };
+
+  const { runBatch } = await import("../workflow.ts");
+  const { problems } = await runBatch(
+    client,
+    {
+      id,
+      fingerprint: id,
+      package: work,
+      tasks: work.tasks,
+      label: run.label,
+      perJob,
+      options,
+      secondPanel,
+      retry,
+      earlier: hasBegun ? earlier : undefined,
+    },
+    {
+      signal,
+      diagnose: { format: ports.formatAmount },
+      cache: getResultCache(id),
+      onProgress: (now) => saveProgress(network, id, now),
+      onWait: ({ reason }) => onStep(reason === "finality" ? "finality" : "working"),
+      onEvent({ type }) {
+        onStep(type === "localRun" ? "checking" : "working");
+        if (type === "secondPanel") ports.onSecondPanel();
+      },
+    },
+  );
+
+  for (const { error } of problems) ports.onProblem(error);
 }
 
 /** Gives back what the account of a run has left. */
-export async function emptyPurse(
+export async function emptyPayingAccount(
   run: TaskRun,
-  purse: MarketClient,
+  payer: MarketClient,
   { network, signal }: Pick<RunPorts, "network" | "signal">,
 ): Promise<void> {
   const { emptyAccount } = await import("../../../connection/funding.ts");
-  await emptyAccount(purse, { token: run.wishes.token, to: run.owner, signal });
+  await emptyAccount(payer, { token: run.wishes.token, to: run.owner, signal });
+
   // What is open may still return something.
   const isEmpty = Object.keys(run.costs).length === countJobs(run).paid;
   await changeRun(network, run.id, () => ({ purseState: isEmpty ? "empty" : undefined }));
@@ -117,14 +134,15 @@ export function estimateRest(run: TaskRun): ReturnType<typeof estimateCost> {
 }
 
 /** A wallet that can't cover second panels too pays in what the first ones need. */
-async function fill(run: TaskRun, purse: MarketClient, { wallet, signal, mayAsk }: RunPorts): Promise<void> {
+async function fundPayer(run: TaskRun, payer: MarketClient, { wallet, signal, mayAsk }: RunPorts): Promise<void> {
   const { token } = run.wishes;
   const { jobs, maxCost, maxTotal } = estimateRest(run);
   const { maxFeePerGas } = await wallet.public.estimateFeesPerGas();
   const funds = await getFunds(wallet, { token, account: run.owner });
+
   const { fundAccount } = await import("../../../connection/funding.ts");
   await fundAccount(wallet, {
-    account: purse.wallet?.account?.address ?? run.owner,
+    account: payer.wallet?.account?.address ?? run.owner,
     token,
     amount: funds.wallet >= maxTotal ? maxTotal : maxCost,
     gas: GAS_PER_JOB * maxFeePerGas * BigInt(jobs),

@@ -227,16 +227,11 @@ function ProgressCard({ run, running }: { readonly run: TaskRun; readonly runnin
             <div className="stack">
               <ul className="stack-tight">
                 {Object.entries(run.jobs).map(([number, jobId]) => {
-                  const renderState = (): ReactNode => {
-                    if (Number(number) in costs) return "done";
-                    if (run.opened.includes(Number(number))) return "open";
-                    return "requested";
-                  };
-
+                  const label = run.opened.includes(Number(number)) ? "open" : "requested";
                   return (
                     <li key={number} className="row">
                       <JobLink jobId={jobId} />
-                      <span className="soft small">{renderState()}</span>
+                      <span className="soft small">{Number(number) in costs ? "done" : label}</span>
                     </li>
                   );
                 })}

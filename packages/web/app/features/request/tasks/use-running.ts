@@ -1,5 +1,5 @@
 import { useCallback, useEffect, useMemo, useRef, useState } from "react";
-import { getPurseClient, useJobClient, useSession, useToken, useTrust } from "../../../connection/index.ts";
+import { getPayingClient, useJobClient, useSession, useToken, useTrust } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
 import { isConfirmed, savePurchase, setConfirmed, useIsConfirmed } from "../../../data/purchases.ts";
 import { countJobs, isComplete, type TaskRun } from "../../../data/task-runs.ts";
@@ -7,7 +7,7 @@ import { useAttention } from "../../../lib/attention.ts";
 import { explain } from "../../../lib/explain.ts";
 import { formatAmount } from "../../../lib/format.ts";
 import { useMarket } from "../../../market/index.ts";
-import { emptyPurse, type RunPorts, type RunStep, runTasks } from "./run-tasks.ts";
+import { emptyPayingAccount, type RunPorts, type RunStep, runTasks } from "./run-tasks.ts";
 
 /** The work on a run, as its page sees it. */
 export type Running = {
@@ -29,8 +29,8 @@ export type Running = {
 export function useRunning(run: TaskRun): Running {
   const { id, purse: key, owner, purseState, wishes } = run;
   const { jobs: wallet, networkKey: network, account } = useSession();
-  const purse = useMemo(() => (key === undefined ? undefined : getPurseClient(wallet, key)), [wallet, key]);
-  const client = useJobClient({ hasRandomKeys: true, purse });
+  const payer = useMemo(() => (key === undefined ? undefined : getPayingClient(wallet, key)), [wallet, key]);
+  const client = useJobClient({ hasRandomKeys: true, payer });
   const { policy } = useTrust();
   const { isCurrent } = useMarket("isCurrent");
   const unit = useToken(wishes.token);
@@ -40,7 +40,7 @@ export function useRunning(run: TaskRun): Running {
   const [error, setError] = useState<unknown>();
   const stopper = useRef<AbortController>(undefined);
   const isOwner = wallet.wallet !== undefined && account?.address.toLowerCase() === owner.toLowerCase();
-  const isFull = purse !== undefined && purseState === "full";
+  const isFull = payer !== undefined && purseState === "full";
   const canStart = isFull || isOwner;
   const ports = useRef<Omit<RunPorts, "signal" | "onStep" | "mayAsk" | "retry">>(undefined);
   const stop = (): void => {
@@ -51,7 +51,7 @@ export function useRunning(run: TaskRun): Running {
   ports.current = {
     network,
     client,
-    purse,
+    payer,
     wallet,
     onSecondPanel: () => void (isConfirmed(id) || stop()),
     formatAmount: (amount) => formatAmount(amount, unit),
@@ -81,13 +81,13 @@ export function useRunning(run: TaskRun): Running {
     },
     [id],
   );
-  const first = purse === undefined || isFull ? "working" : "paying";
+  const first = payer === undefined || isFull ? "working" : "paying";
   const start = useCallback(
     (mayAsk: boolean, retry: boolean) => work((all) => runTasks(id, { ...all, mayAsk, retry }), first),
     [work, id, first],
   );
   const { all, paid } = countJobs(run);
-  const isOver = isComplete(run) && (purse === undefined || purseState === "empty");
+  const isOver = isComplete(run) && (payer === undefined || purseState === "empty");
   const mayPay = useIsConfirmed(id);
   const canJudge = policy.accept !== "history" || isCurrent;
   const mayStart = canStart && canJudge && !isOver && (mayPay || paid === all);
@@ -111,6 +111,6 @@ export function useRunning(run: TaskRun): Running {
       start(isOwner, true);
     },
     stop,
-    takeBack: () => work(async (all) => purse && emptyPurse(run, purse, all), "returning"),
+    takeBack: () => work(async (all) => payer && emptyPayingAccount(run, payer, all), "returning"),
   };
 }

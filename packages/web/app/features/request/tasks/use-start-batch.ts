@@ -1,5 +1,5 @@
 import type { Hex } from "viem";
-import { type ConnectedAccount, newPurse, useSession } from "../../../connection/index.ts";
+import { type ConnectedAccount, createPayingKey, useSession } from "../../../connection/index.ts";
 import { exclusively } from "../../../data/db.ts";
 import { savePurchase, setConfirmed } from "../../../data/purchases.ts";
 import { addRun, readRuns, readWork, type TaskRun, type TaskWork } from "../../../data/task-runs.ts";
@@ -9,7 +9,7 @@ import { showPurchase } from "../checkout/use-submission.ts";
 import type { Parts } from "../draft.ts";
 import type { Quote } from "../terms/quote.ts";
 import { deleteDraft, type StoredDraft } from "../use-draft.ts";
-import { useNeedsPurse } from "./paying.ts";
+import { useNeedsPayingAccount } from "./paying.ts";
 
 type Batch = { readonly tasks: Pick<TaskWork, "rows" | "tasks">; readonly perJob: number };
 type StartBatch = (owner: ConnectedAccount, parts: Parts, batch: Batch, quote: Quote) => Promise<void>;
@@ -17,17 +17,17 @@ type StartBatch = (owner: ConnectedAccount, parts: Parts, batch: Batch, quote: Q
 /** Stores the batch, and lets this tab pay for it. */
 export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
   const { jobs, networkKey } = useSession();
-  const needsPurse = useNeedsPurse();
+  const needsPayingAccount = useNeedsPayingAccount();
   return async (owner, parts, { tasks: { rows, tasks }, perJob }, quote) => {
     const id = crypto.randomUUID();
     const work = { ...parts, rows, tasks };
     const inputs = draft.each === "lines" ? (files.each?.[0]?.name ?? "") : count(tasks.length, "file");
-    const createPurse = async (): Promise<Hex | undefined> => {
-      if (!needsPurse(quote.jobs)) return undefined;
+    const createPayer = async (): Promise<Hex | undefined> => {
+      if (!needsPayingAccount(quote.jobs)) return undefined;
       const taken = (await readRuns(networkKey)).map(({ purse }) => purse);
-      const key = await newPurse(jobs, taken);
-      const { savePurse } = await import("../../../data/purse-keys.ts");
-      await savePurse(owner.address, key);
+      const key = await createPayingKey(jobs, taken);
+      const { savePayingKey } = await import("../../../data/paying-keys.ts");
+      await savePayingKey(owner.address, key);
       return key;
     };
     const run = {
@@ -50,7 +50,7 @@ export function useStartBatch({ draft, files }: StoredDraft): StartBatch {
     void navigator.storage.persist();
     // The lock keeps two tabs from taking the same account.
     await exclusively(`purses/${networkKey}`, async () =>
-      addRun(networkKey, { ...run, purse: await createPurse() }, { ...work, form: draft }),
+      addRun(networkKey, { ...run, purse: await createPayer() }, { ...work, form: draft }),
     );
     await deleteDraft();
 

@@ -25,9 +25,11 @@ export function getQuote(selected: readonly Candidate[], terms: RunTerms & { rea
   const { options } = estimate;
   const { seats, spares, shadows, priceCeiling } = options;
   const size = seats + spares + shadows;
+
   const bound = getPanelCost(Array<bigint>(size).fill(priceCeiling), options);
   const jobs = BigInt(terms.jobs);
   const getStandbyFee = (price: bigint): bigint => getPanelCost([price, price], { ...options, seats: 1 }).standby;
+
   return {
     ...estimate,
     panel: able.slice(0, size).map((candidate, place) => {

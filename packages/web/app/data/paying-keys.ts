@@ -9,10 +9,10 @@ const PREFIX = "purse/";
 /** Releases stored a key only in its network's list of batches. */
 const BATCH_LIST = /^tasks\/[^/]+$/;
 
-type PurseRecord = { readonly address: Address; readonly owner: Address; readonly key: Hex };
+type PayingKeyRecord = { readonly address: Address; readonly owner: Address; readonly key: Hex };
 
 /** Undefined for a damaged record, or one of another version. */
-export function decodePurse(text: string): PurseRecord | undefined {
+export function decodePayingKey(text: string): PayingKeyRecord | undefined {
   try {
     const { version, owner, key } = JSON.parse(text);
     return version === 1 && isAddress(owner) ? { address: privateKeyToAddress(key), owner, key } : undefined;
@@ -21,22 +21,22 @@ export function decodePurse(text: string): PurseRecord | undefined {
   }
 }
 
-function encodePurse(owner: Address, key: Hex): string {
+function encodePayingKey(owner: Address, key: Hex): string {
   return JSON.stringify({ version: 1, owner, key });
 }
 
 /** Stores a key before its account gets money. */
-export async function savePurse(owner: Address, key: Hex): Promise<void> {
-  await writePurseRecord(privateKeyToAddress(key), encodePurse(owner, key));
+export async function savePayingKey(owner: Address, key: Hex): Promise<void> {
+  await writePayingKeyRecord(privateKeyToAddress(key), encodePayingKey(owner, key));
 }
 
 /** Stores a record as a backup holds it. */
-export async function writePurseRecord(address: string, text: string): Promise<void> {
+export async function writePayingKeyRecord(address: string, text: string): Promise<void> {
   await writeSetting(PREFIX + address.toLowerCase(), text);
 }
 
 /** All records, by their account's address. */
-export async function readPurseRecords(): Promise<Record<string, string>> {
+export async function readPayingKeyRecords(): Promise<Record<string, string>> {
   const database = await openDatabase();
   const records: Record<string, string> = {};
   for (const name of await database.getAllKeys("settings")) {
@@ -44,14 +44,14 @@ export async function readPurseRecords(): Promise<Record<string, string>> {
     if (!BATCH_LIST.test(name)) continue;
 
     for (const { owner, purse } of (await readSetting<readonly TaskRun[]>(name)) ?? []) {
-      if (purse !== undefined) records[privateKeyToAddress(purse).toLowerCase()] = encodePurse(owner, purse);
+      if (purse !== undefined) records[privateKeyToAddress(purse).toLowerCase()] = encodePayingKey(owner, purse);
     }
   }
   return records;
 }
 
 /** The keys of the accounts that a wallet has funded. */
-export async function readPurseKeys(owner: Address): Promise<readonly Hex[]> {
-  const records = Object.values(await readPurseRecords()).map(decodePurse);
+export async function readPayingKeys(owner: Address): Promise<readonly Hex[]> {
+  const records = Object.values(await readPayingKeyRecords()).map(decodePayingKey);
   return records.flatMap((record) => (record && isAddressEqual(record.owner, owner) ? [record.key] : []));
 }

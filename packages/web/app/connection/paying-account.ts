@@ -13,8 +13,8 @@ import {
 } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 
-/** The job market for an account whose key this browser made: it signs without asking anybody. */
-export function getPurseClient(client: MarketClient, key: Hex): MarketClient {
+/** A market client for a batch's paying account. This browser has its key, so it signs without a prompt. */
+export function getPayingClient(client: MarketClient, key: Hex): MarketClient {
   const { public: node } = client;
   return {
     ...client,
@@ -24,14 +24,14 @@ export function getPurseClient(client: MarketClient, key: Hex): MarketClient {
 
 /** Secrets that were signed on this page, by market, account and version. */
 const secrets = new Map<string, Hex>();
-/** So many accounts in a row that nobody ever used end the search. */
+/** The search ends after this many unused accounts in a row. */
 const UNUSED = 5;
-/** What a purse keeps once it was emptied is less than this much gas costs. */
+/** An emptied account keeps less than the cost of this much gas. */
 const WORTH_GAS = 1_000_000n;
 
-/** The version of the signed message for new purses. */
+/** The version of the signed message for new accounts. */
 const VERSION = "2";
-/** Releases asked for this one over WalletConnect too, so its purses are only emptied. */
+/** Releases asked for this one over WalletConnect too, so its accounts are only emptied. */
 const RELEASED_VERSION = "1";
 
 const types = {
@@ -43,8 +43,8 @@ const types = {
 } as const;
 
 /**
- * What the keys of all purses of a wallet follow from: whoever loses this browser finds their money with the wallet alone. It asks for a
- * signature, once a page.
+ * The secret from which a wallet's paying accounts are derived, so that the wallet can find their money without this
+ * browser. It asks for a signature once per page load.
  */
 async function getSecret({ wallet, market, chainId }: MarketClient, version: string): Promise<Hex> {
   const account = wallet?.account;
@@ -54,6 +54,7 @@ async function getSecret({ wallet, market, chainId }: MarketClient, version: str
   const at = [chainId, market, account.address, version].join("/").toLowerCase();
   const known = secrets.get(at);
   if (known !== undefined) return known;
+
   const signature = await wallet.signTypedData({
     account,
     domain: { name: "Quorate paying accounts", version },
@@ -65,58 +66,62 @@ async function getSecret({ wallet, market, chainId }: MarketClient, version: str
       chainId: BigInt(chainId),
     },
   });
-  // Wallets write the sign of a point in different places: it's left out.
+
+  // Wallets encode the recovery bit in different places, so it's left out.
   const s = hexToBytes(slice(signature, 32, 64));
   s[0] = (s[0] ?? 0) & 0x7f;
   const secret = keccak256(Uint8Array.from([...hexToBytes(slice(signature, 0, 32)), ...s]));
+
   secrets.set(at, secret);
   return secret;
 }
 
-const keyOf = (secret: Hex, number: number): Hex => keccak256(concatHex([secret, numberToHex(number, { size: 32 })]));
+const deriveKey = (secret: Hex, number: number): Hex =>
+  keccak256(concatHex([secret, numberToHex(number, { size: 32 })]));
 
 /**
- * Makes the key of a purse that nobody used yet. It's random if others may see the wallet's signatures.
+ * Creates the key of an unused paying account. It's random if others may see the wallet's signatures.
  *
  * @param taken - Keys stored in this browser, whose accounts may not be funded yet.
  */
-export async function newPurse(client: MarketClient, taken: readonly (Hex | undefined)[]): Promise<Hex> {
+export async function createPayingKey(client: MarketClient, taken: readonly (Hex | undefined)[]): Promise<Hex> {
   if (!hasPrivateSignatures(client.wallet)) return generatePrivateKey();
 
   const secret = await getSecret(client, VERSION);
   for (let number = 0; ; number++) {
-    const key = keyOf(secret, number);
+    const key = deriveKey(secret, number);
     if (!taken.includes(key) && (await balanceIfUsed(client, privateKeyToAccount(key).address)) === undefined)
       return key;
   }
 }
 
-/** What a purse still has: base units of a token in the market, and some gas money. */
-export type FoundPurse = { readonly key: Hex; readonly token: Address; readonly free: bigint };
+/** A paying account that still has gas money, or a token balance in the market, in base units. */
+export type FoundAccount = { readonly key: Hex; readonly token: Address; readonly free: bigint };
 
 /**
- * Finds the purses of a wallet that have money. It looks for derived ones only if the wallet's signatures are private.
+ * Finds a wallet's paying accounts that have money. Derived ones are searched only if its signatures are private.
  *
  * @param stored - Keys that this browser made, or restored from a backup.
  */
-export async function findPurses(
+export async function findPayingAccounts(
   client: MarketClient,
   tokens: readonly Address[],
   stored: readonly Hex[] = [],
-): Promise<readonly FoundPurse[]> {
+): Promise<readonly FoundAccount[]> {
   const keys = [...stored];
   if (hasPrivateSignatures(client.wallet)) {
     for (const version of [VERSION, RELEASED_VERSION]) keys.push(...(await findUsedKeys(client, version)));
   }
 
   const { maxFeePerGas } = await client.public.estimateFeesPerGas();
-  const found: FoundPurse[] = [];
+  const found: FoundAccount[] = [];
   for (const key of new Set(keys)) {
     const { address: account } = privateKeyToAccount(key);
     const wei = await client.public.getBalance({ address: account });
     const all = await Promise.all(
       tokens.map(async (token) => ({ key, token, free: (await getAccount(client, { token, account })).free })),
     );
+
     const paid = all.filter(({ free }) => free > 0n);
     found.push(...(paid.length === 0 && wei > WORTH_GAS * maxFeePerGas ? all.slice(0, 1) : paid));
   }
@@ -127,7 +132,7 @@ async function findUsedKeys(client: MarketClient, version: string): Promise<read
   const secret = await getSecret(client, version);
   const keys: Hex[] = [];
   for (let number = 0, unused = 0; unused < UNUSED; number++) {
-    const key = keyOf(secret, number);
+    const key = deriveKey(secret, number);
     const isUsed = (await balanceIfUsed(client, privateKeyToAccount(key).address)) !== undefined;
     if (isUsed) keys.push(key);
     unused = isUsed ? 0 : unused + 1;

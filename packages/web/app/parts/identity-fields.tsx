@@ -3,10 +3,10 @@ import type { ReactNode } from "react";
 import { TextField } from "../ui/index.ts";
 
 /** Empty ID details. */
-export const noPapers: IdentityDocument = { name: "", birthDate: "", documentNumber: "" };
+export const emptyIdentity: IdentityDocument = { name: "", birthDate: "", documentNumber: "" };
 
 /** Says what to do if ID details are incomplete or invalid. */
-export function findPapersProblem(papers: IdentityDocument): string | undefined {
+export function findIdentityProblem(papers: IdentityDocument): string | undefined {
   try {
     personOf(papers);
     return;
@@ -16,7 +16,7 @@ export function findPapersProblem(papers: IdentityDocument): string | undefined 
 }
 
 /** Fields for the details on an ID. */
-export function PapersFields({
+export function IdentityFields({
   papers,
   onChange,
 }: {
