@@ -39,7 +39,8 @@ export function printBanner(market: LocalMarket, { services, site, app }: Extras
   const home = `--home ${shellWord(requester.home)} --passphrase-file ${shellWord(join(requester.home, "passphrase"))}`;
   narrator.item("logs", join(folder, "logs"));
   narrator.item("try next", `${command} ${home} account show`);
-  narrator.item("own key", `${command} network add local --file ${shellWord(join(folder, "network.json"))}`);
+  const networkFile = shellWord(join(folder, "network.json"));
+  narrator.item("own key", `${command} network add local --file ${networkFile} --confirmations 1`);
   if (app !== undefined) narrator.item("web app", app);
 }
 
