@@ -132,7 +132,9 @@ export function provideParts(need) {
   const pin = nodePins[platform] ?? nodePins["linux-x64"];
   const node = provideNode(pin, need);
   if (need !== "market") return { node };
-  const engine = `edr-${platform}${process.platform === "linux" ? (isMusl() ? "-musl" : "-gnu") : ""}`;
+
+  let engine = `edr-${platform}`;
+  if (process.platform === "linux") engine += isMusl() ? "-musl" : "-gnu";
   const market = providePart({
     name: `market-${readManifest(join(dist, "..")).version}`,
     description: "the local market, about 250 MB",

@@ -124,11 +124,11 @@ const refused: readonly [string, string, number, readonly string[]][] = [
   ["a query of a key that has none", "QUERY_UNKNOWN", 4, ["query", "answer", "0x12345678", "--home", keyed]],
   ["a consent request that is none", "CONSENT_REQUEST_INVALID", 2, ["subject", "consent", card]],
   ["a consent request that is missing", "USAGE_FILE", 2, ["subject", "consent", join(folder, "none.json")]],
-  ["papers with a part missing", "USAGE_PAPERS", 2, ["subject", "enrol", "CODE-CODE", "--name", "Ada"]],
-  ["a domain provider by its URL alone", "USAGE_DOMAIN", 2, ["subject", "card", "--url", "http://127.0.0.1:9"]],
+  ["ID details with a part missing", "USAGE_PAPERS", 2, ["subject", "enrol", "CODE-CODE", "--name", "Ada"]],
+  ["a data provider by only its URL", "USAGE_DOMAIN", 2, ["subject", "card", "--url", "http://127.0.0.1:9"]],
   ["a domain provider that this key never met", "USAGE_DOMAIN", 2, ["subject", "record", "--home", keyed]],
   ["a receipt that is none", "RECEIPT_INVALID", 2, ["query", "verify", card, "--provider", testAddress(5)]],
-  ["a domain provider before init", "CONFIG_NO_DOMAIN", 2, ["domain", "start"]],
+  ["a data provider before init", "CONFIG_NO_DOMAIN", 2, ["domain", "start"]],
   ["records before init", "CONFIG_NO_DOMAIN", 2, ["domain", "import", program, "--mapping", card]],
   ["records of a strange format", "USAGE_FORMAT", 2, ["domain", "import", "x", "--mapping", card, "--format", "xls"]],
   ["a definition that is none", "DATASET_INVALID", 2, ["domain", "init", card, "--name", "Payroll"]],
@@ -350,8 +350,8 @@ test("verifies a receipt without a configured network, against a given chain or 
   writeFileSync(file, JSON.stringify(receipt));
   const verify = ["query", "verify", file, "--provider", provider, "--max-age", "3650d"];
   const empty = join(folder, "no networks");
-  const alone = await call([...verify, "--offline"], empty);
-  assert.deepEqual([alone.value.answer, alone.value.anchored], [answer, false], JSON.stringify(alone.value));
+  const offline = await call([...verify, "--offline"], empty);
+  assert.deepEqual([offline.value.answer, offline.value.anchored], [answer, false], JSON.stringify(offline.value));
   assert.equal(((await call(verify, empty)).value.error as { code: string }).code, "CONFIG_NO_NETWORK");
   const named = await call([...verify, "--market", testAddress(9), "--rpc", "http://127.0.0.1:9"], empty);
   assert.equal((named.value.error as { code: string }).code, "NODE_UNREACHABLE");
@@ -368,12 +368,12 @@ test("names a slow RPC endpoint while waiting for it", async (t) => {
   const state = mkdtempSync(join(folder, "slow-"));
   const networks = { a: { ...network, rpc: [node.url] } };
   writeFileSync(join(state, "config.json"), JSON.stringify({ version: 1, networks }));
-  let said = "";
-  const sink = { write: (text: string | Uint8Array) => (said += String(text)) };
+  let printed = "";
+  const sink = { write: (text: string | Uint8Array) => (printed += String(text)) };
   const output = createOutput({ json: true, stdout: sink, stderr: sink });
   t.mock.timers.enable({ apis: ["setTimeout"] });
   await createContext({ home: state, json: true }, output, new AbortController().signal).publicClient();
-  assert.equal(said, `… waiting for ${new URL(node.url).host} to answer\n`);
+  assert.equal(printed, `… waiting for ${new URL(node.url).host} to answer\n`);
 });
 
 test("job map refuses an origin without a block, which would change when it's resumed", async () => {

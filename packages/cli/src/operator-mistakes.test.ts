@@ -36,10 +36,10 @@ after(() => {
 
 /** Runs a command, and returns all its output. */
 async function call(home: string, ...argv: readonly string[]): Promise<string> {
-  let said = "";
-  const sink = { write: (text: string | Uint8Array) => (said += String(text)) };
+  let printed = "";
+  const sink = { write: (text: string | Uint8Array) => (printed += String(text)) };
   await run(["--home", join(folder, home), ...argv], (json) => createOutput({ json, stdout: sink, stderr: sink }));
-  return said;
+  return printed;
 }
 
 const addNetwork = (home: string, address: string): Promise<string> =>
@@ -67,8 +67,8 @@ test("the faucet names an account that takes no ether", async () => {
 test("migrate says which folder it moved", async () => {
   const dataDir = join(folder, "elsewhere");
   await (await startRelay(parseRelayConfig({ dataDir, port: 0, markets: [{ chainId: 31_337, market }] }))).close();
-  const said = await call("migrate", "migrate", "--to", "sqlite", "--data", dataDir);
-  assert.match(said, /The relay's data \(.*elsewhere\) is in SQLite\.\nNo other folder was moved/);
+  const printed = await call("migrate", "migrate", "--to", "sqlite", "--data", dataDir);
+  assert.match(printed, /The relay's data \(.*elsewhere\) is in SQLite\.\nNo other folder was moved/);
 });
 
 test("a backup says what it leaves in PostgreSQL", async () => {

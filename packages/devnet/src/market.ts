@@ -112,27 +112,8 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     options.onStep(text);
   };
   claimFolder(folder, onStep);
-  const actors: Actor[] = [];
-  const restartable = (
-    name: string,
-    title: string,
-    module: string,
-    args: readonly string[],
-    readyLine: string,
-    preload?: string,
-  ): NamedRestartable => ({
-    name: title,
-    ...startRestartable(actors, () => start(name, siblingModule(module), args, preload), readyLine, START_TIMEOUT_MS),
-  });
-  const start = (name: string, main: string, args: readonly string[], preload?: string): Actor => {
-    const actor = startActor({ name, main, args, preload, logFile: join(folder, "logs", `${name}.log`) });
-    actors.push(actor);
-    return actor;
-  };
-  const stop = async (): Promise<void> => {
-    await Promise.all(actors.map((actor) => actor.stop()));
-    rmSync(join(folder, "pid"), { force: true });
-  };
+
+  const { start, restartable, casualties, stop } = createLauncher(folder);
   try {
     onStep(`starting a Hardhat chain on port ${port}, one block every ${options.blockTimeMs} ms`);
     const chain = start("chain", rig?.chain ?? siblingModule("chain-process"), [
@@ -141,153 +122,27 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
     ]);
     const rpc = await waitForServer(chain, "listening ", port, START_TIMEOUT_MS);
     const client = createPublicClient({ transport: http(rpc), pollingInterval: 250 }) as PublicClient;
+
     onStep("deploying the job market and a test token");
     const deployment = await deployMarket(rpc, join(folder, "ignition"));
     writeJson(join(folder, "deployment.json"), deployment);
 
     onStep("starting two relays");
-    const relays = await Promise.all(
-      [1, 2].map(async (number) => {
-        const config = {
-          port: port + number,
-          dataDir: join(folder, `relay-${number}`),
-          name: `relay-${number}`,
-          markets: [{ chainId: deployment.chainId, market: deployment.market }],
-        };
-        const file = join(folder, `relay-${number}.json`);
-        writeJson(file, config);
-        const relay = restartable(`relay-${number}`, `relay ${number}`, "relay-process", [file, rpc], "listening ");
-        return { ...relay, url: await waitForServer(relay.process(), "listening ", port + number, START_TIMEOUT_MS) };
-      }),
-    );
+    const relays = await startRelays(options, restartable, rpc, deployment);
+    const site = { rpc, client, deployment, relays };
 
     onStep("five providers create keys, deposit test dollars for bonds and start their agents");
-    const tokens = Object.values(deployment.tokens);
-    const faucet = createFaucet(client, ...tokens);
     const requesterHome = join(folder, "requester");
     const requesterKeys = await createKey(requesterHome, "requester");
-    const keys = await Promise.all(
-      organizations.map(async (organization) => {
-        const home = join(folder, organization.slug);
-        return {
-          organization,
-          home,
-          provider: await createKey(home, "provider"),
-          agent: await createKey(home, "agent"),
-        };
-      }),
-    );
-    await faucet.fund([
-      { account: requesterKeys.address, ether: GAS_ETHER, tokens: dollars(BUDGET) },
-      ...keys.flatMap(({ provider, agent }) => [
-        { account: provider.address, ether: GAS_ETHER, tokens: dollars(DEPOSIT) },
-        { account: agent.address, ether: GAS_ETHER, tokens: dollars(KEEPER_STAKE) },
-      ]),
-    ]);
-    const { timestamp } = await client.getBlock();
-    await Promise.all(
-      keys.map(async ({ provider, agent }) => {
-        const market = createSigningClient({ rpc, client, ...deployment, account: provider });
-        const keeper = createSigningClient({ rpc, client, ...deployment, account: agent });
-        for (const token of tokens) {
-          await Promise.all([
-            depositWithPermit(market, { token, amount: dollars(DEPOSIT) }),
-            depositOrderFunds(keeper, {
-              jobOrders: deployment.jobOrders as Address,
-              token,
-              amount: dollars(KEEPER_STAKE),
-            }),
-          ]);
-          await authorizeAgent(market, {
-            agent: agent.address,
-            token,
-            maxBondPerSeat: dollars(200),
-            minCommitWindow: 10,
-            validUntil: Number(timestamp) + AUTHORIZATION_LIFETIME_S,
-          });
-        }
-      }),
-    );
-    await depositWithPermit(createSigningClient({ rpc, client, ...deployment, account: requesterKeys }), {
-      token: deployment.token,
-      amount: dollars(BUDGET),
-    });
-
-    const known = keys.map(({ organization, provider }) => ({
-      organization: organization.name,
-      providers: [provider.address],
-    }));
-    const [isolation = "process"] = await availableIsolations();
-    const configs = await Promise.all(
-      keys.map(async ({ organization, home, provider, agent }) => {
-        const settings = await agentConfig({
-          organization,
-          home,
-          provider,
-          agent: agent.address,
-          deployment,
-          rpc,
-          relays: relays.map(({ url }) => url),
-          known,
-          isolation,
-        });
-        return rig === undefined ? settings : rig.settingsOf(organization.slug, settings);
-      }),
-    );
-    // The agents share this machine, so one sandbox check is enough. If it fails, each runs its own and reports why it
-    // makes no offers.
-    const { limits } = policySchema.parse(configs[0]?.policy);
-    const { memoryBytes, outputBytes, wallTimeMs } = limits;
-    const trial = await checkHost({ isolation, limits: { memoryBytes, outputBytes, wallTimeMs } }).then(
-      () => "tried",
-      () => "",
-    );
-    const providers = keys.map(({ organization, home, provider, agent }, index): Provider => {
-      const config = join(home, "agent.json");
-      writeJson(config, configs[index]);
-      const corruptRuns = options.corruptRuns?.[organization.slug] ?? organization.corruptRuns;
-      const args = [config, String(options.isEverybodyHonest === true ? 0 : corruptRuns), trial];
-      return {
-        ...organization,
-        ...restartable(organization.slug, organization.name, "agent-process", args, "ready", rig?.agentPreload),
-        provider: provider.address,
-        agent: agent.address,
-        dataDir: home,
-      };
-    });
-    await Promise.all(providers.map((provider) => waitForLine(provider.process(), "ready", START_TIMEOUT_MS)));
+    const keys = await createProviderKeys(folder);
+    await fundAccounts(site, requesterKeys, keys);
+    const providers = await startProviders(options, restartable, site, keys);
 
     onStep("starting the requester");
-    const config: RequesterConfig = {
-      rpc,
-      chainId: deployment.chainId,
-      market: deployment.market,
-      token: deployment.token,
-      fromBlock: deployment.fromBlock,
-      relays: relays.map(({ url }) => url),
-      home: requesterHome,
-      passphraseFile: join(requesterHome, "passphrase"),
-      organizations: Object.fromEntries(providers.map(({ slug, provider }) => [slug, provider])),
-    };
-    writeJson(join(folder, "requester.json"), config);
-    writeJson(join(requesterHome, "trust.json"), {
-      version: 1,
-      allow: providers.map(({ name, provider }) => ({ provider, organization: name })),
-    });
     const foundingProviders = providers
       .filter(({ corruptRuns }) => options.isEverybodyHonest === true || corruptRuns === 0)
       .map(({ provider, name }) => ({ provider, name }));
-    const { chainId, market, jobOrders, token, fromBlock } = deployment;
-    const contracts = { market, jobOrders, token, fromBlock };
-    const network = { chainId, rpc: [rpc], ...contracts, relays: config.relays, foundingProviders };
-    writeJson(join(folder, "network.json"), { version: 1, ...network });
-    // Uses the CLI's layout, so that `quorate --home <this folder>` continues where the scenarios end.
-    writeJson(join(requesterHome, "config.json"), {
-      version: 1,
-      network: "local",
-      account: "requester",
-      networks: { local: { ...network, confirmations: 1 } },
-    });
+    writeRequesterFiles({ ...site, folder, providers, foundingProviders }, requesterHome);
     const requester = start("requester", siblingModule("requester-process"), [join(folder, "requester.json")]);
 
     const names = new Map<string, string>([
@@ -309,13 +164,232 @@ export async function startLocalMarket(options: LocalMarketOptions): Promise<Loc
       foundingProviders,
       requester: { address: requesterKeys.address, home: requesterHome, process: requester },
       nameOf: (account) => names.get(account.toLowerCase()) ?? `${account.slice(0, 8)}…${account.slice(-4)}`,
-      casualties: () => findCrashedActors(actors),
+      casualties,
       stop,
     };
   } catch (error) {
     await stop();
     throw error;
   }
+}
+
+/** The chain and the relays, which all participants share. */
+type Site = Pick<LocalMarket, "rpc" | "client" | "deployment" | "relays">;
+
+type ProviderKeys = {
+  readonly organization: Organization;
+  readonly home: string;
+  readonly provider: KeyAccount;
+  readonly agent: KeyAccount;
+};
+
+type Launcher = Pick<LocalMarket, "casualties" | "stop"> & {
+  start(name: string, main: string, args: readonly string[], preload?: string): Actor;
+  restartable(
+    name: string,
+    title: string,
+    module: string,
+    args: readonly string[],
+    readyLine: string,
+    preload?: string,
+  ): NamedRestartable;
+};
+
+/** Starts a market's processes with their logs in its folder, and keeps track of them. */
+function createLauncher(folder: string): Launcher {
+  const actors: Actor[] = [];
+  const start: Launcher["start"] = (name, main, args, preload) => {
+    const actor = startActor({ name, main, args, preload, logFile: join(folder, "logs", `${name}.log`) });
+    actors.push(actor);
+    return actor;
+  };
+
+  return {
+    start,
+    restartable: (name, title, module, args, readyLine, preload) => ({
+      name: title,
+      ...startRestartable(actors, () => start(name, siblingModule(module), args, preload), readyLine, START_TIMEOUT_MS),
+    }),
+    casualties: () => findCrashedActors(actors),
+    async stop() {
+      await Promise.all(actors.map((actor) => actor.stop()));
+      rmSync(join(folder, "pid"), { force: true });
+    },
+  };
+}
+
+function startRelays(
+  { folder, port }: LocalMarketOptions,
+  restartable: Launcher["restartable"],
+  rpc: string,
+  deployment: Deployment,
+): Promise<readonly LocalRelay[]> {
+  return Promise.all(
+    [1, 2].map(async (number) => {
+      const config = {
+        port: port + number,
+        dataDir: join(folder, `relay-${number}`),
+        name: `relay-${number}`,
+        markets: [{ chainId: deployment.chainId, market: deployment.market }],
+      };
+      const file = join(folder, `relay-${number}.json`);
+      writeJson(file, config);
+      const relay = restartable(`relay-${number}`, `relay ${number}`, "relay-process", [file, rpc], "listening ");
+      return { ...relay, url: await waitForServer(relay.process(), "listening ", port + number, START_TIMEOUT_MS) };
+    }),
+  );
+}
+
+function createProviderKeys(folder: string): Promise<readonly ProviderKeys[]> {
+  return Promise.all(
+    organizations.map(async (organization) => {
+      const home = join(folder, organization.slug);
+      return {
+        organization,
+        home,
+        provider: await createKey(home, "provider"),
+        agent: await createKey(home, "agent"),
+      };
+    }),
+  );
+}
+
+/** Hands out ether and test tokens, makes the deposits, and authorizes the agents. */
+async function fundAccounts(
+  { rpc, client, deployment }: Site,
+  requesterKeys: KeyAccount,
+  keys: readonly ProviderKeys[],
+): Promise<void> {
+  const tokens = Object.values(deployment.tokens);
+  await createFaucet(client, ...tokens).fund([
+    { account: requesterKeys.address, ether: GAS_ETHER, tokens: dollars(BUDGET) },
+    ...keys.flatMap(({ provider, agent }) => [
+      { account: provider.address, ether: GAS_ETHER, tokens: dollars(DEPOSIT) },
+      { account: agent.address, ether: GAS_ETHER, tokens: dollars(KEEPER_STAKE) },
+    ]),
+  ]);
+
+  const { timestamp } = await client.getBlock();
+  await Promise.all(
+    keys.map(async ({ provider, agent }) => {
+      const market = createSigningClient({ rpc, client, ...deployment, account: provider });
+      const keeper = createSigningClient({ rpc, client, ...deployment, account: agent });
+      for (const token of tokens) {
+        await Promise.all([
+          depositWithPermit(market, { token, amount: dollars(DEPOSIT) }),
+          depositOrderFunds(keeper, {
+            jobOrders: deployment.jobOrders as Address,
+            token,
+            amount: dollars(KEEPER_STAKE),
+          }),
+        ]);
+        await authorizeAgent(market, {
+          agent: agent.address,
+          token,
+          maxBondPerSeat: dollars(200),
+          minCommitWindow: 10,
+          validUntil: Number(timestamp) + AUTHORIZATION_LIFETIME_S,
+        });
+      }
+    }),
+  );
+
+  await depositWithPermit(createSigningClient({ rpc, client, ...deployment, account: requesterKeys }), {
+    token: deployment.token,
+    amount: dollars(BUDGET),
+  });
+}
+
+/** Writes each agent's settings, starts it, and waits until all are ready. */
+async function startProviders(
+  options: LocalMarketOptions,
+  restartable: Launcher["restartable"],
+  { rpc, deployment, relays }: Site,
+  keys: readonly ProviderKeys[],
+): Promise<readonly Provider[]> {
+  const { rig } = options;
+  const known = keys.map(({ organization, provider }) => ({
+    organization: organization.name,
+    providers: [provider.address],
+  }));
+  const [isolation = "process"] = await availableIsolations();
+  const configs = await Promise.all(
+    keys.map(async ({ organization, home, provider, agent }) => {
+      const settings = await agentConfig({
+        organization,
+        home,
+        provider,
+        agent: agent.address,
+        deployment,
+        rpc,
+        relays: relays.map(({ url }) => url),
+        known,
+        isolation,
+      });
+      return rig === undefined ? settings : rig.settingsOf(organization.slug, settings);
+    }),
+  );
+
+  // The agents share this machine, so one sandbox check is enough. If it fails, each runs its own and reports why it
+  // makes no offers.
+  const { limits } = policySchema.parse(configs[0]?.policy);
+  const { memoryBytes, outputBytes, wallTimeMs } = limits;
+  const trial = await checkHost({ isolation, limits: { memoryBytes, outputBytes, wallTimeMs } }).then(
+    () => "tried",
+    () => "",
+  );
+
+  const providers = keys.map(({ organization, home, provider, agent }, index): Provider => {
+    const config = join(home, "agent.json");
+    writeJson(config, configs[index]);
+    const corruptRuns = options.corruptRuns?.[organization.slug] ?? organization.corruptRuns;
+    const args = [config, String(options.isEverybodyHonest === true ? 0 : corruptRuns), trial];
+    return {
+      ...organization,
+      ...restartable(organization.slug, organization.name, "agent-process", args, "ready", rig?.agentPreload),
+      provider: provider.address,
+      agent: agent.address,
+      dataDir: home,
+    };
+  });
+  await Promise.all(providers.map((provider) => waitForLine(provider.process(), "ready", START_TIMEOUT_MS)));
+  return providers;
+}
+
+/** Writes the network file, and the settings of the requester's process and state folder. */
+function writeRequesterFiles(
+  localMarket: Site & Pick<LocalMarket, "folder" | "providers" | "foundingProviders">,
+  requesterHome: string,
+): void {
+  const { folder, rpc, deployment, relays, providers, foundingProviders } = localMarket;
+  const config: RequesterConfig = {
+    rpc,
+    chainId: deployment.chainId,
+    market: deployment.market,
+    token: deployment.token,
+    fromBlock: deployment.fromBlock,
+    relays: relays.map(({ url }) => url),
+    home: requesterHome,
+    passphraseFile: join(requesterHome, "passphrase"),
+    organizations: Object.fromEntries(providers.map(({ slug, provider }) => [slug, provider])),
+  };
+  writeJson(join(folder, "requester.json"), config);
+  writeJson(join(requesterHome, "trust.json"), {
+    version: 1,
+    allow: providers.map(({ name, provider }) => ({ provider, organization: name })),
+  });
+
+  const { chainId, market, jobOrders, token, fromBlock } = deployment;
+  const contracts = { market, jobOrders, token, fromBlock };
+  const network = { chainId, rpc: [rpc], ...contracts, relays: config.relays, foundingProviders };
+  writeJson(join(folder, "network.json"), { version: 1, ...network });
+  // Uses the CLI's layout, so that `quorate --home <this folder>` continues where the scenarios end.
+  writeJson(join(requesterHome, "config.json"), {
+    version: 1,
+    network: "local",
+    account: "requester",
+    networks: { local: { ...network, confirmations: 1 } },
+  });
 }
 
 /** Claims the folder for this process. It deletes a stopped market's files, and fails if one is still running. */
@@ -373,6 +447,7 @@ async function agentConfig(input: {
   const tokens = Object.values(deployment.tokens);
   const createdAt = Math.floor(Date.now() / 1_000);
   const price = dollars(organization.price).toString();
+
   const profile = await signProfile(
     {
       body: {
@@ -388,6 +463,7 @@ async function agentConfig(input: {
     provider,
     { chainId, market },
   );
+
   return {
     chainId,
     market,

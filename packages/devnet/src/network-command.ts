@@ -20,14 +20,16 @@ export function buildNetworkCommand(
     rpc,
     "chain-id": deployment.chainId,
     market: deployment.market,
-    ...(queryMarket === undefined ? {} : { "query-market": queryMarket }),
-    ...(deployment.jobOrders === undefined ? {} : { "job-orders": deployment.jobOrders }),
+    "query-market": queryMarket,
+    "job-orders": deployment.jobOrders,
     token: deployment.token,
-    ...(app === undefined ? {} : { app }),
+    app,
     confirmations: 1,
     "founding-provider": foundingProviders.map(({ name, provider }) => shellWord(`${name}=${provider}`)).join(" "),
     relay: relays.map(({ url }) => url).join(" "),
   };
-  const words = Object.entries(options).map(([name, value]) => `--${name} ${value}`);
+  const words = Object.entries(options)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `--${name} ${value}`);
   return `network add local ${words.join(" ")}`;
 }

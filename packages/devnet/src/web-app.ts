@@ -34,6 +34,7 @@ export async function startWebApp(
 ): Promise<WebApp | string> {
   const missing = await explainMissingApp();
   if (missing !== undefined) return missing;
+
   const { deployment, folder, relays, rpc } = market;
   const config = {
     version: 1,
@@ -44,9 +45,9 @@ export async function startWebApp(
         rpc: [rpc],
         market: deployment.market,
         jobOrders: deployment.jobOrders,
-        ...(services === undefined
-          ? {}
-          : { queryMarket: services.site.market, verifiers: services.site.verifiers, demo: services.demo }),
+        queryMarket: services?.site.market,
+        verifiers: services?.site.verifiers,
+        demo: services?.demo,
         tokens: Object.entries(deployment.tokens).map(([symbol, address]) => ({ address, symbol, decimals: DECIMALS })),
         relays: relays.map(({ url }) => url),
         foundingProviders: market.foundingProviders ?? [],
@@ -58,6 +59,7 @@ export async function startWebApp(
   };
   const file = join(folder, "web.json");
   writeFileSync(file, `${JSON.stringify({ port, config }, null, 2)}\n`, { mode: 0o600 });
+
   const actors: Actor[] = [
     startActor({
       name: "web",

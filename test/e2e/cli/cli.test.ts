@@ -459,9 +459,9 @@ test("a third party without a key or state checks a certificate and reruns the p
   const trusted = ["--market", market.deployment.market, "--rpc", market.rpc];
   const checked = await quorate(["check", file, "--again", ...trusted], stranger);
   assert.equal(checked.code, 0, checked.stderr);
-  const said = checked.stdout.toString();
-  assert.match(said, /^Accepted by 3 of 3 providers on /);
-  assert.match(said, /Run again here, the program gives the same result/);
+  const printed = checked.stdout.toString();
+  assert.match(printed, /^Accepted by 3 of 3 providers on /);
+  assert.match(printed, /Run again here, the program gives the same result/);
 
   const forged = { ...JSON.parse(readFileSync(file, "utf8")), result: btoa("10.5") };
   writeFileSync(file, JSON.stringify(forged));

@@ -50,7 +50,7 @@ test("a token's holders are rewarded by data that anybody can check", async (t) 
   const { token, holders, recipe } = await deployHeldToken(client);
   const recipeFile = save("holders.json", JSON.stringify(recipe));
   const source = { program: "holder-rewards", settings: { total: "50", decimals: "6" } };
-  const wishes = { token: dollar, priceCeiling: 150_000_000n, seats: 3, spares: 0 };
+  const jobOptions = { token: dollar, priceCeiling: 150_000_000n, seats: 3, spares: 0 };
   const origins = await fetchOrigins([recipe], { rpc: [market.rpc] });
   const getBalance = (owner: Address): Promise<bigint> =>
     market.client.readContract({ address: dollar, abi: erc20Abi, functionName: "balanceOf", args: [owner] });
@@ -63,7 +63,7 @@ test("a token's holders are rewarded by data that anybody can check", async (t) 
     await faucet.fund([{ account: distributor.address, tokens: 50_000_000n }]);
 
     const prepared = makePackage(await loadProgram(source, { origins }));
-    const { jobId, request } = await requester.requestJob({ prepared, wishes });
+    const { jobId, request } = await requester.requestJob({ prepared, wishes: jobOptions });
     await distributor.call("agreeOn", [request.contentHash]);
     const offers = [];
     for await (const offer of requester.collectOffers(jobId, { timeoutMs: TIMEOUT_MS })) {
@@ -100,7 +100,7 @@ test("a token's holders are rewarded by data that anybody can check", async (t) 
 
   await step(t, "with one line changed, the providers still agree, and the checker refuses", async () => {
     const forged = await loadProgram(source, { origins: origins.map(changeOneLine) });
-    const { jobId } = await runJob(sponsor.client, { package: forged, options: wishes });
+    const { jobId } = await runJob(sponsor.client, { package: forged, options: jobOptions });
     const file = save("forged.json", encodeCertificate(await sponsor.certify(jobId, { shows: "everything" })));
     const { message } = await fails(["check", file], { code: "CERTIFICATE_REFUSED", exit: 4 }, user);
     assert.match(

@@ -68,8 +68,8 @@ test("installs a service with its passphrase, and overwrites only when told to",
   const typed = join(folder, "typed");
   writeFileSync(typed, "correct horse\n", { mode: 0o600 });
   await createKeystore(join(home, "keys"), { name: "agent.json", passphrase: "correct horse", scrypt: { N: 1_024 } });
-  let said = "";
-  const sink = { write: (text: string | Uint8Array) => (said += String(text)) };
+  let printed = "";
+  const sink = { write: (text: string | Uint8Array) => (printed += String(text)) };
   const contextOf = (passphraseFile?: string) =>
     createContext(
       { home, json: false, ...(passphraseFile === undefined ? {} : { passphraseFile }) },
@@ -81,8 +81,8 @@ test("installs a service with its passphrase, and overwrites only when told to",
   const file = join(place.units, "quorate-provider.service");
 
   await install(contextOf(), server, { print: true }, place);
-  assert.match(said, /\[Service\].*--network a provider start --passphrase-file/s);
-  assert.match(said, /by hand, put the passphrase of agent in .*quorate-provider\.passphrase/);
+  assert.match(printed, /\[Service\].*--network a provider start --passphrase-file/s);
+  assert.match(printed, /by hand, put the passphrase of agent in .*quorate-provider\.passphrase/);
   assert.equal(existsSync(file), false);
 
   process.env.QUORATE_PASSPHRASE = "wrong";
@@ -95,7 +95,7 @@ test("installs a service with its passphrase, and overwrites only when told to",
   assert.equal(statSync(secret).mode & 0o777, 0o600);
   const text = readFileSync(file, "utf8");
   assert.doesNotMatch(text, /correct horse/);
-  assert.match(said, /systemctl --user enable --now quorate-provider/);
+  assert.match(printed, /systemctl --user enable --now quorate-provider/);
   await install(contextOf(), server, {}, place);
 
   await assertCode(install(contextOf(typed), server, {}, place), "SERVICE_EXISTS");

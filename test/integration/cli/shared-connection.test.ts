@@ -36,11 +36,11 @@ async function createHome(t: TestContext) {
     open: (options: Partial<ConnectOptions> = {}) =>
       connect({ network: "test", home, wallet: market.chain.account(1), ...options }),
     async quorate(...words: readonly string[]): Promise<string> {
-      let [printed, said] = ["", ""];
+      let [printed, messages] = ["", ""];
       const stdout = { write: (text: string | Uint8Array) => (printed += Buffer.from(text).toString()) };
-      const stderr = { write: (text: string | Uint8Array) => (said += String(text)) };
+      const stderr = { write: (text: string | Uint8Array) => (messages += String(text)) };
       const args = ["--home", home, "--passphrase-file", passphraseFile, ...words];
-      assert.equal(await run(args, (json) => createOutput({ json, stdout, stderr })), 0, printed + said);
+      assert.equal(await run(args, (json) => createOutput({ json, stdout, stderr })), 0, printed + messages);
       return printed;
     },
   };

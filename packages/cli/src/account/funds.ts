@@ -39,6 +39,7 @@ export async function showAccount(
     getStanding(client, { provider: owner }),
   ]);
   const others = options.token === undefined ? await readOtherFunds(context, owner) : [];
+
   const more = others.length === 0 ? {} : { otherTokens: others.map(({ amounts }) => amounts) };
   context.output.result({ address: owner, token: token.address, ether, ...funds, queries, ...more, standing }, [
     `Address   ${owner}`,
@@ -73,10 +74,12 @@ export async function deposit(
   const given = options.for === undefined ? undefined : parseReceiver(context, token, options.for, "--for");
   const owner = context.address();
   const account = given ?? owner;
+
   if (isSafe(context.home, owner)) {
     const step = await planDeposit(await getReader(context, options.market), token, value, owner, account);
     return await writeSafeFile(context, owner, "account deposit", [step]);
   }
+
   const client = await getSigner(context, options.market);
   const paid = await depositOnce(context, client, token, value, account);
   context.output.result({ ...paid, account, amount: value }, [
@@ -98,6 +101,7 @@ export async function withdrawFunds(
   const typed = amount === "all" ? undefined : token.parse(amount, "The withdrawal");
   const owner = context.address();
   const to = given ?? owner;
+
   if (isSafe(context.home, owner)) {
     const reader = await getReader(context, options.market);
     const sum = typed ?? (await getAccount(reader, { token: token.address, account: owner })).free;
@@ -106,6 +110,7 @@ export async function withdrawFunds(
     const description = `withdraw ${token.format(sum)} to ${to}`;
     return await writeSafeFile(context, owner, "account withdraw", [{ description, calls }]);
   }
+
   const client = await getSigner(context, options.market);
   let value = typed;
   const paid = await payOnce(
@@ -118,6 +123,7 @@ export async function withdrawFunds(
       return (await withdraw(client, { token: token.address, to, amount: value, ...hooks })).hash;
     },
   );
+
   context.output.result({ ...paid, to, amount: value }, [
     `Withdrew ${value === undefined ? "all that was available" : token.format(value)} to ${to}.`,
     `Transaction ${paid.hash}`,

@@ -41,13 +41,13 @@ test("if it's the only endpoint, the command fails and says why", async (t) => {
 
 test("a short backoff is announced, and ends with the command", { timeout: 20_000 }, async (t) => {
   const bad = await startBadEndpoint(t, 50);
-  const told: string[] = [];
+  const messages: string[] = [];
   const progress = (text: string): void => {
-    told.push(text);
+    messages.push(text);
     if (text.includes("too many")) setTimeout(abortRpcCalls, 50, t.signal);
   };
   await assert.rejects(connect({ chainId: 1, rpc: [bad.url] }, { output: { progress }, signal: t.signal }));
-  assert.match(told.join(), /waiting 50 s: 127\.0\.0\.1:\d+ says it gets too many calls/);
+  assert.match(messages.join(), /waiting 50 s: 127\.0\.0\.1:\d+ says it gets too many calls/);
   assert.equal(bad.calls(), 1);
 });
 

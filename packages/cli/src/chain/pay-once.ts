@@ -39,6 +39,7 @@ export function payOnce<Hash extends Hex | undefined = Hex>(
   const key = [client.market, ...what].join(" ").toLowerCase();
   const { read, forget, noting } = openPaymentRecords(client);
   const onSigned = noting(key);
+
   return context.sending(async () => {
     const earlier = (await read())[key];
     if (earlier !== undefined) {
@@ -47,12 +48,14 @@ export function payOnce<Hash extends Hex | undefined = Hex>(
       await forget(key);
       if (ended !== undefined) return { hash: ended.hash, resumed: true };
     }
+
     if (client.sendingWallet !== undefined) {
       const { sendOnce } = await import("../signer/send-once.ts");
       const sent = await sendOnce(context, client, client.sendingWallet, key, () => pay({ signal, onSigned }));
       await sent.forget().catch(() => {});
       return sent.isResumed ? { hash: sent.hash, resumed: true } : { hash: sent.hash };
     }
+
     const hash = await pay({ signal, onSigned });
     // The payment succeeded even if a full disk prevents deleting the record. The next command then finds it, and says
     // so.

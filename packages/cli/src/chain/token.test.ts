@@ -17,7 +17,7 @@ const selector = toFunctionSelector(
 test("an RPC endpoint that reports other decimals can't change a typed amount", async (t) => {
   const home = mkdtempSync(join(tmpdir(), "quorate-token-"));
   t.after(() => rmSync(home, { recursive: true, force: true }));
-  let told = 6;
+  let reportedDecimals = 6;
   const start = async (decimals: () => number): Promise<string> => {
     const node = await startRpcNode({
       eth_blockNumber: () => "0x1",
@@ -29,7 +29,7 @@ test("an RPC endpoint that reports other decimals can't change a typed amount", 
     t.after(() => node.close());
     return node.url;
   };
-  const [liar, honest] = [await start(() => told), await start(() => 6)];
+  const [liar, honest] = [await start(() => reportedDecimals), await start(() => 6)];
   const warnings: string[] = [];
   const steps: string[] = [];
   const contextOn = (urls: readonly string[], chainId = 1): Context => {
@@ -43,17 +43,17 @@ test("an RPC endpoint that reports other decimals can't change a typed amount", 
     } as unknown as Context;
   };
 
-  const alone = contextOn([liar]);
-  assert.equal((await readToken(alone, testAddress(2))).parse("1", "It"), 1_000_000n);
+  const oneEndpoint = contextOn([liar]);
+  assert.equal((await readToken(oneEndpoint, testAddress(2))).parse("1", "It"), 1_000_000n);
   assert.match(warnings.join(), /Only one node says that 0x\w+ is USD with 6 decimals/);
-  told = 18;
-  assert.equal((await readToken(alone, testAddress(2))).parse("1", "It"), 1_000_000n);
+  reportedDecimals = 18;
+  assert.equal((await readToken(oneEndpoint, testAddress(2))).parse("1", "It"), 1_000_000n);
   assert.equal(warnings.length, 1, "what is known is not asked again");
-  assert.deepEqual(steps, ["It: 1 USD", "It: 1 USD"], "what was typed is said back");
+  assert.deepEqual(steps, ["It: 1 USD", "It: 1 USD"], "what was typed is echoed");
 
   // For a token that isn't cached yet, two endpoints have to agree.
   await assertCode(readToken(contextOn([liar, honest]), testAddress(3)), "NODES_DISAGREE");
-  told = 6;
+  reportedDecimals = 6;
   assert.equal((await readToken(contextOn([liar, honest]), testAddress(3))).decimals, 6);
   assert.equal(warnings.length, 1);
 });
@@ -64,14 +64,17 @@ test("formats an insufficient balance with the token's decimals", async () => {
   openTokenCache(home, 1).keep(testAddress(2), unit);
   const network = { chainId: 1, market: testAddress(1), token: testAddress(2) };
   const context = { home, network: () => ({ name: "a", network }), output: { step: () => {} } } as unknown as Context;
-  const said = async (code: string, details: Record<string, string>): Promise<string> =>
+  const getMessage = async (code: string, details: Record<string, string>): Promise<string> =>
     (await formatBalanceError(context, new QuorateError(code, "in base units", { details }), undefined)).message;
   const free = { token: testAddress(2), account: testAddress(3), free: "12500000", required: "999999000000" };
-  assert.match(await said("INSUFFICIENT_FREE_BALANCE", free), /in the market is 12\.5 USD, and 999999 USD is needed/);
+  assert.match(
+    await getMessage("INSUFFICIENT_FREE_BALANCE", free),
+    /in the market is 12\.5 USD, and 999999 USD is needed/,
+  );
   // A token contract's own error doesn't say which token it is.
   const held = { sender: testAddress(3), balance: "5000000", needed: "6000000" };
-  assert.match(await said("TOKEN_BALANCE_TOO_LOW", held), /wallet holds 5 USD, and 6 USD is needed/);
-  assert.equal(await said("TOKEN_BALANCE_SHRANK", held), "in base units");
+  assert.match(await getMessage("TOKEN_BALANCE_TOO_LOW", held), /wallet holds 5 USD, and 6 USD is needed/);
+  assert.equal(await getMessage("TOKEN_BALANCE_SHRANK", held), "in base units");
   const busy = new RetryableError("TOKEN_BALANCE_TOO_LOW", "", { details: held });
   assert.match(
     (await formatBalanceError(context, busy, undefined, "ask")).message,

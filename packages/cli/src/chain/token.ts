@@ -92,21 +92,24 @@ export async function readToken(context: Context, address: Address): Promise<Tok
   const { network } = context.network();
   // Local chains restart with the same chain ID, and different tokens at the same addresses.
   const file = isLocal(network) ? undefined : openTokenCache(context.home, network.chainId);
-  const famous = tokensOf(network.chainId);
-  const itself = famous.find((token) => isAddressEqual(token.address, address));
-  const toToken = ({ symbol: told, decimals }: TokenUnit): Token => {
+  const wellKnown = tokensOf(network.chainId);
+  const itself = wellKnown.find((token) => isAddressEqual(token.address, address));
+
+  const toToken = ({ symbol: reported, decimals }: TokenUnit): Token => {
     // A token's symbol is untrusted: it must not add lines or hide characters.
-    const symbol = told
+    const symbol = reported
       .replace(/[\s\p{C}]+/gu, " ")
       .trim()
       .slice(0, 32);
-    const namesake = itself === undefined ? famous.find(isCalled(symbol)) : undefined;
+    const namesake = itself === undefined ? wellKnown.find(isCalled(symbol)) : undefined;
     if (namesake !== undefined)
       context.output.warn(`${address} calls itself ${symbol}, but the well-known one is ${namesake.address}.`);
     return withAmountEcho(context, createToken(address, symbol, decimals));
   };
+
   const known = itself ?? file?.find(address);
   if (known !== undefined) return toToken(known);
+
   const client = await context.reader();
   try {
     const { symbol, decimals, confirmed } = await getToken(client, { token: address });

@@ -71,31 +71,22 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
   const { output, signal } = context;
   // The program is untrusted, so it runs in the providers' sandbox or not at all.
   if (options.again === true) requirePart("node");
-  const [{ readTextFile }, { previewIsolated }, { SHARED, safeWriteFile }, { badge }, { withInterpreter }] =
-    await Promise.all([
-      import("../input/json-file.ts"),
-      import("../package/preview.ts"),
-      import("../state/atomic-write.ts"),
-      import("../output/badge.ts"),
-      import("@quorate/runtimes"),
-    ]);
+  const [{ previewIsolated }, { withInterpreter }] = await Promise.all([
+    import("../package/preview.ts"),
+    import("@quorate/runtimes"),
+  ]);
+
   requireDestination(options);
   const required = parseRequirements(options);
   if (options.badge !== undefined) requireWritableFile(options.badge);
   if (options.save !== undefined && existsSync(options.save))
     throw new FatalError("FILE_EXISTS", `${options.save} already exists. Choose a new folder.`);
-  if (/^0x[0-9a-f]*$/i.test(file) && file.length < 66 && !existsSync(file))
-    throw new FatalError("USAGE_JOB", `${file} is only the start of a job ID. Type all 66 characters.`);
-  const certificate = /^0x[0-9a-f]{64}$/i.test(file)
-    ? await certifyPublic(context, file.toLowerCase() as Hex)
-    : parseCertificate(
-        /^https?:/i.test(file)
-          ? await readLink(file, signal)
-          : readTextFile(file, "certificate", MAX_CERTIFICATE_BYTES),
-      );
+
+  const certificate = await loadCertificate(context, file);
   const { market, rpc } = await resolveTrustedMarket(context, certificate, options);
   const knownProviders = readTrust(context.home).allow.map(({ provider }) => provider);
   const findOriginRpc = getOriginRpc(context, options, certificate.chainId);
+
   if (options.again === true) output.progress("running the program again here");
   const checked = await checkCertificate(certificate, {
     accepts: { chainId: certificate.chainId, market, ...required },
@@ -113,70 +104,84 @@ async function check(context: Context, file: string, options: CheckOptions): Pro
       ? new FatalError("USAGE_CERTIFICATE", cause.message, { cause })
       : cause;
   });
-  const {
-    verdict,
-    sentence,
-    caveats,
-    explanation,
-    facts,
-    ruleFacts = [],
-    title,
-    steps,
-    program,
-    jobId,
-    settlement,
-    package: pkg,
-  } = checked;
-  if (verdict === "refused") {
+
+  if (checked.verdict === "refused") {
     // An earlier check may have left a badge, which pages would go on showing.
     if (options.badge !== undefined && statSync(options.badge, { throwIfNoEntry: false })?.isFile())
       rmSync(options.badge);
-    throw new FatalError("CERTIFICATE_REFUSED", sentence);
+    throw new FatalError("CERTIFICATE_REFUSED", checked.sentence);
   }
-  if (verdict === "unknown") throw new RetryableError("NODE_UNREACHABLE", sentence);
+  if (checked.verdict === "unknown") throw new RetryableError("NODE_UNREACHABLE", checked.sentence);
+
+  await writeRequestedFiles(certificate, checked, options);
+
+  const { verdict, sentence, caveats, program, facts, ruleFacts = [], title, jobId, settlement, steps } = checked;
   const { result, blocks } = certificate;
-  if (options.out !== undefined) saveResult(options.out, result, options.overwrite);
-  const shownFiles = [...(pkg?.files ?? [])];
+  const found = { verdict, sentence, caveats, program, facts, ruleFacts, title: title?.text, jobId, result };
+  output.result(
+    { ...found, settlement, steps, draw: checked.draw?.words, origins: checked.origins, blocks, file: options.out },
+    describeCheck(certificate, checked, knownProviders, options),
+  );
+}
+
+type Checked = Awaited<ReturnType<typeof checkCertificate>>;
+
+/** Reads a certificate from a file or link, or builds the one of a public job. */
+async function loadCertificate(context: Context, source: string): Promise<Certificate> {
+  const isPartialJobId = /^0x[0-9a-f]*$/i.test(source) && source.length < 66 && !existsSync(source);
+  if (isPartialJobId)
+    throw new FatalError("USAGE_JOB", `${source} is only the start of a job ID. Type all 66 characters.`);
+
+  if (/^0x[0-9a-f]{64}$/i.test(source)) return await certifyPublic(context, source.toLowerCase() as Hex);
+  if (/^https?:/i.test(source)) return parseCertificate(await readLink(source, context.signal));
+
+  const { readTextFile } = await import("../input/json-file.ts");
+  return parseCertificate(readTextFile(source, "certificate", MAX_CERTIFICATE_BYTES));
+}
+
+/** Handles `--out`, `--save` and `--badge`. */
+async function writeRequestedFiles(certificate: Certificate, checked: Checked, options: CheckOptions): Promise<void> {
+  const { sentence, caveats, settlement, package: pkg } = checked;
+  if (options.out !== undefined) saveResult(options.out, certificate.result, options.overwrite);
+
   if (options.save !== undefined) {
     if (pkg === undefined)
       throw new FatalError("USAGE_CERTIFICATE", "The certificate only shows its result, so there's nothing to --save.");
     saveFiles(options.save, pkg.files);
   }
+
   if (options.badge !== undefined) {
     if (settlement === undefined) throw new FatalError("USAGE_BADGE", "A badge needs the chain. Leave out --offline.");
+    const { SHARED, safeWriteFile } = await import("../state/atomic-write.ts");
+    const { badge } = await import("../output/badge.ts");
     safeWriteFile(options.badge, badge({ sentence, caveats }, settlement), SHARED);
   }
-  const found = {
-    verdict,
-    sentence,
-    caveats,
-    program,
-    facts,
-    ruleFacts,
-    title: title?.text,
-    jobId,
-    result,
-    settlement,
-    steps,
-  };
-  output.result({ ...found, draw: checked.draw?.words, origins: checked.origins, blocks, file: options.out }, [
-    sentence,
-    ...explanation,
-    "",
-    ...(title === undefined ? [] : [`${title.label}: ${JSON.stringify(title.text)}`]),
-    ...[...facts, ...ruleFacts].map(({ label, text }) => `${label}: ${text}`),
-    `Job ${jobId} on chain ${certificate.chainId}`,
-    ...(settlement?.providers ?? []).map(
-      ({ provider, role, verdict: own, isKnown }) =>
-        `  ${role.padEnd(6)}  ${provider}  ${getVerdictName(own)}${isKnown ? explainTrust(provider, knownProviders) : ""}`,
-    ),
-    ...(options.save === undefined ? [] : [`Saved in ${options.save}: ${shownFiles.map(([name]) => name).join(", ")}`]),
-    "",
-    options.out === undefined ? formatResult(result, pkg) : `The result is in ${options.out}.`,
-    // A result can push the first line off the screen.
-    "",
-    `The verdict again: ${sentence}`,
-  ]);
+}
+
+function describeCheck(
+  { chainId, result }: Certificate,
+  checked: Checked,
+  trustList: readonly Address[],
+  { save, out }: CheckOptions,
+): readonly string[] {
+  const { sentence, explanation, facts, ruleFacts = [], title, jobId, settlement, package: pkg } = checked;
+  const lines = [sentence, ...explanation, ""];
+
+  if (title !== undefined) lines.push(`${title.label}: ${JSON.stringify(title.text)}`);
+  for (const { label, text } of [...facts, ...ruleFacts]) lines.push(`${label}: ${text}`);
+
+  lines.push(`Job ${jobId} on chain ${chainId}`);
+  for (const { provider, role, verdict, isKnown } of settlement?.providers ?? []) {
+    const trust = isKnown ? explainTrust(provider, trustList) : "";
+    lines.push(`  ${role.padEnd(6)}  ${provider}  ${getVerdictName(verdict)}${trust}`);
+  }
+
+  if (save !== undefined) lines.push(`Saved in ${save}: ${[...(pkg?.files.keys() ?? [])].join(", ")}`);
+  lines.push("", out === undefined ? formatResult(result, pkg) : `The result is in ${out}.`);
+
+  // A result can push the first line off the screen.
+  lines.push("", `The verdict again: ${sentence}`);
+  return lines;
 }
 
 function explainTrust(provider: Address, trustList: readonly Address[]): string {
@@ -214,6 +219,7 @@ function formatResult(result: Uint8Array, pkg: Package | undefined): string {
     const rows = tasks.map(({ args }) => ({ task: args.join(" ") }));
     return `The results:\n${quoteLines(taskTable(rows, readTaskResults(result)).table.replaceAll("\r", ""))}`;
   }
+
   const { output, files } = readProgramResult(result);
   const names = files.size === 0 ? "" : `The program wrote ${[...files.keys()].join(", ")}. ${save}`;
   if (names !== "" && output.length === 0) return names;
@@ -244,6 +250,7 @@ async function resolveTrustedMarket(
     .filter(([name, network]) => network.chainId === chainId && (chosen === undefined || name === chosen))
     .map(([, network]) => network);
   const known = networks.find((network) => network.market.toLowerCase() === market.toLowerCase()) ?? networks[0];
+
   // Without a chain there is no trust anchor, so nothing is accepted.
   const other = known?.market ?? (options.offline === true ? market : undefined);
   const own = options.market === undefined ? other : parseAddress(options.market, "--market");
@@ -256,6 +263,7 @@ async function resolveTrustedMarket(
         "Name the market that you trust, and two nodes: --market 0x… --rpc URL URL",
     );
   }
+
   const bad = rpc?.find((url) => !/^https?:/i.test(url) || !URL.canParse(url));
   if (bad !== undefined) {
     throw new FatalError("USAGE_NETWORK", `--rpc "${bad}" isn't a node's address. It starts with http:// or https://.`);

@@ -36,13 +36,13 @@ export function dataProviderCommand(command: Command): void {
     .option("--new", "register a new person, even if an existing reference looks similar")
     .action(
       action(async (context, reference: string, options: RegisterOptions) => {
-        const papers = parseIdentityDocument(options);
+        const identity = parseIdentityDocument(options);
         const codeLifeS = parseDuration(options.codeLife, "--code-life");
         const { registerSubject } = await loadDataProvider();
         const { code, expiry, person, isNew, isEnrolled } = await registerSubject({
           ...(await getDataAccess(context)),
           reference,
-          papers,
+          papers: identity,
           correct: options.correct,
           isNew: options.new,
           codeLifeS,

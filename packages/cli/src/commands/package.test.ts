@@ -25,13 +25,13 @@ const folder = mkdtempSync(join(tmpdir(), "quorate package "));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Runs `quorate package`, and returns its exit code and output. */
-async function call(...argv: readonly string[]): Promise<{ readonly code: number; readonly said: string }> {
-  let said = "";
-  const sink = { write: (text: string | Uint8Array) => (said += Buffer.from(text as string).toString()) };
+async function call(...argv: readonly string[]): Promise<{ readonly code: number; readonly printed: string }> {
+  let printed = "";
+  const sink = { write: (text: string | Uint8Array) => (printed += Buffer.from(text as string).toString()) };
   const code = await run(["--home", join(folder, "home"), "package", ...argv], (json) =>
     createOutput({ json, stdout: sink, stderr: sink }),
   );
-  return { code, said };
+  return { code, printed };
 }
 
 /** Creates a project folder. */
@@ -65,13 +65,13 @@ test("the examples add less than 1 MB to an installation", () => {
 
 test("a project starts from an example, and a changed result fails until it's saved as expected", async () => {
   const own = join(folder, "my seats");
-  assert.match((await call("init")).said, /^seats +JavaScript: /m);
+  assert.match((await call("init")).printed, /^seats +JavaScript: /m);
   assert.equal((await call("init", own, "--like", "JavaScript")).code, 0);
-  assert.match((await call("init", own)).said, /USAGE_PROJECT: .* isn't empty/);
+  assert.match((await call("init", own)).printed, /USAGE_PROJECT: .* isn't empty/);
   writeFileSync(join(own, "states.csv"), "state,population\nUtah,3000000\nOhio,11000000\n");
   const refused = await call("run", own);
   assert.equal(refused.code, 5);
-  assert.match(refused.said, /\nOhio,\d+\n.*RESULT_UNEXPECTED: .* --out '.*my seats\/expected\.csv'/s);
+  assert.match(refused.printed, /\nOhio,\d+\n.*RESULT_UNEXPECTED: .* --out '.*my seats\/expected\.csv'/s);
   assert.equal((await call("run", own, "--out", join(own, "expected.csv"))).code, 0);
   assert.equal(readFileSync(join(own, "expected.csv"), "utf8"), "state,seats\nUtah,93\nOhio,342\n");
 });
@@ -90,19 +90,19 @@ test("bundles TypeScript with its imports, rejects network use, and keeps the la
   process.env.npm_config_offline = "true";
   try {
     const built = await call("build", own);
-    assert.equal(built.code, 0, built.said);
+    assert.equal(built.code, 0, built.printed);
     const fresh = await call("run", own);
-    assert.match(fresh.said, /^42$/m);
-    assert.doesNotMatch(fresh.said, /is newer/);
+    assert.match(fresh.printed, /^42$/m);
+    assert.doesNotMatch(fresh.printed, /is newer/);
     utimesSync(join(own, "add.ts"), new Date(), new Date(Date.now() + 60_000));
-    assert.match((await call("run", own)).said, /add\.ts is newer than sum\.js.* quorate package build /);
+    assert.match((await call("run", own)).printed, /add\.ts is newer than sum\.js.* quorate package build /);
     writeFileSync(
       join(own, "add.ts"),
       'import { get } from "http";\nexport const add = () => get("http://localhost/sum");\n',
     );
     const refused = await call("build", own);
     assert.equal(refused.code, 2);
-    assert.match(refused.said, /PROGRAM_UNUSABLE: .*\n {2}http, which .*add\.ts imports\. There is no network\./);
+    assert.match(refused.printed, /PROGRAM_UNUSABLE: .*\n {2}http, which .*add\.ts imports\. There is no network\./);
     assert.match(readFileSync(join(own, "sum.js"), "utf8"), /a \+ b/);
   } finally {
     delete process.env.npm_config_offline;
@@ -140,7 +140,7 @@ test("a bundled CommonJS script prints what it does on its own", async (t) => {
   ]) {
     writeFileSync(join(own, "main.cjs"), `${start} ${rest}`);
     const built = await call("build", own);
-    assert.equal(built.code, 0, built.said);
+    assert.equal(built.code, 0, built.printed);
 
     const result = await runPackage(await loadPackage(own, {}, folder));
     assert.equal(result.kind === "ok" && new TextDecoder().decode(result.output), "42\n", rest);
@@ -177,14 +177,14 @@ test("inspect shows each file that providers would get, and the limits", async (
     "sum.js": "export default 42",
     "numbers.csv": "40\n2\n",
   });
-  const { code, said } = await call("inspect", own);
+  const { code, printed } = await call("inspect", own);
   assert.equal(code, 0);
   // The hash that sha256sum prints.
   const sum = "40aa4b4e6edffeda6b0898e7fc9986e4d2c012df1986637914f5c4cd8ad21e81";
-  assert.match(said, /^numbers\.csv +5 bytes {2}SHA-256 [0-9a-f]{64}$/m);
-  assert.match(said, new RegExp(`^sum\\.js +17 bytes {2}SHA-256 ${sum}$`, "m"));
-  assert.match(said, /20 s, 64 MiB of memory and 4 MiB of output/);
-  assert.match((await call("inspect", folder)).said, /USAGE_PROJECT: .* isn't a folder with a quorate\.json/);
+  assert.match(printed, /^numbers\.csv +5 bytes {2}SHA-256 [0-9a-f]{64}$/m);
+  assert.match(printed, new RegExp(`^sum\\.js +17 bytes {2}SHA-256 ${sum}$`, "m"));
+  assert.match(printed, /20 s, 64 MiB of memory and 4 MiB of output/);
+  assert.match((await call("inspect", folder)).printed, /USAGE_PROJECT: .* isn't a folder with a quorate\.json/);
 });
 
 test("rejects a project that refers to files outside its folder, without touching them", async () => {
@@ -196,14 +196,14 @@ test("rejects a project that refers to files outside its folder, without touchin
     build: { program: "../new.js", source: "sum.js" },
   };
   for (const [command, project] of Object.entries(cases)) {
-    const { code, said } = await call(
+    const { code, printed } = await call(
       command,
       write(command, { "quorate.json": project, "sum.js": "export default 1" }),
     );
-    assert.equal(code, 2, said);
-    assert.match(said, /USAGE_PROJECT: .* names \.\.\/\w+\.js, which is outside the folder/);
+    assert.equal(code, 2, printed);
+    assert.match(printed, /USAGE_PROJECT: .* names \.\.\/\w+\.js, which is outside the folder/);
   }
   const linked = write("linked", { "quorate.json": sum });
   symlinkSync(join(folder, "secret.js"), join(linked, "sum.js"));
-  assert.match((await call("run", linked)).said, /which is outside the folder/);
+  assert.match((await call("run", linked)).printed, /which is outside the folder/);
 });

@@ -142,14 +142,14 @@ export function queryCommand(command: Command): void {
               });
         const json = proofs.receiptToJson(receipt);
         if (options.out !== undefined) safeWriteFile(options.out, `${JSON.stringify(json, null, 2)}\n`);
-        const said = signature === undefined ? [] : [`Signature of the challenge: ${signature}`];
+        const signatureLines = signature === undefined ? [] : [`Signature of the challenge: ${signature}`];
         context.output.result(
           { queryId, file: options.out, receipt: json, signature },
           options.out === undefined
-            ? [JSON.stringify(json, null, 2), ...said]
+            ? [JSON.stringify(json, null, 2), ...signatureLines]
             : [
                 `Receipt in ${options.out}. Whoever gets it sees the question and the answer, and can pass them on.`,
-                ...said,
+                ...signatureLines,
               ],
         );
       }),
@@ -183,6 +183,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
         "want to know. To continue with one, use quorate query ask 0x… --consent FILE",
     );
   }
+
   const { proofs, sdk } = await loadQueries();
   const { askerName, label } = options;
   for (const [option, text = ""] of Object.entries({ "--label": label, "--asker-name": askerName })) {
@@ -192,7 +193,8 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
       `${option} has ${text.length} characters. Write at most ${sdk.MAX_QUERY_LABEL}.`,
     );
   }
-  const papers = parseIdentityDocument(options);
+
+  const identity = parseIdentityDocument(options);
   const { network } = context.network();
   const site = { chainId: network.chainId, market: requireQueryMarket(context) };
   const card = fromFile(subject, "card", (json) => sdk.parseSubjectCard(json, site));
@@ -200,14 +202,16 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
   const now = Math.floor(Date.now() / 1_000);
   const statement = parseStatementOptions(options, (input) => sdk.buildStatement(input, dataset.definition, now));
   output.step(`the question: whether ${proofs.describeStatement(statement)}`);
+
   const client = await getQueryClient(context, { signs: true });
   const named =
     (options.token ?? options.maxPrice) === undefined
       ? undefined
       : await chooseToken(context, options.token ?? network.token ?? dataset.offers[0]?.token);
   const maxPrice = options.maxPrice === undefined ? null : (named as Token).parse(options.maxPrice, "--max-price");
+
   output.progress("getting a one-time key and reading the chain");
-  const parameters = { providerUrl: url, card, dataset, statement, papers, maxPrice, askerName, label };
+  const parameters = { providerUrl: url, card, dataset, statement, papers: identity, maxPrice, askerName, label };
   const prepared = await sdk
     .requestConsent(client, { ...parameters, token: named?.address }, { signal: context.signal })
     .catch(async (error: unknown) => {
@@ -220,6 +224,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
           `To pay in that, use --token ${token}.`,
       );
     });
+
   const { queryId, request: json } = prepared;
   if (options.out !== undefined) safeWriteFile(options.out, `${JSON.stringify(json, null, 2)}\n`);
   const token = await readToken(context, prepared.offer.token);
@@ -250,6 +255,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       "You can't change a question once it's written. Leave out the statement and the provider.",
     );
   }
+
   requireConfirmable(context, options);
   const { sdk } = await loadQueries();
   const consent =
@@ -257,6 +263,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       ? undefined
       : fromFile(options.consent, "consent", (json) => sdk.parseConsentFile(json, queryId));
   const client = await getQueryClient(context, { signs: true });
+
   const asked = await withResumeHint(context, `ask ${queryId} --yes`, () =>
     sdk.startQuery(
       client,
@@ -272,6 +279,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
       },
     ),
   );
+
   output.result(asked, [
     asked.resumed ? `Query ${queryId} was already asked, and you paid only once.` : `Asked, transaction ${asked.hash}.`,
     `Next: ${context.next(`query answer ${queryId.slice(0, 10)}`)}`,
@@ -285,6 +293,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
   const waitSeconds = wait === undefined ? undefined : parseDuration(wait, "--wait");
   const { sdk } = await loadQueries();
   const client = await getQueryClient(context, { signs: true });
+
   const limit = new AbortController();
   const pending = new RetryableError(
     "QUERY_PENDING",
@@ -295,6 +304,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
     waitSeconds === undefined
       ? undefined
       : setTimeout(() => limit.abort(pending), Math.min(waitSeconds * 1_000, 2 ** 31 - 1));
+
   try {
     const result = await withResumeHint(context, `answer ${queryId}`, () =>
       sdk.finishQuery(client, queryId, {
@@ -313,6 +323,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
         },
       }),
     );
+
     if (result.keyWarning !== undefined) output.warn(result.keyWarning);
     if (!result.isProven)
       output.warn(
@@ -320,8 +331,9 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
       );
     output.result(result, [`${result.answer ? "True" : "False"}: ${result.statement}`]);
   } catch (error) {
-    if (!isQuorateError(error, "QUERY_EXPIRED"))
-      throw limit.signal.aborted && !context.signal.aborted ? pending : error;
+    const hasTimedOut = limit.signal.aborted && !context.signal.aborted;
+    if (!isQuorateError(error, "QUERY_EXPIRED")) throw hasTimedOut ? pending : error;
+
     const { details = {} } = error;
     const { offer } = (await client.queryStore.get(queryId)) as QueryRecord;
     const refund = (await readToken(context, offer.token)).format(BigInt(details.refunded ?? offer.price));

@@ -51,13 +51,13 @@ export function subjectCommand(command: Command): void {
     .option("--out <file>", "file for the card (default: standard output)")
     .action(
       action(async (context, options: DataProviderOptions & { out?: string }) => {
-        const domain = await resolveDataProvider(context, options);
+        const dataProvider = await resolveDataProvider(context, options);
         const { proofs } = await loadQueries();
-        const subject = await getSubjectClient(context, domain);
+        const subject = await getSubjectClient(context, dataProvider);
         const card = await subject.card();
         if ((await subject.states()).length === 0)
           context.output.warn(
-            `This folder hasn't enrolled you with ${domain.provider}. Until you do, nobody can ask about you: ` +
+            `This folder hasn't enrolled you with ${dataProvider.provider}. Until you do, nobody can ask about you: ` +
               `${context.next("subject enroll CODE")}`,
           );
         const text = JSON.stringify(proofs.toJson(card), null, 2);
@@ -76,13 +76,13 @@ export function subjectCommand(command: Command): void {
     .option("--new-key", "replace your key with a random one, and print its recovery key")
     .action(
       action(async (context, code: string, options: DataProviderOptions & IdentityOptions & { newKey?: boolean }) => {
-        const papers = parseIdentityDocument(options);
+        const identity = parseIdentityDocument(options);
         const { sdk } = await loadQueries();
         const read = sdk.parseEnrollmentCode(code);
-        const domain = await resolveDataProvider(context, options);
-        const enrolled = await enroll(context, domain, { code: read, papers }, options.newKey === true);
-        context.output.result({ provider: domain.provider, ...enrolled }, [
-          `Enrolled with ${domain.provider}${enrolled.person === 0n ? ", without ID details" : ""}.`,
+        const dataProvider = await resolveDataProvider(context, options);
+        const enrolled = await enroll(context, dataProvider, { code: read, papers: identity }, options.newKey === true);
+        context.output.result({ provider: dataProvider.provider, ...enrolled }, [
+          `Enrolled with ${dataProvider.provider}${enrolled.person === 0n ? ", without ID details" : ""}.`,
           ...(enrolled.recoveryKey === undefined
             ? []
             : [
@@ -99,10 +99,10 @@ export function subjectCommand(command: Command): void {
     .description("open your records with a recovery key, from a prompt or standard input")
     .action(
       action(async (context, options: DataProviderOptions) => {
-        const domain = await resolveDataProvider(context, options);
-        const enrolled = await recover(context, domain);
-        context.output.result({ provider: domain.provider, ...enrolled }, [
-          `This folder now uses your recovery key for ${domain.provider}. Next: ${context.next("subject record")}`,
+        const dataProvider = await resolveDataProvider(context, options);
+        const enrolled = await recover(context, dataProvider);
+        context.output.result({ provider: dataProvider.provider, ...enrolled }, [
+          `This folder now uses your recovery key for ${dataProvider.provider}. Next: ${context.next("subject record")}`,
         ]);
       }),
     );
@@ -194,9 +194,9 @@ async function resolveDataProvider(
       `${url} answers for ${found.provider}, not for ${address}. Check the address and URL with the provider.`,
     );
   }
-  const domain = { provider: address, url, dataset: found.dataset };
-  rememberDataProvider(context, domain);
-  return domain;
+  const dataProvider = { provider: address, url, dataset: found.dataset };
+  rememberDataProvider(context, dataProvider);
+  return dataProvider;
 }
 
 async function printRecoveryKeys(context: Context, options: DataProviderOptions): Promise<void> {
@@ -220,12 +220,17 @@ async function consent(
   const source = await openConsentSource(context, fileOrLink);
   const unconfirmed = new FatalError("USAGE_CONFIRM", "You can't take back a consent. Add --yes to confirm.");
   if (options.yes !== true && output.json) throw unconfirmed;
-  const domain = await resolveDataProvider(context, { ...options, provider: options.provider ?? source.provider });
-  const subject = await getSubjectClient(context, { ...domain, dataset: source.dataset });
+
+  const dataProvider = await resolveDataProvider(context, {
+    ...options,
+    provider: options.provider ?? source.provider,
+  });
+  const subject = await getSubjectClient(context, { ...dataProvider, dataset: source.dataset });
   const request = await source.getRequest(subject);
   const review = await subject.review(request);
   if (!output.json) for (const line of describeReview(review)) output.step(line);
   for (const warning of review.warnings) output.warn(warning.text);
+
   if (options.yes !== true) {
     if (!process.stdin.isTTY) throw unconfirmed;
     const terminal = { input: process.stdin, output: process.stderr };
@@ -234,6 +239,7 @@ async function consent(
       throw new FatalError("CONSENT_DECLINED", "You said no. Nothing was signed or sent.");
     }
   }
+
   const notAfter =
     options.valid === undefined ? undefined : Math.floor(Date.now() / 1_000) + parseDuration(options.valid, "--valid");
   const given = await context.sending(() => subject.consent(request, review, { notAfter }));

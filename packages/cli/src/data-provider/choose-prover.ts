@@ -19,12 +19,13 @@ export type ProverSettings = { readonly executable?: string; readonly artifactsD
 export async function chooseProver(
   { output, signal }: Pick<Context, "output" | "signal">,
   known: ProverSettings | undefined,
-  said: string | undefined,
+  typed: string | undefined,
 ): Promise<ProverSettings | undefined> {
   const { executable: before, ...others } = known ?? {};
-  if (said === "built-in") return others;
-  const executable = said === undefined ? before : resolve(said);
+  if (typed === "built-in") return others;
+  const executable = typed === undefined ? before : resolve(typed);
   if (executable === undefined) return known;
+
   const { createProver, proveSample } = await import("@quorate/proofs/node");
   const prover = await createProver({ ...others, executable, timeoutMs: 60_000 });
   try {
@@ -53,11 +54,11 @@ export async function chooseProver(
 export async function chooseKeys(
   context: Context,
   known: ProverSettings | undefined,
-  said: string | undefined,
+  typed: string | undefined,
   codeHashes: readonly Hex[],
 ): Promise<ProverSettings | undefined> {
   // Local markets use the development keys, and an operator who sets verifiers by hand also sets the keys.
-  if (said === undefined && context.network().network.verifierAddresses === undefined) {
+  if (typed === undefined && context.network().network.verifierAddresses === undefined) {
     if (known?.artifactsDir === undefined && !isLocal(context.network().network))
       context.output.warn("Before you start, name the keys of your verifiers with --ceremony, or you'll lose bonds.");
     return known;
@@ -65,7 +66,7 @@ export async function chooseKeys(
 
   const { proofs } = await loadQueries();
   const shipped = Object.values(proofs.developmentVerifiers).map(([current]) => current);
-  if (said === undefined && codeHashes.every((hash) => shipped.includes(hash))) {
+  if (typed === undefined && codeHashes.every((hash) => shipped.includes(hash))) {
     if (known === undefined || codeHashes.length === 0) return known;
     const { artifactsDir: _, ...others } = known;
     return others;
@@ -74,7 +75,7 @@ export async function chooseKeys(
   const current = Object.values(context.network().network.verifiers ?? {}).map((hashes) => hashes.at(-1));
   const isCurrent = codeHashes.every((hash) => current.includes(hash));
   const path =
-    said ??
+    typed ??
     (isCurrent ? findKeyFolder(context) : undefined) ??
     known?.artifactsDir ??
     findKeyFolder(context) ??

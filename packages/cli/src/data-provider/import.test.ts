@@ -78,12 +78,12 @@ test("a dry run shows what was parsed and stores nothing; answers are saved for 
   writeFileSync(file, "id;income;from\nE1;58.200;03/04/2026\nE2;41.250;03/04/2026\nSumme;99.450;\n");
   await assert.rejects(take({ mapping, dryRun: true }), { code: "IMPORT_REFUSED" });
   assert.match(printed.shown, /--decimal \.: 58\.20*; --decimal '?,'?: 58200/);
-  const said = { mapping, yes: true, decimal: ",", dates: "dmy" };
-  await take({ ...said, dryRun: true });
+  const answers = { mapping, yes: true, decimal: ",", dates: "dmy" };
+  await take({ ...answers, dryRun: true });
   assert.match(printed.shown, /Line 4 is left out: it's a total\nid: E1 · from: 2026-04-03 · income: 58200\n/);
   assert.match(printed.shown, /2 values from 41250 to 58200, 99450 in all/);
   assert.equal(readFileSync(mapping, "utf8"), written);
-  assert.match(await take(said), /2 added/);
+  assert.match(await take(answers), /2 added/);
   assert.match(readFileSync(mapping, "utf8"), /^\/\/ \{ours\}\n/);
   await assert.rejects(take({ mapping, yes: true }), /Repeat with --correct/);
   assert.match(await take({ mapping, yes: true, correct: true }), /2 unchanged/);
@@ -238,8 +238,12 @@ test("--yes settles no column, and the options that do are saved", async (t) => 
   await assert.rejects(take({ yes: true }), /"Stan".*--times-for .*quorate data-provider import \S*export/s);
   await assert.rejects(take({ yes: true, former: ["Stan"] }), /Write COLUMN=VALUE/);
 
-  const said = { current: ["Stan=pracuje"], former: ["Stan=odszedł"], timesFor: ["Okres=rok:1", "Okres=miesiąc:12"] };
-  assert.match(await take({ yes: true, ...said }), /2 added.*have left, so they get no record: 3\./s);
+  const answers = {
+    current: ["Stan=pracuje"],
+    former: ["Stan=odszedł"],
+    timesFor: ["Okres=rok:1", "Okres=miesiąc:12"],
+  };
+  assert.match(await take({ yes: true, ...answers }), /2 added.*have left, so they get no record: 3\./s);
   assert.match(printed.logged, /"income" times 1 or 12, depending on "Okres"/);
   assert.match(await take({ yes: true }), /2 unchanged/);
 

@@ -124,9 +124,9 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   if (isProposed) {
     const attribute = options.attribute ?? getOnlyAttribute(definition);
     if (isAsking) await resolveAmbiguities(async () => ({ doubts: await domain.readDoubts(source) }));
-    const said = Object.fromEntries(Object.entries(answers).map(([name, value]) => [name, String(value)]));
+    const answered = Object.fromEntries(Object.entries(answers).map(([name, value]) => [name, String(value)]));
     const byPeriod = options.timesFor === undefined ? {} : { times: "1" };
-    const proposed = await propose(context, path, { ...options, ...byPeriod, ...said, attribute });
+    const proposed = await propose(context, path, { ...options, ...byPeriod, ...answered, attribute });
     for (const line of describeMapping({ ...proposed, columns: addRoles(proposed.columns, options) }))
       output.step(line);
     if (!isAsking && options.yes !== true && options.dryRun !== true)

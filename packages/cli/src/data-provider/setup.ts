@@ -77,6 +77,7 @@ export async function setup(typed: Context, named: string | undefined, options: 
   const file =
     named ?? kept ?? (await ask(typed, "File with the definition of your data", "quorate data-provider setup FILE"));
   const definition = await readDefinition(file);
+
   const context = await beginSetup(typed, options, known?.provider, "domain");
   const name = options.name ?? known?.name ?? (await ask(context, "Name that people see", "--name"));
   const offered = options.ceremony === undefined ? (known?.offers ?? []) : [];
@@ -96,6 +97,7 @@ export async function setup(typed: Context, named: string | undefined, options: 
             )),
         }
       : {};
+
   const { files, transactionsToSend } = await createDataProvider(context, file, {
     ...options,
     name,
@@ -104,14 +106,17 @@ export async function setup(typed: Context, named: string | undefined, options: 
   });
   const { provider, agent, dataset } = files;
   (await loadDataProvider()).parseDomainConfig(buildDataProviderConfig(context));
+
   const problems = (await Promise.all([findRpcProblems(context), findClockProblems(context)])).flat();
   for (const problem of problems) output.warn(`${problem}.`);
+
   const token = await chooseToken(context, options.token);
   const reader = await context.queryReader();
   const offers = readDataProviderSettings(context.home).offers.filter((offer) =>
     isAddressEqual(offer.token as Address, token.address),
   );
   const bond = offers.reduce((max, offer) => (BigInt(offer.bond) > max ? BigInt(offer.bond) : max), 0n);
+
   const found = await getAuthorization(reader, { provider, agent, token: token.address });
   if (isRevoked(found, Number((await reader.public.getBlock()).timestamp))) {
     throw new FatalError(
@@ -120,6 +125,7 @@ export async function setup(typed: Context, named: string | undefined, options: 
         "If its key is safe, let it sign again with quorate data-provider init.",
     );
   }
+
   const gasPrice = await reader.public.getGasPrice();
   const hasSafe = isSafe(home, provider);
   const funding = await fundServer(
@@ -139,11 +145,13 @@ export async function setup(typed: Context, named: string | undefined, options: 
     options,
   );
   setLeaving(dataProviderDataFolder(home), false);
+
   const steps = [...funding, ...transactionsToSend];
   if (hasSafe && steps.length > 0) {
     const next = `Afterward, check that you can answer: ${typed.next("data-provider setup")}`;
     return await writeSafeFile(context, provider, "data-provider setup", steps, { result: files, next });
   }
+
   const transactions = await sendAll(context, transactionsToSend);
   requireNoProblem("Your data provider can't answer yet", problems);
 

@@ -59,6 +59,7 @@ export async function planDataset(
       send: () => registerDataset(client, { ...what, signal }),
     };
   }
+
   if (isAddressEqual(registered.publisher, agent)) return undefined;
   return {
     description: "let the agent publish your dataset",
@@ -81,6 +82,7 @@ export async function planAuthorization(
   const mine = offers.filter((offer) => isAddressEqual(offer.token as Address, token.address));
   const maxBondPerSeat = mine.reduce((max, { bond }) => (BigInt(bond) > max ? BigInt(bond) : max), 0n);
   const minCommitWindow = Math.min(...mine.map(({ window }) => window), 2 ** 32 - 1);
+
   const { timestamp } = await client.public.getBlock();
   const now = Number(timestamp);
   const found = await getAuthorization(client, { provider, agent, token: token.address });
@@ -88,6 +90,7 @@ export async function planAuthorization(
     found.validUntil >= now + lifetime / 2 &&
     found.maxBondPerSeat >= maxBondPerSeat &&
     found.minCommitWindow <= minCommitWindow;
+
   if (isEnough || mine.length === 0) {
     const which = { provider, agent, token: token.address };
     if (reserve === undefined || (await getAgentReserve(client, which)) === reserve) return undefined;
@@ -97,6 +100,7 @@ export async function planAuthorization(
       send: () => setAgentReserve(client, { agent, token: token.address, reserve, signal }),
     };
   }
+
   const what = {
     agent,
     token: token.address,

@@ -29,19 +29,19 @@ async function offer(t: TestContext, answer: string | undefined) {
     terminal,
   );
   const policy = readTrust(home);
-  return { said: lines.join(""), allowed: policy.allow.length, denied: policy.deny.map(({ provider }) => provider) };
+  return { printed: lines.join(""), allowed: policy.allow.length, denied: policy.deny.map(({ provider }) => provider) };
 }
 
 test("answering yes moves a dishonest provider to the deny list", async (t) => {
-  const { said, ...lists } = await offer(t, "y\n");
-  assert.match(said, /^! Dune\\nData gave a wrong result/);
+  const { printed, ...lists } = await offer(t, "y\n");
+  assert.match(printed, /^! Dune\\nData gave a wrong result/);
   assert.deepEqual(lists, { allowed: 1, denied: [liar] });
 });
 
 test("without an answer or a terminal, denies no one and prints the command", async (t) => {
   for (const answer of ["\n", "", undefined]) {
-    const { said, ...lists } = await offer(t, answer);
-    assert.ok(said.includes(`quorate trust deny ${liar}\n`));
+    const { printed, ...lists } = await offer(t, answer);
+    assert.ok(printed.includes(`quorate trust deny ${liar}\n`));
     assert.deepEqual(lists, { allowed: 2, denied: [] });
   }
 });

@@ -83,6 +83,7 @@ export async function commitAndAwaitSeed(
   const draw = toFixedDraw(pkg, getSeedSettings(pkg));
   const { announce: name, label, seedFrom } = options;
   const beaconRelays = network.beaconRelays ?? (isLocal(network) ? network.relays : undefined);
+
   let onLocked: () => void;
   const locked = new Promise<void>((resolve) => {
     onLocked = resolve;
@@ -91,6 +92,7 @@ export async function commitAndAwaitSeed(
     report(context, progress, draw.list, options);
     if (progress.step !== "deployed") onLocked();
   };
+
   showSending(context, "locking the list on chain");
   // Other commands may send transactions while this one waits for the seed.
   const { drawing } = await context.sending(async () => {
@@ -98,6 +100,7 @@ export async function commitAndAwaitSeed(
     await Promise.race([drawing, locked]);
     return { drawing };
   });
+
   const { seed, source } = await drawing;
   output.step(`the seed is from ${source.replace(/, signature \w+$/, "")}`);
   return { number: seed, source };
@@ -110,35 +113,42 @@ async function getDrawClient(context: Context): Promise<MarketClient> {
 }
 
 function report({ output }: Context, progress: DrawProgress, list: string, { announce, seedFrom }: DrawOptions): void {
-  if (progress.step === "deployed") output.step("deployed the draw registry, which this chain didn't have yet");
-  else if (progress.step === "waiting") {
+  if (progress.step === "deployed") {
+    output.step("deployed the draw registry, which this chain didn't have yet");
+    return;
+  }
+
+  if (progress.step === "waiting") {
     const what = progress.source === "block" ? "the block that decides" : progress.source;
     const left = progress.secondsLeft > 60 ? `, about ${Math.ceil(progress.secondsLeft / 60)} more minutes` : "";
     output.progress(`waiting for ${what}${left}. If you stop, the same command continues`);
-  } else {
-    const isNamed = announce !== undefined && progress.step === "committed";
-    const as = isNamed ? ` as "${parseDrawName(announce)}"` : "";
-    output.step(
-      progress.isNew
-        ? `locked the list${as}, SHA-256 ${list}`
-        : `this list was locked before${as}, so the same seed decides`,
+    return;
+  }
+
+  const isNamed = announce !== undefined && progress.step === "committed";
+  const as = isNamed ? ` as "${parseDrawName(announce)}"` : "";
+  output.step(
+    progress.isNew
+      ? `locked the list${as}, SHA-256 ${list}`
+      : `this list was locked before${as}, so the same seed decides`,
+  );
+
+  if (progress.step === "noted") {
+    output.warn(
+      "This list is locked by a plain transaction, outside the draw registry, so it has no announced name. " +
+        "A certificate will say that other tries can't be ruled out.",
     );
-    if (progress.step === "noted") {
-      output.warn(
-        "This list is locked by a plain transaction, outside the draw registry, so it has no announced name. " +
-          "A certificate will say that other tries can't be ruled out.",
-      );
-    } else if (!isNamed) {
-      output.warn(
-        "This draw has no announced name, so a certificate will say that other tries can't be ruled out. " +
-          "Next time, tell participants a name beforehand, and add --announce NAME.",
-      );
-    }
-    if (progress.step === "noted" || progress.source === "block") {
-      const isFallback = progress.step === "committed" && progress.isNew && seedFrom === undefined;
-      output.warn(
-        `${isFallback ? "No beacon relay answered. " : ""}A block decides, and whoever makes it can choose the seed.`,
-      );
-    }
+  } else if (!isNamed) {
+    output.warn(
+      "This draw has no announced name, so a certificate will say that other tries can't be ruled out. " +
+        "Next time, tell participants a name beforehand, and add --announce NAME.",
+    );
+  }
+
+  if (progress.step === "noted" || progress.source === "block") {
+    const isFallback = progress.step === "committed" && progress.isNew && seedFrom === undefined;
+    output.warn(
+      `${isFallback ? "No beacon relay answered. " : ""}A block decides, and whoever makes it can choose the seed.`,
+    );
   }
 }

@@ -39,7 +39,7 @@ test("distinguishes jobs that were never sent, sent but not mined, and unknown",
       yield { statusName: "none", panel: [] };
     },
   } as unknown as Requester;
-  const told = async (jobId: typeof fresh, code: string): Promise<string> => {
+  const getMessage = async (jobId: typeof fresh, code: string): Promise<string> => {
     looks = 0;
     let isOver = false;
     const watching = watch(context, requester, jobId).finally(() => {
@@ -52,14 +52,14 @@ test("distinguishes jobs that were never sent, sent but not mined, and unknown",
     }
     return (await assertCode(watching, code)).message;
   };
-  assert.match(await told(fresh, "JOB_NOT_OPEN"), /was requested, but hasn.t started/);
+  assert.match(await getMessage(fresh, "JOB_NOT_OPEN"), /was requested, but hasn.t started/);
   assert.equal(looks, 1);
   assert.match(
-    await told(sent, "JOB_NOT_OPEN"),
+    await getMessage(sent, "JOB_NOT_OPEN"),
     /sent a payment for it\. Continue with quorate job open 0x\w{8} --home there\. You/,
   );
   assert.ok(looks > 1, "the node may be some blocks behind");
-  await told(unknown, "JOB_UNKNOWN");
+  await getMessage(unknown, "JOB_UNKNOWN");
 });
 
 test("never describes a paid failure as accepted", () => {

@@ -122,11 +122,13 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
   const requester = await getRequester(context, { signs: false, watches: jobId });
   const view = await readCurrentView(requester, jobId, signal);
   if (view?.terms === undefined) throw unknownJob(jobId);
+
   const { terms, statusName } = view;
   if (statusName === "accepted" || statusName === "inconclusive") {
     output.result({ jobId, status: statusName }, [`Settled already: ${describeStatus(view)}.`]);
     return;
   }
+
   if (statusName === "settleable") {
     const client = await context.signer();
     const { hash } = await context.sending(() => settleJob(client, { jobId, terms, signal }));
@@ -135,6 +137,7 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
     ]);
     return;
   }
+
   if (statusName === "committing" && view.vacant.length > 0 && view.sparesLeft.length > 0) {
     const client = await context.signer();
     const { hash } = await context.sending(() => promoteSpares(client, { jobId, terms, signal }));
@@ -143,6 +146,7 @@ export async function settle(context: Context, jobId: Hex): Promise<void> {
     ]);
     return;
   }
+
   const until = statusName === "committing" ? view.revealAt : view.revealDeadline;
   throw new RetryableError(
     "JOB_NOT_SETTLEABLE",

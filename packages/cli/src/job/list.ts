@@ -90,16 +90,17 @@ export function formatJobs(jobs: readonly ListedJob[], tokens?: ReadonlyMap<Addr
   const repeats = new Map(
     jobs.flatMap((job) => (job.secondPanelOf && ids.has(job.secondPanelOf) ? [[job.secondPanelOf, job]] : [])),
   );
-  const toRow = (
-    { jobId, createdAt, stage, hasResult, outcome, cost, token, replaced }: ListedJob,
-    label: string,
-  ): string[] => [
-    jobId.slice(0, 10),
-    `${createdAt.slice(0, 16).replace("T", " ")} UTC`,
-    outcome === "wrong" ? "wrong result" : hasResult === false ? "no result" : replaced ? "replaced" : stage,
-    cost === undefined ? "" : ((token && tokens?.get(token))?.format(cost) ?? `${cost} units`),
-    label,
-  ];
+  const toRow = (job: ListedJob, label: string): string[] => {
+    const { jobId, createdAt, cost, token } = job;
+    return [
+      jobId.slice(0, 10),
+      `${createdAt.slice(0, 16).replace("T", " ")} UTC`,
+      describeStage(job),
+      cost === undefined ? "" : ((token && tokens?.get(token))?.format(cost) ?? `${cost} units`),
+      label,
+    ];
+  };
+
   const seconds = new Set(repeats.values());
   const rows = jobs.flatMap((job) => {
     const second = repeats.get(job.jobId);
@@ -108,4 +109,10 @@ export function formatJobs(jobs: readonly ListedJob[], tokens?: ReadonlyMap<Addr
     return [toRow(job, label), ...(second === undefined ? [] : [toRow(second, "└ second panel")])];
   });
   return formatTable(rows);
+}
+
+function describeStage({ stage, hasResult, outcome, replaced }: ListedJob): string {
+  if (outcome === "wrong") return "wrong result";
+  if (hasResult === false) return "no result";
+  return replaced ? "replaced" : stage;
 }

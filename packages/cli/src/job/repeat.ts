@@ -41,6 +41,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
   const { home, output } = context;
   const every = parseEvery(options.every);
   const shows = parseShows(options.show);
+
   // A timer reruns this command, so an answer to a prompt wouldn't persist.
   if (options.origin !== undefined && shows !== "everything")
     output.step(
@@ -48,6 +49,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
     );
   else if (options.show === undefined && findProgram(program) !== undefined)
     output.step("Readers can't tell that a ready program made these results. To let them, add --show program.");
+
   listFiles(options).forEach(requireFolder);
   const folder = resolve(options.publish);
   const { network } = context.network();
@@ -55,6 +57,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
   const budget = token.parse(options.budget, "--budget");
   const secondPanel = parseSecondPanel(options, token);
   const now = getPeriod(every, Date.now());
+
   const lock = lockFolder(home, "series", folder);
   try {
     const own = {
@@ -73,6 +76,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
         `The series in ${folder} is ${other}. Nothing was paid. Publish this one into another folder: --publish FOLDER`,
       );
     }
+
     const missing: Record<string, string> = {};
     const getJob = async (period: string, budgetLeft: bigint): Promise<RunParameters | undefined> => {
       // Without one file per period, today's data says nothing about earlier periods.
@@ -86,6 +90,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
       output.step(`${period}: no data yet. There's no ${job}`);
       return undefined;
     };
+
     const call = getRunOptions(context, token, options, "open");
     const { done } = await runSeries(
       await getJobClient(context),
@@ -102,6 +107,7 @@ export async function repeat(context: Context, program: string, options: RepeatO
     ).catch((error: unknown) => {
       throw advise(context, error, "open");
     });
+
     const idle = Object.keys(missing).length === 0 ? "Nothing was due." : "There's no new data yet.";
     output.result({ folder, done, missing }, [
       done.length === 0 ? idle : `Computed: ${done.join(", ")}. The page is ${join(folder, "index.html")}.`,
@@ -134,6 +140,7 @@ async function draftPeriod(
   try {
     const { files, missing } = await resolveFiles(listFiles(options), period, folder, context.signal);
     if (missing !== undefined) return missing;
+
     const all = {
       ...options,
       data: files.slice(0, options.data?.length ?? 0),
@@ -144,6 +151,7 @@ async function draftPeriod(
       ...(options.announce === undefined ? {} : { announce: `${options.announce} ${period}` }),
       preview: true,
     };
+
     // The default price is that of the trusted providers.
     if (options.price === undefined) await requireTrust(context, options);
     // The SDK checks the budget too, but only after a draw would have been committed.

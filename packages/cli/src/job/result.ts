@@ -71,8 +71,8 @@ export async function previewJob(
       `${Math.ceil(memoryBytes / 2 ** 20)} MiB of memory`,
   );
   if (bytes.length === 0) out.warn(EMPTY_RESULT);
-  const told = await cost;
-  if (told !== undefined) out.step(told);
+  const costLine = await cost;
+  if (costLine !== undefined) out.step(costLine);
   if (options.out !== undefined) saveResult(options.out, bytes, options.overwrite);
   if (files.size > 0)
     out.step(options.out === undefined ? "to look at the files, add --out FOLDER" : `the files are in ${options.out}`);
@@ -155,6 +155,7 @@ export async function showResult(
         "quorate network add NAME --rpc URL URL",
     );
   }
+
   const { output: printed, files } = readProgramResult(bytes);
   const known = { jobId, from, resultHash, confirmed, verified, recomputed, ...members };
   if (path !== undefined) saveResult(path, bytes, overwrite);
@@ -196,10 +197,12 @@ export async function certify(
   if (title !== undefined) parseCertificateTitle(title);
   const isAsking = show === undefined && process.stdin.isTTY && process.stderr.isTTY && !output.json;
   const typed = parseShows(show);
+
   await requireResult();
   const shows = isAsking ? await proposeShows(context, requester, jobId) : typed;
   const certificate = await requester.certify(jobId, { shows, title, signal });
   const text = encodeCertificate(certificate);
+
   const { network } = context.network();
   if (out === undefined) {
     if (output.json) output.result({ jobId, certificate: JSON.parse(text) }, []);
@@ -209,6 +212,7 @@ export async function certify(
     }
     return;
   }
+
   safeWriteFile(out, utf8(text), SHARED);
   const check = howToCheck(network, basename(out));
   output.result({ jobId, file: out, shows, check: check[0] }, [

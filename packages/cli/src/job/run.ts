@@ -271,6 +271,7 @@ async function followRun(
   let isResumed = jobId !== undefined;
   let part: Phase = "open";
   if (jobId !== undefined) showResumed(context, jobId);
+
   const onEvent: RunOptions["onEvent"] = (event) => {
     if ("jobId" in event) jobId = event.jobId;
     if (event.type === "resumed") isResumed = true;
@@ -282,6 +283,7 @@ async function followRun(
     const members = { cost, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
     await deliverResult(context, result.jobId, () => showResult(context, result, options, getPackage, members));
   };
+
   try {
     const result = await run.start({ ...call, onEvent, onResult });
     context.output.step(describeEnd(result, token));
@@ -290,12 +292,14 @@ async function followRun(
   } catch (error) {
     if (error instanceof OutputLost) return;
     if (jobId === undefined) throw context.signal.aborted ? stoppedEarly() : advise(context, error, "resume");
+
     const saved = context.signal.aborted ? undefined : await findRun(client.runStore, jobId);
     if (saved !== undefined && isFinalError(error)) {
       forgetRun(context.home, jobId);
       context.output.step(`You paid ${token.format(getRunCost(saved))}.`);
     }
     await reportDishonestProviders(context, saved?.attempts ?? [], options);
+
     const out = options.out === undefined ? "" : ` --out ${shellWord(options.out)}`;
     throw withResumeHint(context, advise(context, error, "resume"), part, `job resume ${jobId}${out}`);
   }

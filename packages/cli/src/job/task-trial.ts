@@ -84,6 +84,7 @@ export async function planJobs(
   const { output } = context;
   const tasks = wanted.map((number) => work.tasks[number] as MapTask);
   const max = options.perJob === undefined ? undefined : parseInteger(options.perJob, "--per-job", 1, MAX_TASKS);
+
   const repeated = tasks.length - new Set(tasks.map(({ args }) => JSON.stringify(args))).size;
   if (repeated > 0)
     output.warn(
@@ -91,30 +92,34 @@ export async function planJobs(
         "and would get the same result, even with random numbers. " +
         "For other samples, add a column that numbers the lines.",
     );
+
   if (options.preview === false)
     return { limits: unsized.manifest.limits, perJob: Math.min(tasks.length, max ?? DEFAULT_TASKS_PER_JOB) };
+
   const numbers = sampleTasks(tasks).map((index) => wanted[index] as number);
   output.progress(`running ${pluralize(numbers.length, "task")} here first`);
   const { pkg, tried, usage } = await tryTasks(unsized, work, numbers, context);
-  const wordsOf = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
+
+  const describeTask = (number: number): string => `task ${number + 1}, ${work.tasks[number]?.args.join(" ")}`;
   const failed = tried.filter(({ result }) => result.kind === "failed");
-  for (const { number, result, said } of failed) {
+  for (const { number, result, said: diagnostics } of failed) {
     const limit =
       describeLimit(result) === undefined
         ? ""
         : `It hit a limit. ${await findNeededLimits(buildTaskPackage(pkg, work.tasks[number] as MapTask), context)}\n`;
-    const what = `The program fails for ${wordsOf(number)}. ${limit}`;
+    const what = `The program fails for ${describeTask(number)}. ${limit}`;
     // A user who is prompted before paying can decide about one bad row.
     if (options.yes !== true && failed.length < tried.length)
-      output.warn(`${what}If you continue, you pay for this task too.${withAdvice(said)}`);
+      output.warn(`${what}If you continue, you pay for this task too.${withAdvice(diagnostics)}`);
     else
       throw new FatalError(
         "JOB_FAILED",
-        `${what}Nothing was requested or paid.${withAdvice(said)}\nTo run all tasks anyway, add --no-preview.`,
+        `${what}Nothing was requested or paid.${withAdvice(diagnostics)}\nTo run all tasks anyway, add --no-preview.`,
       );
   }
+
   for (const { number, result } of tried)
-    if (result.kind === "ok") output.step(`${wordsOf(number)}: ${summarizeTaskResult(result.output)}`);
+    if (result.kind === "ok") output.step(`${describeTask(number)}: ${summarizeTaskResult(result.output)}`);
 
   // Not an error, since a search may find nothing in the sampled tasks.
   const isEmpty = tried.every(({ result }) => result.kind !== "ok" || result.output.length === 0);

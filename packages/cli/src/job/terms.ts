@@ -124,7 +124,7 @@ export async function showPrices(context: Context, pkg: Package, token: Token): 
     throw new RetryableError("RELAYS_UNREACHABLE", "Can't reach a relay to see who's online. Try again.");
   const job = { wishes: { token: token.address }, ...describeWork(pkg) };
   const { takers, others } = compareTerms(online, job);
-  const wordsOf = ({ provider, price, objections }: TermsAnswer): string => {
+  const describeAnswer = ({ provider, price, objections }: TermsAnswer): string => {
     if (objections.length === 0) return price === undefined ? "a price it doesn't publish" : token.format(price);
     const { changes, reasons } = compareTerms([provider], job);
     return changes.length > 0
@@ -135,12 +135,12 @@ export async function showPrices(context: Context, pkg: Package, token: Token): 
     const { provider, body } = answer.provider.profile;
     const { price, objections } = answer;
     return {
-      line: `${provider}  ${wordsOf(answer)}  ${body.name}`,
-      told: { provider, name: body.name, price, objections },
+      line: `${provider}  ${describeAnswer(answer)}  ${body.name}`,
+      json: { provider, name: body.name, price, objections },
     };
   });
   context.output.result(
-    { providers: answers.map(({ told }) => told) },
+    { providers: answers.map(({ json }) => json) },
     answers.length === 0 ? ["No provider is online now."] : answers.map(({ line }) => line),
   );
 }

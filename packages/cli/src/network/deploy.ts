@@ -3,7 +3,7 @@ import { drawRegistryArtifact } from "@quorate/abi/artifacts";
 import { chainOf, estimateGasLimit, formatGasMoney } from "@quorate/chain";
 import { type Address, FatalError, isLoopbackUrl, isQuorateError, RetryableError, shellWord } from "@quorate/core";
 import { DRAW_REGISTRY } from "@quorate/sdk";
-import { formatEther, isAddressEqual, size, zeroAddress } from "viem";
+import { formatEther, type Hex, isAddressEqual, size, zeroAddress } from "viem";
 import { listKeyNames } from "../account/key-files.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
@@ -141,44 +141,35 @@ async function confirmCost(
   plan: Plan,
   payment: PaymentOptions,
 ): Promise<boolean> {
-  const { ceremony, testToken } = plan;
+  const { ceremony } = plan;
   const options = omitUndefined({ yes: payment.yes });
   const { output } = context;
   const { network } = context.network();
-  const poseidon = deployments.find(creationCodes.poseidon())?.address ?? zeroAddress;
-  const forQuestions =
-    ceremony === undefined
-      ? []
-      : [
-          creationCodes.poseidon(),
-          creationCodes.queryMarket(poseidon),
-          ...ceremony.verifiers.map(({ bytecode }) => bytecode),
-        ];
-  const market = deployments.find(creationCodes.market())?.address ?? zeroAddress;
-  const forOrders = network.jobOrders === undefined ? [creationCodes.jobOrders(market)] : [];
-  const tokens = testToken === undefined ? [] : [testToken];
-  const missing = [...tokens, creationCodes.market(), ...forOrders, ...forQuestions].filter(
-    (data) => !deployments.isStarted(data),
-  );
+
+  const missing = listMissingContracts(context, deployments, plan);
   if (missing.length === 0) return false;
+
   const node = await context.publicClient();
   const account = context.address();
-  // Gas is estimated by size, because the query market can't be simulated before Poseidon is deployed.
-  const sample = creationCodes.market();
   const hasRegistry = (await read(node.getCode({ address: DRAW_REGISTRY }))) !== undefined;
   if (!hasRegistry) missing.push(drawRegistryArtifact.bytecode);
+
+  // Gas is estimated by size, because the query market can't be simulated before Poseidon is deployed.
+  const sample = creationCodes.market();
   const bytes = missing.reduce((sum, data) => sum + size(data), 0);
   const { estimate } = await read(estimateGasLimit(node, { account, data: sample }));
   const gas = (estimate * BigInt(bytes)) / BigInt(size(sample));
-  const leastTip = BigInt(chainOf(network.chainId)?.leastTipGwei ?? 0) * 10n ** 9n;
+  const minTip = BigInt(chainOf(network.chainId)?.leastTipGwei ?? 0) * 10n ** 9n;
   const price = await read(node.getGasPrice());
-  const cost = gas * (price > leastTip ? price : price + leastTip);
+  const cost = gas * (price > minTip ? price : price + minTip);
+
   const money = (wei: bigint): string => formatGasMoney(network.chainId, roundUp(wei));
   if (ceremony !== undefined) for (const line of await describeKeys(addKeys({}, ceremony))) output.warn(line);
   output.step(
     `${missing.length === 1 ? "1 contract" : `${missing.length} contracts`} to deploy on ` +
       `${getChainName(network)}, for about ${money(cost)} of gas`,
   );
+
   // Nodes require a balance that covers a transaction's maximum cost. Ask for more than that, since fees may rise
   // meanwhile.
   const balance = await read(node.getBalance({ address: account }));
@@ -200,12 +191,32 @@ async function confirmCost(
       { details: { account, wei: String(shortfall) } },
     );
   }
+
   requireYes(context, options);
   await confirm(context, `Your account ${account} pays. Deploy?`, "Nothing was sent.", options);
   if (shortfall === 0n) return true;
+
   const { createFaucet } = await import("@quorate/devnet/faucet");
   await createFaucet(node, zeroAddress).fund([{ account, ether: formatEther(2n * cost) }]);
   return true;
+}
+
+/** The creation codes of the contracts whose deployment hasn't started. */
+function listMissingContracts(context: Context, deployments: Deployments, { ceremony, testToken }: Plan): Hex[] {
+  const findAddress = (code: Hex) => deployments.find(code)?.address ?? zeroAddress;
+  const codes = testToken === undefined ? [] : [testToken];
+
+  codes.push(creationCodes.market());
+  if (context.network().network.jobOrders === undefined)
+    codes.push(creationCodes.jobOrders(findAddress(creationCodes.market())));
+
+  if (ceremony !== undefined) {
+    const poseidon = creationCodes.poseidon();
+    codes.push(poseidon, creationCodes.queryMarket(findAddress(poseidon)));
+    codes.push(...ceremony.verifiers.map(({ bytecode }) => bytecode));
+  }
+
+  return codes.filter((code) => !deployments.isStarted(code));
 }
 
 async function deployAll(

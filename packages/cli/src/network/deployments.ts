@@ -38,6 +38,7 @@ export function openDeployments(context: Context): Deployments {
   const { home, output, signal } = context;
   const { name, network } = context.network();
   const file = join(home, "deployments", `${name}-${network.chainId}.json`);
+
   const read = (): Readonly<Record<string, Entry>> => {
     const { data } = schema.safeParse(existsSync(file) ? readJsonFile(file, "record of a deployment") : {});
     if (data !== undefined) return data;
@@ -46,6 +47,7 @@ export function openDeployments(context: Context): Deployments {
   const getEntry = (data: Hex): Entry | undefined => read()[keccak256(data)];
   const keep = (data: Hex, entry: Entry): void =>
     safeWriteFile(file, `${JSON.stringify({ ...read(), [keccak256(data)]: entry }, null, 2)}\n`);
+
   return {
     find(data) {
       const entry = getEntry(data);
@@ -56,6 +58,7 @@ export function openDeployments(context: Context): Deployments {
       context.sending(async () => {
         const earlier = getEntry(data);
         if (earlier !== undefined && "address" in earlier) return earlier;
+
         const client = await context.signer();
         let transactions = earlier?.transactions ?? [];
         const onSigned = (signed: SignedTransaction): void => {
@@ -63,6 +66,7 @@ export function openDeployments(context: Context): Deployments {
           keep(data, { signedAt: Date.now(), transactions });
         };
         const options = { signal, onSigned, confirmations: network.confirmations };
+
         showSending(context, `deploying the ${title}`);
         const send = async (): Promise<WriteResult> =>
           (earlier && (await finishTransaction(client, { ...earlier, ...options }))) ??
@@ -71,6 +75,7 @@ export function openDeployments(context: Context): Deployments {
         const key = `deploy ${name} ${keccak256(data)}`;
         const sent = wallet && (await sendOnce(context, client, wallet, key, async () => (await send()).hash));
         const { hash, receipt } = sent === undefined ? await send() : await getResult(client, sent.hash, network);
+
         const address = getAddress(receipt.contractAddress as Address);
         const deployed = { address, hash, block: Number(receipt.blockNumber) };
         keep(data, deployed);

@@ -56,6 +56,7 @@ export async function buildWebConfig(context: Context, options: WebOptions): Pro
   }
   if (url !== undefined && !isSecure(new URL(url)))
     throw new FatalError("USAGE_NETWORK", "--paymaster takes an https:// URL, or an http:// URL on this machine.");
+
   const { name, network } = context.network();
   if (publicRpc === undefined || network.token === undefined) {
     throw new FatalError(
@@ -65,6 +66,7 @@ export async function buildWebConfig(context: Context, options: WebOptions): Pro
         : `The web app needs a token. Name one: quorate network add ${name} --token TOKEN`,
     );
   }
+
   const read = await Promise.all(listNetworkTokens(network).map((address) => readToken(context, address)));
   const tokens = read.map(({ address, symbol, decimals }) => ({ address, symbol, decimals }));
   const {
@@ -77,6 +79,7 @@ export async function buildWebConfig(context: Context, options: WebOptions): Pro
     verifierAddresses: _addresses,
     ...shared
   } = getSharedSettings(network);
+
   if (url !== undefined)
     context.output.warn("Every visitor can read the paymaster's URL, including any API key in it. Cap its spending.");
   const directory = findDirectory(context);

@@ -54,20 +54,21 @@ export async function makePlan(
   const { output, signal } = context;
   /** Asks again after an invalid answer. */
   async function take<T>(
-    said: string | undefined,
+    typed: string | undefined,
     question: readonly [text: string, option: string, otherwise?: string | undefined],
     parse: (answer: string) => T | Promise<T>,
   ): Promise<T> {
     for (;;) {
-      const answer = said ?? (await ask(context, ...question));
+      const answer = typed ?? (await ask(context, ...question));
       try {
         return await parse(answer);
       } catch (error) {
-        if (said !== undefined || !canAsk(context) || signal.aborted || !isQuorateError(error)) throw error;
+        if (typed !== undefined || !canAsk(context) || signal.aborted || !isQuorateError(error)) throw error;
         output.warn(error.message);
       }
     }
   }
+
   requireUrls(options.publicRpc, "--public-rpc");
   const usage = "quorate network deploy NAME --rpc URL --relay URL --yes";
   const name = await take(
@@ -75,6 +76,7 @@ export async function makePlan(
     ["Name for the network, for example base", usage],
     parseNetworkName,
   );
+
   const known = Object.hasOwn(context.config.networks, name) ? context.config.networks[name] : undefined;
   const on = (network: Network): Context => createContext(context.options, output, signal, { name, network });
   const first = { ...options, ...(known === undefined ? { market: zeroAddress, fromBlock: "0" } : {}) };
@@ -94,6 +96,7 @@ export async function makePlan(
     chainId: String(chain.chainId),
     confirmations: String(chain.confirmations),
   };
+
   const usual = tokensOf(chain.chainId).map(({ symbol }) => symbol);
   const askTokens = () =>
     take(
@@ -106,11 +109,13 @@ export async function makePlan(
     );
   const testToken = chain.token === undefined ? getTestToken?.(chain.chainId) : undefined;
   const { network, symbols } = testToken === undefined ? await askTokens() : { network: chain, symbols: [] };
+
   const ceremony = await take(
     options.ceremony ?? (known?.queryMarket === undefined && options.yes !== true ? undefined : ""),
     ["Folder of a key ceremony for questions, or nothing for jobs only", "--ceremony", ""],
     (folder) => (folder === "" ? undefined : readCeremony(folder)),
   );
+
   const offersRelay = known === undefined && options.yes !== true && hasPart("sqlite");
   const relayPort = await take(
     options.startRelay ?? (offersRelay ? undefined : ""),
@@ -120,6 +125,7 @@ export async function makePlan(
       throw new FatalError("USAGE_NETWORK", `"${port}" isn't a port for the relay. Use a number from 1 to 65535.`);
     },
   );
+
   const relays = await take(
     network.relays.join(" ") || undefined,
     ["URL where others will reach the relay", "--relay", relayPort && `http://127.0.0.1:${relayPort}`],

@@ -143,6 +143,7 @@ export async function describeNetwork(
   requireUrls(options.relay, "--relay");
   if (options.app !== undefined) requireUrls([options.app], "--app");
   requireUrls(options.beaconRelay, "--beacon-relay");
+
   const saved = Object.hasOwn(config.networks, name) ? config.networks[name] : undefined;
   const known: Partial<Network> | undefined =
     options.file === undefined
@@ -151,6 +152,7 @@ export async function describeNetwork(
   const [first] = options.rpc ?? known?.rpc ?? [];
   if (first === undefined)
     throw new FatalError("USAGE_NETWORK", "The network needs a node of its chain. Name one with --rpc URL.");
+
   const named = chainOf(name);
   const rpcLimits = parseRpcLimits(options, known?.rpcLimits);
   const chainId =
@@ -167,15 +169,17 @@ export async function describeNetwork(
             `${chainOf(chainId)?.name ?? `chain-${chainId}`}, or ask for the right file.`,
     );
   }
+
   // With an explicit ID for an unknown chain, this also works offline.
   const isMeasured = saved === undefined && options.chainId === undefined && !isLocalChain(chainId);
   const sources = isMeasured ? [viemBlockSource(first, { limits: rpcLimits })] : [];
   // A known chain's saved settings never depend on an endpoint's word.
   const profile = chainOf(chainId) ?? (await resolvePollingProfile(chainId, sources, 0, signal)).chain;
+
   const market = parseOptionalAddress(options.market, "--market") ?? known?.market;
   const deployed = addresses[chainId];
   const jobOrders = parseOptionalAddress(options.jobOrders, "--job-orders");
-  const said = {
+  const given = {
     rpc: options.rpc,
     chainId,
     market: market ?? deployed?.jobMarket,
@@ -203,9 +207,10 @@ export async function describeNetwork(
     rpcLimits,
     maxFeeGwei: parseOptionalNumber(options.maxFee, "--max-fee", "gwei"),
   };
+
   // The transaction that deployed one order contract says nothing about another.
   const isReplaced = jobOrders !== undefined && !isAddressEqual(jobOrders, known?.jobOrders ?? jobOrders);
-  const merged = { ...known, ...omitUndefined(said), ...(isReplaced && { jobOrdersDeployment: undefined }) };
+  const merged = { ...known, ...omitUndefined(given), ...(isReplaced && { jobOrdersDeployment: undefined }) };
   const parsed = networkSchema.safeParse(merged);
   if (!parsed.success) {
     throw new FatalError(
@@ -258,12 +263,12 @@ function parseTokens(text: string, chainId: number, known: Partial<Network> = {}
 
 /** The saved RPC limits, overridden by the options. */
 function parseRpcLimits(options: NetworkOptions, known: NodeLimits | undefined): NodeLimits | undefined {
-  const said = {
+  const given = {
     batch: parseOptionalInteger(options.rpcBatch, "--rpc-batch"),
     perSecond: parseOptionalNumber(options.rpcRate, "--rpc-rate", ""),
     logRange: parseOptionalInteger(options.rpcBlocks, "--rpc-blocks"),
   };
-  const limits = { ...known, ...omitUndefined(said) };
+  const limits = { ...known, ...omitUndefined(given) };
   return Object.keys(limits).length === 0 ? undefined : limits;
 }
 

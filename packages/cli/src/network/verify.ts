@@ -49,33 +49,20 @@ export async function verifyBytecode(
 ): Promise<readonly Finding[]> {
   output.progress("checking the contracts");
   const nodes = await connectEndpoints(network, { output, signal });
+
   const findings: Finding[] = [];
-  for (const { contract, address, judge } of listChecks(network)) {
-    const ask = async ([name, node]: [string, PublicClient]): Promise<"confirmed" | "missing" | "unknown"> => {
-      try {
-        const code = await node.getCode({ address });
-        if (code === undefined) return "missing";
-        const wrong = await judge(node, code);
-        if (typeof wrong !== "string") return wrong === false ? "confirmed" : "unknown";
-        throw new FatalError(
-          "BYTECODE_DIFFERS",
-          `The ${contract} at ${address} ${wrong}, says ${endpointName(name)}. Don't pay in. ` +
-            "Ask whoever deployed it which version of Quorate they used.",
-          { docsPath: "operate/deploy.md#verify-a-deployment" },
-        );
-      } catch (error) {
-        // Pruned nodes forget old transactions.
-        if (error instanceof BaseError) return "unknown";
-        throw error;
-      }
-    };
-    for (let look = 1; ; look++) {
-      const said = await Promise.all([...nodes].map(ask));
-      if (said.includes("confirmed") || !said.includes("missing")) {
-        findings.push({ contract, address, confirmedBy: said.filter((word) => word === "confirmed").length });
+  for (const check of listChecks(network)) {
+    const { contract, address } = check;
+    for (let poll = 1; ; poll++) {
+      const replies = await Promise.all([...nodes].map(([name, node]) => askEndpoint(check, name, node)));
+      const confirmedBy = replies.filter((reply) => reply === "confirmed").length;
+      const isMissing = confirmedBy === 0 && replies.includes("missing");
+      if (!isMissing) {
+        findings.push({ contract, address, confirmedBy });
         break;
       }
-      if (look === MAX_POLLS) {
+
+      if (poll === MAX_POLLS) {
         throw new FatalError(
           "CONTRACT_MISSING",
           `There's no ${contract} at ${address} on chain ${network.chainId}. Check that your node is up to ` +
@@ -86,6 +73,31 @@ export async function verifyBytecode(
     }
   }
   return findings;
+}
+
+/** Checks a contract at one endpoint. Code that differs is an error, whatever the other endpoints say. */
+async function askEndpoint(
+  { contract, address, judge }: Check,
+  name: string,
+  node: PublicClient,
+): Promise<"confirmed" | "missing" | "unknown"> {
+  try {
+    const code = await node.getCode({ address });
+    if (code === undefined) return "missing";
+
+    const wrong = await judge(node, code);
+    if (typeof wrong !== "string") return wrong === false ? "confirmed" : "unknown";
+    throw new FatalError(
+      "BYTECODE_DIFFERS",
+      `The ${contract} at ${address} ${wrong}, says ${endpointName(name)}. Don't pay in. ` +
+        "Ask whoever deployed it which version of Quorate they used.",
+      { docsPath: "operate/deploy.md#verify-a-deployment" },
+    );
+  } catch (error) {
+    // Pruned nodes forget old transactions.
+    if (error instanceof BaseError) return "unknown";
+    throw error;
+  }
 }
 
 /** A warning about contracts that {@link verifyBytecode} couldn't confirm, or undefined if it confirmed all. */
@@ -135,7 +147,7 @@ function listChecks({
   verifiers,
   verifierAddresses = {},
 }: Network): readonly Check[] {
-  const made = (
+  const checkDeployment = (
     contract: string,
     address: Address,
     isKnown: (code: Hex) => boolean,
@@ -147,6 +159,7 @@ function listChecks({
     async judge(node, code) {
       if (!isKnown(code)) return OTHER_CODE;
       if (hash === undefined) return undefined;
+
       const { to, input } = await node.getTransaction({ hash });
       const { status, contractAddress } = await node.getTransactionReceipt({ hash });
       if (to || status !== "success" || !contractAddress || !isAddressEqual(contractAddress, address))
@@ -154,6 +167,7 @@ function listChecks({
       return !(await isOurs(input, node)) && OTHER_CODE;
     },
   });
+
   const isQueryMarket = async (input: Hex, node: PublicClient): Promise<boolean> => {
     const poseidon: Address = `0x${input.slice(2).slice(-40).padStart(40, "0")}`;
     return (
@@ -161,12 +175,13 @@ function listChecks({
       (await node.getCode({ address: poseidon })) === poseidon2Artifact.deployedBytecode
     );
   };
+
   const checkOrders = (contract: string, address: Address, hash: Hex | undefined): Check => {
     const isKnown = (code: Hex): boolean =>
       matchesBuild(code, jobOrdersArtifact.deployedBytecode) || isJobOrdersV1(code);
     const isOurs = async (input: Hex): Promise<boolean> =>
       input === creationCodes.jobOrders(market) || deploysJobOrdersV1(input, market);
-    const check = made(contract, address, isKnown, hash, isOurs);
+    const check = checkDeployment(contract, address, isKnown, hash, isOurs);
     return {
       ...check,
       async judge(node, code) {
@@ -178,36 +193,32 @@ function listChecks({
       },
     };
   };
-  return [
-    made(
+
+  const checks = [
+    checkDeployment(
       "job market",
       market,
       (code) => matchesBuild(code, jobMarketArtifact.deployedBytecode),
       deployments?.market,
       async (input) => input === creationCodes.market(),
     ),
-    ...(jobOrders === undefined ? [] : [checkOrders("order contract", jobOrders, jobOrdersDeployment)]),
-    ...(previousJobOrders === undefined
-      ? []
-      : [checkOrders("previous order contract", previousJobOrders, previousJobOrdersDeployment)]),
-    ...(queryMarket === undefined
-      ? []
-      : [
-          made(
-            "query market",
-            queryMarket,
-            (code) => matchesBuild(code, queryMarketArtifact.deployedBytecode),
-            deployments?.queryMarket,
-            isQueryMarket,
-          ),
-        ]),
-    ...Object.entries(verifierAddresses).map(
-      ([circuit, address]): Check => ({
-        contract: `verifier of ${circuit}`,
-        address,
-        judge: async (_, code) =>
-          verifiers?.[circuit]?.includes(keccak256(code)) !== true && "doesn't have the code hash the network names",
-      }),
-    ),
   ];
+  if (jobOrders !== undefined) checks.push(checkOrders("order contract", jobOrders, jobOrdersDeployment));
+  if (previousJobOrders !== undefined)
+    checks.push(checkOrders("previous order contract", previousJobOrders, previousJobOrdersDeployment));
+
+  if (queryMarket !== undefined) {
+    const isKnown = (code: Hex): boolean => matchesBuild(code, queryMarketArtifact.deployedBytecode);
+    checks.push(checkDeployment("query market", queryMarket, isKnown, deployments?.queryMarket, isQueryMarket));
+  }
+
+  for (const [circuit, address] of Object.entries(verifierAddresses)) {
+    checks.push({
+      contract: `verifier of ${circuit}`,
+      address,
+      judge: async (_, code) =>
+        verifiers?.[circuit]?.includes(keccak256(code)) !== true && "doesn't have the code hash the network names",
+    });
+  }
+  return checks;
 }

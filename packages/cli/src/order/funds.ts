@@ -67,6 +67,7 @@ export async function withdraw(
   const token = await chooseToken(context, options.token);
   const typed = text === "all" ? undefined : token.parse(text, "The withdrawal");
   const to = options.to === undefined ? context.address() : parseReceiver(context, token, options.to, "--to");
+
   const client = await getOrderSigner(context);
   let amount = typed;
   const what = ["order-withdraw", jobOrders, token.address, to, String(typed ?? "all")];
@@ -79,14 +80,17 @@ export async function withdraw(
           "To withdraw a consumer's balance, its funder calls withdrawOrderFunds(to, amount) on it.",
       );
     }
+
     amount ??= balance;
     requireNonZero(amount);
     if (amount > balance) {
       const message = `Your balance for orders is ${token.format(balance)}. Nothing was sent. Withdraw less, or all.`;
       throw new FatalError("ORDER_FUNDS_MISSING", message);
     }
+
     return (await withdrawOrderFunds(client, { jobOrders, token: token.address, to, amount, ...hooks })).hash;
   });
+
   context.output.result({ ...paid, to, amount }, [
     `Withdrew ${amount === undefined ? "all that was available" : token.format(amount)} to ${to}.`,
     `Transaction ${paid.hash}`,

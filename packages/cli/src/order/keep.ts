@@ -24,6 +24,7 @@ export async function keep(
   const maxLockSeconds = options.maxLock === undefined ? undefined : parseDuration(options.maxLock, "--max-lock");
   const placed = await findOrder(context, id);
   const token = await readToken(context, placed.order.terms.token);
+
   await keepOrder(
     {
       client: await getOrderSigner(context),
@@ -52,12 +53,14 @@ export async function keep(
               context.next(`order deposit ${missing} --token ${token.address}${options.previous ? " --previous" : ""}`),
           );
         }
+
         const isRetryable = error instanceof RetryableError || (error instanceof ContractRefused && error.retry);
         if (!isRetryable || error.code === "INSUFFICIENT_GAS_FUNDS") throw error;
         output.warn(error.message);
       },
     },
   );
+
   await printOrder(context, placed);
 }
 

@@ -4,8 +4,8 @@ import { RetryableError } from "@quorate/core";
 import { createWarningLogger } from "./warning-logger.ts";
 
 test("warns only once about an unresponsive RPC endpoint", () => {
-  const told: string[] = [];
-  const logger = createWarningLogger({ warn: (text) => told.push(text) });
+  const messages: string[] = [];
+  const logger = createWarningLogger({ warn: (text) => messages.push(text) });
   const error = new RetryableError("SOURCE_UNAVAILABLE", "node:8545 did not answer latest block.");
   for (const failures of [1, 2, 3]) {
     logger.warn("source.unavailable", { error });
@@ -14,7 +14,7 @@ test("warns only once about an unresponsive RPC endpoint", () => {
   logger.warn("help.failed", { code: "HELP", message: "The job couldn't be settled yet." });
   logger.warn("offers.too-many", { examined: 100 });
   logger.child({ relay: "https://relay.example" }).warn("relay_failed", { code: "RELAY_TIMEOUT" });
-  assert.deepEqual(told, [
+  assert.deepEqual(messages, [
     "The node doesn't answer. Trying again.",
     "The job couldn't be settled yet.",
     "offers.too-many",
@@ -23,7 +23,9 @@ test("warns only once about an unresponsive RPC endpoint", () => {
 });
 
 test("names a relay that didn't take a message, and what to run", () => {
-  const told: string[] = [];
-  createWarningLogger({ warn: (text) => told.push(text) }).warn("relay_write_failed", { relay: "https://a.example" });
-  assert.match(told.join(), /relay https:\/\/a\.example didn't take.*quorate network check/);
+  const messages: string[] = [];
+  createWarningLogger({ warn: (text) => messages.push(text) }).warn("relay_write_failed", {
+    relay: "https://a.example",
+  });
+  assert.match(messages.join(), /relay https:\/\/a\.example didn't take.*quorate network check/);
 });

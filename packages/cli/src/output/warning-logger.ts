@@ -20,7 +20,8 @@ export function createWarningLogger(output: Pick<Output, "warn">): Logger {
   let last = "";
   const tell = (event: string, fields: LogFields): void => {
     const { error, message, code, relay } = fields;
-    const own = isQuorateError(error) ? error.message : typeof message === "string" ? message : undefined;
+    const logged = typeof message === "string" ? message : undefined;
+    const own = isQuorateError(error) ? error.message : logged;
     const sentence = sentences[event]?.replace("{relay}", () => String(relay));
     const text = sentence ?? own ?? [event, code].filter((word) => word !== undefined).join(" ");
     if (text === last || silent.has(event)) return;

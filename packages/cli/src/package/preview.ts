@@ -212,23 +212,24 @@ export async function findNeededLimits(pkg: Package, { signal, output }: Preview
 }
 
 /** Formats a failed program's stderr, preceded by any advice. Returns an empty string if stderr is empty. */
-export function withAdvice(said: string): string {
+export function withAdvice(diagnostics: string): string {
   // The interpreter's own advice on modules doesn't know which one is missing.
-  const shown = said.replace(/\nThe standard library is here.*/g, "");
-  return said === ""
+  const shown = diagnostics.replace(/\nThe standard library is here.*/g, "");
+  return diagnostics === ""
     ? ""
-    : `${explainMissingFile(said)}${explainMissingModule(said)}${explainStackOverflow(said)} It said:\n${shown}`;
+    : `${explainMissingFile(diagnostics)}${explainMissingModule(diagnostics)}${explainStackOverflow(diagnostics)} It said:\n${shown}`;
 }
 
-function explainStackOverflow(said: string): string {
-  if (said.includes("InternalError: stack overflow")) return " Below 256 MiB of --memory, JavaScript has less stack.";
+function explainStackOverflow(diagnostics: string): string {
+  if (diagnostics.includes("InternalError: stack overflow"))
+    return " Below 256 MiB of --memory, JavaScript has less stack.";
   // Ruby fails this way at a few hundred levels.
-  return said.trim() === "unreachable" ? " Its calls or data may be nested too deeply." : "";
+  return diagnostics.trim() === "unreachable" ? " Its calls or data may be nested too deeply." : "";
 }
 
 /** Detects a file that the program couldn't find, and that exists locally but was left out of the command. */
-function explainMissingFile(said: string): string {
-  const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(said) ?? [];
+function explainMissingFile(diagnostics: string): string {
+  const [, name] = /no such file(?: or directory)?: '?([^'\n]+)/i.exec(diagnostics) ?? [];
   if (name === undefined || !existsSync(name)) return "";
   const inside = toPackageName(normalize(name));
   const there = nameInPackage(inside);
@@ -254,17 +255,19 @@ const ALTERNATIVES: readonly (readonly [names: string, advice: string])[] = [
 ];
 
 /** Detects a Python module that providers don't have, and says how to include it. */
-function explainMissingModule(said: string): string {
-  const [, name] = /^ModuleNotFoundError: No module named '(\w+)/m.exec(said) ?? [];
+function explainMissingModule(diagnostics: string): string {
+  const [, name] = /^ModuleNotFoundError: No module named '(\w+)/m.exec(diagnostics) ?? [];
   if (name === undefined) return "";
-  const own = existsSync(`${name}.py`) ? `${name}.py` : isFolder(name) ? name : undefined;
-  if (own !== undefined) return ` ${own} is on your computer, but the program doesn't get it. Add --data ${own}.`;
+
+  const own = existsSync(`${name}.py`) ? `${name}.py` : name;
+  const isOnDisk = own !== name || isFolder(name);
+  if (isOnDisk) return ` ${own} is on your computer, but the program doesn't get it. Add --data ${own}.`;
   if (name === "openpyxl")
     return " To read or write workbooks, run `pip download -d wheels openpyxl`, then add --data wheels/*.whl.";
   const instead = ALTERNATIVES.find(([names]) => names.split(" ").includes(name))?.[1];
   if (instead !== undefined) return ` ${name} can't run at providers. ${instead}`;
   // The interpreter already gave advice.
-  if (/^(This part of the standard library|\w+ is only loaded for scripts)/m.test(said)) return "";
+  if (/^(This part of the standard library|\w+ is only loaded for scripts)/m.test(diagnostics)) return "";
   return (
     ` Providers don't have the module ${name}. If it's written in Python alone, it can come along: run \`pip ` +
     "download -d wheels NAME` with the name you install it by, then add --data wheels/*.whl. " +

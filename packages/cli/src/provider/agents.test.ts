@@ -35,12 +35,12 @@ test("lists your own agents and warns of the gap if the RPC endpoint can't searc
   safeWriteFile(keyFile(home, "damaged"), "{");
   const health = { host: "127.0.0.1", port: 0 };
   writeProvider(home, { version: 1, provider: testAddress(2), agentKey: "agent", isolation: "process", health });
-  let said = "";
-  const stream = { write: (text: unknown) => (said += String(text)) };
+  let printed = "";
+  const stream = { write: (text: unknown) => (printed += String(text)) };
   await run(["--home", home, "provider", "agent", "list"], () =>
     createOutput({ json: false, stdout: stream, stderr: stream }),
   );
-  assert.match(said, /found 0x0+7 {2}at most 5 USDC.*looking for other agents/s);
-  assert.match(said, /Other agents may be able to sign for you\..* left out blocks 0 to 155\./);
-  assert.match(said, /^0x0+7 {2}at most 5 USDC/m);
+  assert.match(printed, /found 0x0+7 {2}at most 5 USDC.*looking for other agents/s);
+  assert.match(printed, /Other agents may be able to sign for you\..* left out blocks 0 to 155\./);
+  assert.match(printed, /^0x0+7 {2}at most 5 USDC/m);
 });

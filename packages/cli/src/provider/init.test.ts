@@ -13,13 +13,13 @@ import { createDefaultPolicy, getFinalityDepth } from "./init.ts";
 
 const home = mkdtempSync(join(tmpdir(), "quorate-init-"));
 after(() => rmSync(home, { recursive: true, force: true }));
-let said = "";
-const stream = { write: (text: unknown) => (said += String(text)) };
+let printed = "";
+const stream = { write: (text: unknown) => (printed += String(text)) };
 const output = createOutput({ json: false, stdout: stream, stderr: stream });
 const createTestContext = (network: string) =>
   createContext({ home, network, json: false }, output, new AbortController().signal);
 const add = (name: string, options: NetworkOptions) => {
-  said = "";
+  printed = "";
   const usual = { rpc: ["http://127.0.0.1:9"], market: testAddress(1), fromBlock: "1", agreement: "1" };
   return addNetwork(createTestContext(name), name, { ...usual, ...options });
 };
@@ -42,17 +42,17 @@ test("measures an unknown chain's finality depth, and warns if it can't", async 
   });
   t.after(() => node.close());
   await add("fast", { chainId: "987654", rpc: [node.url] });
-  assert.deepEqual([await getFinalityDepth(createTestContext("fast")), said], [60, ""]);
+  assert.deepEqual([await getFinalityDepth(createTestContext("fast")), printed], [60, ""]);
   await node.close();
   assert.equal(await getFinalityDepth(createTestContext("fast")), 12);
-  assert.match(said, /raise finality.seconds/);
+  assert.match(printed, /raise finality.seconds/);
 });
 
 test("warns when adding a network whose RPC endpoint is too slow for the chain's block time", async () => {
   await add("arbitrum", { chainId: "42161", rpcRate: "6" });
-  assert.match(said, /too slow for Arbitrum One at this --rpc-rate/);
+  assert.match(printed, /too slow for Arbitrum One at this --rpc-rate/);
   await add("arbitrum", { rpcRate: "15" });
-  assert.equal(said, "");
+  assert.equal(printed, "");
 });
 
 test("a new policy states its waits in time", async () => {
@@ -66,10 +66,10 @@ test("a new policy states its waits in time", async () => {
 
 test("warns about a plan and confirmations that suited Base's 2-second blocks", async () => {
   await add("old-base", { chainId: "8453", rpcRate: "5", confirmations: "3" });
-  assert.match(said, /confirmations is too low for a block every 0.2 s, so Quorate waits 4 s.*set it to 30/);
-  assert.match(said, /too slow for Base at this --rpc-rate.*15 calls a second/s);
+  assert.match(printed, /confirmations is too low for a block every 0.2 s, so Quorate waits 4 s.*set it to 30/);
+  assert.match(printed, /too slow for Base at this --rpc-rate.*15 calls a second/s);
   await add("old-base", { rpcRate: "15", confirmations: "30" });
-  assert.equal(said, "");
+  assert.equal(printed, "");
 });
 
 test("measures a known chain when it's added, says that it changed, and saves the built-in settings", async (t) => {
@@ -81,5 +81,5 @@ test("measures a known chain when it's added, says that it changed, and saves th
   });
   t.after(() => node.close());
   assert.equal((await add("optimism", { rpc: [node.url], rpcRate: "15" })).confirmations, 3);
-  assert.match(said, /OP Mainnet makes a block every 0.1 s, not every 2 s.*too slow.*30 calls a second/s);
+  assert.match(printed, /OP Mainnet makes a block every 0.1 s, not every 2 s.*too slow.*30 calls a second/s);
 });

@@ -18,7 +18,8 @@ export async function list(context: Context, options: { readonly token?: string 
       const from = terms === undefined ? hint : terms.tokens[key]?.prices.base;
       return { provider, name: body.name, url: body.url, from, terms };
     })
-    .sort(({ from: a }, { from: b }) => (a === b ? 0 : b === undefined || (a !== undefined && a < b) ? -1 : 1));
+    .sort((a, b) => comparePrices(a.from, b.from));
+
   if (providers.length === 0) {
     output.result({ providers }, [
       known.length === 0
@@ -42,4 +43,11 @@ function describeLimits(terms: ProviderTerms | undefined): string {
   if (terms === undefined) return "limits not known";
   const { wallTimeMs, memoryBytes } = terms.limits;
   return `${formatDuration(wallTimeMs / 1_000)}, ${toSizeFlag(memoryBytes)}`;
+}
+
+/** Cheapest first, and providers without a price last. */
+function comparePrices(a: bigint | undefined, b: bigint | undefined): number {
+  if (a === b) return 0;
+  if (a === undefined) return 1;
+  return b === undefined || a < b ? -1 : 1;
 }

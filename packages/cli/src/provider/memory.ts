@@ -39,13 +39,13 @@ export function findMemoryProblem(
 /** Scales a new policy down to the machine's memory: first to one program at a time, then to less memory for it. */
 export function fitToMachine(policy: Policy, has: number = getAvailableMemory()): Policy {
   if (findMemoryProblem(policy, has) === undefined) return policy;
-  const alone = { ...policy, maxConcurrentJobs: 1 };
-  if (findMemoryProblem(alone, has) === undefined) return alone;
+  const oneAtATime = { ...policy, maxConcurrentJobs: 1 };
+  if (findMemoryProblem(oneAtATime, has) === undefined) return oneAtATime;
   const memoryBytes = Math.max(
     DEFAULT_JOB_MEMORY,
     Math.floor((has - RUN_OVERHEAD_BYTES) / DEFAULT_JOB_MEMORY) * DEFAULT_JOB_MEMORY,
   );
-  return { ...alone, limits: { ...policy.limits, memoryBytes } };
+  return { ...oneAtATime, limits: { ...policy.limits, memoryBytes } };
 }
 
 /**

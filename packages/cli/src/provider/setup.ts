@@ -69,11 +69,13 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     const port = parsePort(output, options.healthPort, "--health-port");
     writeProvider(home, { ...known, health: { ...known.health, port } });
   }
+
   const settings = readProvider(home);
   const { provider, agentKey, isolation } = settings;
   const agent = readKeyAddress(home, agentKey);
   const { estimateDailyGasCost, policySchema } = await loadAgent();
   const policy = await addToken(context, await loadPolicyFile(policyFile(home), policySchema), isNew ? {} : options);
+
   const reader = await context.reader();
   const [problems, gasPrice] = await Promise.all([
     findProblems(context, policy, isNew ? undefined : checkHost({ isolation })),
@@ -104,12 +106,13 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
   const prices = getChangedPrices(terms.prices, base, hasFlatPrice(home, token.address));
   const newTerms = { ...terms, prices: { ...terms.prices, ...prices } };
   const repriced = { ...policy, tokens: { ...policy.tokens, [token.address.toLowerCase()]: newTerms } };
-  const words = await getProfileUpdate(settings.profile, options.name, repriced);
-  if (words !== undefined) {
+  const profile = await getProfileUpdate(settings.profile, options.name, repriced);
+  if (profile !== undefined) {
     requireProviderKey(context);
-    writeProvider(home, { ...settings, profile: await createSignedProfile(context, words, agent, repriced) });
+    writeProvider(home, { ...settings, profile: await createSignedProfile(context, profile, agent, repriced) });
     output.step("signed your profile again");
   }
+
   // After the profile, because a running agent publishes both as soon as the price changes.
   if (base !== terms.prices.base) {
     for (const [name, amount] of Object.entries(prices)) writeAmount(home, token.address, ["prices", name], amount);
@@ -158,9 +161,13 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
       },
       options,
     );
+
   // An existing deposit is deliberate, unless it's what remained after leaving.
-  const least = isLeaving(dataFolder(home)) ? max : 1n;
-  const deposit = parseTarget(options.deposit, "--deposit", token, [least, max * BigInt(policy.maxConcurrentJobs)]);
+  const minDeposit = isLeaving(dataFolder(home)) ? max : 1n;
+  const deposit = parseTarget(options.deposit, "--deposit", token, [
+    minDeposit,
+    max * BigInt(policy.maxConcurrentJobs),
+  ]);
   const safeSteps = [...(await fundIn(token, max, deposit, gas, chosenBond !== undefined))];
   if (max !== terms.bond.most) {
     writeAmount(home, token.address, ["bond", "most"], max);
@@ -169,6 +176,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     if (max < terms.bond.most)
       output.step(`to lower its key's limit too: ${typed.next(`provider agent add --max-bond ${options.maxBond}`)}`);
   }
+
   // The agent's authorization expires per token. Only the selected token is deposited.
   for (const [address, { bond }] of Object.entries(policy.tokens).filter(([, each]) => each !== terms)) {
     const other = await readToken(context, address as Address);
@@ -179,6 +187,7 @@ export async function setup(typed: Context, options: SetupOptions): Promise<void
     });
     safeSteps.push(...steps);
   }
+
   setLeaving(dataFolder(home), false);
   if (safeSteps.length > 0) {
     const next = `Afterward, check that your provider can take jobs: ${typed.next("provider setup")}`;
@@ -258,13 +267,13 @@ async function findProblems(
       },
     ),
   ]);
-  const isAlone = panel.unknown === "no-veto" && panel.known.length === 0;
+  const knowsNoProvider = panel.unknown === "no-veto" && panel.known.length === 0;
   return [
     ...(unusable === undefined ? [] : [unusable]),
     ...(states.some(({ info }) => info !== undefined) ? [] : [`No relay answers at ${relays.urls.join(", ")}`]),
     ...nodes,
     ...clock,
-    ...(isAlone
+    ...(knowsNoProvider
       ? [
           "Your policy declines every job, because it knows no other provider. " +
             `List some under panel.known in ${policyFile(context.home)}, or set panel.unknown to "accept"`,

@@ -25,10 +25,13 @@ export async function wouldTake(context: Context, what: string): Promise<void> {
     signal,
     format,
   );
+
   const now = takes ? `Would offer${price === undefined ? "" : ` at ${format(price)}`}.` : "Would not offer.";
   const out = offer && `Has offered at ${format(offer.price)} until ${new Date(offer.expiry * 1_000).toISOString()}.`;
+  const lines = out === undefined ? [] : [out];
+  if (out === undefined || !takes) lines.push(now);
   output.result({ takes, price, reasons, offer }, [
-    ...(out === undefined ? [now] : takes ? [out] : [out, now]),
+    ...lines,
     ...reasons.map(({ code, message }) => `  ${code}: ${message}`),
   ]);
 }

@@ -74,8 +74,8 @@ async function parseQuestion(context: Context, options: QuestionOptions): Promis
   const { testPeople } = await import("@quorate/sdk/internal/checks");
   const statement = parseStatementOptions(options, (input) => input);
 
-  const papers = parseIdentityDocument(options) ?? (testPerson && testPeople[testPerson]);
-  if (papers === undefined) {
+  const identity = parseIdentityDocument(options) ?? (testPerson && testPeople[testPerson]);
+  if (identity === undefined) {
     throw new FatalError(
       "USAGE_PAPERS",
       "Say who it's about with --name, --birth-date and --document, as on their ID.",
@@ -89,7 +89,17 @@ async function parseQuestion(context: Context, options: QuestionOptions): Promis
     token: token?.address,
     maxPrice: token && maxPrice !== null ? token.parse(maxPrice, "--max-price") : null,
   };
-  return { statement, papers, providerUrl: url, dataset, ...price, askerName, app, expiresInS, answerAs: testPerson };
+  return {
+    statement,
+    papers: identity,
+    providerUrl: url,
+    dataset,
+    ...price,
+    askerName,
+    app,
+    expiresInS,
+    answerAs: testPerson,
+  };
 }
 
 async function getCheckClient(context: Context): Promise<CheckClient> {

@@ -80,8 +80,8 @@ for (const [what, options, code] of unclear) {
 
 test("an identity document needs all three fields or none", async () => {
   assert.equal(parseIdentityDocument({}), undefined);
-  const papers = { name: "Ada", birthDate: "1990-05-17", document: "X-1" };
-  assert.deepEqual(parseIdentityDocument(papers), { name: "Ada", birthDate: "1990-05-17", documentNumber: "X-1" });
+  const identity = { name: "Ada", birthDate: "1990-05-17", document: "X-1" };
+  assert.deepEqual(parseIdentityDocument(identity), { name: "Ada", birthDate: "1990-05-17", documentNumber: "X-1" });
   await assertCode(() => parseIdentityDocument({ name: "Ada", document: "X-1" }), "USAGE_PAPERS");
 });
 

@@ -31,16 +31,9 @@ export async function verify(context: Context, file: string, options: VerifyOpti
   const { output } = context;
   const { proofs, sdk } = await loadQueries();
   const receipt = readJsonFile(file, "receipt", proofs.parseReceipt);
-  const papers = parseIdentityDocument(options);
-  if ((options.challenge === undefined) !== (options.signature === undefined)) {
-    throw new FatalError("USAGE_CHALLENGE", "--challenge and --signature go together. Give both or neither.");
-  }
-  if (options.signature !== undefined && !/^0x([0-9a-fA-F]{2})+$/.test(options.signature)) {
-    throw new FatalError(
-      "USAGE_CHALLENGE",
-      "--signature is not hex. Copy what quorate query receipt --challenge printed.",
-    );
-  }
+  const identity = parseIdentityDocument(options);
+  requireSignedChallenge(options);
+
   const { network, market } = resolveTrustedMarket(context, receipt, options);
   // Without a network file, only the built-in verifiers are known.
   const { verifiers = proofs.developmentVerifiers } = network;
@@ -54,7 +47,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
       options.expect === undefined
         ? undefined
         : await expectedStatement(options.expect, receipt, options.provider, proofs),
-    person: papers === undefined ? undefined : proofs.personLike(papers, receipt.person),
+    person: identity === undefined ? undefined : proofs.personLike(identity, receipt.person),
     maxAge: parseDuration(options.maxAge, "--max-age"),
     challenge:
       options.challenge === undefined
@@ -62,6 +55,7 @@ export async function verify(context: Context, file: string, options: VerifyOpti
         : { text: options.challenge, signature: options.signature as Hex, party: options.as },
     now: Math.floor(Date.now() / 1_000),
   };
+
   const { agreement = isLocal(network) ? 1 : 2 } = network;
   const { value: verified, sure } =
     options.offline === true
@@ -71,14 +65,17 @@ export async function verify(context: Context, file: string, options: VerifyOpti
           (client) => proofs.verifyReceipt(receipt, { ...accepted, client }),
           { agreement },
         );
+
   // An attacker who controls one endpoint may also be able to block the others.
-  if (verified.anchored && !sure && new Set(network.rpc).size >= agreement) {
+  const couldBeConfirmed = new Set(network.rpc).size >= agreement;
+  if (verified.anchored && !sure && couldBeConfirmed) {
     throw new RetryableError(
       "NODES_SILENT",
       `${proofs.judgeReceipt({ chain: "unknown" }).sentence} Too few of your RPC endpoints answered. ` +
         "Try again, or add another one.",
     );
   }
+
   const { ok, answer, anchored, askerPresent, root } = verified;
   const facts = anchored && !sure ? { ...verified.facts, chain: "one-endpoint" as const } : verified.facts;
   const { verdict, isYes, sentence } = proofs.judgeReceipt(facts);
@@ -87,6 +84,13 @@ export async function verify(context: Context, file: string, options: VerifyOpti
     options.as === undefined || options.signature !== undefined
       ? undefined
       : proofs.drawChallenge(options.as, accepted.now);
+
+  const lines = [words];
+  if (verdict === "accepted") lines.unshift(isYes ? "True" : "False");
+  if (challenge !== undefined)
+    lines.push(`Have the asker sign this, then add --challenge and --signature: ${challenge}`);
+  else if (!askerPresent) lines.push("To check that they asked it themselves, add --as YOUR_NAME.");
+
   output.result(
     {
       ok,
@@ -103,17 +107,20 @@ export async function verify(context: Context, file: string, options: VerifyOpti
       root,
       challenge,
     },
-    [
-      ...(verdict === "accepted" ? [isYes ? "True" : "False"] : []),
-      words,
-      ...(askerPresent || challenge !== undefined
-        ? []
-        : ["To check that they asked it themselves, add --as YOUR_NAME."]),
-      ...(challenge === undefined
-        ? []
-        : [`Have the asker sign this, then add --challenge and --signature: ${challenge}`]),
-    ],
+    lines,
   );
+}
+
+function requireSignedChallenge(options: VerifyOptions): void {
+  if ((options.challenge === undefined) !== (options.signature === undefined)) {
+    throw new FatalError("USAGE_CHALLENGE", "--challenge and --signature go together. Give both or neither.");
+  }
+  if (options.signature !== undefined && !/^0x([0-9a-fA-F]{2})+$/.test(options.signature)) {
+    throw new FatalError(
+      "USAGE_CHALLENGE",
+      "--signature is not hex. Copy what quorate query receipt --challenge printed.",
+    );
+  }
 }
 
 /** The trusted market and its RPC endpoints, from the network or, if none is configured, from the options. */

@@ -191,9 +191,12 @@ export async function fundServer(
   const { agent, token, also = [] } = needs;
   const { chainId } = market.reader;
   const money = (wei: bigint): string => formatGasMoney(chainId, wei);
+
   const shortfall = await findShortfall(market.reader, provider, needs, market.isSafe === true);
   const { bond, gas, authorization, own } = shortfall;
-  if (bond === 0n && gas === 0n && authorization === undefined && also.length === 0) return [];
+  const isFunded = bond === 0n && gas === 0n && authorization === undefined;
+  if (isFunded && also.length === 0) return [];
+
   const steps = new Intl.ListFormat("en").format([
     ...(bond === 0n ? [] : [`pay in ${token.format(bond)} for bonds`]),
     ...(authorization === undefined ? [] : [`let the agent ${agent} sign for you`]),
@@ -204,6 +207,7 @@ export async function fundServer(
     ...(own.tokens === 0n ? [] : [token.format(own.tokens)]),
     ...(own.ether === 0n ? [] : [money(roundUp(own.ether))]),
   ].join(" and ");
+
   if (missing !== "" && !isLocal({ chainId })) {
     throw new RetryableError(
       "MONEY_MISSING",
@@ -212,6 +216,7 @@ export async function fundServer(
       { details: { account: provider, tokens: String(own.tokens), wei: String(own.ether) } },
     );
   }
+
   const useFaucet = async (): Promise<void> => {
     if (missing === "") return;
     const { createFaucet } = await import("@quorate/devnet/faucet");
@@ -223,6 +228,7 @@ export async function fundServer(
     await useFaucet();
     return await planSafeSteps(market.reader, provider, needs, shortfall);
   }
+
   requireYes(context, options);
   await confirm(
     context,
@@ -232,6 +238,7 @@ export async function fundServer(
   );
   const client = await market.signer();
   await useFaucet();
+
   const paid = await payShortfall(
     context,
     client,
@@ -240,11 +247,13 @@ export async function fundServer(
     async (amount, hooks) => (await depositTokens(client, { token: token.address, amount, ...hooks })).hash,
   );
   if (paid > 0n) output.step(`paid in ${token.format(paid)} for bonds`);
+
   if (authorization !== undefined) {
     const what = await startAuthorization(client, needs, authorization);
     await context.sending(() => authorizeAgent(client, { ...what, signal }));
     output.step(`the agent may sign for you until ${new Date(what.validUntil * 1_000).toISOString()}`);
   }
+
   const sent = await payShortfall(
     context,
     client,

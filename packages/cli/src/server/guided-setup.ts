@@ -123,19 +123,19 @@ export async function ensureNetwork(typed: Context, options: GuidedOptions, role
 /** Adds the network if needed, and returns its name. */
 async function resolveNetworkName(context: Context, options: GuidedOptions): Promise<string> {
   const { rpc, market, queryMarket, token, relay, foundingProvider } = options;
-  const said = omitUndefined({ rpc, market, queryMarket, token, relay, foundingProvider });
+  const given = omitUndefined({ rpc, market, queryMarket, token, relay, foundingProvider });
   const typed = context.options.network;
   const known = Object.keys(context.config.networks);
   if (known.length > 0 && (typed === undefined || known.includes(typed))) {
     const { name } = context.network();
-    if (Object.keys(said).length > 0) await addNetwork(context, name, said);
+    if (Object.keys(given).length > 0) await addNetwork(context, name, given);
     return name;
   }
   const chosen = typed ?? (await ask(context, "Name for the network, for example base or local", "--network", "main"));
   const nodes = rpc ?? splitWords(await ask(context, "Addresses of the chain's nodes, one or more", "--rpc"));
   const address =
     market ?? (await ask(context, "Address of the job market, if the chain has no known one", "--market", ""));
-  await addNetwork(context, chosen, { ...said, rpc: nodes, ...omitUndefined({ market: address || undefined }) });
+  await addNetwork(context, chosen, { ...given, rpc: nodes, ...omitUndefined({ market: address || undefined }) });
   return chosen;
 }
 

@@ -132,8 +132,8 @@ function buildStartCommand(context: Context, { name, options = [] }: Server): Se
   const launcher = process.argv[1] as string;
   const { network } = context.options;
   // A relay may get its markets from a config file instead.
-  const isAlone = network === undefined && Object.keys(context.config.networks).length === 0;
-  const chosen = isAlone ? [] : ["--network", context.network().name];
+  const hasNoNetwork = network === undefined && Object.keys(context.config.networks).length === 0;
+  const chosen = hasNoNetwork ? [] : ["--network", context.network().name];
   return [process.execPath, launcher, "--home", context.home, ...chosen, name, "start", ...options];
 }
 

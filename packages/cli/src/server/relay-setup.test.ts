@@ -29,12 +29,12 @@ const network = ["--rpc", node.url, "--market", market];
 
 /** Runs a command, and returns all its output. */
 async function call(home: string, ...argv: readonly string[]): Promise<string> {
-  let said = "";
-  const sink = { write: (text: string | Uint8Array) => (said += String(text)) };
+  let printed = "";
+  const sink = { write: (text: string | Uint8Array) => (printed += String(text)) };
   await run(["--home", join(folder, home), "--json", ...argv], (json) =>
     createOutput({ json, stdout: sink, stderr: sink }),
   );
-  return said;
+  return printed;
 }
 
 test("sets up a relay without a key, saves its options, and saves nothing invalid", async () => {
@@ -50,8 +50,8 @@ test("sets up a relay without a key, saves its options, and saves nothing invali
 
 test("setup stops before creating a key if the market doesn't exist", async () => {
   for (const role of ["relay", "provider"]) {
-    const said = await call(role, role, "setup", "--rpc", node.url, "--market", testAddress(2));
-    assert.match(said, /no market at .* after --market/);
+    const printed = await call(role, role, "setup", "--rpc", node.url, "--market", testAddress(2));
+    assert.match(printed, /no market at .* after --market/);
     assert.equal(existsSync(join(folder, role, "keys")), false);
   }
   assert.match(await call("provider", "provider", "setup", "--market", market), /USAGE_COMMAND_LINE.*--token/);
@@ -79,6 +79,6 @@ test("checks the chain ID of every RPC endpoint", async () => {
 });
 
 test("warns about a port that fetch blocks", async () => {
-  const said = await call("blocked", "relay", "setup", ...network, "--port", "6000", "--proxies", "9");
-  assert.match(said, /refuse to connect to port 6000.*USAGE_NUMBER/s);
+  const printed = await call("blocked", "relay", "setup", ...network, "--port", "6000", "--proxies", "9");
+  assert.match(printed, /refuse to connect to port 6000.*USAGE_NUMBER/s);
 });

@@ -36,8 +36,8 @@ async function setup(typed: Context, options: SetupOptions): Promise<void> {
   const context = await ensureNetwork(typed, options, "relay");
   const { name, network } = context.network();
   const known = readRelaySettings(home, undefined);
-  const answer = async (said: string | undefined, kept: unknown, question: string, option: string, usual: string) =>
-    said ?? String(kept ?? (await ask(context, question, option, usual)));
+  const answer = async (typed: string | undefined, kept: unknown, question: string, option: string, usual: string) =>
+    typed ?? String(kept ?? (await ask(context, question, option, usual)));
   const port = parsePort(
     output,
     await answer(options.port, known.port, "Port to listen on", "--port", "7400"),

@@ -64,6 +64,7 @@ export function createRemoteAccount(
   async function checkSignature(hash: Hex, answer: unknown): Promise<Hex> {
     if (typeof answer !== "string" || !/^0x[\da-f]{128}(00|01|1b|1c)$/i.test(answer))
       throw signerMismatch(endpoint, "returned something that isn't a signature");
+
     const { r, s, yParity } = parseSignature(answer as Hex);
     const signature = serializeSignature({ r, s, yParity });
     const signer = await recoverSigner(hash, signature);
@@ -92,6 +93,7 @@ export function createRemoteAccount(
     },
     async signTransaction(transaction) {
       if (!isClef) throw new FatalError("WALLET_REFUSED", "This wallet only signs transactions that it sends itself.");
+
       const { to, data = "0x", value = 0n, nonce, chainId, gas, gasPrice, maxFeePerGas } = transaction;
       const tip = maxFeePerGas === undefined ? undefined : (transaction.maxPriorityFeePerGas ?? 0n);
       const numbers = { value, nonce, chainId, gas, gasPrice, maxFeePerGas, maxPriorityFeePerGas: tip };
@@ -100,9 +102,11 @@ export function createRemoteAccount(
       );
       // Clef warns of addresses without a checksum.
       const request = { from: getAddress(address), to: to && getAddress(to), data, ...Object.fromEntries(quantities) };
+
       const method = to ? findMethod(data) : undefined;
       const params = method === undefined ? [request] : [request, method];
       const answer = await askSigner(endpoint, caller, "a transaction", "account_signTransaction", ...params);
+
       const raw: unknown = Object(answer).raw;
       const change = await findChange(transaction, address, raw);
       if (change !== undefined) throw signerMismatch(endpoint, change);

@@ -92,28 +92,34 @@ async function findOutcome(
     node.getTransaction({ hash }).catch((error: unknown) => {
       if (!(error instanceof TransactionNotFoundError)) throw error;
     });
+
   const { receiptMs } = getChainTimeouts(client.chainId);
   for (const until = performance.now() + receiptMs; performance.now() < until; ) {
-    const known = await node.getTransactionCount({ address, blockTag: "pending" });
+    const pendingCount = await node.getTransactionCount({ address, blockTag: "pending" });
     const isUsed = (await node.getTransactionCount({ address, blockTag: "latest" })) > nonce;
+
     // A reported hash counts even if the wallet's owner gave it another nonce.
     const reported = await Promise.all(requests.flatMap(({ hash }) => (hash ? getTransaction(hash) : [])));
     const own = reported.filter((each) => each !== undefined).filter(({ from }) => isAddressEqual(from, address));
+
     let mined = own.find(({ blockNumber }) => blockNumber !== null);
     if (mined === undefined && isUsed && own.every((each) => each.nonce === nonce)) {
       const found = await findMinedByNonce(client, address, nonce);
       mined = found && ((await getTransaction(found.hash)) ?? undefined);
       if (mined === undefined) return "hidden";
     }
+
     if (mined !== undefined) {
       const sent = mined;
       if (!requests.some((request) => isSameCall(request, sent))) return "dead";
       const { status } = await node.getTransactionReceipt({ hash: sent.hash });
       return status === "success" ? { hash: sent.hash } : "dead";
     }
-    if (known <= nonce && own.length === 0) return "open";
+
+    if (pendingCount <= nonce && own.length === 0) return "open";
     await pause(node.pollingInterval, signal);
   }
+
   throw new RetryableError(
     "TRANSACTION_UNKNOWN",
     `The transaction of ${address} with nonce ${nonce} is still pending. You can speed it up or cancel it in your ` +

@@ -70,7 +70,7 @@ export function createSendingWallet(
   const wallet = `The wallet at ${formatEndpoint(endpoint)}`;
   let journal: RequestJournal | undefined;
   /** The nonce after the last one that this process used. An endpoint may not know of it yet. */
-  let following: number | undefined;
+  let nextNonce: number | undefined;
 
   async function requireChainAndAccount(): Promise<void> {
     const accounts = await askSigner(endpoint, caller, undefined, "eth_accounts");
@@ -80,8 +80,10 @@ export function createSendingWallet(
         `${wallet} doesn't offer the account ${address}. Nothing was sent. Unlock it, and select that account.`,
       );
     }
+
     const readChain = async (): Promise<number> => Number(await askSigner(endpoint, caller, undefined, "eth_chainId"));
     if ((await readChain()) === chainId) return;
+
     // Frame starts each application on Ethereum.
     const wanted = { chainId: numberToHex(chainId) };
     await askSigner(endpoint, caller, "the chain", "wallet_switchEthereumChain", wanted).catch(() => {});
@@ -97,13 +99,13 @@ export function createSendingWallet(
     const mined = await node.getTransactionCount({ address, blockTag: "latest" });
     const known = await node.getTransactionCount({ address, blockTag: "pending" });
     // It may be an earlier command's, whose effect this command couldn't see.
-    if (known > Math.max(mined, following ?? 0)) {
+    if (known > Math.max(mined, nextNonce ?? 0)) {
       throw new RetryableError(
         "ACCOUNT_BUSY",
         `Another transaction of ${address} is still pending. Nothing was sent. Try again once it's mined.`,
       );
     }
-    return Math.max(mined, following ?? 0);
+    return Math.max(mined, nextNonce ?? 0);
   }
 
   async function send({ to, data = "0x", value = "0x0" }: Partial<WalletRequest>): Promise<Hex> {
@@ -112,9 +114,11 @@ export function createSendingWallet(
       journal?.nonce ?? chooseNonce(),
       estimateGasLimit(node, { account: address, to, data, value: BigInt(value) }),
     ]).catch((error: unknown) => Promise.reject(toContractError(error)));
+
     const request = { to, data, value, nonce };
     await journal?.onAsked(request);
     output.progress("waiting for you to approve a transaction in your wallet");
+
     const numbers = { nonce: numberToHex(nonce), gas: numberToHex(limit), chainId: numberToHex(chainId) };
     const params = [{ from: address, ...request, ...numbers }];
     let hash: unknown;
@@ -133,9 +137,10 @@ export function createSendingWallet(
         { cause, details: { nonce } },
       );
     }
+
     // Without the hash, the nonce still finds it.
     await journal?.onSent(request, hash).catch(() => {});
-    following = (await requireUnchanged(request, hash)) + 1;
+    nextNonce = (await requireUnchanged(request, hash)) + 1;
     if (journal !== undefined) journal.nonce = undefined;
     return hash;
   }
@@ -185,6 +190,7 @@ export function createSendingWallet(
     await requireChainAndAccount();
     return await account.signTypedData(typedData);
   };
+
   return {
     client: { ...client, signTypedData } as WalletClient,
     async journaling(own, body) {

@@ -113,6 +113,7 @@ export async function startQueryServices(
   const stop = async (): Promise<void> => {
     await Promise.all(actors.map((actor) => actor.stop()));
   };
+
   try {
     onStep("deploying the query market and its verifiers");
     const queries = await deployQueryMarket(rpc, join(folder, "ignition", "queries"));
@@ -124,6 +125,7 @@ export async function startQueryServices(
       fromBlock: deployment.fromBlock,
       verifiers: await codeHashes(client, queries),
     };
+
     const { people, applicants: players } = await createPopulation(count);
     onStep(`two data providers import the records of ${people.length.toLocaleString("en")} made-up people`);
     const homes = { payroll: join(folder, "payroll"), credit: join(folder, "credit") };
@@ -137,6 +139,7 @@ export async function startQueryServices(
         { account: agent.address, ether: GAS_ETHER },
       ]),
     ]);
+
     const getClient = (account: KeyAccount): ReturnType<typeof createSigningClient> =>
       createSigningClient({ rpc, client, chainId: site.chainId, market: site.market, account });
     const { timestamp } = await client.getBlock();
@@ -157,6 +160,7 @@ export async function startQueryServices(
         grace: GRACE_S,
         publisher: agent.address,
       });
+
       const { config, codes } = await setUpDataProvider({
         slug,
         home: homes[slug],
@@ -184,6 +188,7 @@ export async function startQueryServices(
       });
       const file = join(homes[slug], "domain.json");
       writePrivate(file, serializeSettings(config));
+
       const listeners = new Set<(query: bigint, ms: number) => void>();
       const launch = (): Actor => {
         const launched = start(slug, "data-provider-process", [file]);
