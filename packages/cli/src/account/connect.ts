@@ -61,7 +61,7 @@ async function warnIfNoSafe(context: Context, address: Address): Promise<void> {
     else if (!(await node.readContract({ address, abi, functionName: "getThreshold" }).catch(() => 0n)))
       warning = `The contract ${place} doesn't answer like a Safe. Check the address before you send anything to it.`;
   } catch {
-    warning = `Couldn't check that ${address} is a Safe, because no network is selected or its node doesn't answer.`;
+    warning = `Couldn't check that ${address} is a Safe, because no network is selected or its RPC endpoint doesn't answer.`;
   }
   context.signal.throwIfAborted();
   if (warning !== undefined) context.output.warn(warning);

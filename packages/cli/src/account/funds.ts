@@ -51,13 +51,13 @@ export async function showAccount(
       ? []
       : [
           `Queries   ${token.format(queries.free)} available in the query market, ` +
-            `${token.format(queries.locked)} in bonds of open questions`,
+            `${token.format(queries.locked)} in bonds of open queries`,
         ]),
     ...others.map(({ line }) => line),
     `Standing  ${standing.aligned} matching, ${standing.faults} wrong, ${standing.late} late, ` +
       `${standing.reported} reported a problem, ${standing.declined} declined` +
       (standing.onProbation
-        ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row`
+        ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching results in a row`
         : ""),
   ]);
 }

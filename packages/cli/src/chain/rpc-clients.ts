@@ -36,7 +36,7 @@ export async function connect(network: RpcSettings, caller: Caller): Promise<Pub
     throw new RetryableError(
       "NODE_UNREACHABLE",
       `Can't reach the chain through ${network.rpc.map(endpointName).join(", ")}. ` +
-        `${describeAccessDenied(error) ?? "Check the URLs and whether the node is running."}`,
+        `${describeAccessDenied(error) ?? "Check the URLs and whether the RPC endpoint is running."}`,
       { cause: error },
     );
   }
@@ -54,11 +54,11 @@ export async function connect(network: RpcSettings, caller: Caller): Promise<Pub
 export function describeAccessDenied(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   if (error instanceof RpcBackoffError)
-    return "The node says it gets too many calls. Try again later, or use another one.";
+    return "The RPC endpoint says it gets too many calls. Try again later, or use another one.";
   const { status, details = "" } = error as { readonly status?: number; readonly details?: unknown };
   if (status === 407 || /\bproxy\b.*\(407\)/i.test(error.message))
     return "The proxy refused your user name or password. Check them in HTTPS_PROXY and HTTP_PROXY.";
   const isRefused =
     status === 401 || status === 403 || /\bkey\b|project id|authenticat|unauthori/i.test(String(details));
-  return isRefused ? "The node refused your API key. Copy its URL again." : describeAccessDenied(error.cause);
+  return isRefused ? "The RPC endpoint refused your API key. Copy its URL again." : describeAccessDenied(error.cause);
 }

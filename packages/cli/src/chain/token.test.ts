@@ -45,7 +45,7 @@ test("an RPC endpoint that reports other decimals can't change a typed amount", 
 
   const oneEndpoint = contextOn([liar]);
   assert.equal((await readToken(oneEndpoint, testAddress(2))).parse("1", "It"), 1_000_000n);
-  assert.match(warnings.join(), /Only one node says that 0x\w+ is USD with 6 decimals/);
+  assert.match(warnings.join(), /Only one RPC endpoint says that 0x\w+ is USD with 6 decimals/);
   reportedDecimals = 18;
   assert.equal((await readToken(oneEndpoint, testAddress(2))).parse("1", "It"), 1_000_000n);
   assert.equal(warnings.length, 1, "what is known is not asked again");

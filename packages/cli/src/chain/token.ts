@@ -115,7 +115,7 @@ export async function readToken(context: Context, address: Address): Promise<Tok
     const { symbol, decimals, confirmed } = await getToken(client, { token: address });
     if (file !== undefined && !confirmed) {
       context.output.warn(
-        `Only one node says that ${address} is ${symbol} with ${decimals} decimals. ` +
+        `Only one RPC endpoint says that ${address} is ${symbol} with ${decimals} decimals. ` +
           "Compare that with its issuer: all amounts depend on it.",
       );
     }

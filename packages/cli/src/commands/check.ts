@@ -260,13 +260,16 @@ async function resolveTrustedMarket(
       "CONFIG_NO_NETWORK",
       `The certificate is from chain ${chainId}, and ` +
         `${chosen === undefined ? "none of your networks is" : `your network ${chosen} isn't`} on it. ` +
-        "Name the market that you trust, and two nodes: --market 0x… --rpc URL URL",
+        "Name the market that you trust, and two RPC endpoints: --market 0x… --rpc URL URL",
     );
   }
 
   const bad = rpc?.find((url) => !/^https?:/i.test(url) || !URL.canParse(url));
   if (bad !== undefined) {
-    throw new FatalError("USAGE_NETWORK", `--rpc "${bad}" isn't a node's address. It starts with http:// or https://.`);
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `--rpc "${bad}" isn't an RPC endpoint's URL. It starts with http:// or https://.`,
+    );
   }
   return { market: own, rpc: rpc ?? [] };
 }

@@ -137,7 +137,7 @@ export function dataProviderCommand(command: Command): void {
         context.output.result(status, [
           ...datasets.map(({ name, records, pending }) => `${name}: ${records} records, ${pending} not published yet`),
           `${subjects} people, ${enrolled} enrolled`,
-          `Questions: ${Object.entries(questions)
+          `Queries: ${Object.entries(questions)
             .map(([phase, count]) => `${count} ${phase}`)
             .join(", ")}`,
           ...(toEnroll.length === 0
@@ -179,7 +179,7 @@ export function dataProviderCommand(command: Command): void {
         context.output.result(
           { entries },
           entries.length === 0
-            ? ["The log has no such question."]
+            ? ["The log has no such query."]
             : entries.map(
                 ({ reference, asker, outcome, reason, quotedAt, query }) =>
                   `${new Date(quotedAt * 1_000).toISOString()}  ${reference}  ${asker}  ` +

@@ -20,7 +20,7 @@ export function joinCommand(command: Command): void {
   command
     .argument("<link>", "the market's link, from any member with a server")
     .option("--rpc <url...>", "your own JSON-RPC URLs, which verify the contracts")
-    .option("--agreement <number>", "RPC endpoints that must agree (default: 2). Use 1 if the node is yours")
+    .option("--agreement <number>", "RPC endpoints that must agree (default: 2). Use 1 if you run your own")
     .addOption(new Option("--provider", "set up a provider, and run its agent").conflicts("dataProvider"))
     .option("--data-provider <definition>", "set up a data provider for this dataset, and run its agent")
     .option("--name <text>", "name that others see")

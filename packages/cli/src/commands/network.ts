@@ -32,7 +32,7 @@ export function networkCommand(command: Command): void {
     .option("--from-block <number>", "the market's deployment block (default: detected)")
     .option(
       "--agreement <number>",
-      "RPC endpoints that must agree when your money or data is at stake (default: 2). Use 1 if the node is yours",
+      "RPC endpoints that must agree when your money or data is at stake (default: 2). Use 1 if you run your own",
     )
     .action(
       action(async (context, name: string, options: NetworkOptions) => {
@@ -168,7 +168,7 @@ export function networkCommand(command: Command): void {
         context.output.result({ findings, verifiers: network.verifiers }, [
           ...findings.map(
             ({ contract, address, confirmedBy }) =>
-              `${address} is the ${contract}, confirmed by ${confirmedBy === 1 ? "1 node" : `${confirmedBy} nodes`}.`,
+              `${address} is the ${contract}, confirmed by ${confirmedBy === 1 ? "1 RPC endpoint" : `${confirmedBy} RPC endpoints`}.`,
           ),
           ...(hashes.length === 0 ? [] : ["Compare the verifiers' code hashes with the ceremony's:", ...hashes]),
         ]);

@@ -99,7 +99,7 @@ export function queryCommand(command: Command): void {
         context.output.result(
           { queries: views },
           views.length === 0
-            ? ["This key has no questions yet. Start with: quorate query ask --help"]
+            ? ["This key has no queries yet. Start with: quorate query ask --help"]
             : views.flatMap((view) => [
                 `${view.queryId}  ${view.stage.padEnd(8)}  ${view.statement}`,
                 ...(view.stage === "answered" ? [] : next(view).map((command) => `  Next: ${command}`)),
@@ -148,7 +148,7 @@ export function queryCommand(command: Command): void {
           options.out === undefined
             ? [JSON.stringify(json, null, 2), ...signatureLines]
             : [
-                `Receipt in ${options.out}. Whoever gets it sees the question and the answer, and can pass them on.`,
+                `Receipt in ${options.out}. Whoever gets it sees the query and the answer, and can pass them on.`,
                 ...signatureLines,
               ],
         );
@@ -179,7 +179,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
   if (url === undefined || subject === undefined) {
     throw new FatalError(
       "USAGE_QUERY",
-      "To ask a question, give the data provider with --url, the person's card with --subject, and what you " +
+      "To start a query, give the data provider with --url, the person's card with --subject, and what you " +
         "want to know. To continue with one, use quorate query ask 0x… --consent FILE",
     );
   }
@@ -201,7 +201,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
   const dataset = await loadDataset(context, url, options.dataset ?? card.dataset);
   const now = Math.floor(Date.now() / 1_000);
   const statement = parseStatementOptions(options, (input) => sdk.buildStatement(input, dataset.definition, now));
-  output.step(`the question: whether ${proofs.describeStatement(statement)}`);
+  output.step(`the query: whether ${proofs.describeStatement(statement)}`);
 
   const client = await getQueryClient(context, { signs: true });
   const named =
@@ -241,7 +241,7 @@ async function prepare(context: Context, options: AskOptions): Promise<void> {
       ? [JSON.stringify(json, null, 2)]
       : [
           `Query ${queryId}`,
-          `Give ${options.out} to the person. It shows them the whole question, and they can agree or decline.`,
+          `Give ${options.out} to the person. It shows them the whole query, and they can agree or decline.`,
           `Next: ${context.next(`query ask ${queryId.slice(0, 10)} --consent FILE`)}`,
         ],
   );
@@ -252,7 +252,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
   if (options.attribute !== undefined || options.statement !== undefined || options.url !== undefined) {
     throw new FatalError(
       "USAGE_QUERY",
-      "You can't change a question once it's written. Leave out the statement and the provider.",
+      "You can't change a query once it's written. Leave out the statement and the provider.",
     );
   }
 
@@ -273,7 +273,7 @@ async function ask(context: Context, queryId: Hex, options: AskOptions): Promise
         withoutKey: true,
         confirm: ({ quote }) => confirmQuote(context, quote, options.yes === true),
         onEvent({ type }) {
-          if (type === "quoting") output.progress("sending the question to the provider");
+          if (type === "quoting") output.progress("sending the query to the provider");
           if (type === "paying") showSending(context, "asking: the contract will hold your payment");
         },
       },
@@ -327,7 +327,7 @@ async function answer(context: Context, queryId: Hex, { wait, withoutProof = fal
     if (result.keyWarning !== undefined) output.warn(result.keyWarning);
     if (!result.isProven)
       output.warn(
-        "The proof of this answer wasn't verified. The data provider and a node together could have changed it.",
+        "The proof of this answer wasn't verified. The data provider and an RPC endpoint together could have changed it.",
       );
     output.result(result, [`${result.answer ? "True" : "False"}: ${result.statement}`]);
   } catch (error) {

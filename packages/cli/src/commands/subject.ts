@@ -152,7 +152,7 @@ export function subjectCommand(command: Command): void {
         context.output.result(
           { entries },
           entries.length === 0
-            ? ["The provider's log has no question about you."]
+            ? ["The provider's log has no query about you."]
             : entries.map(
                 ({ quotedAt, asker, outcome, reason, query }) =>
                   `${new Date(quotedAt * 1_000).toISOString()}  ${asker}  ${outcome.padEnd(8)}  ` +

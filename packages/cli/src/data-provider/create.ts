@@ -117,7 +117,7 @@ export async function createDataProvider(
   const offers = hasNewKeys && isCurrent ? await replaceVerifiers(context, merged) : merged;
   if (known?.offers.some(({ verifier }, index) => verifier.toLowerCase() !== offers[index]?.verifier.toLowerCase()))
     output.warn(
-      "Your offers have a new verifier. If your agent is running, restart it while no quote or question is open: " +
+      "Your offers have a new verifier. If your agent is running, restart it while no quote or query is open: " +
         "new keys can't answer those.",
     );
   const named = { name: options.name, agent, lifetimeS: PROFILE_LIFETIME_S };

@@ -142,10 +142,10 @@ async function previewAndStore(context: Context, path: string, options: ImportOp
   for (const end of new Set(written.records.map(({ validUntil }) => validUntil)))
     if (typeof end === "string" && Date.parse(end) < Date.now() + EXPIRY_WARNING_MS)
       output.warn(
-        `These records are valid until ${end}. For questions about later days, change "validUntil" in ${file}.`,
+        `These records are valid until ${end}. For queries about later days, change "validUntil" in ${file}.`,
       );
   if (questions.quoted + questions.asked + questions.proven > 0)
-    output.step("Questions are open. If your server is running, a large import waits until they're over.");
+    output.step("Queries are open. If your server is running, a large import waits until they're over.");
 
   /** Suggests what to do when the file's columns don't match the mapping. */
   const advise = (error: unknown): never => {

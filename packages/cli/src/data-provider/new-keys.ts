@@ -41,6 +41,6 @@ export async function moveOffers(
 
   const work = await (await loadDataProvider()).readDomainWork(await getDataAccess(context));
   if (work.length > 0)
-    return stay(`Open quotes or questions need them. Once those end, run: ${context.next("data-provider setup")}`);
+    return stay(`Open quotes or queries need them. Once those end, run: ${context.next("data-provider setup")}`);
   return moved;
 }

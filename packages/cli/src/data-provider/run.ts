@@ -27,8 +27,8 @@ export async function start(context: Context): Promise<void> {
       output.result({ ready: true, pid: process.pid, url, healthUrl }, [
         `Answering at ${url}${healthUrl === undefined ? "" : `, health at ${healthUrl}/health`}. Press Ctrl-C to stop.`,
       ]);
-      if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "questions");
+      if (healthUrl !== undefined) void warnUnlessReady(context, healthUrl, "queries");
     },
   }).finally(() => clearProcess(folder));
-  output.step("stopped. Open questions are waiting: start it again before their deadlines");
+  output.step("stopped. Open queries are waiting: start it again before their deadlines");
 }

@@ -160,7 +160,7 @@ export async function setup(typed: Context, named: string | undefined, options: 
     `Next: ${typed.next("data-provider import FILE")}, then ${typed.next("data-provider register REFERENCE")} ` +
     `for each person, then ${typed.next("data-provider start")}`;
   output.result({ ...files, transactions }, [
-    `${name} (${provider}) can answer questions about dataset ${dataset}${isRunning ? "" : ", once it has records"}.`,
+    `${name} (${provider}) can answer queries about dataset ${dataset}${isRunning ? "" : ", once it has records"}.`,
     `Prices apply now, and its other settings from its next start: ${files.settings}`,
     ...(isRunning ? [] : [next]),
   ]);

@@ -40,7 +40,7 @@ export async function checkEndpoints(context: Context): Promise<readonly Finding
   if (working < needed)
     return [...findings, { status: "failed", subject, text: `You need ${needed} working, and have ${working}.` }];
   if (network.rpc.length > 1 || network.agreement === 1 || isLocal(network)) return findings;
-  return [...findings, { status: "warning", subject, text: `You rely on one node. ${fix}` }];
+  return [...findings, { status: "warning", subject, text: `You rely on one RPC endpoint. ${fix}` }];
 }
 
 async function readHead({ rpcLimits: limits }: Network, url: string): Promise<Head | string> {

@@ -151,7 +151,7 @@ export async function showResult(
     );
   if (confirmed === false) {
     output.step(
-      "Only one node says that the providers agreed on this result. To be sure, name a second one: " +
+      "Only one RPC endpoint says that the providers agreed on this result. To be sure, name a second one: " +
         "quorate network add NAME --rpc URL URL",
     );
   }
@@ -229,7 +229,10 @@ export function howToCheck(network: Pick<Network, "chainId" | "market" | "rpc">,
   const { chainId, market, rpc } = network;
   const command = `quorate check ${shellWord(file)} --market ${market} --rpc`;
   if (isLocal(network)) return [`${command} ${rpc.join(" ")}`];
-  return [`${command} URL URL`, `Each URL is a node of chain ${chainId}. Choose two from different operators.`];
+  return [
+    `${command} URL URL`,
+    `Each URL is an RPC endpoint of chain ${chainId}. Choose two from different operators.`,
+  ];
 }
 
 const visibilityDescriptions: Readonly<Record<CertificateShows, string>> = {

@@ -46,6 +46,6 @@ export function choosePublicRpc(network: Network, given: readonly string[] | und
   if (known !== undefined && !network.rpc.every(isLoopbackUrl)) return known.rpcUrls.default.http;
   throw new FatalError(
     "USAGE_NETWORK",
-    "The web app needs a node that every visitor may use and see. Name it with --public-rpc URL.",
+    "The web app needs an RPC endpoint that every visitor may use and see. Name it with --public-rpc URL.",
   );
 }

@@ -49,8 +49,8 @@ export async function deploy(typed: Context, named: string | undefined, options:
       `Your market is on ${getChainName(network)} at ${network.market}, with ${symbols.join(", ")}.` +
         `${doubt === undefined ? " Its bytecode is checked." : ""}`,
       network.queryMarket === undefined
-        ? "It takes jobs. To add questions, run this command again with --ceremony FOLDER."
-        : "It takes jobs and questions. Publish the ceremony's folder too: data providers prove with its keys.",
+        ? "It takes jobs. To add queries, run this command again with --ceremony FOLDER."
+        : "It takes jobs and queries. Publish the ceremony's folder too: data providers prove with its keys.",
       ...(network.foundingProviders?.length
         ? describeFounders(network)
         : [
@@ -233,7 +233,7 @@ async function deployAll(
   // Test keys never replace a market's keys.
   if (ceremony.folder === undefined && draft.verifierAddresses !== undefined) return forJobs;
 
-  const poseidon = await deploy("hash function of questions", creationCodes.poseidon());
+  const poseidon = await deploy("hash function of queries", creationCodes.poseidon());
   const queries = await deploy("query market", creationCodes.queryMarket(poseidon.address));
 
   const verifierAddresses = { ...draft.verifierAddresses };

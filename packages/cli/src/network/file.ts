@@ -62,7 +62,7 @@ export async function buildWebConfig(context: Context, options: WebOptions): Pro
     throw new FatalError(
       "USAGE_NETWORK",
       publicRpc === undefined
-        ? "The web app needs a node that every visitor may use and see. Name it with --public-rpc URL."
+        ? "The web app needs an RPC endpoint that every visitor may use and see. Name it with --public-rpc URL."
         : `The web app needs a token. Name one: quorate network add ${name} --token TOKEN`,
     );
   }

@@ -23,7 +23,7 @@ export async function checkNetworkFile(
   if (doubt === undefined) output.step("checked the bytecode of its contracts");
   else output.warn(doubt);
   if (options.rpc === undefined && !Object.hasOwn(config.networks, name))
-    output.warn("You rely on the nodes that the file names. Choose your own with --rpc.");
+    output.warn("You rely on the RPC endpoints that the file names. Choose your own with --rpc.");
   for (const address of listNetworkTokens(network))
     output.step(`token ${(await readToken(context, address)).symbol} at ${address}`);
   for (const line of await describeKeys(network)) output.warn(line);

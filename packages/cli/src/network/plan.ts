@@ -83,7 +83,7 @@ export async function makePlan(
 
   const chain = await take(
     (options.rpc ?? known?.rpc)?.join(" "),
-    ["URL of a node of the chain", "--rpc"],
+    ["URL of an RPC endpoint for the chain", "--rpc"],
     async (text) => {
       const network = await describeNetwork(context, name, { ...first, rpc: splitUrls(text) });
       await requireSupportedChain(on(network));
@@ -112,7 +112,7 @@ export async function makePlan(
 
   const ceremony = await take(
     options.ceremony ?? (known?.queryMarket === undefined && options.yes !== true ? undefined : ""),
-    ["Folder of a key ceremony for questions, or nothing for jobs only", "--ceremony", ""],
+    ["Folder of a key ceremony for queries, or nothing for jobs only", "--ceremony", ""],
     (folder) => (folder === "" ? undefined : readCeremony(folder)),
   );
 
@@ -162,7 +162,7 @@ async function requireSupportedChain(context: Context): Promise<void> {
   await read(node.call({ data: CANCUN_PROBE })).catch((error: unknown) => {
     throw isQuorateError(error, "NODE_UNREACHABLE")
       ? error
-      : lacking("its node doesn't run code of the Cancun upgrade");
+      : lacking("its RPC endpoint doesn't run code of the Cancun upgrade");
   });
 }
 
@@ -176,7 +176,7 @@ async function readSymbols(context: Context): Promise<readonly string[]> {
     if ((await read(node.getCode({ address }))) === undefined) {
       throw new FatalError(
         "USAGE_TOKEN",
-        `This node has no ${symbol} at ${address}. Nothing was sent. ` +
+        `This RPC endpoint has no ${symbol} at ${address}. Nothing was sent. ` +
           "If it's a test chain, name one of its tokens with --token ADDRESS.",
       );
     }

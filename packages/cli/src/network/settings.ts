@@ -72,7 +72,7 @@ export async function addNetwork(
       : await (await import("./join.ts")).checkNetworkFile(context, name, network, options);
   if (options.rpc?.length === 1 && network.agreement !== 1 && !isLocalChain(network.chainId))
     context.output.warn(
-      "You rely on one node. Providers can lose bonds while it's down. " +
+      "You rely on one RPC endpoint. Providers can lose bonds while it's down. " +
         "Name two or three after --rpc, or add --agreement 1 if it's your own.",
     );
   // With an explicit chain ID, this also works offline.
@@ -151,7 +151,7 @@ export async function describeNetwork(
       : mergeNetworkFile(name, saved, options.content ?? readNetworkFile(options.file));
   const [first] = options.rpc ?? known?.rpc ?? [];
   if (first === undefined)
-    throw new FatalError("USAGE_NETWORK", "The network needs a node of its chain. Name one with --rpc URL.");
+    throw new FatalError("USAGE_NETWORK", "The network needs an RPC endpoint of its chain. Name one with --rpc URL.");
 
   const named = chainOf(name);
   const rpcLimits = parseRpcLimits(options, known?.rpcLimits);
@@ -165,7 +165,7 @@ export async function describeNetwork(
       options.file === undefined
         ? `${endpointName(first)} serves chain ${chainId}, and ${named.title} is chain ${named.chainId}. ` +
             "Name another endpoint, or call the network something else."
-        : `${options.file} is for chain ${chainId}, not ${named.title}. Use a node of that chain and the name ` +
+        : `${options.file} is for chain ${chainId}, not ${named.title}. Use an RPC endpoint of that chain and the name ` +
             `${chainOf(chainId)?.name ?? `chain-${chainId}`}, or ask for the right file.`,
     );
   }
@@ -339,7 +339,10 @@ function parseOptionalNumber(text: string | undefined, what: string, unit: strin
 
 async function fetchChainId(url: string, limits: NodeLimits | undefined, caller: Caller): Promise<number> {
   if (!/^https?:/i.test(url))
-    throw new FatalError("USAGE_NETWORK", `--rpc "${url}" isn't a node's address. It starts with http:// or https://.`);
+    throw new FatalError(
+      "USAGE_NETWORK",
+      `--rpc "${url}" isn't an RPC endpoint's URL. It starts with http:// or https://.`,
+    );
   try {
     return await createPublicClient({
       transport: interactiveTransport(url, caller, { limits, retryCount: 0 }),
@@ -349,7 +352,7 @@ async function fetchChainId(url: string, limits: NodeLimits | undefined, caller:
     throw new RetryableError(
       "NODE_UNREACHABLE",
       `${endpointName(url)} does not say which chain it serves. ` +
-        `${describeAccessDenied(error) ?? "Check the URL and whether the node is running, or add --chain-id."}`,
+        `${describeAccessDenied(error) ?? "Check the URL and whether the RPC endpoint is running, or add --chain-id."}`,
       { cause: error },
     );
   }

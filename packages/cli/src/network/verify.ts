@@ -65,7 +65,7 @@ export async function verifyBytecode(
       if (poll === MAX_POLLS) {
         throw new FatalError(
           "CONTRACT_MISSING",
-          `There's no ${contract} at ${address} on chain ${network.chainId}. Check that your node is up to ` +
+          `There's no ${contract} at ${address} on chain ${network.chainId}. Check that your RPC endpoint is up to ` +
             "date. If it was deployed on a test chain that is gone, deploy again under another name.",
         );
       }
@@ -107,7 +107,7 @@ export function describeUnconfirmed({ deployments }: Network, findings: readonly
   return `Couldn't check ${new Intl.ListFormat("en").format(open)} in full, so don't pay in unless you trust whoever deployed it. ${
     deployments === undefined
       ? "A full check takes the network file that quorate network deploy wrote."
-      : "Your nodes don't show the deployment. Ask one that keeps old transactions: quorate network verify-bytecode --rpc URL"
+      : "Your RPC endpoints don't show the deployment. Ask one that keeps old transactions: quorate network verify-bytecode --rpc URL"
   }`;
 }
 

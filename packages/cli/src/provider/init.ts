@@ -179,7 +179,7 @@ export async function getFinalityDepth({
   signal.throwIfAborted();
   if (chain === undefined && !isLocalChain(chainId))
     output.warn(
-      `No node told how fast this chain is, so the policy takes ${DEFAULT_FINALITY_DEPTH} blocks and ` +
+      `No RPC endpoint reported how fast this chain is, so the policy takes ${DEFAULT_FINALITY_DEPTH} blocks and ` +
         `${getWait(chainId, "finality", DEFAULT_FINALITY_DEPTH).seconds} seconds as final. ` +
         "If reorgs can be deeper, raise finality.seconds there.",
     );

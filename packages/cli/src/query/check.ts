@@ -36,7 +36,7 @@ const ENDINGS = {
   pending: "The person hasn't replied yet. You haven't paid.",
   declined: "The person declined. You haven't paid.",
   expired: "The check expired. You haven't paid. Start a new one.",
-  unanswered: "The data provider gave no answer, which isn't a no. Any payment is back in your balance for questions.",
+  unanswered: "The data provider gave no answer, which isn't a no. Any payment is back in your balance for queries.",
 } as const;
 
 /** `quorate query check`: from a question to its verified answer. */

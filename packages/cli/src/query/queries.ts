@@ -101,12 +101,12 @@ export function findQueryId(context: Context, text: string): Hex {
     case "malformed":
       throw new FatalError(
         "USAGE_QUERY",
-        `"${text}" isn't a question ID. Write 0x and 64 hex digits, or at least the first 4 digits of one.`,
+        `"${text}" isn't a query ID. Write 0x and 64 hex digits, or at least the first 4 digits of one.`,
       );
     case "unknown":
       throw new FatalError(
         "QUERY_UNKNOWN",
-        `None of this key's questions begins with ${match.prefix}. See your questions with quorate query status.`,
+        `None of this key's queries begins with ${match.prefix}. See your queries with quorate query status.`,
       );
     case "ambiguous":
       throw new FatalError(

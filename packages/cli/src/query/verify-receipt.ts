@@ -138,7 +138,7 @@ function resolveTrustedMarket(
   if (trusted !== undefined && rpc.length > 0) return { network: { chainId, rpc }, market: trusted };
   throw new FatalError(
     "CONFIG_NO_NETWORK",
-    `The receipt is from chain ${chainId}. Name the query market that you trust, and two nodes of the chain: ` +
+    `The receipt is from chain ${chainId}. Name the query market that you trust, and two RPC endpoints of the chain: ` +
       "--market 0x… --rpc URL URL. Or check the proof alone: --offline",
   );
 }
@@ -169,7 +169,7 @@ async function expectedStatement(
     throw new FatalError(
       "STATEMENT_INVALID",
       "A name alone doesn't say the unit, so a receipt can't be held against it. " +
-        "Give the whole definition, or a request or receipt of the same question.",
+        "Give the whole definition, or a request or receipt of the same query.",
     );
   });
 }

@@ -39,7 +39,7 @@ export async function showEarnings<Sums extends Week["tokens"][number]>(
     known.set(address.toLowerCase(), await withRpcTimeout(readToken(context, address)).catch(() => undefined));
 
   if ([...known.values()].includes(undefined))
-    output.warn("The node doesn't answer, so some tokens are shown by their address, in their smallest unit.");
+    output.warn("The RPC endpoint doesn't answer, so some tokens are shown by their address, in their smallest unit.");
   const symbol = (token: Address): string => known.get(token.toLowerCase())?.symbol ?? token;
   const amount = (token: Address, value: bigint): string =>
     formatUnits(value, known.get(token.toLowerCase())?.decimals ?? 0);

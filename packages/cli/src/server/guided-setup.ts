@@ -110,7 +110,7 @@ export async function ensureNetwork(typed: Context, options: GuidedOptions, role
   const add = (answer: NetworkOptions): Promise<unknown> => addNetwork(current(), name, answer);
   if (role === "domain") {
     if (queryMarket === undefined)
-      await add({ queryMarket: await ask(typed, "Address of the market for questions", "--query-market") });
+      await add({ queryMarket: await ask(typed, "Address of the market for queries", "--query-market") });
     await requireMarket(current(), requireQueryMarket(current()), "--query-market");
   }
   if (role !== "relay" && token === undefined)
@@ -132,7 +132,7 @@ async function resolveNetworkName(context: Context, options: GuidedOptions): Pro
     return name;
   }
   const chosen = typed ?? (await ask(context, "Name for the network, for example base or local", "--network", "main"));
-  const nodes = rpc ?? splitWords(await ask(context, "Addresses of the chain's nodes, one or more", "--rpc"));
+  const nodes = rpc ?? splitWords(await ask(context, "URLs of the chain's RPC endpoints, one or more", "--rpc"));
   const address =
     market ?? (await ask(context, "Address of the job market, if the chain has no known one", "--market", ""));
   await addNetwork(context, chosen, { ...given, rpc: nodes, ...omitUndefined({ market: address || undefined }) });

@@ -23,7 +23,7 @@ export async function readHealth(url: string): Promise<string> {
 export async function warnUnlessReady(
   { output, signal }: Context,
   healthUrl: string,
-  work: "jobs" | "questions",
+  work: "jobs" | "queries",
 ): Promise<void> {
   if ((await readHealth(healthUrl)).startsWith("ready")) return;
   // A block that is still being processed is no reason to warn.

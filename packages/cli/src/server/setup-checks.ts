@@ -45,13 +45,15 @@ export async function findRpcProblems(context: Context, needed = 1): Promise<rea
   context.signal.throwIfAborted();
   const problems: string[] = [];
   for (const [n, name] of rpc.map(endpointName).entries()) {
-    if (served[n] === undefined) context.output.warn(`The node ${name} doesn't answer.`);
+    if (served[n] === undefined) context.output.warn(`The RPC endpoint ${name} doesn't answer.`);
     else if (served[n] !== chainId)
-      problems.push(`The node ${name} serves chain ${served[n]}, not ${chainId}. Name your nodes again with --rpc`);
+      problems.push(
+        `The RPC endpoint ${name} serves chain ${served[n]}, not ${chainId}. Name your endpoints again with --rpc`,
+      );
   }
   const good = served.filter((id) => id === chainId).length;
   if (good < needed)
-    problems.push(`You have ${good} of the ${needed} working nodes that you need. Name more with --rpc`);
+    problems.push(`You have ${good} of the ${needed} working RPC endpoints that you need. Name more with --rpc`);
   return problems;
 }
 
@@ -78,7 +80,7 @@ export async function findClockProblems(context: Context): Promise<readonly stri
   if (behindS > 0) return [`Set the clock: it's ${off(behindS)}`];
   // Some chains only produce a block when there is a transaction.
   context.output.warn(
-    `Your clock is ${off(behindS)} of the newest block. Check the clock, and whether your node is up to date.`,
+    `Your clock is ${off(behindS)} of the newest block. Check the clock, and whether your RPC endpoint is up to date.`,
   );
   return [];
 }
