@@ -7,7 +7,7 @@ import type { Policy } from "@quorate/agent";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { findKey, listKeyNames, listReadableKeys, newKeyFile, readKeyAddress } from "./account/key-files.ts";
 import { createToken } from "./chain/token.ts";
-import { chooseJobId, readSavedJobs } from "./job/saved-jobs.ts";
+import { chooseJobId, readSavedJobs } from "./job/store/saved-jobs.ts";
 import { parsePackageOptions } from "./package/package-options.ts";
 import { findMemoryProblem, fitToMachine } from "./provider/memory.ts";
 import { clearRunning, readProvider, readRunning, recordRunning, writeProvider } from "./provider/settings.ts";

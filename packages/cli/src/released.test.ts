@@ -9,8 +9,8 @@ import { loadKeystore } from "@quorate/service";
 import { assertCode, testAddress, testHash } from "@quorate/testkit";
 import { keyFile } from "./account/key-files.ts";
 import type { Context } from "./framework/context.ts";
-import { jobStore } from "./job/job-stores.ts";
-import { readSavedJobs } from "./job/saved-jobs.ts";
+import { jobStore } from "./job/store/job-stores.ts";
+import { readSavedJobs } from "./job/store/saved-jobs.ts";
 import { createOutput } from "./output/output.ts";
 import { run } from "./program.ts";
 

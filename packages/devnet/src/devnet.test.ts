@@ -8,13 +8,13 @@ import type { SandboxPort } from "@quorate/agent";
 import { JobStatus, type Package, Verdict } from "@quorate/core";
 import { assertCode, buildManifest, buildRequest, testAddress, testHash, until } from "@quorate/testkit";
 import { createPublicClient, http } from "viem";
-import { createDemoNarrator } from "./brief-narrator.ts";
 import { corruptSandbox } from "./corrupt-sandbox.ts";
+import { createDemoNarrator } from "./demo/brief-narrator.ts";
+import { createNarrator, formatMoney } from "./demo/narrator.ts";
+import { scenarios } from "./demo/scenarios.ts";
 import { startLocalMarket } from "./market.ts";
-import { createNarrator, formatMoney } from "./narrator.ts";
 import { getMoneyFlow, type ObservedJob, summarizeJob } from "./observer.ts";
 import { siblingModule, startActor, waitForLine } from "./processes.ts";
-import { scenarios } from "./scenarios.ts";
 
 const pkg: Package = { manifest: buildManifest(), files: new Map() };
 

@@ -1,5 +1,8 @@
-export type { OrderSummary } from "./auction-scenario.ts";
 export { sumOfBalances, unaccountedMoney } from "./balances.ts";
+export type { OrderSummary } from "./demo/auction-scenario.ts";
+export { createNarrator, formatMoney, type Narrator } from "./demo/narrator.ts";
+export { runScenarios, type ScenariosSummary } from "./demo/run-scenarios.ts";
+export { type Fault, type Scenario, scenarios, WALL_TIME_MS } from "./demo/scenarios.ts";
 export { type Deployment, deployMarket, localWindows } from "./deploy.ts";
 export {
   type Mishap,
@@ -22,7 +25,6 @@ export {
   type Provider,
   startLocalMarket,
 } from "./market.ts";
-export { createNarrator, formatMoney, type Narrator } from "./narrator.ts";
 export {
   getMoneyFlow,
   type JobSummary,
@@ -37,5 +39,3 @@ export { type Actor, siblingModule, startActor, waitForLine } from "./processes.
 export { connectRequester } from "./requester-client.ts";
 export type { RequesterCommand, RequesterConfig, RequesterEvent } from "./requester-events.ts";
 export { type RunDevnetOptions, runDevnet } from "./run-devnet.ts";
-export { runScenarios, type ScenariosSummary } from "./run-scenarios.ts";
-export { type Fault, type Scenario, scenarios, WALL_TIME_MS } from "./scenarios.ts";

@@ -1,6 +1,6 @@
 import type { Address, Hex } from "@quorate/core";
 import type { FailedEvent } from "./channel.ts";
-import type { Scenario } from "./scenarios.ts";
+import type { Scenario } from "./demo/scenarios.ts";
 
 /** An event from the requester's process. Amounts are decimal strings in base units. */
 export type RequesterEvent =

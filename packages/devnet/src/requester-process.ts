@@ -12,10 +12,10 @@ import { fileKeyStore } from "@quorate/sdk/node";
 import { createLogger, runService } from "@quorate/service";
 import { bytesToHex, hexToBytes } from "viem";
 import { toFailedEvent } from "./channel.ts";
+import { type Scenario, WALL_TIME_MS } from "./demo/scenarios.ts";
 import { findProgram } from "./programs/index.ts";
 import { connectJobClient } from "./requester-client.ts";
 import type { RequesterCommand, RequesterConfig, RequesterEvent } from "./requester-events.ts";
-import { type Scenario, WALL_TIME_MS } from "./scenarios.ts";
 
 const config = JSON.parse(readFileSync(process.argv[2] as string, "utf8")) as RequesterConfig;
 

@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { isQuorateError } from "@quorate/core";
 import type { Network } from "@quorate/sdk";
 import { testWallet } from "@quorate/sdk/testing";
-import { printBanner } from "./banner.ts";
-import { createDemoNarrator } from "./brief-narrator.ts";
-import { bufferOutput, type OutputStream } from "./buffer-output.ts";
+import { printBanner } from "./demo/banner.ts";
+import { createDemoNarrator } from "./demo/brief-narrator.ts";
+import { bufferOutput, type OutputStream } from "./demo/buffer-output.ts";
+import { runScenarios, type ScenariosSummary } from "./demo/run-scenarios.ts";
 import { createFaucet } from "./faucet.ts";
 import { type LocalMarket, type MarketRig, startLocalMarket } from "./market.ts";
 import { dollars } from "./organizations.ts";
@@ -13,7 +14,6 @@ import type { CrashedActor } from "./processes.ts";
 import type { LenderSetup } from "./queries/actors.ts";
 import type { QueriesSummary } from "./queries/run-scenarios.ts";
 import type { QueryServices } from "./queries/services.ts";
-import { runScenarios, type ScenariosSummary } from "./run-scenarios.ts";
 import { startWebApp, type WebApp } from "./web-app.ts";
 
 /** The outcome of the job and query scenarios. */

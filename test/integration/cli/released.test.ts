@@ -10,7 +10,7 @@ import { fileRunStore } from "@quorate/sdk/node";
 import { loadKeystore } from "@quorate/service";
 import { startLimitedNode } from "@quorate/testkit";
 import { keyFile } from "../../../packages/cli/src/account/key-files.ts";
-import { jobStore } from "../../../packages/cli/src/job/job-stores.ts";
+import { jobStore } from "../../../packages/cli/src/job/store/job-stores.ts";
 import { createOutput } from "../../../packages/cli/src/output/output.ts";
 import { run } from "../../../packages/cli/src/program.ts";
 import { unpackReleasedData } from "../../support/released.ts";

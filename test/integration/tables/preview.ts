@@ -5,7 +5,7 @@ import { newestEngine, runPackage } from "@quorate/sandbox";
 import type { FileReport } from "@quorate/sdk/node";
 import { Command } from "commander";
 import { parseTableOptions } from "../../../packages/cli/src/input/table-options.ts";
-import { withPackageOptions } from "../../../packages/cli/src/job/options.ts";
+import { withPackageOptions } from "../../../packages/cli/src/job/request/options.ts";
 import { FLAG_SPELLING } from "../../../packages/cli/src/package/package-options.ts";
 import { withPreparedTables } from "../../../packages/sdk/src/load/ready-tables.ts";
 

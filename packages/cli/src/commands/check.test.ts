@@ -10,7 +10,7 @@ import { newestEngine, runPackage } from "@quorate/sandbox";
 import { checkCertificate, makePackage, parseTrustPolicy } from "@quorate/sdk";
 import { mockJobMarket } from "@quorate/sdk/testing";
 import { buildPackage } from "@quorate/testkit";
-import { proposeShows } from "../job/certificate-prompt.ts";
+import { proposeShows } from "../job/result/certificate-prompt.ts";
 import { createOutput } from "../output/output.ts";
 import { loadPackage } from "../package/load-package.ts";
 import { run } from "../program.ts";

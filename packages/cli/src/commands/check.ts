@@ -16,8 +16,8 @@ import { taskTable } from "@quorate/sdk/tasks";
 import type { Command } from "commander";
 import { action } from "../framework/action.ts";
 import type { Context } from "../framework/context.ts";
-import { getOriginRpc } from "../job/origins.ts";
-import { parseRequirements, type RequirementOptions } from "../job/requirements.ts";
+import { getOriginRpc } from "../job/request/origins.ts";
+import { parseRequirements, type RequirementOptions } from "../job/result/requirements.ts";
 import {
   type OutOptions,
   requireDestination,
@@ -25,7 +25,7 @@ import {
   saveFiles,
   saveResult,
   withOutOptions,
-} from "../job/save-result.ts";
+} from "../job/result/save-result.ts";
 import { requirePart } from "../parts.ts";
 import { readTrust } from "../state/trust-file.ts";
 

@@ -1,11 +1,11 @@
 import type { Command } from "commander";
 import { lazyAction } from "../framework/action.ts";
-import { withDrawOptions, withPackageOptions, withRequestOptions } from "../job/options.ts";
-import { withOutOptions } from "../job/save-result.ts";
-import { withSecondPanelOptions } from "../job/second-panel.ts";
+import { withDrawOptions, withPackageOptions, withRequestOptions } from "../job/request/options.ts";
+import { withSecondPanelOptions } from "../job/request/second-panel.ts";
+import { withOutOptions } from "../job/result/save-result.ts";
 
 const steps = () => import("../job/actions.ts");
-const runs = () => import("../job/run.ts");
+const runs = () => import("../job/run/run.ts");
 
 const WAIT = ["--wait <duration>", "how long to wait for offers (default: 2m, or more on a slow chain)"] as const;
 const VERBOSE = ["--verbose", "show every offer, address and transaction"] as const;
@@ -14,12 +14,12 @@ const VERBOSE = ["--verbose", "show every offer, address and transaction"] as co
 export function jobCommand(command: Command): void {
   withOutOptions(withPackageOptions(command.command("preview <program>")))
     .description("run a program locally for free, as providers would")
-    .action(lazyAction(async () => (await import("../job/result.ts")).previewJob));
+    .action(lazyAction(async () => (await import("../job/result/result.ts")).previewJob));
 
   const rules = withPackageOptions(command.command("rules <program>"))
     .description("print a hash of everything but a job's data, to publish beforehand")
     .option("--announce <name>", "also cover this draw's name, your account and the chain")
-    .action(lazyAction(async () => (await import("../job/rules.ts")).showRules));
+    .action(lazyAction(async () => (await import("../job/request/rules.ts")).showRules));
   for (const option of rules.options) if (option.name().startsWith("origin")) option.hideHelp();
 
   // A later `job open --yes` pays up to this price, so somebody has to have chosen it.
@@ -49,7 +49,7 @@ export function jobCommand(command: Command): void {
   command
     .command("list")
     .description("list your jobs with their stage and cost. Works offline")
-    .action(lazyAction(async () => (await import("../job/list.ts")).listJobs));
+    .action(lazyAction(async () => (await import("../job/run/list.ts")).listJobs));
 
   command
     .command("offers <job>")
@@ -60,7 +60,7 @@ export function jobCommand(command: Command): void {
   command
     .command("cancel <job>")
     .description("cancel an unpaid request, so that providers release their offers")
-    .action(lazyAction(async () => (await import("../job/cancel.ts")).cancel));
+    .action(lazyAction(async () => (await import("../job/run/cancel.ts")).cancel));
 
   command
     .command("open <job>")

@@ -10,7 +10,7 @@ import { reportResumed } from "../chain/pay-once.ts";
 import { withRpcTimeout } from "../chain/rpc-timeout.ts";
 import { chooseToken, readToken } from "../chain/token.ts";
 import { action } from "../framework/action.ts";
-import { chooseJobId } from "../job/saved-jobs.ts";
+import { chooseJobId } from "../job/store/saved-jobs.ts";
 import { dataFolder, loadAgent, warnOfOldCopy } from "../provider/agent-config.ts";
 import { agentCommand, requireProviderKey } from "../provider/agents.ts";
 import { earnings } from "../provider/earnings.ts";

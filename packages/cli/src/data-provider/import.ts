@@ -13,7 +13,7 @@ import type { Context } from "../framework/context.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { listAnswerOptions } from "../input/table-options.ts";
 import { createAsk } from "../input/table-prompts.ts";
-import { confirm } from "../job/panel.ts";
+import { confirm } from "../job/request/panel.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { getDataAccess, loadDataProvider } from "./access.ts";
 import { addRoles, askRole, describeDoubt, type RoleOptions, withRoleOptions } from "./column-roles.ts";

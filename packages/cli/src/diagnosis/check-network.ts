@@ -5,7 +5,7 @@ import { refreshMarket } from "../directory/founders.ts";
 import type { Context } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { getDefaultOptions } from "../framework/subcommand.ts";
-import { requireYes } from "../job/panel.ts";
+import { requireYes } from "../job/request/panel.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";
 import { checkAccount, checkClock, checkContracts, checkEndpoints, checkProvingKeys } from "./chain.ts";
 import { checkDeployment } from "./deployment.ts";
@@ -76,7 +76,7 @@ function requireNoFailure(findings: readonly Finding[]): void {
 
 /** Runs `job run` with its defaults, which compares the result with a local run. */
 async function runTestJob(context: Context, { yes }: CheckOptions): Promise<Finding> {
-  const { runProgram } = await import("../job/run.ts");
+  const { runProgram } = await import("../job/run/run.ts");
   const program = join(context.home, "network-check.js");
   safeWriteFile(program, TEST_PROGRAM);
 

@@ -5,13 +5,13 @@ import { findRun, gatherOffers } from "@quorate/sdk/jobs";
 import { describeOffersWait } from "../chain/show-waits.ts";
 import type { Context } from "../framework/context.ts";
 import { getJobClient } from "./client.ts";
-import { describeOutcome, settle, watch } from "./follow.ts";
-import { type MapOptions, mapProgram, resumeMap } from "./map.ts";
-import { diagnose, type OfferOptions, parseWait, requireTrust, requireYes } from "./panel.ts";
-import { describeSelection, showOffer } from "./progress.ts";
-import { type RepeatOptions, repeat } from "./repeat.ts";
-import { getJobToken, withResumeHint } from "./run.ts";
-import { findJobId, hasSavedJob } from "./saved-jobs.ts";
+import { type MapOptions, mapProgram, resumeMap } from "./map/map.ts";
+import { diagnose, type OfferOptions, parseWait, requireTrust, requireYes } from "./request/panel.ts";
+import { describeOutcome, settle, watch } from "./run/follow.ts";
+import { describeSelection, showOffer } from "./run/progress.ts";
+import { getJobToken, withResumeHint } from "./run/run.ts";
+import { type RepeatOptions, repeat } from "./series/repeat.ts";
+import { findJobId, hasSavedJob } from "./store/saved-jobs.ts";
 
 /** `job offers` */
 export async function showOffers(context: Context, job: string, options: OfferOptions): Promise<void> {

@@ -10,8 +10,8 @@ import { preview, runOnProvidersEngine } from "../package/preview.ts";
 import { getPrivateSigner } from "../signer/private-signer.ts";
 import { getRunStore } from "../state/run-store.ts";
 import { readTrust } from "../state/trust-file.ts";
-import { jobStore, openSdkJobStore, requireKeyName } from "./job-stores.ts";
-import { findSdkFolder, hasSavedJob, readSavedJob } from "./saved-jobs.ts";
+import { jobStore, openSdkJobStore, requireKeyName } from "./store/job-stores.ts";
+import { findSdkFolder, hasSavedJob, readSavedJob } from "./store/saved-jobs.ts";
 
 /** Now that the key is unlocked, encrypts the job files that an earlier version left in plaintext. */
 async function encryptLegacyJobs(context: Context): Promise<void> {

@@ -17,7 +17,7 @@ import { readDirectory, readMembership, updateMembership } from "../directory/st
 import { addStatements, syncDirectory } from "../directory/sync.ts";
 import type { Context } from "../framework/context.ts";
 import { parseAddress, roundUp } from "../input/units.ts";
-import { confirm } from "../job/panel.ts";
+import { confirm } from "../job/request/panel.ts";
 import { describeFounders, parseFounders } from "../network/founders.ts";
 import { canAsk } from "../network/plan.ts";
 import { requireLauncher } from "./launch.ts";

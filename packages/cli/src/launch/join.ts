@@ -10,7 +10,7 @@ import { getFingerprint, parseLink } from "../directory/link.ts";
 import { findDirectory, readMembership, writeDirectory } from "../directory/store.ts";
 import { addStatements, fetchDirectory, syncDirectory } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
-import { confirm } from "../job/panel.ts";
+import { confirm } from "../job/request/panel.ts";
 import { describeKeys } from "../network/ceremony.ts";
 import { canAsk, getChainName, splitUrls } from "../network/plan.ts";
 import { addNetwork, type NetworkOptions } from "../network/settings.ts";

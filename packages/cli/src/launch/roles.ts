@@ -15,7 +15,7 @@ import { syncDirectory, updateEntry } from "../directory/sync.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { getDefaultOptions, withoutResult } from "../framework/subcommand.ts";
-import { requireYes } from "../job/panel.ts";
+import { requireYes } from "../job/request/panel.ts";
 import { fetchKeyFiles } from "../network/key-files.ts";
 import { requirePart } from "../parts.ts";
 import { hasProvider, providerFolder, readProvider } from "../provider/settings.ts";

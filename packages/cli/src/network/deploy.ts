@@ -8,7 +8,7 @@ import { listKeyNames } from "../account/key-files.ts";
 import { type Context, reloadContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
 import { roundUp } from "../input/units.ts";
-import { confirm, requireYes } from "../job/panel.ts";
+import { confirm, requireYes } from "../job/request/panel.ts";
 import { ask, createAccountKey } from "../server/guided-setup.ts";
 import { SHARED, safeWriteFile } from "../state/atomic-write.ts";
 import { isLocal, type Network, readConfig } from "../state/config.ts";

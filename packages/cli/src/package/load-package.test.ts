@@ -6,7 +6,7 @@ import { after, before, test } from "node:test";
 import type { Package } from "@quorate/core";
 import { programs } from "@quorate/programs";
 import { assertCode } from "@quorate/testkit";
-import { readTasks } from "../job/tasks.ts";
+import { readTasks } from "../job/map/tasks.ts";
 import { loadPackage, rejectFixedSeed, withDrawnSeed } from "./load-package.ts";
 import { getPackageWarnings } from "./package-options.ts";
 

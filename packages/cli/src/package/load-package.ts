@@ -6,7 +6,7 @@ import { getAutoLimits } from "@quorate/sdk/internal";
 import type { AutoLimits } from "@quorate/sdk/jobs";
 import { type AskAboutTable, type LoadedProgram, loadProgram } from "@quorate/sdk/node";
 import { parseTableOptions, type TableOptions } from "../input/table-options.ts";
-import type { OriginOptions } from "../job/origins.ts";
+import type { OriginOptions } from "../job/request/origins.ts";
 import { findAnyProgram } from "./added-programs.ts";
 import { needsBundling } from "./needs-bundling.ts";
 import { FLAG_SPELLING, type PackageOptions, parsePackageOptions } from "./package-options.ts";

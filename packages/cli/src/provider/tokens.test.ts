@@ -9,7 +9,7 @@ import { parsePolicy } from "@quorate/service";
 import { assertCode, testAddress } from "@quorate/testkit";
 import { chooseToken } from "../chain/token.ts";
 import { createContext } from "../framework/context.ts";
-import { readMap, writeMap } from "../job/map-folder.ts";
+import { readMap, writeMap } from "../job/map/map-folder.ts";
 import { addNetwork } from "../network/settings.ts";
 import { createOutput } from "../output/output.ts";
 import { safeWriteFile } from "../state/atomic-write.ts";

@@ -5,7 +5,7 @@ import { readKeyAddress } from "../account/key-files.ts";
 import { readToken } from "../chain/token.ts";
 import type { Context } from "../framework/context.ts";
 import { parseFile } from "../input/json-file.ts";
-import { chooseJobId } from "../job/saved-jobs.ts";
+import { chooseJobId } from "../job/store/saved-jobs.ts";
 import { getRelayClient } from "../network/relay-client.ts";
 import { agentConfig, loadAgent } from "./agent-config.ts";
 

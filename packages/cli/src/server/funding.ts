@@ -19,7 +19,7 @@ import { payShortfall } from "../chain/pay-once.ts";
 import { createToken, type Token } from "../chain/token.ts";
 import type { Context, SigningClient } from "../framework/context.ts";
 import { roundUp } from "../input/units.ts";
-import { confirm, requireYes } from "../job/panel.ts";
+import { confirm, requireYes } from "../job/request/panel.ts";
 import { isLocal } from "../state/config.ts";
 
 /** Gas for all of an organization's setup transactions at Glamsterdam's prices, with room for rising fees. */

@@ -8,7 +8,7 @@ import { writeSafeFile } from "../account/safe-file.ts";
 import { createSafeOption } from "../account/safe-option.ts";
 import { type Context, createContext } from "../framework/context.ts";
 import { omitUndefined } from "../framework/omit-undefined.ts";
-import { confirm, requireYes } from "../job/panel.ts";
+import { confirm, requireYes } from "../job/request/panel.ts";
 import { endAuthorizations, planEndings } from "./end-authorizations.ts";
 import {
   drainBalances,

@@ -1,9 +1,9 @@
 import { queryMarketAbi } from "@quorate/abi";
 import type { Hex } from "@quorate/core";
 import { attributeOf, encodeStatement, personOf, type Statement, schemaOf } from "@quorate/proofs";
-import type { DemoNarrator } from "../brief-narrator.ts";
-import { expect } from "../expect.ts";
-import { formatGas } from "../narrator.ts";
+import type { DemoNarrator } from "../demo/brief-narrator.ts";
+import { expect } from "../demo/expect.ts";
+import { formatGas } from "../demo/narrator.ts";
 import { guess, type Knowledge } from "./guesser.ts";
 import type { MinedTransaction, ObservedQuery, ScenarioEnvironment } from "./observed.ts";
 import { getIdentityDocument } from "./people.ts";

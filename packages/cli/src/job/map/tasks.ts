@@ -1,0 +1,114 @@
+import { readFileSync, statSync } from "node:fs";
+import { FatalError } from "@quorate/core";
+import { filesIn, isFolder, isPattern, matching } from "@quorate/core/node";
+import {
+  type AmbiguityOptions,
+  type AskAboutTable as Ask,
+  type FileReport,
+  resolveAmbiguities,
+} from "@quorate/sdk/node";
+import {
+  columnsInArguments,
+  filesToTasks,
+  rowsToTasks,
+  type TaskRow,
+  type Tasks,
+  tableToRows,
+} from "@quorate/sdk/tasks";
+import { readCells, selectColumns } from "@quorate/tables";
+import { parseTableOptions, type TableOptions } from "../../input/table-options.ts";
+import { FLAG_SPELLING } from "../../package/package-options.ts";
+
+export type TaskOptions = TableOptions & {
+  readonly each?: string;
+  readonly eachFile?: readonly string[];
+  readonly arg?: readonly string[];
+};
+
+const MAX_TABLE_BYTES = 64 * 1_048_576;
+
+/**
+ * Expands a folder, or a glob such as `'scans/*.txt'`, into files.
+ *
+ * @throws FatalError `USAGE_TASKS` if nothing matches
+ */
+export function findFiles<T extends TaskOptions>(options: T): T {
+  const { each, eachFile } = options;
+  const isMany = (path: string): boolean => isPattern(path) || isFolder(path);
+  const resolveFiles = (path: string): readonly string[] => {
+    if (!isMany(path)) return [path];
+    const found = isFolder(path) ? filesIn(path) : matching(path).filter((file) => !isFolder(file));
+    if (found.length === 0) throw new FatalError("USAGE_TASKS", `No files were found for ${path}. Check the path.`);
+    return found;
+  };
+  if (eachFile !== undefined) return { ...options, eachFile: eachFile.flatMap(resolveFiles) };
+  return each !== undefined && isMany(each) ? { ...options, each: undefined, eachFile: resolveFiles(each) } : options;
+}
+
+/**
+ * Reads a command's tasks: table rows or files.
+ *
+ * @param warn - Called for cells whose meaning may have changed.
+ * @param ask - Resolves ambiguities in the table. Without it, they're errors.
+ * @throws FatalError `USAGE_TASKS`, `USAGE_FILE`
+ */
+export async function readTasks(
+  { each, eachFile, arg = [], ...table }: TaskOptions,
+  warn: (text: string) => void = () => {},
+  ask?: Ask,
+): Promise<Tasks & { readonly tables?: readonly FileReport[] }> {
+  if (each !== undefined && eachFile === undefined) {
+    const { rows, report } = await readRows(each, table, arg, warn, ask);
+    return { ...rowsToTasks(rows, arg), tables: [report] };
+  }
+  if (each === undefined && eachFile !== undefined)
+    return filesToTasks(
+      eachFile.map((name) => ({ name, bytes: readFile(name) })),
+      arg,
+    );
+  throw new FatalError(
+    "USAGE_TASKS",
+    "Say what the program is run for: --each TABLE for the lines of a CSV file or workbook, or --each-file FILES.",
+  );
+}
+
+async function readRows(
+  path: string,
+  options: TableOptions,
+  args: readonly string[],
+  warn: (text: string) => void,
+  ask: Ask | undefined,
+): Promise<{ readonly rows: readonly TaskRow[]; readonly report: FileReport }> {
+  const refuse: AmbiguityOptions["refuse"] = (why, more) => new FatalError("USAGE_TASKS", why, more);
+  // Standard input has no size before it's read.
+  const bytes = getFileSize(path) > MAX_TABLE_BYTES ? undefined : readFile(path);
+  if (bytes === undefined || bytes.length > MAX_TABLE_BYTES)
+    throw refuse(`${path} is larger than ${MAX_TABLE_BYTES / 1_048_576} MB.`, {});
+  const named = columnsInArguments(args);
+  const { table, report } = await resolveAmbiguities(
+    { file: path, answers: parseTableOptions(options), ask, spelling: FLAG_SPELLING, refuse },
+    async (answers) => {
+      const known = { ...answers, name: path, expected: { columns: named } };
+      const read = selectColumns(await readCells(bytes, known), known, named.length === 0 ? undefined : named);
+      return { ...read, doubts: read.table.doubts };
+    },
+  );
+  for (const { column, from, to } of table.rewritten ?? [])
+    warn(
+      `The column "${column}" is read as numbers, so the program gets ${from} as ${to}. ` +
+        `To keep such cells as they are, put an apostrophe before them: '${from}`,
+    );
+  return { rows: tableToRows(path, table), report: { file: path, isCopy: true, ...report } };
+}
+
+function getFileSize(path: string): number {
+  return path === "-" ? 0 : (statSync(path, { throwIfNoEntry: false })?.size ?? 0);
+}
+
+function readFile(path: string): Uint8Array {
+  try {
+    return readFileSync(path === "-" ? 0 : path);
+  } catch (cause) {
+    throw new FatalError("USAGE_FILE", `${path} cannot be read. Check the path and its permissions.`, { cause });
+  }
+}

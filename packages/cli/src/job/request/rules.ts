@@ -1,0 +1,120 @@
+import { existsSync } from "node:fs";
+import { basename, extname, normalize } from "node:path";
+import { FatalError } from "@quorate/core";
+import { isPattern } from "@quorate/core/node";
+import { extraFiles, findProgram, type Program, settingsOf } from "@quorate/programs";
+import { type AnnouncedDraw, hashRules } from "@quorate/sdk";
+import { nameInPackage } from "@quorate/sdk/internal/node";
+import type { Context } from "../../framework/context.ts";
+import { withoutTableOptions } from "../../input/table-options.ts";
+import { loadPackage, type ProgramOptions, type ReadyPackage } from "../../package/load-package.ts";
+import { checkDrawOptions } from "./draw-seed.ts";
+
+type RulesOptions = ProgramOptions & { readonly announce?: string };
+
+const WORKBOOK = /\.(xlsx|ods)$/i;
+
+/** `quorate job rules`: prints the hash that an organizer publishes before a job. */
+export async function showRules(context: Context, program: string, options: RulesOptions): Promise<void> {
+  if (options.origin !== undefined) {
+    throw new FatalError(
+      "USAGE_PROGRAM",
+      "The rules hash doesn't cover data or its origin. Leave out --origin, and publish the recipe with the hash. " +
+        "For custom code, name the recipe's file with --data.",
+    );
+  }
+
+  const ready = existsSync(program) ? undefined : findProgram(program);
+  const inputs = ready === undefined ? withPlaceholders(options) : withoutData(ready, options);
+  const pkg = await loadInputs(program, inputs, context.home);
+  checkDrawOptions(pkg, options);
+
+  const draw = options.announce === undefined ? undefined : getDraw(context, options.announce);
+  const { hash, dataFiles, runnableData } = hashRules(pkg, { draw });
+  const missing = Object.keys(inputs.files ?? {}).find((name) => !dataFiles.includes(name));
+  if (missing !== undefined) {
+    throw new FatalError(
+      "USAGE_FILE",
+      `${missing} could be code, so the hash needs its content, but the file isn't there. ` +
+        "Check the path. If it's data, use an extension such as .csv, .json or .txt.",
+    );
+  }
+
+  const data = dataFiles.length === 0 ? "the data" : `the content of ${dataFiles.join(", ")}`;
+  context.output.result({ rules: hash, dataFiles, runnableData, draw }, [
+    hash,
+    `It covers everything that can change the result, except ${data}${pkg.isRehearsal ? " and the seed" : ""}.`,
+    ...(draw === undefined ? [] : [`It names the draw "${draw.name}" by ${draw.requester} on chain ${draw.chainId}.`]),
+    ...(draw === undefined && pkg.isRehearsal
+      ? ["To cover the draw's name and account too, add --announce NAME."]
+      : []),
+    ...(ready === undefined ? ["That includes the limits. If job preview raises them, give them here too."] : []),
+    ...(runnableData.length === 0 ? [] : [describeRunnable(runnableData)]),
+    "Publish it with this command before the job runs. Readers then check the certificate with",
+    `  quorate check FILE --rules ${hash}${draw === undefined ? "" : " --not-before TIME"}`,
+  ]);
+}
+
+function describeRunnable(files: readonly string[]): string {
+  return (
+    `The program could run ${files.join(", ")} as code, so its certificates will have a caveat. ` +
+    "Read data as files, load modules by fixed names, and avoid eval."
+  );
+}
+
+/** A placeholder is already converted, so the options for workbooks only apply if a real one remains. */
+async function loadInputs(program: string, inputs: ProgramOptions, home: string): Promise<ReadyPackage> {
+  const hasPlaceholders = Object.keys(inputs.files ?? {}).length > 0;
+  if (hasPlaceholders && inputs.sheet !== undefined) {
+    const pkg = await loadPackage(program, { ...withoutTableOptions(inputs), encoding: inputs.encoding }, home, true);
+    if (![...pkg.files.keys()].some((name) => WORKBOOK.test(name))) return pkg;
+  }
+
+  return await loadPackage(program, inputs, home, true);
+}
+
+function getDraw(context: Context, name: string): AnnouncedDraw {
+  return { chainId: context.network().network.chainId, requester: context.address(), name };
+}
+
+/** A job renames the file that a setting names, so the hash has to expect that name. */
+function withoutData(ready: Program, options: ProgramOptions): ProgramOptions {
+  const { set = [], data = [] } = options;
+  const isAlias = (file: string): boolean =>
+    !existsSync(file) && data.some((text) => text !== file && parseFile(text).name === file);
+  const renamed = extraFiles(ready, settingsOf(set))
+    .filter(({ file }) => !isAlias(file))
+    .map(({ option, file }) => `${option}=${option}${extname(file) || ".csv"}`);
+  return { ...options, data: [], set: [...set, ...renamed] };
+}
+
+/** Replaces the files that don't exist yet with empty ones. */
+function withPlaceholders(options: ProgramOptions): ProgramOptions {
+  const { stdin, sheet } = options;
+  const data = options.data?.filter((text) => stdin === undefined || normalize(text) !== normalize(stdin));
+  const getName = (text: string): string => {
+    const { name } = parseFile(text);
+    return sheet === undefined ? name : name.replace(WORKBOOK, ".csv");
+  };
+
+  const isMissing = (text: string): boolean => !isPattern(text) && !existsSync(parseFile(text).path);
+  const missing = [data ?? [], stdin ?? []].flat().filter(isMissing);
+
+  // A job keeps the folders of such files, which it can only do for files that exist.
+  const names = [data ?? [], stdin ?? []].flat().map(getName);
+  const twin = missing.find((text) => names.filter((name) => name === getName(text)).length > 1);
+  if (twin !== undefined)
+    throw new FatalError("USAGE_FILE", `Another file has the same name as ${twin}. Give it its own: NAME=${twin}`);
+
+  return {
+    ...options,
+    ...(data !== undefined && { data: data.filter((text) => !isMissing(text)) }),
+    ...(stdin !== undefined && isMissing(stdin) && { stdin: getName(stdin) }),
+    files: Object.fromEntries(missing.map((text) => [getName(text), ""])),
+  };
+}
+
+function parseFile(text: string): { readonly name: string; readonly path: string } {
+  const at = existsSync(text) ? -1 : text.indexOf("=");
+  return { name: nameInPackage(at < 1 ? basename(text) : text.slice(0, at)), path: text.slice(at + 1) };
+}

@@ -1,0 +1,163 @@
+import { getChainTimeouts, getPollIntervalMs } from "@quorate/chain";
+import { FatalError, type Hex, pauseUnlessAborted, RetryableError } from "@quorate/core";
+import { getJob, type JobView, promoteSpares, type Requester, settleJob } from "@quorate/sdk";
+import { judgeJob, needsSecondPanel } from "@quorate/sdk/internal";
+import { getVerdictName, type Run } from "@quorate/sdk/jobs";
+import type { Token } from "../../chain/token.ts";
+import type { Context } from "../../framework/context.ts";
+import { formatDuration } from "../../input/units.ts";
+import { formatTable } from "../../output/output.ts";
+import { getRequester } from "../client.ts";
+import { readSavedJob } from "../store/saved-jobs.ts";
+import { describeMoney, describeStatus, isQuiet, nameProviders, shortId, showViews } from "./progress.ts";
+
+/**
+ * Follows a job until it's settled, and reports each change.
+ *
+ * @throws FatalError `JOB_NOT_OPEN`, `JOB_CANCELED`, `JOB_UNKNOWN`; RetryableError `JOB_UNSEEN`
+ */
+export async function watch(context: Context, requester: Requester, jobId: Hex): Promise<JobView> {
+  const { signal } = context;
+  let last: JobView | undefined;
+  const showView = showViews(context);
+  for await (const view of requester.watchJob(jobId, { signal })) {
+    if (view.statusName === "none" && last === undefined) await requireOpen(context, jobId);
+    showView(view);
+    last = view;
+  }
+  signal.throwIfAborted();
+  if (last === undefined) {
+    throw new RetryableError("JOB_UNSEEN", `Watching job ${jobId} stopped before the chain was read. Watch it again.`);
+  }
+  return last;
+}
+
+/** How often to poll before a sent opening counts as missing. The RPC endpoint may be a few blocks behind. */
+const MAX_POLLS = 10;
+
+/** A job that was never opened would be watched forever. */
+async function requireOpen(context: Context, jobId: Hex): Promise<void> {
+  const job = await readSavedJob(context.home, jobId);
+  const { blockMs } = getChainTimeouts(context.network().network.chainId);
+  for (let look = job?.isSent === true ? MAX_POLLS : 1; look > 0; look--) {
+    if ((await getJob(await context.reader(), { jobId })).phase !== "none") return;
+    if (look > 1) await pauseUnlessAborted(getPollIntervalMs({ blockMs }), context.signal);
+  }
+  if (job === undefined) throw unknownJob(jobId);
+  if (job.canceledAt !== undefined)
+    throw new FatalError("JOB_CANCELED", `Job ${jobId} was canceled, and you haven't paid for it. Request a new job.`);
+
+  const next = context.next(`job open ${jobId.slice(0, 10)}`);
+  throw new FatalError(
+    "JOB_NOT_OPEN",
+    job.isSent
+      ? `Job ${jobId} isn't open on the chain, though you sent a payment for it. Continue with ${next}. ` +
+          "You only pay once."
+      : `Job ${jobId} was requested, but hasn't started. Start it with ${next}`,
+  );
+}
+
+function unknownJob(jobId: Hex): FatalError {
+  return new FatalError("JOB_UNKNOWN", `There's no job ${jobId} on this market. Check the ID and the network.`);
+}
+
+/**
+ * How a job ended, where the money went, and what to do next.
+ *
+ * @param isOurs - Whether this state folder can decrypt the result.
+ */
+export function describeOutcome(context: Context, view: JobView, token: Token, isOurs: boolean, run?: Run): string[] {
+  const { jobId, panel, statusName } = view;
+  const next = context.next(`job result ${shortId(jobId)}`);
+  const ending = (): string => {
+    if (statusName !== "accepted") return "Too few providers agreed, so there's no result.";
+    if (run?.attempts.find((attempt) => attempt.jobId === jobId)?.end?.outcome === "wrong")
+      return "Your own run contradicts this result, so it isn't used.";
+    if (describeStatus(view) !== statusName)
+      return `There's no result: ${describeStatus(view)}.${isOurs ? ` See why with ${next}` : ""}`;
+    return isOurs ? `Next: ${next}` : "You can get the result where you requested the job.";
+  };
+  const rows = panel.map(({ provider, role, state, verdict, paid = 0n }) => ({
+    role,
+    provider,
+    word: verdict === undefined ? state : getVerdictName(verdict),
+    paid: token.format(paid),
+  }));
+  const lines =
+    isQuiet(context) && context.output.isTerminal
+      ? formatTable(
+          rows.map(({ role, provider, word, paid }) => [role, nameProviders(context, [provider]), word, paid]),
+        )
+      : rows.map(({ role, provider, word, paid }) => `${role.padEnd(7)} ${provider}  ${word.padEnd(10)} ${paid}`);
+  const { outcome } = run?.attempts[0]?.end ?? judgeJob(view, undefined);
+  const way = needsSecondPanel(outcome) ? findContinuation(context, run, jobId, "result") : undefined;
+  return [...lines, describeMoney(view, token), ending(), ...(way === undefined ? [] : [way.text])];
+}
+
+/** Where a run continues after `jobId` had no correct result: its second panel, which may not be requested yet. */
+export function findContinuation(
+  context: Context,
+  run: Run | undefined,
+  jobId: Hex,
+  command: "result" | "certify",
+): { readonly text: string; readonly next: string } | undefined {
+  const [first, second] = run?.attempts ?? [];
+  if (run === undefined || first?.jobId !== jobId) return undefined;
+  if (second?.end !== undefined) {
+    const next = context.next(`job ${command} ${shortId(second.jobId)}`);
+    return { text: `A second panel ran it again: ${next}`, next };
+  }
+  if (!run.secondPanel || run.finishedAt !== undefined) return undefined;
+  const next = context.next(`job resume ${shortId(jobId)}`);
+  return { text: `Its run may go to a second panel. Continue it with ${next}`, next };
+}
+
+/**
+ * Sends the transactions that a job still needs to settle.
+ *
+ * @throws FatalError `JOB_UNKNOWN`; RetryableError `JOB_NOT_SETTLEABLE`
+ */
+export async function settle(context: Context, jobId: Hex): Promise<void> {
+  const { output, signal } = context;
+  const requester = await getRequester(context, { signs: false, watches: jobId });
+  const view = await readCurrentView(requester, jobId, signal);
+  if (view?.terms === undefined) throw unknownJob(jobId);
+
+  const { terms, statusName } = view;
+  if (statusName === "accepted" || statusName === "inconclusive") {
+    output.result({ jobId, status: statusName }, [`Settled already: ${describeStatus(view)}.`]);
+    return;
+  }
+
+  if (statusName === "settleable") {
+    const client = await context.signer();
+    const { hash } = await context.sending(() => settleJob(client, { jobId, terms, signal }));
+    output.result({ jobId, action: "settle", hash }, [
+      `Settled, transaction ${hash}. You get this job's settlement fee.`,
+    ]);
+    return;
+  }
+
+  if (statusName === "committing" && view.vacant.length > 0 && view.sparesLeft.length > 0) {
+    const client = await context.signer();
+    const { hash } = await context.sending(() => promoteSpares(client, { jobId, terms, signal }));
+    output.result({ jobId, action: "promote", hash }, [
+      `Called in spare providers for seats ${view.vacant.join(", ")}, transaction ${hash}.`,
+    ]);
+    return;
+  }
+
+  const until = statusName === "committing" ? view.revealAt : view.revealDeadline;
+  throw new RetryableError(
+    "JOB_NOT_SETTLEABLE",
+    `There's nothing to finish yet. The job is ${statusName}. It moves on by itself within ` +
+      `${formatDuration((until ?? 0) - view.head.timestamp)} at most. Try again then.`,
+  );
+}
+
+/** The current state, which is the first view that a watch yields. */
+async function readCurrentView(requester: Requester, jobId: Hex, signal: AbortSignal): Promise<JobView | undefined> {
+  for await (const view of requester.watchJob(jobId, { signal, selfHelp: "off" })) return view;
+  signal.throwIfAborted();
+  return undefined;
+}

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { JobView } from "@quorate/sdk";
+import { testHash } from "@quorate/testkit";
+import type { Token } from "../../chain/token.ts";
+import type { Context } from "../../framework/context.ts";
+import { showEvents } from "./progress.ts";
+
+test("a settlement and its cost are shown once while they wait for confirmations", () => {
+  const lines: string[] = [];
+  const show = (text: string) => lines.push(text);
+  const network = () => ({ network: { chainId: 1, confirmations: 2 } });
+  const context = { output: { step: show, progress: show }, network } as unknown as Context;
+  const jobId = testHash(1);
+  const money = { escrow: 10n, paid: 6n, refunded: 3n };
+  const view = { jobId, statusName: "accepted", panel: [], tally: [], money } as unknown as JobView;
+
+  const onEvent = showEvents(context, { format: String } as unknown as Token);
+  for (let block = 0; block < 3; block++) onEvent({ type: "status", jobId, view });
+
+  assert.deepEqual(lines, [
+    "settled: accepted",
+    "You paid 7: 6 to providers and 1 settlement fee. 3 came back.",
+    "waiting about 24 s for the chain to confirm the settlement",
+  ]);
+});

@@ -1,0 +1,440 @@
+// The commands that call the SDK's workflows for one job. They collect input and show what happens.
+
+import { randomUUID } from "node:crypto";
+import { setImmediate } from "node:timers/promises";
+import { FatalError, type Hex, isQuorateError, type QuorateError, RetryableError, shellWord } from "@quorate/core";
+import { isUnpaid } from "@quorate/sdk/internal";
+import {
+  type CheckedResult,
+  type CollectResultOptions,
+  collectResult,
+  findRun,
+  getMaxJobCost,
+  getRunCost,
+  type JobClient,
+  openRequestedJob,
+  type RunAttempt,
+  type RunEvent,
+  type RunOptions,
+  type RunOutput,
+  type RunParameters,
+  resumeRun,
+  runJob,
+  startRun,
+} from "@quorate/sdk/jobs";
+import { describeOffersWait, showSending, showWaits } from "../../chain/show-waits.ts";
+import { chooseToken, readToken, type Token } from "../../chain/token.ts";
+import type { Context } from "../../framework/context.ts";
+import { ExitCode, getExitCode, Interrupted, withErrorCode } from "../../framework/exit-codes.ts";
+import { parseInteger } from "../../input/units.ts";
+import { getJobClient } from "../client.ts";
+import { getDefaultCap, requireWithinCap } from "../request/default-price.ts";
+import { confirm, type OpenOptions, parseWait, requireTrust, requireYes } from "../request/panel.ts";
+import { type Draft, draftJob, getLabel, parseVia, type RequestOptions } from "../request/request.ts";
+import { parseSecondPanel, type SecondPanelOptions } from "../request/second-panel.ts";
+import { createOptionFormatter } from "../request/terms.ts";
+import { type CertifyOptions, certify, type PackageSource, showResult } from "../result/result.ts";
+import { type OutOptions, requireDestination } from "../result/save-result.ts";
+import { forgetRun, takeRunNote } from "../store/run-note.ts";
+import { findJobId, findSdkFolder, readSavedJob } from "../store/saved-jobs.ts";
+import { offerToDeny } from "./deny.ts";
+import { findContinuation } from "./follow.ts";
+import { describeProposal, shortId, showEvents, showLocalRun, showResumed } from "./progress.ts";
+import { pointToPaidRuns } from "./unfinished-runs.ts";
+
+/** `job request` */
+export async function requestJob(context: Context, program: string, options: RequestOptions): Promise<void> {
+  const draft = await draftJob(context, program, options);
+  const { token, jobOptions } = draft;
+  // Each request is a separate job, and the follow-up commands never pay for another one.
+  const parameters = { ...toParameters(draft, options), id: randomUUID(), secondPanel: false };
+  context.output.progress("uploading the package and publishing the request");
+  const run = await startRun(await getJobClient(context, { signs: true }), parameters, {
+    signal: context.signal,
+    diagnose: { format: token.format },
+    onEvent: showEvents(context, token),
+  }).catch((error: unknown) => {
+    throw context.signal.aborted ? stoppedEarly() : error;
+  });
+  const jobId = run.attempts[0]?.jobId as Hex;
+  const escrowBound = getMaxJobCost(jobOptions);
+  context.output.result({ jobId, escrowBound }, [
+    `Job ${jobId}`,
+    `Starting it costs at most ${token.format(escrowBound)}, plus gas.`,
+    `Next: ${context.next(`job open ${shortId(jobId)}`)}`,
+  ]);
+}
+
+/** `job run` */
+export async function runProgram(
+  context: Context,
+  program: string,
+  options: RequestOptions & OpenOptions & SecondPanelOptions,
+): Promise<void> {
+  requireYes(context, options);
+  await requireTrust(context, options);
+  // Report mistakes before a draw is committed or a request is published.
+  requireDestination(options);
+  parseWaits(options);
+  parseSecondPanel(options, { parse: () => 0n });
+
+  const checkCap = (needed: bigint, token: Token): void => requireWithinCap(needed, options, token);
+  const draft = await draftJob(context, program, options, checkCap, () =>
+    confirm(
+      context,
+      "Lock this list and its settings on chain? A locked draw can't be changed, even if you don't open the job.",
+      "This run locked nothing, and you haven't paid.",
+      options,
+    ),
+  ).catch(async (error: unknown) => {
+    await pointToPaidRuns(context, getLabel(program, options), error);
+    throw error;
+  });
+  const { pkg, token, jobOptions } = draft;
+  const { maxTotal = getDefaultCap(options, token), ...repair } = parseSecondPanel(options, token);
+  const parameters = { ...toParameters(draft, options), ...repair, maxTotal };
+
+  const client = await getJobClient(context);
+  const { chainId, market } = context.network().network;
+  const { carrierFee: _fee, ...withoutFee } = jobOptions;
+  const typed = options.carrierFee === undefined ? withoutFee : jobOptions;
+  const command = { chainId, market, requester: context.address(), pkg, options: typed, public: options.public };
+  const note = await takeRunNote(
+    context.home,
+    { ...command, label: getLabel(program, options) },
+    async (jobId) =>
+      (await readSavedJob(context.home, jobId))?.isSent === true &&
+      !(await isUnpaid(client, { jobId }, context.signal)),
+  );
+  try {
+    if (note !== undefined) await continueRun(context, client, note.jobId, options, options.preview);
+    else {
+      context.output.progress(`uploading the package and ${describeOffersWait(context, parseWait(options))}`);
+      const start = (call: RunOptions) => runJob(client, parameters, call);
+      await followRun(context, client, { token, options, getPackage: async () => pkg, start });
+    }
+  } finally {
+    await note?.unlock();
+  }
+}
+
+/** `job resume` */
+export async function resumeJob(context: Context, job: string, options: OpenOptions & OutOptions): Promise<void> {
+  const jobId = findJobId(context.home, job);
+  requireDestination(options);
+  const client = await getJobClient(context, { signs: true, judges: true, continues: jobId });
+  await continueRun(context, client, jobId, options);
+}
+
+/** `job open` */
+export async function openJob(context: Context, job: string, options: OpenOptions): Promise<void> {
+  const jobId = findJobId(context.home, job);
+  requireYes(context, options);
+  const client = await getJobClient(context, { signs: true, judges: true, continues: jobId });
+  const kept = await readSavedJob(context.home, jobId);
+  if (kept?.isSent === false) await requireTrust(context, options);
+  const token = await getJobToken(context, jobId);
+  const isPublic = (await findRun(client.runStore, jobId))?.public === true;
+  const call = getRunOptions(context, token, { ...options, public: isPublic }, "open");
+  context.output.progress(describeOffersWait(context, parseWait(options)));
+  const opened = await openRequestedJob(client, jobId, call).catch((error: unknown) => {
+    throw withResumeHint(context, advise(context, error, "open"), "open", `job open ${jobId}`);
+  });
+  context.output.result(opened, [`Next: ${context.next(`job watch ${shortId(jobId)}`)}`]);
+}
+
+/** `job result` */
+export async function fetchResult(
+  context: Context,
+  job: string,
+  options: OutOptions & { readonly wait?: string },
+): Promise<void> {
+  const jobId = findJobId(context.home, job);
+  const deliveryTimeoutMs = parseWait(options);
+  const client = await getJobClient(context, { signs: true, opens: jobId });
+  const show = (result: CheckedResult): Promise<void> =>
+    deliverResult(context, jobId, () =>
+      showResult(context, { ...result, jobId }, options, fetchPackage(context, client, jobId)),
+    );
+
+  // A backend may still come back for its result, and would pay again if its run were finished.
+  const finishesRun = findSdkFolder(context.home, jobId) === undefined;
+  try {
+    const onResult = finishesRun ? show : undefined;
+    const result = await requireResult(context, client, jobId, "result", { deliveryTimeoutMs, onResult });
+    if (!finishesRun) await show(result);
+  } catch (error) {
+    if (!(error instanceof OutputLost)) throw withResumeHint(context, error, "result", `job result ${jobId}`);
+  }
+}
+
+/** `job certify` */
+export async function certifyJob(context: Context, job: string, options: CertifyOptions): Promise<void> {
+  const jobId = findJobId(context.home, job);
+  const client = await getJobClient(context, { signs: true, opens: jobId });
+  await certify(context, client.requester, jobId, options, async () => {
+    await requireResult(context, client, jobId, "certify");
+  });
+}
+
+export function toParameters(
+  { pkg, autoLimits, jobOptions, label, localRun, snapshot }: Draft,
+  options: RequestOptions,
+): RunParameters {
+  return {
+    package: pkg,
+    autoLimits,
+    options: jobOptions,
+    label,
+    public: options.public,
+    via: parseVia(options),
+    snapshot,
+    // A draw was only rehearsed, so it runs again with its seed.
+    localRun: localRun ?? options.preview === true,
+  };
+}
+
+function parseWaits({
+  wait,
+  offers,
+}: OpenOptions): Pick<RunOptions, "offersTimeoutMs" | "waitForSpares" | "minOffers"> {
+  return {
+    offersTimeoutMs: parseWait({ wait }),
+    waitForSpares: wait === undefined && offers === undefined ? false : undefined,
+    minOffers: offers === undefined ? undefined : parseInteger(offers, "--offers", 1, 256),
+  };
+}
+
+/** @param again - The command to suggest if the user declines. */
+export function getRunOptions(
+  context: Context,
+  token: Token,
+  options: OpenOptions,
+  again: "open" | "resume",
+): RunOptions {
+  return {
+    ...parseWaits(options),
+    signal: context.signal,
+    diagnose: { format: token.format, describe: createOptionFormatter(token) },
+    onEvent: showEvents(context, token),
+    onWait: showWaits(context),
+    async confirm(proposal) {
+      context.output.step(describeProposal(proposal, token, options.public === true));
+      requireYes(context, options);
+      const next = context.next(`job ${again} ${shortId(proposal.jobId)}`);
+      const refusal = `Not opened. You haven't paid. The request stays published, so you can still open it: ${next}`;
+      await confirm(context, "Open the job?", refusal, options);
+      showSending(context, "paying into the contract, where the providers lock their bonds, too");
+      return true;
+    },
+  };
+}
+
+/** @param verify - Whether to run the job's program locally. Earlier releases didn't save their preview's result. */
+async function continueRun(
+  context: Context,
+  client: JobClient,
+  jobId: Hex,
+  options: OpenOptions & OutOptions,
+  verify = false,
+): Promise<void> {
+  const run = await findRun(client.runStore, jobId);
+  const token = await getJobToken(context, jobId);
+  await followRun(context, client, {
+    token,
+    options: { ...options, public: run?.public ?? options.public ?? false },
+    getPackage: fetchPackage(context, client, jobId),
+    resumed: run?.attempts.at(-1)?.jobId ?? jobId,
+    start: (call) => resumeRun(client, jobId, { ...call, verify }),
+  });
+}
+
+/** Stdout isn't writable. That has been reported, and the run stays open for the next command. */
+class OutputLost extends Error {}
+
+/** Shows a run up to its result, what it cost, and who lied. */
+async function followRun(
+  context: Context,
+  client: JobClient,
+  run: {
+    readonly token: Token;
+    readonly options: OpenOptions & OutOptions;
+    readonly getPackage: PackageSource;
+    /** The job that an earlier command was interrupted in. */
+    readonly resumed?: Hex;
+    readonly start: (options: RunOptions) => Promise<RunOutput>;
+  },
+): Promise<void> {
+  const { token, options, getPackage } = run;
+  const call = getRunOptions(context, token, options, "resume");
+  let jobId = run.resumed;
+  let isResumed = jobId !== undefined;
+  let part: Phase = "open";
+  if (jobId !== undefined) showResumed(context, jobId);
+
+  const onEvent: RunOptions["onEvent"] = (event) => {
+    if ("jobId" in event) jobId = event.jobId;
+    if (event.type === "resumed") isResumed = true;
+    part = PHASE_AFTER[event.type] ?? part;
+    call.onEvent?.(event);
+  };
+  const onResult = async (result: RunOutput): Promise<void> => {
+    const { cost, dishonest, run } = result;
+    const members = { cost, dishonest, attempts: run.attempts, ...(isResumed ? { resumed: true } : {}) };
+    await deliverResult(context, result.jobId, () => showResult(context, result, options, getPackage, members));
+  };
+
+  try {
+    const result = await run.start({ ...call, onEvent, onResult });
+    context.output.step(describeEnd(result, token));
+    if (options.public === true) context.output.step(`anybody can check it: quorate check ${result.jobId} --again`);
+    await reportDishonestProviders(context, result.run.attempts, options);
+  } catch (error) {
+    if (error instanceof OutputLost) return;
+    if (jobId === undefined) throw context.signal.aborted ? stoppedEarly() : advise(context, error, "resume");
+
+    const saved = context.signal.aborted ? undefined : await findRun(client.runStore, jobId);
+    if (saved !== undefined && isFinalError(error)) {
+      forgetRun(context.home, jobId);
+      context.output.step(`You paid ${token.format(getRunCost(saved))}.`);
+    }
+    await reportDishonestProviders(context, saved?.attempts ?? [], options);
+
+    const out = options.out === undefined ? "" : ` --out ${shellWord(options.out)}`;
+    throw withResumeHint(context, advise(context, error, "resume"), part, `job resume ${jobId}${out}`);
+  }
+}
+
+function describeEnd({ jobId, verified, cost, run }: RunOutput, token: Token): string {
+  const check = verified
+    ? "matches the chain and your own run"
+    : "matches the chain, and wasn't compared with a run of your own";
+  return (
+    `The result of job ${shortId(jobId)} ${check}. ` +
+    `You paid ${token.format(cost)}${run.attempts.length > 1 ? " for both panels" : ""}.`
+  );
+}
+
+/** Names the providers that lied. A run on another engine isn't enough for that, unless a quorum agreed with it. */
+async function reportDishonestProviders(
+  context: Context,
+  attempts: readonly RunAttempt[],
+  { yes }: { yes?: boolean },
+): Promise<void> {
+  const canAsk = yes !== true && process.stdin.isTTY && context.output.isLive;
+  const terminal = canAsk ? { input: process.stdin, output: process.stderr } : undefined;
+  const hasResult = attempts.at(-1)?.end?.outcome === "result";
+  for (const { jobId, end } of attempts)
+    if (end !== undefined && (hasResult || !end.unconfirmed))
+      await offerToDeny(context, jobId, end.dishonest, terminal);
+}
+
+/** Gets one job's result. If it has no correct one, the error says where its run continues. */
+async function requireResult(
+  context: Context,
+  client: JobClient,
+  jobId: Hex,
+  command: "result" | "certify",
+  options: CollectResultOptions = {},
+): Promise<CheckedResult> {
+  context.output.progress("fetching the result");
+  try {
+    const onEvent = (event: RunEvent): void => void (event.type === "localRun" && showLocalRun(context, event.purpose));
+    return await collectResult(client, jobId, {
+      ...options,
+      signal: context.signal,
+      onEvent,
+      onWait: showWaits(context),
+    });
+  } catch (error) {
+    if (!isFinalError(error)) throw error;
+    forgetRun(context.home, jobId);
+    const run = await findRun(client.runStore, jobId);
+    await reportDishonestProviders(context, run?.attempts ?? [], { yes: true });
+    const way = findContinuation(context, run, jobId, command);
+    throw way === undefined ? error : reword(error, `${error.message} ${way.text}`, { next: way.next });
+  }
+}
+
+/** Whether an error means that a job will never have a correct result. */
+function isFinalError(error: unknown): error is FatalError {
+  return error instanceof FatalError && getExitCode(error) === ExitCode.NoResult;
+}
+
+/** Shows a result. Once it's delivered, the same `job run` starts a new job. */
+async function deliverResult({ home }: Context, jobId: Hex, print: () => Promise<void>): Promise<void> {
+  let isLost = false;
+  const onLost = (): void => {
+    isLost = true;
+  };
+  process.stdout.on("error", onLost);
+  try {
+    await print();
+    // Stdout reports a failed write asynchronously.
+    await setImmediate();
+    if (isLost) throw new OutputLost();
+    forgetRun(home, jobId);
+  } finally {
+    process.stdout.off("error", onLost);
+  }
+}
+
+/** A result is shown as it is if its package takes longer than this to fetch. */
+const PACKAGE_TIMEOUT_MS = 5_000;
+
+function fetchPackage({ signal }: Context, { requester }: JobClient, jobId: Hex): PackageSource {
+  return () =>
+    requester
+      .fetchPackage(jobId, { signal: AbortSignal.any([signal, AbortSignal.timeout(PACKAGE_TIMEOUT_MS)]) })
+      .catch(() => undefined);
+}
+
+/** The token that a job is paid in. */
+export async function getJobToken(context: Context, jobId: Hex): Promise<Token> {
+  const job = await readSavedJob(context.home, jobId);
+  return job === undefined ? chooseToken(context, undefined) : readToken(context, job.token);
+}
+
+/** Formats the amounts in an SDK error, and adds the command that resumes. */
+export function advise(context: Context, error: unknown, again: "open" | "resume"): unknown {
+  if (isQuorateError(error, "BUDGET_TOO_LOW")) return reword(error, `${error.message} See --max-total and --price.`);
+  if (!isQuorateError(error, "TOO_FEW_OFFERS") && !isQuorateError(error, "FUNDS_MISSING")) return error;
+
+  const { jobId } = error.details;
+  if (jobId === undefined) return error;
+
+  const next = context.next(`job ${again} ${shortId(jobId)}`);
+  return reword(error, `${error.message} ${error.code === "TOO_FEW_OFFERS" ? "Look again" : "Continue"} with ${next}`);
+}
+
+function reword(error: QuorateError, message: string, details: Readonly<Record<string, string>> = {}): QuorateError {
+  const { code, docsPath } = error;
+  const Class = error instanceof RetryableError ? RetryableError : FatalError;
+  return new Class(code, message, { details: { ...error.details, ...details }, ...(docsPath && { docsPath }) });
+}
+
+function stoppedEarly(): Interrupted {
+  return new Interrupted("Stopped before the request was published. You haven't paid. Request the job again.");
+}
+
+const RESUME_HINTS = {
+  open: "The request stays published, and resuming won't pay twice",
+  watch: "The job keeps running without this command",
+  result: "The job is finished, and the relays keep its result for a while",
+} as const;
+
+type Phase = keyof typeof RESUME_HINTS;
+
+const PHASE_AFTER: Partial<Record<RunEvent["type"], Phase>> = { requested: "open", opened: "watch", settled: "result" };
+
+/** Adds the command that resumes to the error of a step that Ctrl-C can end while the job continues. */
+export function withResumeHint(context: Context, error: unknown, part: Phase, command: string): unknown {
+  const next = context.next(command);
+  if (context.signal.aborted || error instanceof Interrupted)
+    return new Interrupted(`Stopped. ${RESUME_HINTS[part]}. Come back with: ${next}`, next);
+  const known = withErrorCode(error);
+  // A file that can't be written is no reason to request the job again.
+  if (isQuorateError(known, "FILE_UNUSABLE") || isQuorateError(known, "FILE_EXISTS"))
+    context.output.warn(`${RESUME_HINTS[part]}. Continue with: ${next}`);
+  return known;
+}

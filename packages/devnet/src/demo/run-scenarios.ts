@@ -1,0 +1,180 @@
+import { FatalError, type Hex, isQuorateError, nameOf, Verdict } from "@quorate/core";
+import { getQuarantine, getStanding } from "@quorate/sdk";
+import { unaccountedMoney } from "../balances.ts";
+import { listenToRequester, type RequesterEventQueue } from "../event-queue.ts";
+import type { LocalMarket, Provider } from "../market.ts";
+import { getMoneyFlow, type JobSummary, type ObservedJob, observeJobs, summarizeJob } from "../observer.ts";
+import { BOND, dollars } from "../organizations.ts";
+import type { RequesterEvent } from "../requester-events.ts";
+import { clearAuction, type OrderSummary, startAuction } from "./auction-scenario.ts";
+import { expect } from "./expect.ts";
+import type { Narrator } from "./narrator.ts";
+import { formatMoney } from "./narrator.ts";
+import { type Scenario, scenarios } from "./scenarios.ts";
+
+/** The outcome of the job scenarios. */
+export type ScenariosSummary = {
+  readonly jobs: readonly JobSummary[];
+  /** The jobs that contracts ordered. There are none without the Python interpreter. */
+  readonly orders?: readonly OrderSummary[];
+  /** Money that appeared or vanished, in base units. It's "0" unless something is wrong. */
+  readonly conservation: string;
+};
+
+const SCENARIO_TIMEOUT_MS = 240_000;
+const CLAIM_TIMEOUT_MS = 180_000;
+
+/**
+ * Runs every job scenario on a market, and checks the chain against the expected outcome.
+ *
+ * @returns A summary that an independent observer read from the chain.
+ * @throws FatalError `EXPECTATION_FAILED`, naming the scenario and the difference; `STORY_TIMEOUT`; `ACTOR_ENDED`
+ */
+export async function runScenarios(
+  market: LocalMarket,
+  narrator: Narrator,
+  signal: AbortSignal,
+): Promise<ScenariosSummary> {
+  const { client, deployment } = market;
+  const requester = listenToRequester(market);
+  await requester.until("ready", 60_000, signal);
+  const bidding = startAuction(market, signal).catch((error: unknown) => {
+    if (!isQuorateError(error, "RUNTIMES_NOT_INSTALLED")) throw error;
+  });
+  // It's awaited after the jobs.
+  bidding.catch(() => {});
+
+  const summaries: JobSummary[] = [];
+  for (const [index, scenario] of scenarios.entries()) {
+    narrator.begin(scenario, index + 1, scenarios.length);
+    const result = await runScenario(market, requester, scenario, narrator, signal);
+    const job = await observe(market, result.jobId);
+    narrator.end(job, scenario.name);
+    narrator.tell(result);
+    checkScenario(market, scenario, job);
+    summaries.push(summarizeJob(scenario.name, job));
+  }
+
+  await expectReinstated(market, narrator, signal);
+
+  const auction = await bidding;
+  if (auction === undefined) narrator.step("skipping the auction: the package @quorate/runtimes isn't installed");
+  const orders = auction === undefined ? [] : [await clearAuction(market, auction, narrator, signal)];
+
+  const unaccounted = await unaccountedMoney(client, deployment.token, deployment.fromBlock);
+  expect(unaccounted === 0n, "conservation", `all balances together are ${unaccounted} more than was minted`);
+  return { jobs: summaries, orders, conservation: unaccounted.toString() };
+}
+
+async function runScenario(
+  market: LocalMarket,
+  requester: RequesterEventQueue,
+  scenario: Scenario,
+  narrator: Narrator,
+  signal: AbortSignal,
+): Promise<Extract<RequesterEvent, { type: "result" }>> {
+  const silent =
+    scenario.mishap?.kind === "goes-silent" ? getProvider(market, scenario.mishap.organization) : undefined;
+  let mishap: Promise<void> | undefined;
+  const stopListening = requester.listen((event) => {
+    // The result is printed after the settlement that it's checked against.
+    if (event.type !== "result") narrator.tell(event);
+    if (event.type === "opened" && silent !== undefined) {
+      narrator.mishap(`${silent.name} is killed before it commits`);
+      mishap = silent.kill();
+    }
+  });
+
+  if (scenario.mishap?.kind === "garbage-key") {
+    narrator.mishap(`the requester sends ${getProvider(market, scenario.mishap.organization).name} a broken key`);
+  }
+
+  try {
+    requester.send({ type: "run", story: scenario });
+    await requester.until("settled", SCENARIO_TIMEOUT_MS, signal);
+    const result = await requester.until("result", SCENARIO_TIMEOUT_MS, signal);
+    expect(result.ok, scenario.name, `the result is wrong: ${result.summary}`);
+    return result;
+  } finally {
+    stopListening();
+    await mishap;
+    if (silent !== undefined && !signal.aborted) {
+      await silent.restart();
+      narrator.item("restarted", `${silent.name} is back, with the data it had`);
+    }
+  }
+}
+
+async function observe({ client, deployment }: LocalMarket, jobId: Hex): Promise<ObservedJob> {
+  const jobs = await observeJobs(client, deployment.market, deployment.fromBlock);
+  const job = jobs.find(({ facts }) => facts.jobId === jobId);
+  if (job === undefined) throw new FatalError("EXPECTATION_FAILED", `The chain shows no job ${jobId}.`);
+  return job;
+}
+
+function checkScenario(market: LocalMarket, scenario: Scenario, { facts, transactions }: ObservedJob): void {
+  const { settled } = facts;
+  expect(settled !== undefined, scenario.name, "the job is not settled");
+  if (settled === undefined) return;
+
+  const found = Object.fromEntries(
+    facts.terms.places.map(({ provider }, place) => [
+      market.providers.find((candidate) => candidate.provider.toLowerCase() === provider.toLowerCase())?.slug ??
+        provider,
+      nameOf(Verdict, settled.results[place]?.verdict ?? Verdict.None),
+    ]),
+  );
+  const sorted = (record: Readonly<Record<string, string>>): string => JSON.stringify(Object.entries(record).sort());
+  expect(
+    sorted(found) === sorted(scenario.verdicts),
+    scenario.name,
+    `verdicts are ${JSON.stringify(found)}, expected ${JSON.stringify(scenario.verdicts)}`,
+  );
+
+  const { length: count } = transactions;
+  expect(
+    scenario.transactions === undefined || scenario.transactions === count,
+    scenario.name,
+    `it took ${count} transactions, expected ${scenario.transactions}: ` +
+      `${transactions.map(({ events }) => events.join("+")).join(", ")}`,
+  );
+
+  const { escrow, lateBonds, paid, carrierFee, refunded, burnt: burned } = getMoneyFlow({ ...facts, settled });
+  expect(
+    escrow + lateBonds === paid + carrierFee + refunded + burned,
+    scenario.name,
+    "the money of the job does not add up",
+  );
+}
+
+/** After three aligned results, the corrupt provider is off probation and its agent has reclaimed the bond. */
+async function expectReinstated(market: LocalMarket, narrator: Narrator, signal: AbortSignal): Promise<void> {
+  const provider = market.providers.find(({ corruptRuns }) => corruptRuns > 0) as Provider;
+  const { client, deployment } = market;
+  const reader = { public: client, chainId: deployment.chainId, market: deployment.market };
+  const standing = await getStanding(reader, { provider: provider.provider });
+  expect(!standing.onProbation, "reinstatement", `${provider.name} is still on probation`);
+
+  const deadline = performance.now() + CLAIM_TIMEOUT_MS;
+  for (;;) {
+    signal.throwIfAborted();
+    const { amount } = await getQuarantine(reader, {
+      provider: provider.provider,
+      token: deployment.token,
+      number: standing.probation,
+    });
+    if (amount === 0n) break;
+    expect(performance.now() < deadline, "reinstatement", `${provider.name} has not claimed its bond of ${amount}`);
+    await new Promise((resolve) => setTimeout(resolve, 500));
+  }
+  narrator.item(
+    "reinstated",
+    `${provider.name} is off probation and has its bond of ${formatMoney(dollars(BOND))} back`,
+  );
+}
+
+function getProvider(market: LocalMarket, slug: string): Provider {
+  const provider = market.providers.find((candidate) => candidate.slug === slug);
+  if (provider === undefined) throw new FatalError("EXPECTATION_FAILED", `No organization is called ${slug}.`);
+  return provider;
+}
