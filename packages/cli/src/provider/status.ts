@@ -175,7 +175,7 @@ function describeChain(chain: OnChain, agent: Address, gasForDay: bigint | undef
       : "Limits    the agent is not authorized: quorate provider setup",
     `Standing  ${standing.aligned} matching ${standing.aligned === 1 ? "answer" : "answers"}, ` +
       `${standing.faults} wrong, ${standing.late} late` +
-      `${standing.onProbation ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching answers in a row` : ""}`,
+      `${standing.onProbation ? `, on probation number ${standing.probation}, ${standing.alignedInRow} of 3 matching results in a row` : ""}`,
   ];
 }
 
