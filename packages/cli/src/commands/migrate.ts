@@ -43,6 +43,7 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
       "USAGE_MIGRATE",
       "--blocks and --name go with --to postgres://…, and --force with --to sqlite.",
     );
+
   const servers = await findServers(context.home, options.data);
   if (blocks !== undefined && !servers.some(({ blobs }) => blobs !== undefined))
     throw new FatalError(
@@ -50,12 +51,14 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
       "--blocks is for a relay, and there's none here. Name its folder with --data.",
     );
   const bucket = blocks === undefined ? undefined : parseBucket(blocks);
+
   // Nothing is moved while any of the servers is running.
   for (const { folder, files } of servers)
     if (existsSync(folder)) for (const file of files) lockState(join(folder, file)).close();
   // Other servers move before the relay does.
   if (bucket !== undefined) await checkBucket(bucket, signal);
   if (url !== undefined) await warnOfSharedDatabase(output, readWorkers(context.home), [url]);
+
   const place = url === undefined ? "SQLite" : `PostgreSQL at ${databaseName(url)}`;
   const moved: (Partial<Moved> & Pick<Server, "server" | "folder">)[] = [];
   for (const { server, ...holdings } of servers) {
@@ -67,6 +70,7 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
           { url, name: name === undefined ? server : `${name} ${server}`, bucket: holdings.blobs && bucket },
           signal,
         ));
+
     const what = `${counts?.rows} rows${holdings.blobs === undefined ? "" : ` and ${counts?.blobs} blocks`}`;
     output.step(
       counts === undefined
@@ -82,6 +86,7 @@ async function migrate(context: Context, options: MigrateOptions): Promise<void>
       output.warn(`${counts.lostBlobs} blocks weren't found. Whoever needs one has to upload it again.`);
     moved.push({ server, folder: holdings.folder, ...counts });
   }
+
   if (bucket !== undefined && bucket.accessKeyId === undefined)
     output.step("no credentials were saved: each relay process needs its own, such as a role or an AWS profile");
   if (url !== undefined && moved.some(({ rows }) => rows !== undefined)) await warnOfVariables(output, url);

@@ -61,12 +61,14 @@ export async function createDataProvider(
   const lifetime = parseDuration(options.valid, "--valid");
   const grace = parseDuration(options.grace, "--grace");
   const reserve = options.reserve === undefined ? undefined : token.parse(options.reserve, "--reserve");
+
   const known = findDataProviderSettings(home);
   // The defaults don't replace saved amounts, so they aren't echoed then.
   const silent = createToken(token.address, token.symbol, token.decimals);
   const given = parseOffers(options, definition, token, known === undefined ? token : silent);
   const usualRate = known === undefined ? getDefaultCoinRate(context.network().network.chainId, token) : undefined;
   const coinRate = options.coinRate === undefined ? usualRate : token.parse(options.coinRate, "--coin-rate");
+
   const provider = context.address();
   const signer = isSafe(home, provider) ? undefined : await context.querySigner();
   const client = signer ?? (await context.queryReader());
@@ -77,6 +79,7 @@ export async function createDataProvider(
         "Name the provider's key with --account.",
     );
   }
+
   const codeHashes: Hex[] = [];
   for (const { circuit, verifier } of given)
     codeHashes.push(await requireVerifier(context, client, circuit, verifier as Address));
@@ -97,6 +100,7 @@ export async function createDataProvider(
     output.step(`made the agent's key ${agentKey}`);
   }
   const agent = readKeyAddress(home, agentKey);
+
   const { chainId, market } = client;
   const definitionHash = (await loadQueries()).proofs.definitionHash(definition);
   const dataset = datasetIdOf(provider, definitionHash);
@@ -108,6 +112,7 @@ export async function createDataProvider(
     const isKnown = known?.offers.some((offer) => offer.dataset === dataset) === true;
     if (!isKnown || !isQuorateError(error, "ALREADY_RUNNING")) throw error;
   }
+
   const merged = mergeOffers(known?.offers ?? [], dataset, given, options);
   // All datasets share the proving keys.
   const hasNewKeys = keys?.artifactsDir !== knownProver?.artifactsDir;
@@ -120,10 +125,12 @@ export async function createDataProvider(
       "Your offers have a new verifier. If your agent is running, restart it while no quote or query is open: " +
         "new keys can't answer those.",
     );
+
   const named = { name: options.name, agent, lifetimeS: PROFILE_LIFETIME_S };
   const profile = signer && (await signDomainProfile(named, signer.account, { chainId, market }));
   if (profile === undefined)
     output.warn("A Safe can't sign a profile, so people will see your address, not your name.");
+
   const settings: DataProviderSettings = {
     ...known,
     listen: resolveListenAddress(context, known?.listen, options),

@@ -65,6 +65,7 @@ export async function createProvider(context: Context, options: InitOptions): Pr
       `There's already a provider in ${home}. Add --force to write its settings again. Keys and policy stay.`,
     );
   }
+
   const { network } = context.network();
   const { policySchema } = await loadAgent();
   const token = await chooseToken(context, undefined);
@@ -81,6 +82,7 @@ export async function createProvider(context: Context, options: InitOptions): Pr
   const hasProfile = !isSafe(home, provider);
   // A wrong passphrase fails before anything is written.
   if (hasProfile) await context.messageSigner();
+
   const file = policyFile(home);
   const first = existsSync(file)
     ? undefined
@@ -91,6 +93,7 @@ export async function createProvider(context: Context, options: InitOptions): Pr
       : fitToMachine(parsePolicy(first, file, policySchema));
   if (first === undefined && (options.price ?? options.maxBond ?? options.coinRate) !== undefined)
     output.warn(`The policy stays as it is. Change price and bonds there: ${file}`);
+
   if (!listKeyNames(home).includes(agentKey)) {
     if (options.force === true) {
       output.warn(
@@ -102,6 +105,7 @@ export async function createProvider(context: Context, options: InitOptions): Pr
     output.step(`made the agent's key ${agentKey}`);
   }
   const agent = readKeyAddress(home, agentKey);
+
   const profile = hasProfile
     ? await createSignedProfile(context, { name: options.name, url: url || undefined }, agent, policy)
     : undefined;
@@ -110,14 +114,17 @@ export async function createProvider(context: Context, options: InitOptions): Pr
       "A Safe can't sign a profile, so relays won't list you. " +
         `Requesters add you with: quorate trust allow ${provider} --agent ${agent}`,
     );
+
   const isRotation = known !== undefined && known.agentKey !== agentKey;
   const isolation = isRotation ? known.isolation : await findStrongestIsolation();
   if (isolation !== "bubblewrap") output.warn(await describeWeakIsolation());
+
   // The limits are written out, so that they're easy to edit.
   if (first !== undefined) {
     const { limits, maxConcurrentJobs } = policy;
     safeWriteFile(file, `${JSON.stringify({ ...JSON.parse(first), limits, maxConcurrentJobs }, null, 2)}\n`);
   }
+
   // Written last: without this file there is no provider, and the next attempt starts over.
   writeProvider(home, {
     version: 1,

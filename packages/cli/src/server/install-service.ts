@@ -72,6 +72,7 @@ export async function install(
   const variables = getProxyVariables(process.env);
   const names = Object.keys(variables).join(", ");
   const environmentFile = names === "" ? undefined : join(place.secrets, `${unit}.env`);
+
   const text = renderUnit({
     description: `Quorate ${name}`,
     command: buildStartCommand(context, server),
@@ -80,6 +81,7 @@ export async function install(
     folders,
     ...(isSystem ? { uid: owner?.uid ?? 0 } : {}),
   });
+
   if (options.print === true) {
     output.result({ file, unit: text }, [text.trimEnd()]);
     if (passphraseFile !== undefined && !existsSync(passphraseFile))
@@ -90,6 +92,7 @@ export async function install(
       output.step(`if you install it by hand, set ${names} in ${environmentFile} and make that file private`);
     return;
   }
+
   if (process.platform !== "linux")
     throw new FatalError(
       "USAGE_SERVICE",
@@ -102,17 +105,20 @@ export async function install(
         "See the new one with --print, or replace it with --force. What you changed with systemctl edit stays.",
     );
   }
+
   if (key !== undefined && passphraseFile !== undefined) await savePassphrase(context, key, passphraseFile);
   if (environmentFile !== undefined) {
     safeWriteFile(environmentFile, renderEnvironment(variables));
     output.step(`wrote ${names} to ${environmentFile}, which only you can read`);
   }
+
   for (const path of folders) {
     if (existsSync(path)) continue;
     mkdirSync(path, { recursive: true, mode: 0o700 });
     if (isSystem && owner !== undefined) chownSync(path, owner.uid, owner.gid);
   }
   safeWriteFile(file, text, SHARED);
+
   if (isSystem && (owner?.uid ?? 0) === 0)
     output.warn(
       `The service will run as root, because ${home} belongs to root. ` +

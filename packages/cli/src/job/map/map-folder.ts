@@ -106,10 +106,13 @@ export function readMap(
     if (!isRetry) return undefined;
     throw new FatalError("USAGE_TASKS", `${folder} has no earlier run to retry. Name that run's folder with --out.`);
   }
+
   const state = parseState(file);
   const { id, work, chainId, market, perJob, jobs, only, isCollected, leftOut, lost } = state;
-  if (work !== own.work || chainId !== own.chainId || market.toLowerCase() !== own.market.toLowerCase()) {
-    if (isCollected !== true && Object.keys(jobs).length > 0)
+  const isSameRun = work === own.work && chainId === own.chainId && market.toLowerCase() === own.market.toLowerCase();
+  if (!isSameRun) {
+    const mayHaveUncollectedJobs = isCollected !== true && Object.keys(jobs).length > 0;
+    if (mayHaveUncollectedJobs)
       throw new FatalError(
         "USAGE_TASKS",
         `The run in ${folder} isn't finished, and you may have paid for some of its jobs. Its program, data, ` +
@@ -123,12 +126,14 @@ export function readMap(
         "Name a new folder with --out, or add --retry to keep these results and run the failed tasks.",
     );
   }
+
   if (state.token !== undefined && state.token.toLowerCase() !== own.token?.toLowerCase()) {
     throw new FatalError(
       "USAGE_TASKS",
       `The jobs of ${folder} are paid in another token. Nothing was paid. Continue with --token ${state.token}.`,
     );
   }
+
   return {
     ...own,
     ...omitUndefined({ pricing: state.pricing, limits: state.limits }),

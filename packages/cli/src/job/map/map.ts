@@ -185,6 +185,7 @@ async function runMap(context: Context, program: string, map: MapCommand, rememb
     public: options.public === true,
     label: options.label ?? `${basename(program)}, ${basename(options.each ?? "files")}`.slice(0, MAX_LABEL),
   };
+
   const { batch, problems } = await runJobs(context, parameters, state, {
     folder,
     token,
