@@ -60,11 +60,11 @@ export function bigEndian(value: number | bigint, length: number): Uint8Array {
  * @throws FatalError `INVALID_KEY`.
  */
 export function key32(value: Uint8Array | Hex, name: string): Uint8Array {
-  const bytes = typeof value === "string" ? (/^0x[0-9a-f]{64}$/i.test(value) ? hexToBytes(value) : undefined) : value;
-  if (bytes === undefined || bytes.length !== KEY_BYTES) {
-    throw new FatalError("INVALID_KEY", `${name} is not ${KEY_BYTES} bytes. Check where it was read from.`);
-  }
-  return bytes;
+  const isHexKey = typeof value === "string" && /^0x[0-9a-f]{64}$/i.test(value);
+  if (isHexKey) return hexToBytes(value);
+  if (typeof value !== "string" && value?.length === KEY_BYTES) return value;
+
+  throw new FatalError("INVALID_KEY", `${name} is not ${KEY_BYTES} bytes. Check where it was read from.`);
 }
 
 /** Encodes bytes as lowercase hex with a `0x` prefix. */

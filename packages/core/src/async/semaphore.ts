@@ -13,38 +13,43 @@ export type Semaphore = {
 
 /** Creates a {@link Semaphore} with `size` permits. */
 export function createSemaphore(size: number): Semaphore {
-  let inside = 0;
+  let holders = 0;
   const waiting: (() => void)[] = [];
-  const leaver = (): (() => void) => {
-    let left = false;
+
+  const createRelease = (): (() => void) => {
+    let isReleased = false;
     return () => {
-      if (left) return;
-      left = true;
+      if (isReleased) return;
+      isReleased = true;
+
       // Pass the permit on directly, so that a later caller can't jump the queue.
       const next = waiting.shift();
-      if (next === undefined) inside -= 1;
+      if (next === undefined) holders -= 1;
       else next();
     };
   };
+
+  const waitForPermit = (signal: AbortSignal | undefined): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const admit = (): void => {
+        signal?.removeEventListener("abort", giveUp);
+        resolve();
+      };
+      const giveUp = (): void => {
+        waiting.splice(waiting.indexOf(admit), 1);
+        reject(signal?.reason);
+      };
+      waiting.push(admit);
+      signal?.addEventListener("abort", giveUp, { once: true });
+    });
+
   return {
     async enter(signal) {
       signal?.throwIfAborted();
-      if (inside < size) inside += 1;
-      else
-        await new Promise<void>((resolve, reject) => {
-          const admit = (): void => {
-            signal?.removeEventListener("abort", give);
-            resolve();
-          };
-          const give = (): void => {
-            waiting.splice(waiting.indexOf(admit), 1);
-            reject(signal?.reason);
-          };
-          waiting.push(admit);
-          signal?.addEventListener("abort", give, { once: true });
-        });
-      return leaver();
+      if (holders < size) holders += 1;
+      else await waitForPermit(signal);
+      return createRelease();
     },
-    load: () => inside + waiting.length,
+    load: () => holders + waiting.length,
   };
 }

@@ -35,6 +35,7 @@ export function lockFile(path: string): FileLock {
   const file = `${path}.os.lock`;
   const sqlite = findSqlite();
   const legacy = sqlite === undefined ? undefined : lockWithSqlite(sqlite, path);
+
   let fd: number | undefined;
   try {
     if (legacy === undefined && isLockedBySqlite(`${path}.lock`)) throw alreadyRunning(path);
@@ -45,11 +46,13 @@ export function lockFile(path: string): FileLock {
     legacy?.close();
     throw error;
   }
+
   let isHeld = true;
   return {
     close({ remove = false } = {}) {
       if (!isHeld) return;
       isHeld = false;
+
       // Deleting after the release could delete the next holder's file. Windows refuses to delete a held file, so it's
       // the reverse there.
       const isWindows = process.platform === "win32";
@@ -88,6 +91,7 @@ function openLocked(path: string, file: string): number | undefined {
       const isBusy = native !== undefined && (error as NodeJS.ErrnoException).code === native.busy;
       throw isBusy ? alreadyRunning(path, error) : notWritable(path, error);
     }
+
     let isKept = false;
     try {
       if (native === undefined && !flock(path, fd)) return undefined;

@@ -16,15 +16,18 @@ export function readArchive(archive: Uint8Array): readonly ArchiveEntry[] | unde
   const entries: ArchiveEntry[] = [];
   let long: string | undefined;
   let offset = 0;
+
   while (offset + BLOCK <= archive.length && archive[offset] !== 0) {
     const header = archive.subarray(offset, offset + BLOCK);
     const size = Number.parseInt(String.fromCharCode(...header.subarray(124, 135)), 8);
     const type = String.fromCharCode(header[156] as number);
     const name = header.subarray(0, 100);
     if (!TYPES.includes(type) || !equalBytes(header, buildHeader(name, type, size))) return undefined;
+
     const end = offset + BLOCK + size;
     const next = offset + BLOCK * (1 + Math.ceil(size / BLOCK));
     if (next > archive.length || archive.subarray(end, next).some((byte) => byte !== 0)) return undefined;
+
     const content = archive.slice(offset + BLOCK, end);
     try {
       if (type === "0") {
@@ -38,6 +41,7 @@ export function readArchive(archive: Uint8Array): readonly ArchiveEntry[] | unde
     if (type !== "0" && long === undefined) return undefined;
     offset = next;
   }
+
   const isWhole = archive.length === offset + 2 * BLOCK && archive.subarray(offset).every((byte) => byte === 0);
   return entries.length > 0 && long === undefined && isWhole ? entries : undefined;
 }

@@ -58,6 +58,7 @@ export function encryptPackage(plaintext: Uint8Array, packageKey: Uint8Array): E
       `The package has ${plaintext.length} bytes, but the limit is ${MAX_PACKAGE_BYTES}. Make it smaller.`,
     );
   }
+
   const { leafKey } = derivePackageKeys(packageKey);
   const padded = pad(plaintext, MIN_PACKAGE_CLASS);
   const count = Math.ceil(padded.length / LEAF_PLAINTEXT_BYTES);
@@ -66,6 +67,7 @@ export function encryptPackage(plaintext: Uint8Array, packageKey: Uint8Array): E
     const bytes = leafCipher(leafKey, index, count).encrypt(chunk);
     return { cid: cidOf(RAW_CODEC, bytes), bytes };
   });
+
   const rootBytes = encodeFileRoot(leaves.map(({ cid, bytes }) => ({ cid, size: bytes.length })));
   const rootCid = cidOf(DAG_PB_CODEC, rootBytes);
   return {
@@ -122,6 +124,7 @@ export function decryptPackage({ packageHash, root, leaves }: FetchedPackage, pa
 
 function decryptLeaves({ sizes }: PackageRoot, leaves: readonly Uint8Array[], packageKey: Uint8Array): Uint8Array {
   if (leaves.length !== sizes.length) mismatch(`${leaves.length} of ${sizes.length} leaves are there`);
+
   const { leafKey } = derivePackageKeys(packageKey);
   const chunks = leaves.map((bytes, index) => {
     if (bytes.length !== sizes[index]) mismatch(`leaf ${index} doesn't have the size given in the root`);
@@ -131,6 +134,7 @@ function decryptLeaves({ sizes }: PackageRoot, leaves: readonly Uint8Array[], pa
       return mismatch(`leaf ${index} can't be decrypted with the key`, cause);
     }
   });
+
   try {
     return unpad(concatBytes(...chunks), MIN_PACKAGE_CLASS);
   } catch (cause) {

@@ -81,8 +81,8 @@ class Reader {
     this.#bytes = bytes;
   }
 
-  take(length: number, most: number = this.#bytes.length): Uint8Array {
-    if (length > most || length > this.#bytes.length - this.#offset) malformed("it ends too early");
+  take(length: number, max: number = this.#bytes.length): Uint8Array {
+    if (length > max || length > this.#bytes.length - this.#offset) malformed("it ends too early");
     const part = this.#bytes.subarray(this.#offset, this.#offset + length);
     this.#offset += length;
     return part;
@@ -154,12 +154,12 @@ function malformed(why: string, cause?: unknown): never {
   throw new FatalError("PACKAGE_MALFORMED", `The package cannot be used: ${why}.`, { cause });
 }
 
-function tooLarge(what: string, size: number, most: number): FatalError {
+function tooLarge(what: string, size: number, max: number): FatalError {
   return new FatalError(
     "PACKAGE_TOO_LARGE",
-    `The ${what} has ${size} bytes, but the limit is ${most}. Make it smaller.`,
+    `The ${what} has ${size} bytes, but the limit is ${max}. Make it smaller.`,
     {
-      details: { size, most },
+      details: { size, most: max },
     },
   );
 }

@@ -29,6 +29,7 @@ const LAKHS = /^[1-9]\d?(?:,\d{2})+,\d{3}$/;
 export function numberReadings(text: string, mark?: "." | ","): NumberReadings {
   const nothing = { readings: [], unit: "" };
   if (text.length > MAX_LENGTH) return nothing;
+
   // Calculators and spreadsheets copy directional marks too. Programs use `_` as a thousands separator.
   const plain = text
     .replace(/\p{Cf}/gu, "")
@@ -41,12 +42,15 @@ export function numberReadings(text: string, mark?: "." | ","): NumberReadings {
     // Ledgers use a trailing minus, `52340,50-`, or parentheses, `($1,234.50)`.
     .replace(/^([^-]*\d)-(?= |$)/, "-$1")
     .replace(/^([^\d()]{0,4})\(([^()-]+)\)$/, "-$1$2");
+
   const match = /^([^\d.,]*)([\d., ']*?[\d.,])(?: +([^\d., '].*)|([^\d., ']\D*))?$/u.exec(plain);
   if (match === null) return nothing;
+
   const [, before = "", digits = "", apart, attached] = match;
   const sign = before.replace(/[^-+]/g, "");
   const units = [before.replace(/[-+]/, "").trim(), apart ?? attached ?? ""].filter((unit) => unit !== "");
   if (sign.length > 1 || units.length > 1 || /^[-+]/.test(units[0] ?? "")) return nothing;
+
   const minus = sign === "-" ? sign : "";
   const found =
     mark === undefined
@@ -106,6 +110,7 @@ export function readAmount(
   const { value, problem } = readNumber(text, symbol);
   if (problem !== undefined) return { problem };
   if (value.startsWith("-")) return { problem: "is negative. Write an amount of 0 or more." };
+
   const [whole = "", fraction = ""] = value.split(".");
   if (fraction.length > decimals) return { problem: `has more than the ${decimals} decimals of ${symbol}. Round it.` };
   const amount = BigInt(whole + fraction.padEnd(decimals, "0"));

@@ -9,11 +9,7 @@ export function withoutSpaces(text: string): string {
  * @throws TypeError naming the line, if the file has another encoding.
  */
 export function decodeText(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  // Without a byte order mark, UTF-16 shows in its zero bytes, which no text contains.
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && second !== undefined);
-  const encoding = isLittle ? "utf-16le" : isBig ? "utf-16be" : "utf-8";
+  const encoding = detectEncoding(bytes);
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (cause) {
@@ -22,6 +18,16 @@ export function decodeText(bytes: Uint8Array): string {
       cause,
     });
   }
+}
+
+function detectEncoding([first, second]: Uint8Array): string {
+  if (first === 0xff && second === 0xfe) return "utf-16le";
+  if (first === 0xfe && second === 0xff) return "utf-16be";
+
+  // Without a byte order mark, UTF-16 shows in its zero bytes, which no text contains.
+  if (first !== 0 && second === 0) return "utf-16le";
+  if (first === 0 && second !== 0 && second !== undefined) return "utf-16be";
+  return "utf-8";
 }
 
 /** Number of the first line that isn't UTF-8. */

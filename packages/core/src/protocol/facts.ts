@@ -111,12 +111,14 @@ export function foldJobEvent(facts: JobFacts | undefined, event: JobEvent): JobF
       bySet: false,
     };
   }
+
   if (facts === undefined) return outOfOrder(event, "the job has not been opened");
   if (facts.jobId !== event.args.jobId) return outOfOrder(event, "it belongs to another job");
   if (event.eventName === "CallbackCalled") {
     if (facts.settled === undefined) return outOfOrder(event, "the job is not settled");
     return { ...facts, settled: { ...facts.settled, callbackSucceeded: event.args.success } };
   }
+
   if (facts.settled !== undefined) return outOfOrder(event, "the job is settled");
   return foldOpenJob(facts, event);
 }

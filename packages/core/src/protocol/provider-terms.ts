@@ -185,12 +185,13 @@ export function evaluateProviderTerms(
   const against = (code: string, message: string, change: Omit<TermsObjection, "code" | "message"> = {}): void => {
     objections.push({ code, message, ...change });
   };
-  const { leastCalloutBps } = terms;
-  if (asked.calloutBps < leastCalloutBps)
-    against("CALLOUT_TOO_LOW", `the no-result fee is ${asked.calloutBps} bps, the minimum is ${leastCalloutBps}`, {
+
+  const { leastCalloutBps: minBps } = terms;
+  if (asked.calloutBps < minBps)
+    against("CALLOUT_TOO_LOW", `the no-result fee is ${asked.calloutBps} bps, the minimum is ${minBps}`, {
       figure: "calloutBps",
       found: asked.calloutBps,
-      least: leastCalloutBps,
+      least: minBps,
     });
   checkWindows(terms, asked, against);
   checkLimits(terms, asked, against);
@@ -200,11 +201,13 @@ export function evaluateProviderTerms(
     against("TOKEN_NOT_ACCEPTED", `token ${asked.token} is not accepted`);
     return { objections };
   }
+
   const { priceCeiling, bond } = asked;
   const listed = priceOf(token.prices, asked.requirements, asked.packageBytes ?? terms.limits.packageBytes);
   const work = getExcess(listed, token.gas?.included ?? 0n);
   const gas = token.gas === undefined ? 0n : priceJobGas(token.gas.perMegagas, asked).charge;
   const price = work + gas;
+
   if (priceCeiling !== undefined && price > priceCeiling) {
     const code = work > priceCeiling ? "PRICE_ABOVE_CEILING" : "GAS_NOT_COVERED";
     const share = gas === 0n ? "" : ` with ${format(gas)} for gas`;
@@ -235,17 +238,19 @@ export function evaluateProviderTerms(
 type AddObjection = (code: string, message: string, change?: Omit<TermsObjection, "code" | "message">) => void;
 
 function checkWindows({ windows }: ProviderTerms, asked: AskedTerms, against: AddObjection): void {
-  const within = (name: "commit" | "reveal", found: number, least: number, most: number): void => {
+  const within = (name: "commit" | "reveal", found: number, min: number, max: number): void => {
     const figure = `${name}Window` as const;
     const code = `${name.toUpperCase()}_WINDOW_TOO`;
-    if (found < least)
-      against(`${code}_SHORT`, `${name} window is ${found} s, the minimum is ${least} s`, { figure, found, least });
-    if (found > most)
-      against(`${code}_LONG`, `${name} window is ${found} s, the maximum is ${most} s`, { figure, found, most });
+    if (found < min)
+      against(`${code}_SHORT`, `${name} window is ${found} s, the minimum is ${min} s`, { figure, found, least: min });
+    if (found > max)
+      against(`${code}_LONG`, `${name} window is ${found} s, the maximum is ${max} s`, { figure, found, most: max });
   };
+
   const { commitWindow, revealWindow, spares } = asked;
   within("commit", commitWindow, windows.leastCommitSeconds, windows.longestCommitSeconds);
   within("reveal", revealWindow, windows.leastRevealSeconds, windows.longestRevealSeconds);
+
   const lock = longestLock(asked);
   const longest = windows.longestLockSeconds;
   if (lock > longest)
@@ -254,6 +259,7 @@ function checkWindows({ windows }: ProviderTerms, asked: AskedTerms, against: Ad
       found: commitWindow,
       most: Math.max(1, Math.floor((longest - revealWindow) / (1.5 * (1 + spares)))),
     });
+
   // Leave half of the window for fetching the package and submitting the commitment.
   const wallSeconds = asked.requirements.limits.wallTimeMs / 1000;
   if (wallSeconds > commitWindow / 2)
@@ -270,22 +276,24 @@ function checkLimits(terms: ProviderTerms, asked: AskedTerms, against: AddObject
     terms.engines?.some(({ name, version }) => name === engine.name && version === engine.version) ?? true;
   if (!isOffered)
     against("ENGINE_NOT_OFFERED", `engine ${engine.name} ${engine.version} with these limits is not offered here`);
+
   for (const figure of ["fuel", "memoryBytes", "outputBytes", "wallTimeMs"] as const) {
-    const most = terms.limits[figure];
-    if (limits[figure] > most)
-      against("LIMIT_TOO_HIGH", `${figure} is ${limits[figure]}, the maximum is ${most}`, {
+    const max = terms.limits[figure];
+    if (limits[figure] > max)
+      against("LIMIT_TOO_HIGH", `${figure} is ${limits[figure]}, the maximum is ${max}`, {
         figure,
         found: limits[figure],
-        most,
+        most: max,
       });
   }
+
   const { packageBytes = 0 } = asked;
-  const most = terms.limits.packageBytes;
-  if (packageBytes > most)
-    against("PACKAGE_TOO_LARGE", `the package has ${packageBytes} bytes, the maximum is ${most}`, {
+  const max = terms.limits.packageBytes;
+  if (packageBytes > max)
+    against("PACKAGE_TOO_LARGE", `the package has ${packageBytes} bytes, the maximum is ${max}`, {
       figure: "packageBytes",
       found: packageBytes,
-      most,
+      most: max,
     });
 }
 

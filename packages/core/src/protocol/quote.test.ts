@@ -42,15 +42,14 @@ test("ethers and viem agree on the digests of quotes, one-time keys and sealed q
 });
 
 test("every field of a quote changes its digest", () => {
+  const change = (value: string | bigint | number): string | bigint | number => {
+    if (typeof value === "string") return value.slice(0, -1) + (value.endsWith("1") ? "2" : "1");
+    return typeof value === "bigint" ? value + 1n : value + 1;
+  };
+
   const digests = new Set([quoteDigest(quote, testDomain)]);
   for (const [name, value] of Object.entries(quote)) {
-    const other =
-      typeof value === "string"
-        ? value.slice(0, -1) + (value.endsWith("1") ? "2" : "1")
-        : typeof value === "bigint"
-          ? value + 1n
-          : value + 1;
-    digests.add(quoteDigest({ ...quote, [name]: other }, testDomain));
+    digests.add(quoteDigest({ ...quote, [name]: change(value) }, testDomain));
   }
   digests.add(quoteDigest(quote, { ...testDomain, chainId: 1 }));
   digests.add(quoteDigest(quote, { ...testDomain, market: testAddress(9) }));

@@ -48,17 +48,15 @@ test("allows shorter windows on a test market", () => {
 });
 
 test("every field and the market change the job id", () => {
+  const change = (value: string | bigint | number): string | bigint | number => {
+    if (typeof value === "string") return `${value.slice(0, -1)}${value.endsWith("f") ? "e" : "f"}`;
+    return typeof value === "bigint" ? value + 1n : value + 1;
+  };
+
   const request = buildRequest();
-  const changed = Object.keys(request).map((field) => {
-    const value = request[field as keyof Request];
-    const other =
-      typeof value === "bigint"
-        ? value + 1n
-        : typeof value === "number"
-          ? value + 1
-          : (`${value.slice(0, -1)}${value.endsWith("f") ? "e" : "f"}` as const);
-    return jobIdOf({ ...request, [field]: other }, testDomain);
-  });
+  const changed = Object.keys(request).map((field) =>
+    jobIdOf({ ...request, [field]: change(request[field as keyof Request]) }, testDomain),
+  );
   const ids = [
     jobIdOf(request, testDomain),
     jobIdOf(request, { ...testDomain, chainId: 1 }),

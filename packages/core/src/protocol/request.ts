@@ -132,9 +132,9 @@ function checkExtras({ flags, callback, callbackGas, nonce }: Request): void {
   if (!isUnsigned(flags, 32) || (flags & ~KNOWN_FLAGS) !== 0) {
     refuse("FLAGS", `flags ${flags} has unknown bits set.`, { flags });
   }
-  const mostGas = callback === ZERO_ADDRESS ? 0 : MAX_CALLBACK_GAS;
-  if (!isUnsigned(callbackGas, 32) || callbackGas > mostGas) {
-    refuse("CALLBACK", `callbackGas is ${callbackGas}, but the maximum for this callback is ${mostGas}.`, {
+  const maxGas = callback === ZERO_ADDRESS ? 0 : MAX_CALLBACK_GAS;
+  if (!isUnsigned(callbackGas, 32) || callbackGas > maxGas) {
+    refuse("CALLBACK", `callbackGas is ${callbackGas}, but the maximum for this callback is ${maxGas}.`, {
       callback,
       callbackGas,
     });

@@ -112,6 +112,7 @@ function getVerdict(
   if (!facts.committed.includes(place)) {
     return facts.declined.includes(place) ? Verdict.Declined : verdictWithoutCommitment(place, facts); // M9
   }
+
   const opening = facts.openings.find((candidate) => candidate.place === place);
   if (opening === undefined) return Verdict.Late; // M10
   const openingClass = classOfOpening(opening);

@@ -49,12 +49,14 @@ export function statusAt(facts: StatusFacts | undefined, now: number): StatusVie
       sparesLeft: [],
     };
   }
+
   const { occupants, deadlines } = panelOf(facts);
   const sparesLeft = facts.bySet ? [] : listRemainingSpares(facts);
   const vacant = occupants.flatMap((place, seat) => {
     if (facts.bySet || facts.committed.includes(place)) return [];
     return facts.declined.includes(place) || now >= (deadlines[seat] as number) ? [seat] : [];
   });
+
   const revealAt = revealStart(facts, occupants, deadlines, sparesLeft.length);
   const revealDeadline = revealAt + (facts.committed.length === 0 ? 0 : facts.terms.revealWindow);
   return {
@@ -113,8 +115,10 @@ function revealStart(
   const { committed, declined, lastCommitAt, lastDeclineAt, terms } = facts;
   // R4
   const shadowTime = undecidedShadows(facts).length === 0 ? 0 : firstQuarter(facts);
+
   // R0, R1
   if (facts.bySet || occupants.every((place) => committed.includes(place))) return Math.max(lastCommitAt, shadowTime);
+
   // R2
   if (sparesLeft === 0) {
     const undecided = deadlines.filter((_, seat) => {
@@ -123,6 +127,7 @@ function revealStart(
     });
     return Math.max(lastDeclineAt, lastCommitAt, shadowTime, ...undecided);
   }
+
   // R3
   return Math.max(...deadlines) + Math.floor(terms.commitWindow / 2);
 }
