@@ -98,6 +98,7 @@ export function makeCheckElement<Options extends object, Checked>(
       const sheet = new CSSStyleSheet();
       sheet.replaceSync(styleText);
       root.adoptedStyleSheets = [sheet];
+
       const card = element("section", { className: "card" });
       card.setAttribute("aria-label", `Check of a ${thing}`);
       this.#body = element("div", { className: "body" });
@@ -209,11 +210,15 @@ export function makeCheckElement<Options extends object, Checked>(
       const options = this.#options;
       this.#checked = undefined;
       this.#body.replaceChildren();
-      if (options === undefined || this.#given === undefined || this.#given === null) {
-        const lacks = this.#given !== undefined && this.#given !== null;
-        this.#status.textContent = lacks ? `The ${thing} can't be checked yet: this element has no \`options\`.` : "";
+
+      const hasInput = this.#given !== undefined && this.#given !== null;
+      if (options === undefined || !hasInput) {
+        this.#status.textContent = hasInput
+          ? `The ${thing} can't be checked yet: this element has no \`options\`.`
+          : "";
         return;
       }
+
       this.#status.textContent = `Checking the ${thing}, here and on chain…`;
       let checked: Checked;
       try {
@@ -222,6 +227,7 @@ export function makeCheckElement<Options extends object, Checked>(
         if (run === this.#run) this.#reportProblem(error);
         return;
       }
+
       if (run !== this.#run) return;
       this.#checked = checked;
       this.#status.textContent = "";

@@ -147,8 +147,8 @@ const TIMEOUT_MS = 15_000;
 const TOTAL_TIMEOUT_MS = 60_000;
 
 /**
- * Checks a receipt for a relying party: by computation alone, then against the chain, then by the contract that judges proofs
- * there. Never throws for what is wrong with the receipt: each part says in words what it found. Wrong settings are thrown.
+ * Checks a receipt for a relying party: first offline, then against the chain, then with the verifier contract.
+ * Problems with the receipt are reported in the steps, never thrown. Invalid options are thrown.
  *
  * @param given - The receipt: JSON text, or parsed.
  * @param options - What is accepted, and where the chain is read.
@@ -158,7 +158,7 @@ const TOTAL_TIMEOUT_MS = 60_000;
  * const checked = await checkReceipt(await file.text(), { accepts, rpc: ["https://…"] });
  * if (checked.isYes) openTheDoor();
  * ```
- * @throws FatalError `ACCEPTS_INVALID` naming the setting that makes no sense; the reason of the signal.
+ * @throws FatalError `ACCEPTS_INVALID`, which names the invalid option; the signal's reason.
  */
 export async function checkReceipt(given: unknown, options: CheckReceiptInput): Promise<JudgedReceipt> {
   const { accepts, rpc, now } = checkSettings(options);
@@ -235,37 +235,42 @@ export async function checkReceipt(given: unknown, options: CheckReceiptInput): 
         ({ root, askerPresent } = value);
         confirmed = sure;
       }
-      const isOneOfSeveral = confirmed === false && new Set(rpc).size > 1;
-      add(
-        isOneOfSeveral
-          ? oneEndpointAnswered
-          : passed(
-              "chain",
-              "The chain has this answer to this question, paid for and from data that the provider has " +
-                "published and not revoked." +
-                `${confirmed === false ? " Only one node says so. Ask a second one if a lot depends on it." : ""}`,
-            ),
-      );
+      add(describeChainStep(confirmed, rpc));
     } catch (error) {
       signal.throwIfAborted();
       add(refusal("chain", error));
     }
+
     if (steps.at(-1)?.state === "passed") add(await callVerifier(client, receipt, signal));
     else skip("verifier", "Not checked, because the chain hasn't confirmed the rest.");
   }
 
   if (isTrusted) add(passed("provider", "You trust the data provider that it names."));
   else add(refusal("provider", new FatalError("RECEIPT_PROVIDER", "This isn't a provider you accept.")));
-  const missing = [accepts.statement === undefined ? "statement" : "", accepts.person === undefined ? "person" : ""];
-  if (missing.some((name) => name !== "")) {
-    const names = missing.filter((name) => name !== "").join(" and ");
+
+  const missing = (["statement", "person"] as const).filter((name) => accepts[name] === undefined);
+  if (missing.length > 0) {
+    const names = missing.join(" and ");
     skip(
       "expected",
       `You didn't say which ${names} you expect, so any other receipt would do as well. Name it in "accepts".`,
     );
   }
+
   const found = addChainFacts({ ...facts, isProviderTrusted: isTrusted }, steps, confirmed);
   return { ...common, ...judge(found, common.statement), askerPresent, root, confirmed, steps };
+}
+
+/** The step for a chain that agrees with the receipt. Of several endpoints, one isn't enough. */
+function describeChainStep(confirmed: boolean | undefined, rpc: readonly string[] | undefined): CheckStep {
+  if (confirmed === false && new Set(rpc).size > 1) return oneEndpointAnswered;
+
+  const caveat = confirmed === false ? " Only one node says so. Ask a second one if a lot depends on it." : "";
+  return passed(
+    "chain",
+    "The chain has this answer to this question, paid for and from data that the provider has " +
+      `published and not revoked.${caveat}`,
+  );
 }
 
 function judge(facts: ReceiptFacts, statement?: string): ReceiptJudgment & { readonly facts: ReceiptFacts } {
@@ -289,6 +294,7 @@ function checkSettings(options: CheckReceiptInput): Pick<CheckReceiptOptions, "r
   // `verifyReceipt` calls it maxAge. Ignoring that would let older receipts pass.
   const maxAgeS = given.maxAgeS === undefined ? (given as { readonly maxAge?: number }).maxAge : given.maxAgeS;
   const accepts = { ...given, maxAgeS, verificationKeys: readKeys(given.verificationKeys) };
+
   // A question by name is checked once the receipt has supplied its definition.
   const statement = isByName(given.statement) ? undefined : given.statement;
   checkAccepts({ ...accepts, statement, maxAge: maxAgeS, now });
@@ -296,6 +302,7 @@ function checkSettings(options: CheckReceiptInput): Pick<CheckReceiptOptions, "r
     if (Reflect.get(options, name) !== undefined && accepts[name] === undefined)
       throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${name} belongs inside accepts.`);
   }
+
   const { location } = globalThis as { readonly location?: { readonly href: string } };
   const isUrl = (text: unknown): boolean => {
     try {
@@ -423,9 +430,9 @@ function explainSignals(receipt: Receipt): readonly ExplainedSignal[] {
 }
 
 function createChainClient(rpc: readonly string[]): Client {
-  const nodes = rpc.map((url) => http(url, { timeout: TIMEOUT_MS, retryCount: 1 }));
-  const [only] = nodes;
-  const transport = nodes.length === 1 && only !== undefined ? only : fallback(nodes);
+  const endpoints = rpc.map((url) => http(url, { timeout: TIMEOUT_MS, retryCount: 1 }));
+  const [only] = endpoints;
+  const transport = endpoints.length === 1 && only !== undefined ? only : fallback(endpoints);
   return createClient({ transport });
 }
 

@@ -29,12 +29,10 @@ test("matches a name in any order, script and official spelling", () => {
     ["Nguyễn Thị Hồng", "NGUYEN THI HONG", "Hong Nguyen Thi"],
   ] as const)
     for (const other of others) assert.equal(differences(one, other), "", `${one} / ${other}`);
-  const romanize = (text: string): string => ({ 王小明: "wang xiao ming" })[text] ?? text;
+  const romanize = (text: string): string =>
+    ({ 王小明: "wang xiao ming", 王: "wang", 小明: "xiao ming" })[text] ?? text;
   for (const other of ["WANG XIAOMING", "Xiao-Ming Wang", "王 小明"])
-    assert.equal(
-      differences("王小明", other, (text) => (text === "王" ? "wang" : text === "小明" ? "xiao ming" : romanize(text))),
-      "",
-    );
+    assert.equal(differences("王小明", other, romanize), "");
 });
 
 test("reports the fields in which different people differ", () => {
@@ -49,10 +47,10 @@ test("reports the fields in which different people differ", () => {
     ["Dr.", "Prof."],
   ] as const)
     assert.equal(differences(one, other), "name", `${one} / ${other}`);
-  const papers = { ...NUMBER, name: "Ada Sample" };
-  assert.deepEqual(compareIdentities(papers, { ...papers, documentNumber: "x.123.456" }), []);
-  assert.deepEqual(compareIdentities(papers, { ...papers, documentNumber: "X123457" }), ["documentNumber"]);
-  assert.deepEqual(compareIdentities(papers, { name: "Bo", birthDate: "1990-05-18", documentNumber: "1" }), [
+  const document = { ...NUMBER, name: "Ada Sample" };
+  assert.deepEqual(compareIdentities(document, { ...document, documentNumber: "x.123.456" }), []);
+  assert.deepEqual(compareIdentities(document, { ...document, documentNumber: "X123457" }), ["documentNumber"]);
+  assert.deepEqual(compareIdentities(document, { name: "Bo", birthDate: "1990-05-18", documentNumber: "1" }), [
     "name",
     "birthDate",
     "documentNumber",

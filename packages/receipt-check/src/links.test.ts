@@ -51,7 +51,7 @@ describe("a return address", () => {
 });
 
 test("names a link's missing fields for plain JavaScript callers", async () => {
-  const make = (wish: unknown, parameters: unknown) => () => receiptLink(wish as never, parameters as never);
+  const make = (request: unknown, parameters: unknown) => () => receiptLink(request as never, parameters as never);
   await assertCode(make({ statement }, { app: "https://app.example/" }), "RETURN_ADDRESS_INVALID");
   await assertCode(make({ statement }, { app: "app", back: "https://harbor.example/" }), "RETURN_ADDRESS_INVALID");
   await assertCode(make(undefined, { app: "https://app.example/", back: "https://harbor.example/" }), "WISH_INVALID");
@@ -66,13 +66,13 @@ test("a link requests a receipt, which comes back with its signature", async () 
   const [, part = "", address] = /^#\/prove\/([\w-]+)\?back=(.+)$/.exec(hash) ?? [];
   assert.equal(decodeURIComponent(address ?? ""), back);
   assert.deepEqual(parseReceiptRequest(fromLinkPart(part), back), { statement, challenge });
-  for (const [wish, words] of [
+  for (const [request, words] of [
     [{}, /statement: /],
     [{ statement: { ...statement, value: "much" } }, /statement: The value of "yearly income"/],
     [{ statement, challenge: "Anything" }, /doesn't say whom it's for/],
     [{ statement, challenge: drawChallenge("bank.example") }, /for bank\.example, .* returns to harbor\.example/],
   ] as const) {
-    const error = await assertCode(() => parseReceiptRequest(wish, back), "WISH_INVALID");
+    const error = await assertCode(() => parseReceiptRequest(request, back), "WISH_INVALID");
     assert.match(error.message, words);
   }
 

@@ -1,7 +1,7 @@
 import { normalizeDocumentNumber } from "./compare-identities.ts";
 import { type IdentityDocument, personOf } from "./person.ts";
 
-/** Equivalent spellings: one office types a name, and another reads it from the machine-readable zone. */
+/** Equivalent spellings: one clerk types a name, and another reads it from the machine-readable zone. */
 const LETTERS: readonly ((name: string) => string)[] = [
   (name) => name,
   (name) => name.replace(/['’ʼ`´]/gu, "’"),
@@ -21,26 +21,30 @@ const PLAIN: Readonly<Record<string, string>> = { æ: "ae", ø: "o", ß: "ss", �
 const MAX_PERMUTED_WORDS = 6;
 
 /**
- * Number of a person whose papers somebody else wrote: with the family name first, with a comma, without marks, titles or dots in the
- * document number. For a receipt or a record of which nobody has the papers any more; where both are there, `compareIdentities` finds more.
+ * Finds the identity hash of a document that someone else may have spelled differently: with the family name first,
+ * with a comma, or without diacritics, titles or dots in the number. Use it if a receipt or record only has the hash.
+ * With both documents, `compareIdentities` finds more matches.
  *
- * @param papers As you saw them.
- * @param known Number in the receipt or record.
- * @returns `known` if one of these spellings gives it, else the number of the papers as they are.
+ * @param document As you saw it.
+ * @param known The hash in the receipt or record.
+ * @returns `known` if one of these spellings has it, or else the hash of the document as it's written.
  * @example
  * ```ts
- * const accepts = { chainId, market, providers, verifiers, statement, person: personLike(papers, receipt.person) };
+ * const accepts = { chainId, market, providers, verifiers, statement, person: personLike(document, receipt.person) };
  * ```
  * @throws FatalError `PAPERS_INVALID`.
  */
-export function personLike(papers: IdentityDocument, known: bigint): bigint {
-  const person = personOf(papers);
+export function personLike(document: IdentityDocument, known: bigint): bigint {
+  const person = personOf(document);
   if (person === known) return person;
-  const numbers = new Set([papers.documentNumber, normalizeDocumentNumber(papers.documentNumber)]);
-  const names = new Set(listPermutations(papers.name).flatMap((name) => LETTERS.map((write) => write(name))));
+
+  const numbers = new Set([document.documentNumber, normalizeDocumentNumber(document.documentNumber)]);
+  const names = new Set(listPermutations(document.name).flatMap((name) => LETTERS.map((write) => write(name))));
+
   for (const name of names)
     for (const documentNumber of numbers)
-      if (name !== "" && documentNumber !== "" && personOf({ ...papers, name, documentNumber }) === known) return known;
+      if (name !== "" && documentNumber !== "" && personOf({ ...document, name, documentNumber }) === known)
+        return known;
   return person;
 }
 

@@ -17,7 +17,7 @@ test("an identity hash ignores formatting, and differs between documents", () =>
   assert.ok(person >> 248n === 0n);
 });
 
-for (const [name, papers] of [
+for (const [name, document] of [
   ["no name", { ...PAPERS, name: " " }],
   ["no number", { ...PAPERS, documentNumber: "--" }],
   ["a day that was not", { ...PAPERS, birthDate: "1990-02-30" }],
@@ -26,6 +26,6 @@ for (const [name, papers] of [
   ["a number instead of a name", { ...PAPERS, name: 5 as unknown as string }],
 ] as const) {
   test(`rejects a document with ${name}`, async () => {
-    await assertCode(() => personOf(papers), "PAPERS_INVALID");
+    await assertCode(() => personOf(document), "PAPERS_INVALID");
   });
 }

@@ -30,8 +30,8 @@ export const NOBODY = 0n;
  *
  * @throws FatalError `PAPERS_INVALID` for a missing field or an invalid birth date.
  */
-export function personOf(papers: IdentityDocument): bigint {
-  return BigInt(keccak256(utf8(canonicalJson(normalizeIdentity(papers))))) >> 8n;
+export function personOf(document: IdentityDocument): bigint {
+  return BigInt(keccak256(utf8(canonicalJson(normalizeIdentity(document))))) >> 8n;
 }
 
 /**
@@ -39,34 +39,37 @@ export function personOf(papers: IdentityDocument): bigint {
  *
  * @throws FatalError `PAPERS_INVALID` for a missing field or an invalid birth date.
  */
-export function normalizeIdentity(papers: IdentityDocument): IdentityDocument {
+export function normalizeIdentity(document: IdentityDocument): IdentityDocument {
   // Form input may have any type.
   const names = ["name", "birthDate", "documentNumber"] as const;
-  const parts = names.map((name) => papers?.[name]);
+  const parts = names.map((name) => document?.[name]);
   if (!parts.every((part) => typeof part === "string")) refuse("lack a name, a birth date or a number");
-  if (names.some((name) => papers[name].length > MAX_FIELD_LENGTH[name]))
+
+  if (names.some((name) => document[name].length > MAX_FIELD_LENGTH[name]))
     refuse(
       `are too long. A name can have ${MAX_FIELD_LENGTH.name} characters, and a document number ` +
         `${MAX_FIELD_LENGTH.documentNumber}`,
     );
   if (parts.some((part) => MOJIBAKE.test(part))) refuse("have letters that were garbled when a file was saved");
+
   // Persian separates letters within a word with a zero-width non-joiner.
-  const name = papers.name
+  const name = document.name
     .replace(/(?<=\p{Script=Arabic})\u200c(?=\p{Script=Arabic})/gu, "")
     .normalize("NFC")
     .toUpperCase()
     .normalize("NFC")
     .trim()
     .replace(/\s+/gu, " ");
-  const documentNumber = papers.documentNumber
+  const documentNumber = document.documentNumber
     .normalize("NFC")
     .toUpperCase()
     .replace(/[\s\p{Pd}]+/gu, "");
+
   if (name === "") refuse("have no name");
   if (documentNumber === "") refuse("have no document number");
   if (/\p{C}/u.test(name + documentNumber)) refuse("have hidden characters in the name or the document number");
-  if (!isDate(papers.birthDate)) refuse("have no birth date of the form YYYY-MM-DD");
-  return { birthDate: papers.birthDate, documentNumber, name };
+  if (!isDate(document.birthDate)) refuse("have no birth date of the form YYYY-MM-DD");
+  return { birthDate: document.birthDate, documentNumber, name };
 }
 
 function isDate(text: string): boolean {

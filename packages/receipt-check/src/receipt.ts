@@ -81,8 +81,12 @@ const receiptSchema: z.ZodMiniType<Receipt> = z.strictObject({
  * @throws FatalError `RECEIPT_INVALID`.
  */
 export function parseReceipt(given: unknown): Receipt {
-  const json = typeof given === "string" ? toReceiptJson(given) : isParsed(given) ? toJson(given) : given;
-  return parseWith(receiptSchema, json, "RECEIPT_INVALID", "The receipt is malformed");
+  return parseWith(receiptSchema, readInput(given), "RECEIPT_INVALID", "The receipt is malformed");
+}
+
+function readInput(given: unknown): unknown {
+  if (typeof given === "string") return toReceiptJson(given);
+  return isParsed(given) ? toJson(given) : given;
 }
 
 function toReceiptJson(text: string): unknown {
@@ -176,11 +180,13 @@ export async function verifyReceipt(
 ): Promise<VerifiedReceipt & Pick<ReceiptJudgment, "verdict" | "isYes"> & { readonly facts: ValidFacts }> {
   const accepts = checkAccepts(parameters);
   checkAccepted(receipt, accepts, parameters.now);
+
   const query = queryOfReceipt(receipt);
   const answer = openOrRefuse(receipt, query);
   if (accepts.statement !== undefined && !implies(receipt.statement, answer, accepts.statement)) {
     throw refused("STATEMENT", `its question is whether ${describeStatement(receipt.statement)}`);
   }
+
   const signals: Signals = [receipt.cipher, receipt.nullifier, receipt.root, query];
   const key = verificationKeyFor(receipt.circuit, receipt.verifierCodeHash, parameters.verificationKeys);
   if (!(await verifyProof(receipt.circuit, receipt.proof, signals, key))) {
@@ -199,6 +205,7 @@ export async function verifyReceipt(
   await checkChallenge(receipt, parameters);
   const root =
     parameters.client === undefined ? undefined : await checkChain(receipt, query, parameters.client, parameters);
+
   const askerPresent = parameters.challenge !== undefined;
   const chain = root === undefined ? "not-asked" : "confirmed";
   const facts = listFacts(receipt, accepts, { answer, chain, ...(keyRisk && { keyRisk }) });
@@ -224,11 +231,16 @@ function listFacts(
   { statement, person, missing }: CheckedAccepts,
   found: Pick<ValidFacts, "answer" | "chain" | "keyRisk">,
 ): ValidFacts {
+  const getExpectation = (name: "statement" | "person", value: unknown): "expected" | "open" | "any" => {
+    if (value !== undefined) return "expected";
+    return missing.includes(name) ? "open" : "any";
+  };
+
   return {
     ...found,
     isProviderTrusted: true,
-    question: statement !== undefined ? "expected" : missing.includes("statement") ? "open" : "any",
-    person: person !== undefined ? "expected" : missing.includes("person") ? "open" : "any",
+    question: getExpectation("statement", statement),
+    person: getExpectation("person", person),
     hasIdDetails: receipt.person !== 0n,
   };
 }
@@ -242,10 +254,12 @@ function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number
   if (!parameters.providers.some((provider) => isAddressEqual(provider, receipt.provider))) {
     throw refused("PROVIDER", `provider ${receipt.provider} is not trusted`);
   }
+
   const codeHash = receipt.verifierCodeHash.toLowerCase();
   if (!parameters.verifiers[circuit].some((known) => known.toLowerCase() === codeHash)) {
     throw refused("VERIFIER", `the verifier's code is not known for ${circuit}`);
   }
+
   const encoded = encodeStatement(statement);
   if (encoded.circuit !== circuit) throw refused("VERIFIER", `its question isn't one of ${circuit}`);
   try {
@@ -254,9 +268,11 @@ function checkAccepted(receipt: Receipt, parameters: CheckedAccepts, now: number
     if (!isQuorateError(cause, "STATEMENT_VACUOUS")) throw cause;
     throw refused("VACUOUS", cause.message, cause);
   }
+
   if (parameters.person !== undefined && parameters.person !== receipt.person) {
     throw refused("PERSON", "it doesn't match the ID details");
   }
+
   const age = now - statement.asOf;
   if (age > (parameters.maxAge ?? DEFAULT_MAX_AGE_S)) {
     throw refused("STALE", `it is about ${dateOf(statement.asOf)}, which is too long ago`);
@@ -294,6 +310,7 @@ function openOrRefuse({ cipher, k }: Receipt, query: bigint): boolean {
 
 async function checkChallenge(receipt: Receipt, { challenge, client, now }: VerifyReceiptParameters): Promise<void> {
   if (challenge === undefined) return;
+
   const { party, back, drawnAt } = parseChallenge(challenge.text) ?? {};
   if (challenge.party !== undefined && challenge.party !== party) {
     throw refused("CHALLENGE", `the signed phrase isn't for ${challenge.party}`);
@@ -304,6 +321,7 @@ async function checkChallenge(receipt: Receipt, { challenge, client, now }: Veri
   if (drawnAt !== undefined && Math.abs(now - Date.parse(drawnAt) / 1_000) > CHALLENGE_AGE_S) {
     throw refused("CHALLENGE", `the signed phrase is from ${drawnAt}, so make a new one`);
   }
+
   const message = challengeMessage(receipt, challenge.text);
   const valid = await isSignedBy(receipt.asker, message, challenge.signature, client);
   if (!valid)
@@ -326,6 +344,7 @@ async function checkChain(
         "The receipt wasn't checked. Use a node on that chain.",
     );
   }
+
   const [question, used, registered, published, code] = await Promise.all([
     readContract(client, { ...contract, functionName: "questionOf", args: [provider, query] }),
     readContract(client, { ...contract, functionName: "isUsed", args: [provider, nullifier] }),
@@ -333,15 +352,19 @@ async function checkChain(
     readContract(client, { ...contract, functionName: "rootOf", args: [dataset, root] }),
     getCode(client, { address: verifier }),
   ]);
+
   const [status, , cipher] = question;
   if (status !== QuestionStatus.Answered) throw refused("UNANSWERED", "the chain has no answer to its question");
   if (cipher !== receipt.cipher) throw refused("CIPHER", "the chain has a different answer");
   if (!used) throw refused("NULLIFIER", "its proof is not the one that was paid for");
+
   const [owner] = registered;
   if (!isAddressEqual(owner, provider)) throw refused("DATASET", "its dataset is not the provider's");
+
   const [publishedAt, supersededAt, revoked] = published;
   if (publishedAt === 0) throw refused("ROOT", "the provider never published the data behind its proof");
   if (revoked) throw refused("ROOT", "the provider revoked the data behind its proof");
+
   if (keccak256(code ?? "0x") !== receipt.verifierCodeHash.toLowerCase()) {
     throw refused("CODE", "the verifier's code isn't what the receipt says");
   }

@@ -119,7 +119,7 @@ export const AS_OF_TOLERANCE_S = 86_400;
 
 const decimal = z.string().check(z.minLength(1), z.maxLength(130));
 const name = z.string().check(z.minLength(1), z.maxLength(100));
-const boundedInteger = (least: number, most: number): z.ZodMiniNumberFormat => z.int().check(z.gte(least), z.lte(most));
+const boundedInteger = (min: number, max: number): z.ZodMiniNumberFormat => z.int().check(z.gte(min), z.lte(max));
 const attributePart = { kind: z.literal("attribute"), attribute: attributeDefinitionSchema, asOf: unixTime };
 const attributeStatement = z.discriminatedUnion("relation", [
   z.strictObject({
@@ -188,6 +188,7 @@ function toRange(statement: AttributeStatement): readonly [lo: bigint, hi: bigin
     const high = encodeValue(statement.high, attribute);
     return [low, high, statement.relation === "outside"];
   }
+
   const value = encodeValue(statement.value, attribute);
   const { relation } = statement;
   switch (relation) {
@@ -212,11 +213,13 @@ function encodeScorecard(statement: ScorecardStatement): EncodedScorecardStateme
   const { scorecard, cutoff } = statement;
   const asOf = formatTime(statement.asOf);
   const schema = schemaOf(scorecard);
+
   const clauses = statement.clauses.map((clause, n) => encodeClause(clause, scorecard, n + 1));
   if (clauses.length === 0 || clauses.length > CLAUSES) invalid(`has ${clauses.length} clauses, 1 to ${CLAUSES} fit`);
   while (clauses.length < CLAUSES) {
     clauses.push({ coefficients: Array.from({ length: SCORECARD_FIELDS }, () => 0n), bound: 0n, weight: 0n });
   }
+
   const encodedCutoff = signed(whole(cutoff, "The cut-off"), CUTOFF_SHIFT, "The cut-off");
   return {
     circuit: "scorecard",
@@ -241,6 +244,7 @@ function encodeClause(clause: Clause, { fields }: ScorecardDefinition, number: n
   const label = `Clause ${number}`;
   const unknown = Object.keys(clause.coefficients).find((key) => !fields.some((field) => field.name === key));
   if (unknown !== undefined) return invalid(`names ${quoteName(unknown)}, which isn't a field of the scorecard`, label);
+
   const parts = fields.map((field) => {
     const text = Object.hasOwn(clause.coefficients, field.name) ? clause.coefficients[field.name] : "0";
     const coefficient = parseDecimal(text ?? "");
@@ -248,13 +252,18 @@ function encodeClause(clause: Clause, { fields }: ScorecardDefinition, number: n
     // The encoded value's coefficient: coefficient · 10^-scale.
     return { digits: coefficient.digits, scale: coefficient.scale + field.scale, field };
   });
+
   const bound = parseDecimal(clause.atLeast);
   if (bound === undefined) return invalid("needs a plain decimal as its bound", label);
+
   const scale = Math.max(...parts.map((part) => part.scale));
-  const whole_ = parts.map((part) => part.digits * 10n ** BigInt(scale - part.scale));
-  const common = whole_.reduce(greatestCommonDivisor, 0n);
+  const integers = parts.map((part) => part.digits * 10n ** BigInt(scale - part.scale));
+  const common = integers.reduce(greatestCommonDivisor, 0n);
   if (common === 0n) return invalid("doesn't use any field: all of its coefficients are 0", label);
-  const coefficients = whole_.map((digits) => signed(digits / common, COEFFICIENT_SHIFT, `A coefficient of ${label}`));
+  const coefficients = integers.map((digits) =>
+    signed(digits / common, COEFFICIENT_SHIFT, `A coefficient of ${label}`),
+  );
+
   const shift = parts.reduce(
     (sum, { field }, n) => sum + (field.signed ? (coefficients[n] ?? 0n) * SIGN_SHIFT : 0n),
     0n,
@@ -317,6 +326,7 @@ export function evaluateStatement(statement: Statement, values: readonly bigint[
       throw new RangeError("a statement about an attribute has one value");
     return (encoded.lo <= value && value <= encoded.hi) !== encoded.negate;
   }
+
   if (values.length !== SCORECARD_FIELDS) throw new RangeError(`a scorecard has ${SCORECARD_FIELDS} values`);
   const score = encoded.clauses.reduce((sum, { coefficients, bound, weight }) => {
     const left = coefficients.reduce((total, coefficient, n) => total + coefficient * (values[n] ?? 0n), 0n);
@@ -362,21 +372,24 @@ export function checkNotVacuous(statement: Statement): void {
     if (lo === 0n && hi === MAX_VALUE) vacuous(`Its range ${negate ? "leaves out" : "holds"} every value`);
     return;
   }
-  // Consider each clause alone. Its sum ranges from the total of its negative terms to that of its positive terms.
+
+  // Consider each clause separately. Its sum ranges from the total of its negative terms to that of its positive terms.
   let scores = new Set([0n]);
   for (const { coefficients, bound, weight } of encoded.clauses) {
-    const most = coefficients.reduce(
+    const maxSum = coefficients.reduce(
       (sum, coefficient) => (coefficient > 0n ? sum + coefficient * MAX_VALUE : sum),
       0n,
     );
-    const least = coefficients.reduce(
+    const minSum = coefficients.reduce(
       (sum, coefficient) => (coefficient < 0n ? sum + coefficient * MAX_VALUE : sum),
       0n,
     );
+
     const fulfilled = [...scores].map((score) => score + weight);
-    if (least >= bound) scores = new Set(fulfilled);
-    else if (most >= bound) scores = new Set([...scores, ...fulfilled]);
+    if (minSum >= bound) scores = new Set(fulfilled);
+    else if (maxSum >= bound) scores = new Set([...scores, ...fulfilled]);
   }
+
   const reached = [...scores].map((score) => score >= encoded.cutoff);
   if (reached.every(Boolean)) vacuous("Every record reaches its cut-off");
   if (!reached.some(Boolean)) vacuous("No record reaches its cut-off");

@@ -43,17 +43,20 @@ export function encodeValue(decimal: string, definition: AttributeDefinition): b
       details: { attribute: definition.name },
     });
   };
+
   if (rest.length > 0 && unit !== definition.unit) {
     return refuse(
       `is given in ${quoteName(unit)}, the attribute is in ${definition.unit === "" ? "no unit" : definition.unit}`,
     );
   }
+
   const parsed = parseDecimal(number);
   if (parsed === undefined) return refuse("isn't a plain decimal. Use digits and at most one point, as in 52000.50");
   const { digits, scale } = parsed;
   if (scale > definition.scale) {
     return refuse(`has ${scale} decimal places and the attribute keeps ${definition.scale}: digits would be lost`);
   }
+
   const scaled = digits * 10n ** BigInt(definition.scale - scale);
   if (!definition.signed && scaled < 0n) return refuse("is negative, and the attribute has no negative values");
   const value = definition.signed ? scaled + SIGN_SHIFT : scaled;

@@ -27,7 +27,7 @@ const allFacts: readonly ValidFacts[] = [true, false].flatMap((answer) =>
 const isAccepted = ({ chain, isProviderTrusted, question, person }: ValidFacts): boolean =>
   chain !== "not-asked" && isProviderTrusted && question !== "open" && person !== "open";
 
-/** Everything that can be said about a valid proof whose ID details don't differ, and exactly when it's said. */
+/** Every sentence about a valid proof whose ID details don't differ, with its exact condition. */
 const conditions: readonly (readonly [RegExp, (facts: ValidFacts) => boolean])[] = [
   [/^The receipt is good/, isAccepted],
   [/^The proof is valid, but/, (facts) => !isAccepted(facts)],
@@ -44,7 +44,7 @@ const conditions: readonly (readonly [RegExp, (facts: ValidFacts) => boolean])[]
   [/but .*which question you expect/, ({ question }) => question === "open"],
 ];
 
-test("each sentence is said exactly when its condition holds, and what isn't known comes first", () => {
+test("each sentence appears exactly when its condition holds, and what isn't known comes first", () => {
   for (const facts of allFacts) {
     const { verdict, sentence, answerSentence, answer, isYes } = judgeReceipt(facts, "X");
     const label = JSON.stringify(facts);

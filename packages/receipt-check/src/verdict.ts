@@ -32,7 +32,7 @@ export type ReceiptFacts =
       /** `one-endpoint`: confirmed by the only RPC endpoint that was named. */
       readonly chain: "confirmed" | "one-endpoint" | "not-asked";
       readonly isProviderTrusted: boolean;
-      /** `any`: the reader said that any question will do. `open`: the reader didn't say. */
+      /** `any`: the reader accepts any question. `open`: the reader named none. */
       readonly question: "expected" | "any" | "open";
       /** Likewise, for the ID details. `other`: they were compared, and differ. */
       readonly person: "expected" | "any" | "open" | "other";

@@ -44,6 +44,7 @@ export async function verifyProof(
 
 function checkPairing(proof: ProofWords, signals: Signals, key: VerificationPoints): boolean {
   if (signals.length !== 4 || signals.some((signal) => signal < 0n || signal >= FIELD_MODULUS)) return false;
+
   const [a0, a1, b00, b01, b10, b11, c0, c1] = proof;
   const a = parseG1([a0, a1]);
   const b = parseG2([
@@ -52,9 +53,11 @@ function checkPairing(proof: ProofWords, signals: Signals, key: VerificationPoin
   ]);
   const c = parseG1([c0, c1]);
   if (a === undefined || b === undefined || c === undefined) return false;
+
   const [constant, ...bases] = key.signals.map(trustedG1);
   if (constant === undefined || bases.length !== signals.length) return false;
   const inputs = bases.reduce((sum, base, n) => sum.add(base.multiplyUnsafe(signals[n] ?? 0n)), constant);
+
   const product = bn254.pairingBatch([
     { g1: a.negate(), g2: b },
     { g1: trustedG1(key.alpha), g2: getCachedG2(key.beta) },

@@ -62,8 +62,8 @@ export type CheckedAccepts = Pick<VerifyReceiptParameters, "chainId" | "market" 
   readonly missing: readonly ("statement" | "person")[];
 };
 
-const number = (least: number): z.ZodMiniType<number> =>
-  z.custom<number>((value) => typeof value === "number" && value >= least, "isn't a number of seconds");
+const number = (min: number): z.ZodMiniType<number> =>
+  z.custom<number>((value) => typeof value === "number" && value >= min, "isn't a number of seconds");
 const points = z.custom<object>(
   (value) => typeof value === "object" && value !== null && "alpha" in value && "signals" in value,
   "isn't a verification key. Read the published file with parseVerificationKey",
@@ -98,13 +98,11 @@ const acceptsSchema = z.object({
  */
 export function checkAccepts(parameters: VerifyReceiptParameters): CheckedAccepts {
   const what = "What you accept is malformed";
-  const { chainId, market, providers, verifiers, maxAge } = parseWith(
-    acceptsSchema,
-    // `checkReceipt` calls it maxAgeS. Ignoring that would let older receipts pass.
-    parameters?.maxAge === undefined ? { ...parameters, maxAge: Reflect.get(parameters ?? {}, "maxAgeS") } : parameters,
-    "ACCEPTS_INVALID",
-    what,
-  );
+  // `checkReceipt` calls it maxAgeS. Ignoring that would let older receipts pass.
+  const given =
+    parameters?.maxAge === undefined ? { ...parameters, maxAge: Reflect.get(parameters ?? {}, "maxAgeS") } : parameters;
+  const { chainId, market, providers, verifiers, maxAge } = parseWith(acceptsSchema, given, "ACCEPTS_INVALID", what);
+
   const { statement, person } = parameters;
   return {
     chainId,

@@ -52,6 +52,7 @@ function invert(matrix: Matrix): Matrix {
 function partialRounds([[corner = 0n, ...top] = [], ...lower]: Matrix, constants: Matrix): (state: Vector) => Vector {
   const inner = lower.map((row) => row.slice(1));
   const [undo, byColumns] = [invert(inner), transpose(inner)];
+
   let left: Vector = lower.map(([x = 0n]) => x);
   let offset: Vector = top.map(() => 0n);
   let power = identity(inner);
@@ -63,6 +64,7 @@ function partialRounds([[corner = 0n, ...top] = [], ...lower]: Matrix, constants
     power = power.map((row) => times(byColumns, row));
     return { before, read, write: left, after: dot(top, shifted) % P };
   });
+
   return ([start = 0n, ...others]) => {
     let first = start;
     // Reduce sums only where they would keep growing, since a division costs several multiplications.

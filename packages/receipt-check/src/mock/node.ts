@@ -35,6 +35,7 @@ async function listen(answer: (call: NodeCall) => Promise<unknown>): Promise<rea
   if (http === undefined) {
     throw new FatalError("MOCK_NEEDS_NODE", "Only Node can serve the market of a test. Here, use its `client`.");
   }
+
   const respond = async ({ id, ...call }: RpcCall): Promise<object> => {
     try {
       return { jsonrpc: "2.0", id, result: await answer(call) };
@@ -43,15 +44,18 @@ async function listen(answer: (call: NodeCall) => Promise<unknown>): Promise<rea
       return { jsonrpc: "2.0", id, error: { code, message } };
     }
   };
+
   const server = http.createServer(async (request, response) => {
     const allowed = { "access-control-allow-origin": "*", "access-control-allow-headers": "content-type" };
     response.writeHead(200, { ...allowed, "content-type": "application/json", connection: "close" });
+
     let text = "";
     for await (const chunk of request) text += chunk;
     if (text === "") return response.end();
     const calls = JSON.parse(text) as RpcCall | readonly RpcCall[];
     return response.end(JSON.stringify(await ("id" in calls ? respond(calls) : Promise.all(calls.map(respond)))));
   });
+
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   server.unref();
   const { port } = server.address() as { readonly port: number };

@@ -71,8 +71,8 @@ const stranger = privateKeyToAccount(numberToHex(2, { size: 32 }));
 const YEAR_S = 365 * 86_400;
 
 /**
- * A market that answers for the receipts that it makes, without a chain, a provider or a prover: for tests of a site that checks
- * receipts. Its proofs are real ones under a key whose secret everybody knows, so never accept them where it matters.
+ * A mock query market for testing a site that checks receipts. It needs no chain, data provider or prover. Its proofs
+ * are real, but their key's secret is public, so never accept them in production.
  *
  * @example
  * ```ts
@@ -87,10 +87,11 @@ export function mockQueryMarket(): MockQueryMarket {
   const key = parseVerificationKey(published);
   const answered: Receipt[] = [];
 
-  const make = ({ statement, papers, kind = "yes" }: MockReceiptParameters): Receipt => {
+  const make = ({ statement, papers: document, kind = "yes" }: MockReceiptParameters): Receipt => {
     const today = Math.floor(Date.now() / 1_000);
     const about = parseStatement({ ...statement, asOf: kind === "expired" ? today - YEAR_S : today });
     const number = BigInt(answered.length + 1);
+
     const asked: Receipt = {
       version: 1,
       chainId: CHAIN_ID,
@@ -103,7 +104,7 @@ export function mockQueryMarket(): MockQueryMarket {
       circuit: encodeStatement(about).circuit,
       nonce: number,
       subjectRef: number,
-      person: papers === undefined ? 0n : personOf(papers),
+      person: document === undefined ? 0n : personOf(document),
       statement: about,
       k: number,
       root: ROOT,
@@ -111,6 +112,7 @@ export function mockQueryMarket(): MockQueryMarket {
       nullifier: number,
       proof: [0n, 0n, 0n, 0n, 0n, 0n, 0n, 0n],
     };
+
     const query = queryOfReceipt(asked);
     const cipher = cipherOf(kind !== "no" && kind !== "forged", asked.k, query);
     const receipt = { ...asked, cipher, proof: mockProof([cipher, asked.nullifier, ROOT, query]) };
