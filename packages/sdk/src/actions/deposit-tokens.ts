@@ -42,16 +42,19 @@ export async function depositTokens(
 ): Promise<DepositTokensReturnType> {
   const { token, amount, account: _account, onSigned: _onSigned, onSent: _onSent, ...waiting } = payment;
   await requireTokens(client, { token, payer: requireAccount(client).address, amount });
+
   try {
     onStep?.("permit");
     return await depositWithPermit(client, payment);
   } catch (error) {
     if (!isQuorateError(error, "PERMIT_UNSUPPORTED")) throw error;
   }
+
   for (const approve of await getApprovalCalls(client, token, amount)) {
     onStep?.("approve");
     await sendCall(client, approve, { ...waiting, onSent: (hash) => onApprovalSent?.(hash) });
   }
+
   onStep?.("deposit");
   for (let poll = 1; ; poll++) {
     try {

@@ -42,6 +42,7 @@ export async function deposit(client: MarketClient, parameters: DepositParameter
   const payer = requireAccount(client).address;
   const account = parameters.account ?? payer;
   await requireTokens(client, { token, payer, amount });
+
   let allowance: bigint;
   try {
     allowance = await client.public.readContract({
@@ -53,6 +54,7 @@ export async function deposit(client: MarketClient, parameters: DepositParameter
   } catch (cause) {
     throw toContractError(cause);
   }
+
   if (allowance < amount) {
     throw new RetryableError(
       "TOKEN_ALLOWANCE_TOO_LOW",
@@ -61,6 +63,7 @@ export async function deposit(client: MarketClient, parameters: DepositParameter
       { details: { found: allowance.toString(), required: amount.toString(), token } },
     );
   }
+
   return sendCall(client, encodeDeposit({ ...parameters, account, market: client.market }), parameters);
 }
 
@@ -85,6 +88,7 @@ export async function requireTokens(
   } catch (cause) {
     throw toContractError(cause);
   }
+
   if (balance < amount) {
     throw new RetryableError(
       "TOKEN_BALANCE_TOO_LOW",

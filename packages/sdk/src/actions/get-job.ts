@@ -48,6 +48,7 @@ export async function getJob(client: MarketClient, parameters: GetJobParameters)
   const { jobId, terms } = parameters;
   const contract = { address: client.market, abi: jobMarketAbi } as const;
   const state = await read(client.public.readContract({ ...contract, functionName: "jobState", args: [jobId] }));
+
   const phase = phases[state.phase];
   if (phase === undefined) {
     throw new FatalError(
@@ -55,6 +56,7 @@ export async function getJob(client: MarketClient, parameters: GetJobParameters)
       `The contract gave phase ${state.phase}, which this version does not know. Update the package.`,
     );
   }
+
   const facts = {
     phase,
     outcome: state.outcome,
@@ -65,6 +67,7 @@ export async function getJob(client: MarketClient, parameters: GetJobParameters)
     promoted: state.used,
     openedAt: state.openedAt,
   };
+
   switch (phase) {
     case "none":
       return { ...facts, status: JobStatus.None };

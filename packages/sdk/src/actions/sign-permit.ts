@@ -69,6 +69,7 @@ export async function signPermit(
   const { token, value } = parameters;
   const publicClient = client.public;
   const unsupported = (cause?: unknown): Error => permitUnsupported(token, account.address, cause);
+
   let nonce: bigint;
   let separator: Hex;
   try {
@@ -77,17 +78,21 @@ export async function signPermit(
   } catch (cause) {
     throw unsupported(cause);
   }
+
   // Contract accounts sign via ERC-1271, which ERC-2612 doesn't accept.
   if (await isContractAccount(publicClient, account.address)) throw unsupported();
+
   // DAI's permit is nonstandard: it grants an unlimited allowance, and the market can't forward it. An approval costs
   // no more.
-  const kind = await publicClient
+  const typeHash = await publicClient
     .readContract({ address: token, abi: permitAbi, functionName: "PERMIT_TYPEHASH" })
     .catch(() => PERMIT_TYPEHASH);
-  if (kind !== PERMIT_TYPEHASH) throw unsupported();
+  if (typeHash !== PERMIT_TYPEHASH) throw unsupported();
+
   const candidates = await listTokenDomains(client, token);
   const domain = candidates.find((candidate) => domainSeparator({ domain: candidate }) === separator);
   if (domain === undefined) throw unsupported();
+
   const deadline = parameters.deadline ?? (await publicClient.getBlock()).timestamp + DEFAULT_VALIDITY_S;
   const signature = await (client.wallet as WalletClient)
     .signTypedData({
@@ -108,6 +113,7 @@ export async function signPermit(
     .catch((cause: unknown) => {
       throw isDeclinedByUser(cause) ? walletDeclined(cause) : cause;
     });
+
   const { r, s, yParity } = parseSignature(signature);
   return { deadline, v: yParity + 27, r, s, nonce };
 }

@@ -24,9 +24,9 @@ export type SignedTransaction = {
 /** Options that every write action accepts. */
 export type WriteOptions = {
   /** Stops waiting. It doesn't cancel a transaction that was already broadcast. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** How long to wait for the receipt, in milliseconds. Default: at least 180,000. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Blocks to wait for, including the transaction's own. Default 1. */
   readonly confirmations?: number;
   /**

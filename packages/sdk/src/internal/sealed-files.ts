@@ -91,7 +91,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
     return name;
   };
 
-  const toText = async (id: Hex): Promise<string | undefined> => {
+  const readText = async (id: Hex): Promise<string | undefined> => {
     try {
       return await readFile(join(directory, getFile(id)), "utf8");
     } catch (error) {
@@ -125,7 +125,7 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
   /** Deriving a key takes half a second, so all files in a folder share one salt, across processes. */
   const getFolderSalt = async (): Promise<string> => {
     for (const id of lastSalt === undefined ? await listIds() : []) {
-      const file = parse((await toText(id)) ?? "{}");
+      const file = parse((await readText(id)) ?? "{}");
       if (file?.kdf === "scrypt" && file.version === 2 && file.n === SCRYPT_N) return file.salt;
     }
     return lastSalt ?? randomBytes(16).toString("base64");
@@ -146,12 +146,14 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
   const lock = async (open: PlainHeader): Promise<[head: object, key: Uint8Array] | undefined> => {
     if (options.key !== undefined) return [{ version: 2, kdf: "key", open }, await options.key(open)];
     if (passphrase === undefined) return undefined;
+
     if (passphrase === "") {
       throw new FatalError(
         "PASSPHRASE_EMPTY",
         "An empty passphrase protects nothing, so nothing was stored. Give another one, or none to keep plain files.",
       );
     }
+
     const salt = await getFolderSalt();
     return [{ version: 2, kdf: "scrypt", n: SCRYPT_N, salt }, await stretch(passphrase, SCRYPT_N, salt)];
   };
@@ -160,38 +162,45 @@ export function sealedFiles(options: SealedFilesOptions): SealedFiles {
     async put(id, text, open = {}) {
       const name = getFile(id);
       const locked = await lock(JSON.parse(JSON.stringify(open)) as PlainHeader);
+
       await mkdir(directory, { recursive: true, mode: 0o700 });
       await writeFileAtomic(join(directory, name), locked === undefined ? text : sealText(text, id, ...locked));
       // A permissive umask can't widen 0600, but an unusual file system can.
       await chmod(join(directory, name), 0o600);
     },
+
     async get(id) {
-      const text = await toText(id);
+      const text = await readText(id);
       if (text === undefined) return undefined;
+
       const file = parse(text);
       if (file !== undefined) return unseal(file, id, what, await getKey(file, id));
       if (passphrase === undefined) return text;
+
       throw new FatalError(
         "KEY_STORE_DAMAGED",
         `The record of ${what} ${id} is not encrypted, and this store has a passphrase: the file is damaged, ` +
           "or somebody else wrote it. Restore it from a backup.",
       );
     },
+
     async peek(id) {
-      const text = await toText(id);
+      const text = await readText(id);
       if (text === undefined) return undefined;
       const file = parse(text);
       if (file === undefined) return { text };
       return { open: file.kdf === "key" ? file.open : {} };
     },
     ids: listIds,
+
     async needsKey() {
       for (const id of await listIds()) {
-        const file = parse((await toText(id)) ?? "{}");
+        const file = parse((await readText(id)) ?? "{}");
         if (file?.kdf === "key") return true;
       }
       return false;
     },
+
     async delete(id) {
       await rm(join(directory, getFile(id)), { force: true });
       await syncDirectory(directory).catch(() => undefined);

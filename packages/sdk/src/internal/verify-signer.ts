@@ -75,10 +75,12 @@ export async function verifySigner(
   const { provider, digest, signature } = given;
   const address = await recoverSigner(digest, signature);
   if (address !== undefined && isAddressEqual(address, provider)) return { address, standing: "own" };
+
   const { value: accepted, sure } =
     marketVerdict ?? (await quorumRead(client, (reader) => isAccepted(reader, given, address)));
   if (!accepted) return { address, standing: "none" };
   if (sure) return { address, standing: "proven" };
+
   const isProven = address !== undefined && (await isAuthorizedByProvider(client, given, address));
   return { address, standing: isProven ? "proven" : "unproven" };
 }
@@ -98,12 +100,16 @@ async function isAccepted(
       });
       if (validUntil <= now) continue;
       if (limits === undefined) return true;
-      if (limits.bond > maxBondPerSeat || limits.window < minCommitWindow) continue;
+
+      const isWithinLimits = limits.bond <= maxBondPerSeat && limits.window >= minCommitWindow;
+      if (!isWithinLimits) continue;
       if (limits.bond === 0n || (await isAboveReserve(client, provider, signer, token, limits.bond))) return true;
     }
   }
+
   const code = await read(client.public.getCode({ address: provider }));
   if (code === undefined || code === "0x") return false;
+
   try {
     const answer = await client.public.readContract({
       address: provider,
@@ -152,9 +158,11 @@ async function isAuthorizedByProvider(
   provenAgents.set(client.public, known);
   const key = [client.market, provider, agent, ...given.tokens].join().toLowerCase();
   if ((known.get(key) ?? 0) > now) return true;
+
   const until =
     (await getProfileExpiry(client, given, agent)) ?? (await findAuthorizationExpiry(client, given, agent)) ?? 0;
   if (until <= now) return false;
+
   known.set(key, until);
   return true;
 }
@@ -167,7 +175,7 @@ async function getProfileExpiry(
   // Unreachable relays prove nothing, and there's other evidence to try.
   const found = await profile?.().catch(() => undefined);
   if (found === undefined || !isAddressEqual(found.provider, provider)) return undefined;
-  if (!found.body.agents.some((provenAgents) => isAddressEqual(provenAgents, agent))) return undefined;
+  if (!found.body.agents.some((listed) => isAddressEqual(listed, agent))) return undefined;
   return (await verifyProfile(found, getMarketDomain(client))) ? found.expiry : undefined;
 }
 
@@ -186,6 +194,7 @@ async function findAuthorizationExpiry(
       const topics = [selector, pad(provider), pad(agent), pad(token)];
       const log = await findLog(client, topics, fromBlock, { maxRequests: MAX_REQUESTS });
       if (log === undefined) continue;
+
       const calls = await readSignedAuthorizations(client, log.transactionHash, provider);
       const until = calls.flatMap((call) =>
         isAddressEqual(call.agent, agent) && isAddressEqual(call.token, token) ? [call.validUntil] : [],
@@ -208,6 +217,7 @@ async function readSignedAuthorizations(
 ): Promise<readonly AuthorizeCall[]> {
   const { to, input, r, s, v, yParity, ...rest }: Transaction = await client.public.getTransaction({ hash });
   if (to === null || !isAddressEqual(to, client.market)) return [];
+
   const unsigned = serializeTransaction({ ...rest, to, data: input, chainId: client.chainId } as never);
   // In legacy transactions v is 27 or 28, or 35 and up with a chain ID. Odd values mean parity 0.
   const parity = yParity ?? (Number(v) % 2 === 0 ? 1 : 0);

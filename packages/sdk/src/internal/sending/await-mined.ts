@@ -44,41 +44,55 @@ export async function awaitMined(
   const { nonce } = outgoing;
   const bumpAfterMs = client.outbidAfterMs ?? stuckMs;
   const until = performance.now() + (options.timeoutMs ?? receiptMs);
+
   const hashes = new Set(outgoing.versions.map((raw) => keccak256(raw)));
+
   // An old signature may be far too cheap, so don't wait before bumping it.
   let pushAt = performance.now() + (isOlderThan(outgoing, bumpAfterMs) ? 0 : bumpAfterMs / 2);
   let pushing: Promise<void> | undefined;
   let isTooExpensive = false;
-  let used = 0;
   const done = new AbortController();
-  const push = async (own: NonceLock): Promise<void> => {
+
+  /** Rebroadcasts every transaction up to this one, and bumps the fee of the first if it's stuck. */
+  const push = async (held: NonceLock): Promise<void> => {
     // Don't use the lock's cached nonces: it may have been held for several blocks.
     const mined = await client.public.getTransactionCount({ address, blockTag: "latest" });
-    for (const each of own.pending.filter((other) => other.nonce >= mined && other.nonce <= nonce)) {
-      const isNext = each.nonce === mined && isOlderThan(each, bumpAfterMs);
-      const end = isNext ? await bumpFee(client, account, own, each, each.nonce === nonce ? options : {}) : "enough";
-      if (each.nonce === nonce) isTooExpensive = end === "too expensive";
-      if (end !== "sent") await rebroadcast(client, each);
+    const queue = held.pending.filter((other) => other.nonce >= mined && other.nonce <= nonce);
+
+    for (const each of queue) {
+      const isAwaited = each.nonce === nonce;
+      const isStuck = each.nonce === mined && isOlderThan(each, bumpAfterMs);
+      const bump = isStuck ? await bumpFee(client, account, held, each, isAwaited ? options : {}) : "enough";
+      if (isAwaited) isTooExpensive = bump === "too expensive";
+      if (bump !== "sent") await rebroadcast(client, each);
     }
   };
+
   try {
+    let pollsWithUsedNonce = 0;
     for (let polls = 1; ; polls++) {
       signal?.throwIfAborted();
-      const readsNonce = used > 0 || polls % POLLS_PER_NONCE_READ === 0;
+      const readsNonce = pollsWithUsedNonce > 0 || polls % POLLS_PER_NONCE_READ === 0;
       const found = await poll(client, address, nonce, hashes, readsNonce);
+
       if (found?.receipt !== undefined && (await isConfirmed(client, found.receipt, confirmations))) {
         const { receipt } = found;
         // A full disk doesn't undo a mined transaction, and the chain will report it again next time.
         const settling = (lock?.settle(nonce) ?? removeMined(client, address, nonce)).catch(() => {});
         if (lock !== undefined) await settling;
+
         if (receipt.status === "reverted") throw await findRevertReason(client, receipt, options.call, address);
         return { hash: receipt.transactionHash, receipt };
       }
-      used = found?.isUsed === true ? used + 1 : 0;
-      if (used > 0 && used % MAX_POLLS === 0 && (await isReplaced(client, address, nonce, [...hashes])) === true) {
+
+      pollsWithUsedNonce = found?.isUsed === true ? pollsWithUsedNonce + 1 : 0;
+      const mayBeReplaced = pollsWithUsedNonce > 0 && pollsWithUsedNonce % MAX_POLLS === 0;
+      if (mayBeReplaced && (await isReplaced(client, address, nonce, [...hashes])) === true) {
         throw replaced(hashes, address, nonce);
       }
+
       if (performance.now() > until) throw receiptTimeout(hashes, isTooExpensive);
+
       if (performance.now() >= pushAt && pushing === undefined) {
         pushAt = performance.now() + bumpAfterMs / 2;
         // In the background, because the lock's holder may be waiting for a block, and this receipt may arrive first.
@@ -88,6 +102,7 @@ export async function awaitMined(
             pushing = undefined;
           });
       }
+
       await pause(client.public.pollingInterval, signal);
     }
   } finally {
@@ -115,11 +130,14 @@ async function poll(
 ): Promise<{ readonly receipt?: TransactionReceipt; readonly isUsed: boolean } | undefined> {
   try {
     // A caller that waited for a later transaction of the account may have bumped this one's fee.
-    for (const raw of (await findPending(client, address, nonce))?.versions ?? []) hashes.add(keccak256(raw));
+    const pending = await findPending(client, address, nonce);
+    for (const raw of pending?.versions ?? []) hashes.add(keccak256(raw));
+
     for (const hash of [...hashes].reverse()) {
       const receipt = await findReceipt(client, hash);
       if (receipt !== undefined) return { receipt, isUsed: true };
     }
+
     if (!readsNonce) return { isUsed: false };
     return { isUsed: (await client.public.getTransactionCount({ address, blockTag: "latest" })) > nonce };
   } catch {

@@ -29,14 +29,19 @@ export async function withBalanceLock<T>(
   pay: (lock: NonceLock) => Promise<{ mined(): Promise<T> }>,
 ): Promise<T> {
   const { address, type } = requireAccount(client);
+
   for (let attempt = 1; ; attempt++) {
     try {
-      return await (await withNonceLock(client, address, pay, options.signal)).mined();
+      const sent = await withNonceLock(client, address, pay, options.signal);
+      return await sent.mined();
     } catch (error) {
-      if (!(error instanceof ContractRefused) || !STALE_BALANCE_CODES.has(error.code)) throw error;
+      const isStaleBalance = error instanceof ContractRefused && STALE_BALANCE_CODES.has(error.code);
+      if (!isStaleBalance) throw error;
+
       // A retry would prompt the wallet again, and a mined transaction has cost gas, so leave that decision to the
       // user.
-      if (type !== "local" || attempt === MAX_ATTEMPTS || error.details?.hash !== undefined) throw busy(address, error);
+      const isRetryFree = type === "local" && error.details?.hash === undefined;
+      if (!isRetryFree || attempt === MAX_ATTEMPTS) throw busy(address, error);
       await pause(client.public.pollingInterval, options.signal);
     }
   }
@@ -69,14 +74,11 @@ export async function drain(
     }
     return;
   }
+
   const { signal, timeoutMs } = options;
   for (const outgoing of lock.pending) {
     try {
-      await awaitMined(client, account, outgoing, {
-        lock,
-        ...(signal === undefined ? {} : { signal }),
-        ...(timeoutMs === undefined ? {} : { timeoutMs }),
-      });
+      await awaitMined(client, account, outgoing, { lock, signal, timeoutMs });
     } catch (error) {
       // It reverted or was replaced, so it's no longer pending. Its sender gets the error.
       if (!(error instanceof QuorateError) || isQuorateError(error, "TRANSACTION_UNKNOWN")) throw error;

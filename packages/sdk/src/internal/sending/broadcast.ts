@@ -16,13 +16,17 @@ export async function broadcast(client: MarketClient, raw: Hex, hash: Hex): Prom
   } catch (cause) {
     const verdict = classifyBroadcastError(cause);
     // An internal error isn't a rejection either: the endpoint may have forwarded the transaction.
-    if (!isRpcResponse(cause) || verdict === "known" || (verdict === "unknown" && isInternalError(cause))) return;
+    const mayBeAccepted =
+      !isRpcResponse(cause) || verdict === "known" || (verdict === "unknown" && isInternalError(cause));
+    if (mayBeAccepted) return;
+
     // An endpoint that has just mined it also says "nonce too low", and the next server behind the same URL may not
     // know yet.
     for (let poll = verdict === "nonce-too-low" ? MAX_POLLS : 1; poll > 0; poll--) {
       if (await isKnown(client, hash)) return;
       if (poll > 1) await pause(Math.min(client.public.pollingInterval, MAX_POLL_INTERVAL_MS));
     }
+
     if (verdict === "insufficient-funds") throw insufficientGas(cause);
     throw new RetryableError(
       "TRANSACTION_REJECTED",
@@ -77,8 +81,8 @@ function findRpcError(error: unknown): RpcRequestError | undefined {
 
 /** A one-line summary of an error. */
 export function getShortMessage(error: unknown): string {
-  const words =
+  const message =
     error instanceof BaseError ? error.details || error.shortMessage : String(Object(error).message ?? error);
   // Wallets forward their RPC endpoint's message, followed by the whole transaction.
-  return words.split("\n", 1)[0] as string;
+  return message.split("\n", 1)[0] as string;
 }

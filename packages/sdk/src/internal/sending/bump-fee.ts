@@ -36,6 +36,7 @@ export async function bumpFee(
   const before = parseTransaction(versions.at(-1) as Hex) as TransactionSerializableEIP1559;
   const fees = await getReplacementFees(client, before, getFeeLimit(client));
   if (typeof fees === "string") return fees;
+
   const raw = await account.signTransaction({
     type: "eip1559",
     chainId: client.chainId,
@@ -48,14 +49,16 @@ export async function bumpFee(
     maxPriorityFeePerGas: fees.priorityFee,
   });
   const hash = keccak256(raw);
+
   await hooks.onSigned?.({ hash, raw, nonce, from: account.address });
   await lock.keep({ ...outgoing, versions: [...versions, raw], signedAt: Date.now() });
+
   // Even if this is rejected, an earlier version is pending, so only the receipt matters.
   await broadcast(client, raw, hash).catch(() => {});
   return "sent";
 }
 
-/** The fees for a replacement. Undefined if the transaction already pays the current rate. */
+/** The fees for a replacement. `enough` if the transaction already pays the going rate. */
 async function getReplacementFees(
   client: MarketClient,
   before: { readonly maxFeePerGas?: bigint | undefined; readonly maxPriorityFeePerGas?: bigint | undefined },
@@ -64,11 +67,14 @@ async function getReplacementFees(
   const { baseFeePerGas: baseFee } = await client.public.getBlock();
   // Without a base fee, it can't have become underpriced.
   if (before.maxFeePerGas === undefined || baseFee === null) return "enough";
+
   const previous = { maxFee: before.maxFeePerGas, priorityFee: before.maxPriorityFeePerGas ?? 0n };
   const suggested = await client.public.estimateMaxPriorityFeePerGas();
   const maxPriorityFee = larger(baseFee, getReasonableTip(client));
-  const asked = baseFee + smaller(suggested, maxPriorityFee);
-  if (previous.maxFee >= asked && baseFee + previous.priorityFee >= asked) return "enough";
+  const goingRate = baseFee + smaller(suggested, maxPriorityFee);
+  const paysEnough = previous.maxFee >= goingRate && baseFee + previous.priorityFee >= goingRate;
+  if (paysEnough) return "enough";
+
   return (
     planFees({ baseFee, suggested, previous, cap, maxPriorityFee, leastPriorityFee: getMinTip(client) }) ??
     "too expensive"
@@ -85,9 +91,11 @@ async function getReplacementFees(
 export async function bumpFeeInWallet(client: MarketClient, hash: Hex): Promise<Hex | undefined> {
   const before: Transaction | undefined = await client.public.getTransaction({ hash }).catch(() => undefined);
   if (before === undefined || before.blockHash !== null || client.wallet?.account === undefined) return undefined;
+
   const { to, input: data, value, nonce, gas } = before;
   const fees = await getReplacementFees(client, before, 2n ** 128n);
   if (typeof fees === "string") return undefined;
+
   const raised = { maxFeePerGas: fees.maxFee, maxPriorityFeePerGas: fees.priorityFee };
   return await sendThroughWallet(client, { to, data, value, nonce, gas, ...raised });
 }

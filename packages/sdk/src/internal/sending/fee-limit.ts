@@ -44,16 +44,18 @@ export type PlannedFees = {
  * @throws `FEE_ABOVE_LIMIT`, before anything is signed.
  */
 export function limitFees<Planned extends PlannedFees>(client: MarketClient, planned: Planned): Planned {
-  const limit = getFeeLimit(client);
-  const modest = getReasonableTip(client);
   const { gas, maxFeePerGas, maxPriorityFeePerGas: suggested = 0n, gasPrice } = planned;
-  const rest = (maxFeePerGas ?? 0n) - suggested;
-  const ceiling = rest > modest ? rest : modest;
-  const min = getMinTip(client);
-  let tip = suggested > ceiling ? ceiling : suggested;
+  const maxBaseFee = (maxFeePerGas ?? 0n) - suggested;
+
+  const reasonableTip = getReasonableTip(client);
+  const maxTip = maxBaseFee > reasonableTip ? maxBaseFee : reasonableTip;
+  const minTip = getMinTip(client);
+  let tip = suggested > maxTip ? maxTip : suggested;
   // An endpoint may suggest less than its own minimum.
-  if (tip < min) tip = min;
-  const max = gasPrice ?? rest + tip;
+  if (tip < minTip) tip = minTip;
+
+  const limit = getFeeLimit(client);
+  const max = gasPrice ?? maxBaseFee + tip;
   if (max > limit) {
     throw new FatalError(
       "FEE_ABOVE_LIMIT",
@@ -65,5 +67,6 @@ export function limitFees<Planned extends PlannedFees>(client: MarketClient, pla
       { details: { maxFeePerGas: max.toString(), limit: limit.toString(), gas: gas.toString() } },
     );
   }
+
   return gasPrice === undefined ? { ...planned, maxFeePerGas: max, maxPriorityFeePerGas: tip } : planned;
 }

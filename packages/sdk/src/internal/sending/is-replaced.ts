@@ -38,17 +38,18 @@ export async function findMinedByNonce(
 async function findBlockByNonce(client: MarketClient, address: Address, nonce: number): Promise<bigint | undefined> {
   const isUsedAt = async (blockNumber: bigint): Promise<boolean> =>
     (await client.public.getTransactionCount({ address, blockNumber })) > nonce;
+
   let used = await client.public.getBlockNumber({ cacheTime: 0 });
   if (!(await isUsedAt(used))) return undefined;
+
   let free = used;
   for (let step = 1n; free === used; step *= 2n) {
     const earlier = used > step ? used - step : 0n;
     if (earlier === used) return undefined;
-    if (await isUsedAt(earlier)) {
-      used = earlier;
-      free = earlier;
-    } else free = earlier;
+    if (await isUsedAt(earlier)) used = earlier;
+    free = earlier;
   }
+
   while (used - free > 1n) {
     const middle = (used + free) / 2n;
     if (await isUsedAt(middle)) used = middle;

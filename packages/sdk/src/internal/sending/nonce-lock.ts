@@ -114,43 +114,47 @@ export async function withNonceLock<T>(
   signal?: AbortSignal,
 ): Promise<T> {
   const location = await locateJournal(client, address);
-  return location.store.alone(
-    location.account,
-    async () => {
-      const { mined, known } = await readNonces(client, address, location);
-      let journal = (await readJournal(location)).filter(
-        ({ nonce, signedAt }) => nonce >= mined || Math.abs(Date.now() - signedAt) < ABANDONED_MS,
-      );
-      const save = async (next: readonly PendingTransaction[]): Promise<void> => {
-        journal = [...next].sort((a, b) => a.nonce - b.nonce);
-        await writeJournal(location, journal);
-      };
-      const reached = (): number => Math.max(known, getSeenNonces(location.store).get(location.account) ?? 0);
-      return await task({
-        get next() {
-          let next = reached();
-          while (journal.some(({ nonce }) => nonce === next)) next += 1;
-          return next;
-        },
-        get pending() {
-          // Transactions after a nonce gap can't be mined, so they reserve neither a nonce nor funds.
-          let reach = reached();
-          return journal.filter(({ nonce }) => {
-            if (nonce < mined || nonce > reach) return false;
-            reach = Math.max(reach, nonce + 1);
-            return true;
-          });
-        },
-        keep: (outgoing) => save([...journal.filter(({ nonce }) => nonce !== outgoing.nonce), outgoing]),
-        forget: (nonce) => save(journal.filter((each) => each.nonce !== nonce)),
-        settle(nonce) {
-          recordMined(location, nonce);
-          return save(journal.filter((each) => each.nonce !== nonce));
-        },
+  const run = async (): Promise<T> => await task(await createLock(client, address, location));
+  return location.store.alone(location.account, run, signal);
+}
+
+/** Reads the account's nonces and journal. The caller must hold the store's lock for as long as it uses the result. */
+async function createLock(client: MarketClient, address: Address, location: JournalLocation): Promise<NonceLock> {
+  const { mined, known } = await readNonces(client, address, location);
+  const getFirstUnknown = (): number => Math.max(known, getSeenNonces(location.store).get(location.account) ?? 0);
+
+  const stored = await readJournal(location);
+  let journal = stored.filter(
+    ({ nonce, signedAt }) => nonce >= mined || Math.abs(Date.now() - signedAt) < ABANDONED_MS,
+  );
+  const without = (nonce: number): PendingTransaction[] => journal.filter((each) => each.nonce !== nonce);
+  const save = async (next: readonly PendingTransaction[]): Promise<void> => {
+    journal = [...next].sort((a, b) => a.nonce - b.nonce);
+    await writeJournal(location, journal);
+  };
+
+  return {
+    get next() {
+      let next = getFirstUnknown();
+      while (journal.some(({ nonce }) => nonce === next)) next += 1;
+      return next;
+    },
+    get pending() {
+      // Transactions after a nonce gap can't be mined, so they reserve neither a nonce nor funds.
+      let reach = getFirstUnknown();
+      return journal.filter(({ nonce }) => {
+        if (nonce < mined || nonce > reach) return false;
+        reach = Math.max(reach, nonce + 1);
+        return true;
       });
     },
-    signal,
-  );
+    keep: (outgoing) => save([...without(outgoing.nonce), outgoing]),
+    forget: (nonce) => save(without(nonce)),
+    settle(nonce) {
+      recordMined(location, nonce);
+      return save(without(nonce));
+    },
+  };
 }
 
 async function readNonces(
@@ -160,6 +164,7 @@ async function readNonces(
 ): Promise<{ readonly mined: number; readonly known: number }> {
   const numbers = getSeenNonces(store);
   const min = numbers.get(account) ?? 0;
+
   for (let poll = 1; ; poll++) {
     const mined = await read(client.public.getTransactionCount({ address, blockTag: "latest" }));
     if (mined >= min || poll === MAX_POLLS) {
@@ -222,6 +227,7 @@ function getStore(publicClient: MarketClient["public"]): SendingStore {
   const { url } = publicClient.transport as { readonly url?: unknown };
   const known = typeof url === "string" ? storesByUrl.get(url) : storesByClient.get(publicClient);
   if (known !== undefined) return known;
+
   const store = memorySendingStore();
   if (typeof url === "string") storesByUrl.set(url, store);
   else storesByClient.set(publicClient, store);
@@ -234,6 +240,7 @@ const chains = new WeakMap<object, Promise<string>>();
 async function getChainKey(client: MarketClient): Promise<string> {
   const { chainId } = client;
   if (client.sending === undefined || !LOCAL_CHAINS.includes(chainId)) return String(chainId);
+
   let chain = chains.get(client.public);
   if (chain === undefined) {
     chain = read(client.public.getBlock({ blockNumber: 0n })).then(({ hash }) => `${chainId}-${hash?.slice(2, 10)}`);

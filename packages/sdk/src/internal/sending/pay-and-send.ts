@@ -14,7 +14,14 @@ import { drain, withBalanceLock } from "./balance-lock.ts";
 import { encodeMulticall } from "./encode-multicall.ts";
 import type { NonceLock } from "./nonce-lock.ts";
 import { resolveBatch, walletUnresponsive } from "./resolve-pending.ts";
-import { type LaunchedCall, launchCall, requireAccount, type SendOptions, simulateCall } from "./send-call.ts";
+import {
+  alreadyMined,
+  type LaunchedCall,
+  launchCall,
+  requireAccount,
+  type SendOptions,
+  simulateCall,
+} from "./send-call.ts";
 import { appendTransaction, createNonceOptions, getWriteOptions, type JournaledSender } from "./send-journal.ts";
 import { withPermit } from "./send-with-permit.ts";
 
@@ -31,7 +38,8 @@ export async function sendJournaled<Purpose extends string>(
   purpose: Purpose,
   call: EncodedCall,
 ): Promise<WriteResult> {
-  return await (await launchJournaled(sender, purpose, call)).mined();
+  const transaction = await launchJournaled(sender, purpose, call);
+  return await transaction.mined();
 }
 
 /** Like {@link sendJournaled}, but returns right after the broadcast. */
@@ -54,22 +62,27 @@ export async function withJournal<Purpose extends string, Result>(
   const account = requireAccount(client);
   let walletHash: Hex | undefined;
   let isBatched = false;
+
   const markAsked = async (): Promise<void> => {
     const { transactions } = await sender.load();
     await sender.save({ transactions, askedWalletAt: clock.now() });
   };
+
   const launchBatch = async (call: EncodedCall): Promise<LaunchedCall | undefined> => {
     // From here on the batch's journal decides, also after an abort.
     isBatched = true;
     const result = await sendBatchJournaled(sender, purpose, [call]);
-    if (result !== undefined) return { mined: async () => result };
+    if (result !== undefined) return alreadyMined(result);
+
     isBatched = false;
     await markAsked();
     return undefined;
   };
+
   // If this repeats an unanswered request, that one may be mined whatever becomes of this one.
   const unanswered = client.hasExplicitNonces === true ? (await sender.load()).askedWalletAt : undefined;
   if (account.type !== "local") await markAsked();
+
   try {
     return await action({
       ...getWriteOptions(sender),
@@ -83,7 +96,8 @@ export async function withJournal<Purpose extends string, Result>(
       onNonce: (nonce) => createNonceOptions(sender, walletHash as Hex)(nonce),
     });
   } catch (error) {
-    if (account.type !== "local" && !isBatched && !isQuorateError(error, "TRANSACTION_UNKNOWN")) {
+    const isNothingSent = account.type !== "local" && !isBatched && !isQuorateError(error, "TRANSACTION_UNKNOWN");
+    if (isNothingSent) {
       const { transactions } = await sender.load();
       await sender.save({ transactions, ...(unanswered !== undefined && { askedWalletAt: unanswered }) });
     }
@@ -123,80 +137,107 @@ async function payUnderLock<Purpose extends string>(
   sender: JournaledSender<Purpose | "approve" | "deposit">,
   lock: NonceLock,
   purpose: Purpose,
-  { token, needed, funding = "auto", call }: Payment,
-): Promise<{ mined(): Promise<WriteResult> }> {
+  payment: Payment,
+): Promise<LaunchedCall> {
   const { client } = sender;
-  const { market } = client;
+  const { token, needed, funding, call } = payment;
   const { address: account, type } = requireAccount(client);
   const options = getWriteOptions(sender);
-  const ended = (result: WriteResult): { mined(): Promise<WriteResult> } => ({ mined: async () => result });
-  if (type !== "local") await drain(client, lock, options);
-  let free = await getSpendable(client, lock, token, account);
-  if (needed <= free) {
-    const sent = await launchJournaled(sender, purpose, call, { lock, spends: { token, amount: needed } });
-    // A wallet's transactions aren't accounted for until they're mined.
-    return type === "local" ? sent : ended(await sent.mined());
+
+  // A wallet's transactions aren't accounted for until they're mined.
+  const isLocal = type === "local";
+  if (!isLocal) await drain(client, lock, options);
+
+  if (needed <= (await getSpendable(client, lock, token, account))) {
+    const transaction = await launchJournaled(sender, purpose, call, { lock, spends: { token, amount: needed } });
+    return isLocal ? transaction : alreadyMined(await transaction.mined());
   }
+
+  // The exact shortfall is only known once nothing is pending.
   await drain(client, lock, options);
-  free = await getSpendable(client, lock, token, account);
-  const amount = needed > free ? needed - free : 0n;
-  if (amount === 0n) return ended(await (await launchJournaled(sender, purpose, call, { lock })).mined(lock));
-  if (funding === "none") {
-    throw new RetryableError(
-      "FUNDS_MISSING",
-      `${describeAmount(client, needed, token)} are needed, ` +
-        `but the account's available balance is ${describeAmount(client, free, token)}. Deposit the rest first.`,
-      {
-        details: {
-          needed: needed.toString(),
-          available: free.toString(),
-          free: free.toString(),
-          missing: amount.toString(),
-        },
-      },
-    );
+  const available = await getSpendable(client, lock, token, account);
+  if (needed <= available) {
+    const transaction = await launchJournaled(sender, purpose, call, { lock });
+    return alreadyMined(await transaction.mined(lock));
   }
+
+  if (funding === "none") throw fundsMissing(client, payment, available);
+  return alreadyMined(await depositAndSend(sender, lock, purpose, payment, available));
+}
+
+function fundsMissing(client: MarketClient, { token, needed }: Payment, available: bigint): RetryableError {
+  return new RetryableError(
+    "FUNDS_MISSING",
+    `${describeAmount(client, needed, token)} are needed, ` +
+      `but the account's available balance is ${describeAmount(client, available, token)}. Deposit the rest first.`,
+    {
+      details: {
+        needed: needed.toString(),
+        available: available.toString(),
+        free: available.toString(),
+        missing: (needed - available).toString(),
+      },
+    },
+  );
+}
+
+/** Deposits the shortfall and sends the call, in as few transactions as the wallet and the token allow. */
+async function depositAndSend<Purpose extends string>(
+  sender: JournaledSender<Purpose | "approve" | "deposit">,
+  lock: NonceLock,
+  purpose: Purpose,
+  { token, needed, funding = "auto", call }: Payment,
+  available: bigint,
+): Promise<WriteResult> {
+  const { client } = sender;
+  const { market } = client;
+  const { address: account } = requireAccount(client);
+  const amount = needed - available;
   await requireTokens(client, { token, payer: account, amount });
+
   const deposit = encodeDeposit({ market, token, account, amount });
   if (funding === "auto" && (await canBatchCalls(client))) {
-    const approve = await getApprovalCalls(client, token, amount);
-    const sent = await sendBatchJournaled(sender, purpose, [...approve, deposit, call]);
-    if (sent !== undefined) return ended(sent);
+    const approvals = await getApprovalCalls(client, token, amount);
+    const result = await sendBatchJournaled(sender, purpose, [...approvals, deposit, call]);
+    if (result !== undefined) return result;
   }
-  const spends = { token, amount: free < needed ? free : needed };
-  const send = async (what: Purpose | "approve" | "deposit", one: EncodedCall): Promise<WriteResult> =>
-    await (await launchJournaled(sender, what, one, { lock, spends })).mined(lock);
+
+  const spends = { token, amount: available };
+  const send = async (step: Purpose | "approve" | "deposit", stepCall: EncodedCall): Promise<WriteResult> => {
+    const transaction = await launchJournaled(sender, step, stepCall, { lock, spends });
+    return await transaction.mined(lock);
+  };
+
   if (funding !== "deposit") {
     try {
-      return ended(
-        await withPermit(client, { token, value: amount }, (permit) =>
-          send(
-            purpose,
-            encodeMulticall(market, [encodeDepositWithPermit({ market, token, account, amount, permit }), call]),
-          ),
-        ),
-      );
+      return await withPermit(client, { token, value: amount }, (permit) => {
+        const depositWithPermit = encodeDepositWithPermit({ market, token, account, amount, permit });
+        return send(purpose, encodeMulticall(market, [depositWithPermit, call]));
+      });
     } catch (error) {
-      if (funding !== "auto" || !isQuorateError(error, "PERMIT_UNSUPPORTED")) throw error;
+      const canFallBack = funding === "auto" && isQuorateError(error, "PERMIT_UNSUPPORTED");
+      if (!canFallBack) throw error;
     }
   }
-  for (const approve of await getApprovalCalls(client, token, amount)) await send("approve", approve);
+
+  for (const approval of await getApprovalCalls(client, token, amount)) await send("approve", approval);
   // The balance shows whether the deposit is still needed, so a lost response never leads to a second one.
   await send("deposit", deposit);
-  return ended(await send(purpose, call));
+  return await send(purpose, call);
 }
 
 /** The available balance, minus what pending transactions will spend. */
 async function getSpendable(client: MarketClient, lock: NonceLock, token: Address, account: Address): Promise<bigint> {
   const { free } = await getAccount(client, { token, account });
-  const market = client.market.toLowerCase();
-  const spent = lock.pending.reduce(
-    (sum, { spends }) =>
-      spends?.market.toLowerCase() === market && spends.token.toLowerCase() === token.toLowerCase()
-        ? sum + spends.amount
-        : sum,
-    0n,
-  );
+
+  let spent = 0n;
+  for (const { spends } of lock.pending) {
+    const isSameBalance =
+      spends?.market.toLowerCase() === client.market.toLowerCase() &&
+      spends.token.toLowerCase() === token.toLowerCase();
+    if (isSameBalance) spent += spends.amount;
+  }
+
   return free > spent ? free - spent : 0n;
 }
 
@@ -212,6 +253,7 @@ export async function getApprovalCalls(
     client.public.readContract({ address: token, abi: erc20Abi, functionName: "allowance", args }),
   );
   if (allowance >= amount) return [];
+
   const approve = encodeApproveToken({ market, token, amount });
   if (allowance === 0n) return [approve];
   // USDT only changes an allowance from or to zero.
@@ -234,6 +276,7 @@ export async function sendBatchJournaled<Purpose extends string>(
   const { transactions } = await sender.load();
   const asked = { transactions, askedWalletAt: clock.now(), askedBatch: { purpose, id: newBatchId() } };
   await sender.save(asked);
+
   let id: string | undefined;
   try {
     id = await sendBatch(client, calls, asked.askedBatch.id);
@@ -245,9 +288,11 @@ export async function sendBatchJournaled<Purpose extends string>(
     await sender.save({ transactions });
     return undefined;
   }
+
   const batch = { purpose, id };
   // A wallet may assign its own ID.
   if (id !== asked.askedBatch.id) await sender.save({ ...asked, askedBatch: batch });
+
   const end = await resolveBatch(sender, batch);
   if (end === "failed") throw batchFailed();
   if (end === "unknown") throw walletUnresponsive(sender.about);

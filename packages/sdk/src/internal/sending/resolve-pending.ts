@@ -38,37 +38,39 @@ export async function resolvePending<Purpose extends string>(
 ): Promise<SentTransaction<Purpose> | undefined> {
   const { client, logger, about } = sender;
   const { transactions, askedWalletAt, askedBatch } = await sender.load();
+
   for (const attempt of groupAttempts(transactions)) {
     const [sent] = attempt;
     const outcome = await findOutcome(sender, attempt);
     if (outcome === "dead") continue;
+
     if (outcome !== "possible") {
       if (sent.purpose !== goal || outcome.status !== "success") continue;
       // Mined after the caller looked at the chain.
-      return { ...sent, hash: (await awaitReceipt(client, outcome.transactionHash, getWriteOptions(sender))).hash };
+      const { hash } = await awaitReceipt(client, outcome.transactionHash, getWriteOptions(sender));
+      return { ...sent, hash };
     }
+
     logger.info("send.resume", { ...about, hash: sent.hash, purpose: sent.purpose });
     let result: WriteResult;
     try {
       result = await resume(sender, attempt);
     } catch (error) {
       // Only a revert or a replacement proves that it had no effect and that a new attempt is safe.
-      if (hadNoEffect(error)) {
-        logger.warn("send.earlier-failed", { ...about, code: error.code, message: error.message });
-        continue;
-      }
-      throw error;
+      if (!hadNoEffect(error)) throw error;
+      logger.warn("send.earlier-failed", { ...about, code: error.code, message: error.message });
+      continue;
     }
     if (sent.purpose === goal) return { ...sent, hash: result.hash };
   }
+
   if (askedBatch !== undefined) {
     const end = await resolveBatch(sender, askedBatch);
     if (end === "failed") return undefined;
     if (end !== "unknown") return askedBatch.purpose === goal ? end.sent : undefined;
   }
-  if (askedWalletAt !== undefined && !isRepeatSafe(sender)) {
-    throw walletUnresponsive(about);
-  }
+
+  if (askedWalletAt !== undefined && !isRepeatSafe(sender)) throw walletUnresponsive(about);
   return undefined;
 }
 
@@ -81,6 +83,7 @@ export async function resolvePending<Purpose extends string>(
 export async function resolveTransaction(sender: JournaledSender<string>): Promise<WriteResult | undefined> {
   const [attempt] = groupAttempts((await sender.load()).transactions);
   if (attempt === undefined || (await findOutcome(sender, attempt)) === "dead") return undefined;
+
   try {
     return await resume(sender, attempt);
   } catch (error) {
@@ -102,7 +105,7 @@ export async function mayTakeEffect<Purpose extends string>(
   return outcomes.some((outcome) => outcome === "possible" || (outcome !== "dead" && outcome.status === "success"));
 }
 
-/** Whether a request that the chain shows nothing of may be made again. */
+/** Whether a request that left no trace on chain may be repeated. */
 function isRepeatSafe({ client, nothingIsPending }: JournaledSender<string>): boolean {
   return nothingIsPending === true || client.hasExplicitNonces === true;
 }
@@ -133,11 +136,13 @@ export async function resolveBatch<Purpose extends string>(
   const { client, clock, signal, timeoutMs = getChainTimeouts(client.chainId).receiptMs } = sender;
   const end = await awaitBatch(client, id, { signal, timeoutMs });
   if (end === "unknown") return end;
+
   const { transactions } = await sender.load();
   if (end === "failed") {
     await sender.save({ transactions });
     return end;
   }
+
   const sent = { purpose, hash: end.hash, from: requireAccount(client).address, sentAt: clock.now() };
   await sender.save({ transactions: [...transactions, sent] });
   return { sent, result: await awaitReceipt(client, end.hash, getWriteOptions(sender)) };
@@ -164,26 +169,30 @@ async function findOutcome(
   attempt: Attempt<string>,
 ): Promise<TransactionReceipt | "dead" | "possible"> {
   const { client, clock } = sender;
-  const makeReceipt = async (): Promise<TransactionReceipt | undefined> => {
+  const findAnyReceipt = async (): Promise<TransactionReceipt | undefined> => {
     for (const { hash } of attempt) {
       const receipt = await findReceipt(client, hash);
       if (receipt !== undefined) return receipt;
     }
     return undefined;
   };
-  const receipt = await makeReceipt();
+
+  const receipt = await findAnyReceipt();
   if (receipt !== undefined) return receipt;
+
   const [{ nonce, from, hash, raw, sentAt }] = attempt;
   // Only the wallet could resend it.
   if (raw === undefined && isRepeatSafe(sender) && !(await isKnown(client, hash))) return "dead";
+
   if (nonce === undefined) return "possible";
   const mined = await read(client.public.getTransactionCount({ address: from, blockTag: "latest" }));
   if (mined <= nonce) return "possible";
+
   const hashes = attempt.map((version) => version.hash);
   // Endpoints prune old account state, but by then the receipt would be available.
   const isGone = (await isReplaced(client, from, nonce, hashes)) ?? Math.abs(clock.now() - sentAt) > RECEIPT_LAG_MS;
   // It may have been mined between the two reads.
-  return (await makeReceipt()) ?? (isGone ? "dead" : "possible");
+  return (await findAnyReceipt()) ?? (isGone ? "dead" : "possible");
 }
 
 /**
@@ -198,6 +207,7 @@ async function resume<Purpose extends string>(
   const [sent] = attempt;
   const { purpose, hash, raw, nonce, from } = sent;
   const account = requireAccount(client);
+
   if (raw === undefined || nonce === undefined) {
     const newest = sender.raiseFee === true ? await speedUpInWallet(sender, sent) : sent;
     return await awaitWallet(client, newest, {
@@ -205,17 +215,22 @@ async function resume<Purpose extends string>(
       onNonce: createNonceOptions(sender, newest.hash),
     });
   }
-  if (account.type !== "local" || account.address.toLowerCase() !== from.toLowerCase()) {
+
+  const canSignAgain = account.type === "local" && account.address.toLowerCase() === from.toLowerCase();
+  if (!canSignAgain) {
     // It was already broadcast, so a rejection means nothing. Only the receipt matters.
     await broadcast(client, raw, hash).catch(() => {});
     return await awaitWallet(client, sent, getWriteOptions(sender));
   }
+
   const versions = attempt.flatMap((version) => version.raw ?? []).reverse();
   const outgoing = { nonce, versions, signedAt: sent.sentAt };
-  const take = async (lock: NonceLock): Promise<void> => {
+  const rebroadcast = async (lock: NonceLock): Promise<void> => {
     const other = lock.pending.find((each) => each.nonce === nonce);
     // Rebroadcasting could replace another payment that now has its nonce.
-    if (other !== undefined && !other.versions.some((version) => versions.includes(version))) return;
+    const isNonceTaken = other !== undefined && !other.versions.some((version) => versions.includes(version));
+    if (isNonceTaken) return;
+
     try {
       await broadcast(client, raw, hash);
       if (other === undefined) await lock.keep(outgoing);
@@ -225,7 +240,8 @@ async function resume<Purpose extends string>(
       await lock.keep({ ...(other ?? outgoing), signedAt: 0 });
     }
   };
-  await withNonceLock(client, account.address, take, sender.signal);
+  await withNonceLock(client, account.address, rebroadcast, sender.signal);
+
   return await awaitMined(client, account, outgoing, {
     ...getWriteOptions(sender),
     onSigned: (version) => appendTransaction(sender, { ...version, purpose, sentAt: sender.clock.now() }),
@@ -240,8 +256,10 @@ async function speedUpInWallet<Purpose extends string>(
   const { client, clock } = sender;
   // A wallet may pick its own nonce. Then both are mined, but only a deposit would take effect twice.
   if (sent.purpose === "deposit") return sent;
+
   const raised = await bumpFeeInWallet(client, sent.hash);
   if (raised === undefined) return sent;
+
   const newest = { ...sent, hash: raised, nonce: undefined, sentAt: clock.now() };
   await appendTransaction(sender, newest);
   return newest;

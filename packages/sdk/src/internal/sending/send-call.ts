@@ -77,7 +77,8 @@ export async function sendCall(
   call: CallOrCreation,
   options: SendOptions = {},
 ): Promise<WriteResult> {
-  return await (await launchCall(client, call, options)).mined();
+  const transaction = await launchCall(client, call, options);
+  return await transaction.mined();
 }
 
 /** A call that was broadcast. */
@@ -85,6 +86,11 @@ export type LaunchedCall = {
   /** Waits for its receipt. Pass the nonce lock if you still hold it. */
   mined(lock?: NonceLock): Promise<WriteResult>;
 };
+
+/** Wraps the result of a call that had to be awaited before the nonce lock was released. */
+export function alreadyMined(result: WriteResult): LaunchedCall {
+  return { mined: async () => result };
+}
 
 /** The first half of {@link sendCall}, up to and including the broadcast. */
 export async function launchCall(
@@ -95,32 +101,34 @@ export async function launchCall(
   const account = requireAccount(client);
   const { signal, lock } = options;
   signal?.throwIfAborted();
+
   await requireChain(client);
+  const { to } = call;
   // Notes and plain ether transfers don't need a contract.
-  if (
-    call.to !== undefined &&
-    call.data !== "0x" &&
-    call.to !== NOTE_ADDRESS &&
-    !isAddressEqual(call.to, account.address)
-  )
-    await requireContract(client, call.to);
+  const needsContract =
+    to !== undefined && call.data !== "0x" && to !== NOTE_ADDRESS && !isAddressEqual(to, account.address);
+  if (needsContract) await requireContract(client, to);
   await simulateCall(client, call, account.address);
   signal?.throwIfAborted();
+
   const { spends: _spends, lock: _lock, launchBatch, ...waiting } = options;
   const context = { ...waiting, call, from: account.address };
-  const underLock = <T>(task: (own: NonceLock) => Promise<T>): Promise<T> =>
+  const underLock = <T>(task: (held: NonceLock) => Promise<T>): Promise<T> =>
     lock === undefined ? withNonceLock(client, account.address, task, signal) : task(lock);
+
   if (account.type === "local") {
-    const { outgoing, hash } = await underLock((own) => sendSigned(client, own, call, account, options));
+    const { outgoing, hash } = await underLock((held) => sendSigned(client, held, call, account, options));
     await options.onSent?.(hash);
-    return { mined: (own) => awaitMined(client, account, outgoing, { ...context, lock: own }) };
+    return { mined: (held) => awaitMined(client, account, outgoing, { ...context, lock: held }) };
   }
+
   if (await prefersBatch(client, call, account.address)) {
     signal?.throwIfAborted();
-    const only = call as EncodedCall;
-    const launched = await (launchBatch?.(only) ?? underLock(() => launchAsBatch(client, only, context)));
+    const single = call as EncodedCall;
+    const launched = await (launchBatch?.(single) ?? underLock(() => launchAsBatch(client, single, context)));
     if (launched !== undefined) return launched;
   }
+
   signal?.throwIfAborted();
   const hash = await underLock(() => sendThroughWallet(client, call));
   await options.onSent?.(hash);
@@ -145,6 +153,7 @@ async function launchAsBatch(
 ): Promise<LaunchedCall | undefined> {
   const id = await sendBatch(client, [call], newBatchId());
   if (id === undefined) return undefined;
+
   const mined = async (): Promise<WriteResult> => {
     const { signal, timeoutMs = getChainTimeouts(client.chainId).receiptMs } = options;
     const end = await awaitBatch(client, id, { signal, timeoutMs });
@@ -159,6 +168,7 @@ async function launchAsBatch(
       await simulateCall(client, call, options.from);
       throw batchFailed();
     }
+
     await options.onSent?.(end.hash);
     return await awaitReceipt(client, end.hash, options);
   };
@@ -190,6 +200,7 @@ async function requireContract({ public: publicClient, chainId }: MarketClient, 
   const known = knownContracts.get(publicClient) ?? new Set();
   knownContracts.set(publicClient, known);
   if (known.has(address)) return;
+
   if ((await read(publicClient.getCode({ address }))) === undefined) {
     throw new FatalError(
       "CONTRACT_MISSING",
@@ -223,19 +234,22 @@ async function sendSigned(
       gas: limit,
       parameters: ["chainId", "fees", "type"],
     });
+
     const limited = limitFees(client, prepared as PlannedFees);
-    raw = await account.signTransaction({ ...limited, chainId: client.chainId } as Parameters<
-      LocalAccount["signTransaction"]
-    >[0]);
+    const transaction = { ...limited, chainId: client.chainId };
+    raw = await account.signTransaction(transaction as Parameters<LocalAccount["signTransaction"]>[0]);
   } catch (cause) {
     throw toContractError(cause);
   }
+
   const hash = keccak256(raw);
   await options.onSigned?.({ hash, raw, nonce, from: account.address });
   options.signal?.throwIfAborted();
+
   const spends = options.spends === undefined ? undefined : { market: client.market, ...options.spends };
   const outgoing: PendingTransaction = { nonce, versions: [raw], signedAt: Date.now(), spends };
   await lock.keep(outgoing);
+
   try {
     await broadcast(client, raw, hash);
   } catch (error) {

@@ -89,9 +89,5 @@ export function createNonceOptions<Purpose extends string>(
 
 /** The write options for a sender's actions. */
 export function getWriteOptions({ confirmations, signal, timeoutMs }: JournaledSender<string>): WriteOptions {
-  return {
-    confirmations,
-    ...(signal === undefined ? {} : { signal }),
-    ...(timeoutMs === undefined ? {} : { timeoutMs }),
-  };
+  return { confirmations, signal, timeoutMs };
 }

@@ -6,7 +6,7 @@ import type { MarketClient } from "../../client.ts";
 import { read } from "../reading/read.ts";
 import { drain, withBalanceLock } from "./balance-lock.ts";
 import { acceptsPermit, permitUnsupported, readPermitNonce } from "./permits.ts";
-import { launchCall, requireAccount, type SendOptions, sendCall } from "./send-call.ts";
+import { alreadyMined, launchCall, requireAccount, type SendOptions, sendCall } from "./send-call.ts";
 
 /** Errors of tokens that reject a transfer without mentioning the allowance. */
 const GENERIC_TOKEN_ERRORS: readonly string[] = ["CONTRACT_ERROR_UNKNOWN", "TOKEN_TRANSFER_FAILED", "CALL_FAILED"];
@@ -32,13 +32,13 @@ export async function sendWithPermit(
   options: SendOptions,
 ): Promise<WriteResult> {
   if (permit !== undefined) return sendCall(client, buildCall(permit), options);
+
   return withBalanceLock(client, options, async (lock) => {
     await drain(client, lock, options);
-    const launched = await withPermit(client, wanted, (own) =>
-      launchCall(client, buildCall(own), { ...options, lock }),
+    const transaction = await withPermit(client, wanted, (signed) =>
+      launchCall(client, buildCall(signed), { ...options, lock }),
     );
-    const result = await launched.mined(lock);
-    return { mined: async () => result };
+    return alreadyMined(await transaction.mined(lock));
   });
 }
 
@@ -55,6 +55,7 @@ export async function withPermit<T>(
 ): Promise<T> {
   const { token } = wanted;
   const permit = await signPermit(client, wanted);
+
   try {
     return await send(permit);
   } catch (error) {
@@ -63,8 +64,10 @@ export async function withPermit<T>(
       (GENERIC_TOKEN_ERRORS.some((code) => isQuorateError(error, code)) &&
         !(await acceptsPermit(client, wanted, permit)));
     if (!isRefused) throw error;
+
     const { address } = requireAccount(client);
-    if ((await read(readPermitNonce(client, token, address))) !== permit.nonce) throw error;
+    const nonce = await read(readPermitNonce(client, token, address));
+    if (nonce !== permit.nonce) throw error;
     throw permitUnsupported(token, address, error);
   }
 }

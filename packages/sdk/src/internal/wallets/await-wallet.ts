@@ -38,6 +38,7 @@ export async function awaitWallet(
   const done = new AbortController();
   const signal = options.signal === undefined ? done.signal : AbortSignal.any([options.signal, done.signal]);
   const watching = watch(client, sent, signal, options.onNonce);
+
   try {
     return await Promise.race([
       awaitReceipt(client, sent.hash, { ...options, signal, from: sent.from }),
@@ -61,20 +62,25 @@ async function watch(
   onNonce: NonceOptions["onNonce"],
 ): Promise<RetryableError | undefined> {
   let nonce = known;
-  for (let used = 0; ; ) {
+  for (let pollsWithUsedNonce = 0; ; ) {
     try {
       if (nonce === undefined) {
         const sent: Transaction = await client.public.getTransaction({ hash });
         nonce = sent.nonce;
         await onNonce?.(nonce);
       }
+
       const isUsed = (await client.public.getTransactionCount({ address: from, blockTag: "latest" })) > nonce;
-      used = isUsed && (await findReceipt(client, hash)) === undefined ? used + 1 : 0;
-      if (used > 0 && used % MAX_POLLS === 0 && (await isReplaced(client, from, nonce, [hash])) === true) break;
+      const isReceiptMissing = isUsed && (await findReceipt(client, hash)) === undefined;
+      pollsWithUsedNonce = isReceiptMissing ? pollsWithUsedNonce + 1 : 0;
+
+      const mayBeReplaced = pollsWithUsedNonce > 0 && pollsWithUsedNonce % MAX_POLLS === 0;
+      if (mayBeReplaced && (await isReplaced(client, from, nonce, [hash])) === true) break;
     } catch {
       // The RPC endpoint is down, or doesn't have the transaction yet.
-      used = 0;
+      pollsWithUsedNonce = 0;
     }
+
     await pause(client.public.pollingInterval, signal).catch(() => {});
     if (signal.aborted) return undefined;
   }
@@ -122,6 +128,7 @@ export async function awaitReceipt(
       { cause, details: { hash } },
     );
   }
+
   if (replaced !== undefined) {
     throw new RetryableError(
       "TRANSACTION_REPLACED",
@@ -130,6 +137,7 @@ export async function awaitReceipt(
       { details: { hash, replacement: receipt.transactionHash } },
     );
   }
+
   if (receipt.status === "reverted") throw await findRevertReason(client, receipt, options.call, options.from);
   return { hash: receipt.transactionHash, receipt };
 }

@@ -33,9 +33,11 @@ export async function sendBatch(
   id: Hex,
 ): Promise<string | undefined> {
   await requireWalletChain(client);
+
   const { paymaster } = client;
   const wallet = client.wallet as WalletClient;
   const isSponsored = paymaster !== undefined && (await getWalletCapabilities(client)).takesPaymaster;
+
   try {
     const sent = await wallet.sendCalls({
       account: wallet.account,
@@ -69,6 +71,7 @@ export async function awaitBatch(
 ): Promise<BatchOutcome> {
   const { signal, timeoutMs } = options;
   const until = performance.now() + timeoutMs;
+
   for (let failures = 0; ; ) {
     signal?.throwIfAborted();
     let found: GetCallsStatusReturnType;
@@ -81,11 +84,14 @@ export async function awaitBatch(
       continue;
     }
     failures = 0;
+
     const receipt = found.receipts?.at(-1);
     if (found.status === "failure") return "failed";
     // Wallets that follow the first draft of EIP-5792 call a mined batch confirmed, even if it reverted.
-    if (found.status === "success" && receipt !== undefined)
+    if (found.status === "success" && receipt !== undefined) {
       return receipt.status === "reverted" ? "failed" : { hash: receipt.transactionHash };
+    }
+
     if (performance.now() > until) {
       throw new RetryableError(
         "TRANSACTION_UNKNOWN",

@@ -192,14 +192,12 @@ export class JobOpener {
       const chosen = task.isInBatch
         ? await selectLeastBusy(this.#context, jobId, offers, rules, [...this.#running.values()].flat())
         : offers.selection;
-      this.#running.set(
-        jobId,
-        chosen.chosen.map(({ offer }) => offer.provider),
-      );
+      const providers = chosen.chosen.map(({ offer }) => offer.provider);
+      this.#running.set(jobId, providers);
       return chosen;
     });
 
-    // Somebody may take long to answer, and this request holds up others.
+    // The user may take long to approve, and this request holds up others.
     await this.#untilCanceled(jobId, task.signal, async (signal) => {
       await Promise.race([task.approve?.(record, selection), untilAborted(signal)]);
       signal.throwIfAborted();

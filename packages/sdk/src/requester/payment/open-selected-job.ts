@@ -83,9 +83,11 @@ export async function openSelectedJob(
 ): Promise<OpenedJob> {
   const record = await requireRecord(context, jobId);
   options.signal?.throwIfAborted();
+
   const earlier = await resumeEarlierOpen(context, record, options);
   if (earlier !== undefined) return earlier;
   if (options.onlyLook === true) throw await explainNoEffect(context, await requireRecord(context, jobId));
+
   try {
     return await sendOpenTransaction(context, await requireRecord(context, jobId), selection, options);
   } catch (error) {
@@ -106,14 +108,16 @@ async function sendOpenTransaction(
 ): Promise<OpenedJob> {
   const { jobId } = before;
   const payment = await prepareOpening(context, before, selection, options.signal);
+
   const { contract } = context;
-  const { hash } = await (contract === undefined
-    ? payAndSend(createSender(context, [jobId], options), "open", { ...payment, funding: options.funding })
-    : contract.open(
-        before.request,
-        (await requireRecord(context, jobId)).selection as StoredSelection,
-        options.signal,
-      ));
+  if (contract !== undefined) {
+    const record = await requireRecord(context, jobId);
+    const { hash } = await contract.open(before.request, record.selection as StoredSelection, options.signal);
+    return { jobId, hash, escrow: payment.needed, resumed: false };
+  }
+
+  const sender = createSender(context, [jobId], options);
+  const { hash } = await payAndSend(sender, "open", { ...payment, funding: options.funding });
   return { jobId, hash, escrow: payment.needed, resumed: false };
 }
 
@@ -154,10 +158,10 @@ async function explainNoEffect(
   if (last === undefined) {
     return new FatalError("JOB_NOT_OPEN", `Job ${jobId} hasn't started yet. Open it with its providers.`);
   }
+
   const receipt = await findReceipt(client, last.hash);
-  return receipt === undefined
-    ? replacedInWallet(last.hash)
-    : await findRevertReason(client, receipt, undefined, undefined);
+  if (receipt === undefined) return replacedInWallet(last.hash);
+  return await findRevertReason(client, receipt, undefined, undefined);
 }
 
 /** Whether the job is open already, or an earlier transaction may still open it. */
@@ -174,6 +178,7 @@ async function resumeEarlierOpen(
     escrow: storedEscrow(record),
     resumed: true,
   });
+
   const sent = record.transactions.findLast(({ purpose }) => purpose === "open");
   if ((await getJob(client, { jobId })).phase !== "none") return opened(sent?.hash);
   assertNotCanceled(record);
@@ -243,12 +248,14 @@ async function storeSelection(
     stored.offers.length === chosen.length &&
     stored.offers.every((offer, place) => offer.signature === chosen[place]?.signature);
   if (isSame) return record;
+
   const offers = await sealKeyWraps({
     jobId: record.jobId,
     packageKey: record.packageKey,
     offers: chosen,
     domain: context.domain,
   });
+
   return updateRecord(context, record.jobId, (current) => ({
     ...current,
     selection: {
@@ -269,19 +276,21 @@ const CHECK_CONCURRENCY = 6;
 async function requirePackage({ relays }: RequesterContext, record: JobRecord, signal?: AbortSignal): Promise<void> {
   const options = signal === undefined ? {} : { signal };
   const check = (cid: string) => relays.checkBlock?.(cid, options) ?? relays.getBlock(cid, options);
+
   try {
     const { leaves } = readPackageRoot(record.request.packageHash, await relays.getBlock(record.packageCid, options));
-    for (let at = 0; at < leaves.length; at += CHECK_CONCURRENCY)
+    for (let at = 0; at < leaves.length; at += CHECK_CONCURRENCY) {
       await Promise.all(leaves.slice(at, at + CHECK_CONCURRENCY).map(check));
+    }
   } catch (cause) {
     signal?.throwIfAborted();
-    const todo = isQuorateError(cause, "BLOCK_NOT_FOUND")
+    const remedy = isQuorateError(cause, "BLOCK_NOT_FOUND")
       ? "Request the job again, which uploads them again"
       : "Try again when your relays are back, or request a new job";
     throw new RetryableError(
       "PACKAGE_NOT_ON_RELAYS",
       `Your relays don't have all of the program and data of job ${record.jobId}, so no provider could run it. ` +
-        `You haven't paid. ${todo}.`,
+        `You haven't paid. ${remedy}.`,
       { cause, details: { cid: record.packageCid } },
     );
   }

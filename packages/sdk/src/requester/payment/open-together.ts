@@ -27,7 +27,9 @@ export async function openTogether(
   signal?: AbortSignal,
 ): Promise<readonly Hex[]> {
   // A user who declines this prompt would otherwise be asked again for every job.
-  if (jobs.length < 2 || context.contract !== undefined || requireAccount(context.client).type !== "local") return [];
+  const canGroup =
+    jobs.length >= 2 && context.contract === undefined && requireAccount(context.client).type === "local";
+  if (!canGroup) return [];
 
   const prepared = await Promise.allSettled(jobs.map((job) => prepareIfUnsent(context, job, signal)));
   const [first, ...rest] = prepared.flatMap((each) => (each.status === "fulfilled" ? (each.value ?? []) : []));
@@ -40,11 +42,8 @@ export async function openTogether(
 
   await updateRecords(context, jobIds, (record) => ({ ...record, groupLeader: first.jobId }));
   try {
-    await payAndSend(createSender(context, jobIds, signal ? { signal } : {}), "open", {
-      token: first.token,
-      needed,
-      call,
-    });
+    const sender = createSender(context, jobIds, signal ? { signal } : {});
+    await payAndSend(sender, "open", { token: first.token, needed, call });
     return jobIds;
   } catch (error) {
     signal?.throwIfAborted();
