@@ -43,6 +43,7 @@ export async function fetchDataset(
         `but this client is for ${domain.market} on chain ${domain.chainId}.`,
     );
   }
+
   const wanted = parameters.dataset?.toLowerCase();
   const [found, ...others] = info.datasets.filter(({ dataset }) => wanted === undefined || dataset === wanted);
   const known = info.datasets.map(({ dataset }) => dataset).join(", ") || "none";
@@ -52,6 +53,7 @@ export async function fetchDataset(
   if (others.length > 0) {
     throw new FatalError("DATASET_AMBIGUOUS", `${agent.url} offers several datasets: ${known}. Name one.`);
   }
+
   const { dataset, offers } = found;
   const provider = parameters.provider ?? info.provider;
   const definition = parseDatasetDefinition(found.definition);

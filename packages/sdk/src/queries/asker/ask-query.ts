@@ -73,9 +73,11 @@ export async function askQuery(
     price: quote.price,
     resumed,
   });
+
   const isAsked = async (): Promise<boolean> => (await readQuestion(client, quote)).status !== QuestionStatus.None;
   const earlier = record.transactions.findLast(({ purpose }) => purpose === "ask");
   if (await isAsked()) return asked(earlier?.hash, true);
+
   const sender = createSender(context, queryId, options);
   const finished = await resolvePending(sender, "ask");
   if (finished !== undefined) return asked(finished.hash, true);
@@ -84,10 +86,12 @@ export async function askQuery(
   // Pages that only show a question don't load this.
   const { payAndSend } = await import("../../internal/sending/pay-and-send.ts");
   options.signal?.throwIfAborted();
+
   const { token, price: needed } = quote;
   const call = encodeAsk({ market: client.market, quote, signature });
   try {
-    return asked((await payAndSend(sender, "ask", { token, needed, funding: options.funding, call })).hash, false);
+    const { hash } = await payAndSend(sender, "ask", { token, needed, funding: options.funding, call });
+    return asked(hash, false);
   } catch (error) {
     // Another user of this store, or this process before a crash, already asked and paid.
     if (isQuorateError(error, "QUESTION_ALREADY_ASKED")) return asked(undefined, true);
@@ -120,6 +124,7 @@ export async function refundQuery(
   const record = await requireQuery(context, queryId);
   const { quote } = requireQuote(record);
   const amount = quote.price;
+
   const { status } = await readQuestion(client, quote);
   if (status === QuestionStatus.None) throw notAsked(queryId);
   if (status === QuestionStatus.Answered) {
@@ -129,6 +134,7 @@ export async function refundQuery(
     );
   }
   if (status === QuestionStatus.Expired) return { queryId, amount };
+
   const sender = createSender(context, queryId, options);
   const finished = await resolvePending(sender, "expire");
   if (finished !== undefined) return { queryId, hash: finished.hash, amount };
@@ -175,6 +181,7 @@ export async function awaitAskTransaction(context: AskerContext, queryId: Hex, s
   const { quote } = requireQuote(await requireQuery(context, queryId));
   const isAsked = async (): Promise<boolean> => (await readQuestion(client, quote)).status !== QuestionStatus.None;
   if ((await isAsked()) || client.wallet?.account === undefined) return;
+
   const finished = await resolvePending(createSender(context, queryId, signal === undefined ? {} : { signal }), "ask");
   if (finished === undefined && !(await isAsked())) throw notAsked(queryId);
 }

@@ -50,9 +50,11 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
   const isProven = key !== undefined;
   const holds = ({ nullifier, proof }: Pick<FoundAnswer, "nullifier" | "proof">): Promise<boolean> =>
     verifyProof(circuit, proof, [cipher, nullifier, quote.root, quote.query], key);
+
   const { found } = record;
   // The first release stored answers without verifying them.
   if (found?.cipher === cipher && (!isProven || (await holds(found)))) return { ...found, isProven };
+
   const selector = toEventSelector(getAbiItem({ abi: queryMarketAbi, name: "QuestionAnswered" }));
   const log = await findLog(client, [selector, quoteDigest(quote, context.domain)], record.createdAtBlock, {
     isOldestFirst: true,
@@ -60,6 +62,7 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
   if (log === undefined) {
     throw notFound(record, "the RPC endpoint has no event of it since the query was prepared");
   }
+
   const { args } = decodeEventLog({
     abi: queryMarketAbi,
     eventName: "QuestionAnswered",
@@ -67,11 +70,13 @@ export async function findAnswer(context: AskerContext, record: QueryRecord): Pr
     data: log.data,
   });
   const { nullifier } = args;
+
   const { input } = await read(client.public.getTransaction({ hash: log.transactionHash }));
   const candidates = findProofs(input, cipher, nullifier);
   for (const proof of candidates) {
     // Anyone can submit the answer, and put decoys before the real proof.
-    if ((!isProven && candidates.length === 1) || (await holds({ nullifier, proof }))) {
+    const isTakenOnTrust = !isProven && candidates.length === 1;
+    if (isTakenOnTrust || (await holds({ nullifier, proof }))) {
       const answer = { cipher, nullifier, proof, transaction: log.transactionHash };
       await addToQuery(context, record.queryId, { found: answer });
       return { ...answer, isProven };

@@ -70,13 +70,16 @@ export async function viewQuery(context: AskerContext, record: QueryRecord): Pro
     createdAt,
     ...(label === undefined ? {} : { label }),
   };
+
   if (quote === undefined) {
-    const stage = record.refusedAt !== undefined ? "refused" : record.message !== undefined ? "sent" : "prepared";
-    if (stage === "refused") return { ...base, stage };
+    if (record.refusedAt !== undefined) return { ...base, stage: "refused" };
+
     const { timestamp } = await getBlockHead(client);
     const deadline = record.key.key.expiry;
-    return { ...base, stage: deadline <= timestamp ? "lapsed" : stage, deadline };
+    if (deadline <= timestamp) return { ...base, stage: "lapsed", deadline };
+    return { ...base, stage: record.message === undefined ? "prepared" : "sent", deadline };
   }
+
   const { price, bond, expiry } = quote.quote;
   const quoted = { ...base, questionId: quoteDigest(quote.quote, context.domain), price, bond };
   const head = await getBlockHead(client);
@@ -84,6 +87,7 @@ export async function viewQuery(context: AskerContext, record: QueryRecord): Pro
     ...quote.quote,
     blockNumber: await getConfirmedBlock(context, record, head),
   });
+
   switch (status) {
     case QuestionStatus.Answered:
       return { ...quoted, stage: "answered" };
@@ -96,6 +100,7 @@ export async function viewQuery(context: AskerContext, record: QueryRecord): Pro
       // It's unconfirmed or missing. An expired quote can't be used anymore, even by a pending transaction.
       const isAsked = (await readQuestion(client, quote.quote)).status !== QuestionStatus.None;
       if (isAsked) return { ...waiting, stage: "asking" };
+
       if (expiry <= head.timestamp) return { ...waiting, stage: "lapsed" };
       const mayBeUnderWay =
         record.askedWalletAt !== undefined || record.transactions.some((sent) => sent.purpose === "ask");
@@ -134,6 +139,7 @@ export async function waitForQuery(
   const stored = await requireQuery(context, queryId);
   const record = stored.quote === undefined ? await findQuote(context, stored) : stored;
   if (record === undefined) throw notAsked(queryId);
+
   let last: string | undefined;
   for (;;) {
     signal?.throwIfAborted();
@@ -141,6 +147,7 @@ export async function waitForQuery(
       const view = await viewQuery(context, record);
       if (view.stage !== last) options.onChange?.(view);
       last = view.stage;
+
       if (view.stage === "answered") markObserved(context, `answered ${queryId}`);
       if (view.stage === "answered" || view.stage === "expired" || view.stage === "overdue") return view;
       if (view.stage === "quoted" || view.stage === "lapsed") throw notAsked(queryId);
@@ -174,6 +181,7 @@ export async function requireAnswered(context: AskerContext, record: QueryRecord
     (question) => question.status === QuestionStatus.Answered,
     { pauseMs: context.pollIntervalMs },
   );
+
   if (status === QuestionStatus.Answered) return cipher;
   if (status === QuestionStatus.None) throw notAsked(queryId);
   if (status === QuestionStatus.Pending) {

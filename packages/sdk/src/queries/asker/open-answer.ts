@@ -66,11 +66,13 @@ async function findProof(
   const { circuit, key } = findVerificationKey(context, record);
   const unproven = async () => ({ cipher: await requireAnswered(context, record), isProven: false });
   if (key === undefined) return unproven();
+
   try {
     return await findAnswer(context, record);
   } catch (error) {
-    const isFirm = isNonMalleable(circuit, requireQuote(record).quote.verifierCodeHash);
-    if (!withoutProof || !isFirm || !isQuorateError(error, "ANSWER_NOT_FOUND")) throw error;
+    // The first release's ciphertexts can be altered, so they mean nothing without their proof.
+    const canSkipProof = withoutProof && isNonMalleable(circuit, requireQuote(record).quote.verifierCodeHash);
+    if (!canSkipProof || !isQuorateError(error, "ANSWER_NOT_FOUND")) throw error;
     return unproven();
   }
 }

@@ -91,7 +91,7 @@ const MIN_KEY_LIFETIME_S = 60;
  */
 export async function prepareQuery(context: AskerContext, parameters: PrepareQueryParameters): Promise<PreparedQuery> {
   const { client } = context;
-  const { subjectKey, papers, cardPapers } = parameters;
+  const { subjectKey, papers: document, cardPapers: sealed } = parameters;
   const offered = await requireAnswerable(context, parameters);
   const { provider, dataset } = offered.listed;
 
@@ -107,7 +107,7 @@ export async function prepareQuery(context: AskerContext, parameters: PrepareQue
   const { publishedAt } = await readRoot(client, { dataset, root });
 
   const draft = await draftQuery(context, offered, parameters);
-  const person = papers === undefined ? (parameters.person ?? NOBODY) : await resolvePerson(papers, cardPapers);
+  const person = document === undefined ? (parameters.person ?? NOBODY) : await resolvePerson(document, sealed);
   const record = completeDraft(draft, { subjectKey, person, root });
   await context.store.put(record);
 
@@ -223,6 +223,7 @@ function requireOffered(statement: Statement, definition: DatasetDefinition): vo
       ? definition.attributes.some((item) => attributeOf(item) === attributeOf(statement.attribute))
       : definition.scorecards.some((item) => schemaOf(item) === schemaOf(statement.scorecard));
   if (isOffered) return;
+
   const name = statement.kind === "attribute" ? statement.attribute.name : statement.scorecard.name;
   const known = [...definition.attributes, ...definition.scorecards].map((item) => item.name);
   throw new FatalError(
@@ -246,6 +247,7 @@ function requireOffer(
         `${listed.dataset}${token === undefined ? "" : ` for token ${token}`}.`,
     );
   }
+
   if (maxPrice !== undefined && offer.price > maxPrice) {
     throw new FatalError(
       "PRICE_TOO_HIGH",
@@ -261,7 +263,9 @@ function requireOffer(
 async function requireVerifier({ client }: AskerContext, offer: DomainOffer, known: readonly Hex[]): Promise<void> {
   const code = await read(client.public.getCode({ address: offer.verifier }));
   const found = code === undefined || code === "0x" ? undefined : keccak256(code);
-  if (found === offer.verifierCodeHash && known.some((hash) => hash.toLowerCase() === found)) return;
+  const isKnown = found === offer.verifierCodeHash && known.some((hash) => hash.toLowerCase() === found);
+  if (isKnown) return;
+
   throw new FatalError(
     "VERIFIER_UNKNOWN",
     `The verifier ${offer.verifier} of circuit ${offer.circuit} has the code hash ${found ?? "of no contract"}, ` +
@@ -279,10 +283,12 @@ async function requireKey(
 ): Promise<void> {
   const { listed, asker, now } = expected;
   const { key } = signed;
+
   const isOurs =
     isAddressEqual(key.provider, listed.provider) && key.dataset === listed.dataset && isAddressEqual(key.asker, asker);
   if (!isOurs) throw keyInvalid("it is for another provider, dataset or asker");
   if (key.expiry < now + MIN_KEY_LIFETIME_S) throw keyInvalid("it ends too soon");
+
   const problem = await findKeyProblem(client, listed, signed, now);
   if (problem !== undefined) throw keyInvalid(problem);
 }

@@ -35,6 +35,7 @@ export async function quoteQuery(
 ): Promise<SignedQuote> {
   const record = await requireQuery(context, queryId);
   if (record.quote !== undefined) return record.quote;
+
   try {
     return await requestQuote(context, record, consent, signal);
   } catch (error) {
@@ -54,6 +55,7 @@ async function requestQuote(
 ): Promise<SignedQuote> {
   const { queryId } = known;
   if (known.refusedAt !== undefined) throw cannotAnswer();
+
   let record = known;
   const head = await getBlockHead(context.client);
   if (record.message === undefined) {
@@ -64,12 +66,14 @@ async function requestQuote(
           "Send them the request, then continue with their consent.",
       );
     }
+
     if (record.key.key.expiry <= head.timestamp) throw keyExpired();
     const root = await chooseRoot(context, record, head.timestamp);
     const message = await sealMessage(context, { ...record, root }, consent);
     signal?.throwIfAborted();
     record = await addToQuery(context, queryId, { root, message });
   }
+
   const quoted = await request(context, record, record.message as QuestionMessage, head.timestamp, signal);
   await validateQuote(context, record, quoted, head.timestamp);
   await addToQuery(context, queryId, { quote: quoted });
@@ -104,9 +108,10 @@ async function chooseRoot({ client }: AskerContext, record: QueryRecord, now: nu
   const { dataset, root } = record;
   const facts = await readRoot(client, { dataset, root });
   const onChain = await readDataset(client, { dataset });
-  const lasts = facts.supersededAt === 0 || facts.supersededAt + onChain.grace > now + MIN_GRACE_S;
-  if (facts.askable && lasts) return root;
+  const hasTimeLeft = facts.supersededAt === 0 || facts.supersededAt + onChain.grace > now + MIN_GRACE_S;
+  if (facts.askable && hasTimeLeft) return root;
   if (onChain.root !== 0n) return onChain.root;
+
   throw new RetryableError(
     "DATASET_NOT_PUBLISHED",
     `Dataset ${dataset} has no current root: its provider revoked it. Nothing was sent. ` +
@@ -118,6 +123,7 @@ async function sealMessage(context: AskerContext, record: QueryRecord, consent: 
   const { client, domain } = context;
   const { dataset, provider, asker, root, statement, nonce, subjectKey, subjectNonce, person, k } = record;
   const { encryptionKey } = record.key.key;
+
   const account = requireAccount(client);
   if (!isAddressEqual(account.address, asker)) {
     throw new FatalError(
@@ -125,12 +131,14 @@ async function sealMessage(context: AskerContext, record: QueryRecord, consent: 
       `Query ${record.queryId} is ${asker}'s, but this client signs as ${account.address}. Use the asker's wallet.`,
     );
   }
+
   const { verifier } = record.offer;
   const sealed = await sealQuestion(
     { root, verifier, statement, nonce, subjectKey, subjectNonce, person, k, consent },
     encryptionKey,
     { ...domain, provider, dataset, asker },
   );
+
   const sealedHash = keccak256(Uint8Array.from(atob(sealed), (char) => char.charCodeAt(0)));
   const wallet = client.wallet as SigningWallet;
   try {
@@ -160,19 +168,21 @@ async function validateQuote(
   now: number,
 ): Promise<void> {
   const { offer } = record;
-  const wrong = [
-    isAddressEqual(quote.asker, record.asker) ? [] : ["asker"],
-    isAddressEqual(quote.provider, record.provider) ? [] : ["provider"],
-    quote.query === BigInt(record.queryId) ? [] : ["query"],
-    quote.dataset === record.dataset ? [] : ["dataset"],
-    quote.root === record.root ? [] : ["root"],
-    isAddressEqual(quote.verifier, offer.verifier) ? [] : ["verifier"],
-    quote.verifierCodeHash === offer.verifierCodeHash ? [] : ["code hash of the verifier"],
-    isAddressEqual(quote.token, offer.token) ? [] : ["token"],
-    quote.price <= offer.price ? [] : ["price"],
-    quote.bond >= offer.bond ? [] : ["bond"],
-    quote.window <= offer.window ? [] : ["window"],
-  ].flat();
+  const matches = {
+    asker: isAddressEqual(quote.asker, record.asker),
+    provider: isAddressEqual(quote.provider, record.provider),
+    query: quote.query === BigInt(record.queryId),
+    dataset: quote.dataset === record.dataset,
+    root: quote.root === record.root,
+    verifier: isAddressEqual(quote.verifier, offer.verifier),
+    "code hash of the verifier": quote.verifierCodeHash === offer.verifierCodeHash,
+    token: isAddressEqual(quote.token, offer.token),
+    price: quote.price <= offer.price,
+    bond: quote.bond >= offer.bond,
+    window: quote.window <= offer.window,
+  };
+
+  const wrong = Object.entries(matches).flatMap(([field, isRight]) => (isRight ? [] : [field]));
   if (wrong.length > 0) {
     throw new FatalError(
       "QUOTE_MISMATCH",
@@ -182,6 +192,7 @@ async function validateQuote(
     );
   }
   if (quote.expiry <= now) throw quoteExpired();
+
   // The contract verifies the signature again before taking the price, so a lying endpoint can only waste gas.
   const { standing } = await verifySigner(client, {
     provider: quote.provider,

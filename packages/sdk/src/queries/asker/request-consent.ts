@@ -117,16 +117,19 @@ export async function resolveTerms(
 ): Promise<DraftParameters> {
   const { providerUrl, maxPrice, askerName, label } = parameters;
   const token = parameters.token ?? client.network.token;
-  if (typeof providerUrl !== "string")
+  if (typeof providerUrl !== "string") {
     throw invalid("Pass the URL of the data provider that you trust as providerUrl.");
+  }
   if (maxPrice !== null && typeof maxPrice !== "string" && typeof maxPrice !== "bigint") {
     throw invalid('Pass the most that you\'ll pay as maxPrice, for example "5".');
   }
-  if (maxPrice !== null && token === undefined)
+  if (maxPrice !== null && token === undefined) {
     throw invalid("The network has no default token, so pass one as token.");
+  }
   if ([askerName, label].some((text = "") => text.length > MAX_QUERY_LABEL)) {
     throw invalid(`Shorten askerName and label to ${MAX_QUERY_LABEL} characters.`);
   }
+
   const market = getQueryMarket(client);
   const domain = getMarketDomain(market);
   const dataset =
@@ -136,12 +139,15 @@ export async function resolveTerms(
           domain,
           dataset: parameters.dataset,
         });
+
   const statement = buildStatement(parameters.statement, dataset.definition, unixSeconds(client.clock ?? systemClock));
   const { circuit } = encodeStatement(statement);
   const preferred = findOffer(dataset, circuit, token);
   const offer = preferred ?? findOffer(dataset, circuit);
+
   // A limit of 5 dollars means nothing in a token that the provider chooses.
-  if (offer !== preferred && offer !== undefined && (parameters.token !== undefined || maxPrice !== null)) {
+  const isTokenFixed = parameters.token !== undefined || maxPrice !== null;
+  if (offer !== undefined && offer !== preferred && isTokenFixed) {
     throw new FatalError(
       "TOKEN_NOT_OFFERED",
       `The data provider doesn't take the token ${token}. ` +
@@ -150,13 +156,14 @@ export async function resolveTerms(
       { details: { token: offer.token, price: offer.price.toString() } },
     );
   }
+
+  const limit = typeof maxPrice === "string" ? await parsePrice(market, token as Address, maxPrice) : maxPrice;
   return {
     providerUrl,
     dataset,
     statement,
     token: offer?.token,
-    maxPrice:
-      typeof maxPrice === "string" ? await parsePrice(market, token as Address, maxPrice) : (maxPrice ?? undefined),
+    maxPrice: limit ?? undefined,
     askerName,
     label,
     signal,

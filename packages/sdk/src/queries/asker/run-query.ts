@@ -104,6 +104,7 @@ export async function getQueryQuote(
   const sealed = file === undefined ? undefined : parseConsentFile(file, queryId).consent;
   await requireKey(client, queryId, options);
   options.signal?.throwIfAborted();
+
   options.onEvent?.({ type: "quoting", queryId });
   const { quote } = await sending(client, queryId, options, () => asker.quote(queryId, sealed, options));
   const proposal = { queryId, statement: (await asker.resume(queryId)).statement, quote };
@@ -121,13 +122,16 @@ export async function startQuery(
   const proposal = await getQueryQuote(client, parameters, options);
   const asker = getAsker(client);
   const { queryId } = proposal;
-  if (confirm !== undefined && (await asker.resume(queryId)).stage === "quoted" && !(await confirm(proposal))) {
+
+  const needsConfirmation = confirm !== undefined && (await asker.resume(queryId)).stage === "quoted";
+  if (needsConfirmation && !(await confirm(proposal))) {
     throw new FatalError(
       "QUERY_DECLINED",
       "The question wasn't asked, and you haven't paid. The quote stays valid for a while, so you can still run it.",
       { details: { queryId } },
     );
   }
+
   onEvent?.({ type: "paying", queryId });
   const asked = await sending(client, queryId, options, () => asker.ask(queryId, options));
   onEvent?.({ type: "asked", ...asked });
@@ -145,12 +149,14 @@ export async function finishQuery(
   const { signal, onEvent } = options;
   const asker = getAsker(client);
   const onChange = (view: QueryView): void => onEvent?.({ type: "status", queryId, view });
+
   for (;;) {
     const view = await asker.wait(queryId, { ...options, onChange });
     if (view.stage === "answered") {
       await requireKey(client, queryId, options);
       return { ...view, ...(await asker.answer(queryId, options)) };
     }
+
     const refunded = await sending(client, queryId, options, () => asker.refund(queryId, options)).catch(
       (error: unknown) => {
         // The question ended in a block that isn't confirmed yet: by an answer just in time, or by somebody else's
@@ -167,6 +173,7 @@ export async function finishQuery(
         { details: { queryId, refunded: refunded.amount.toString() } },
       );
     }
+
     await pause(client.pollIntervalMs ?? 1_000, signal);
   }
 }

@@ -80,6 +80,7 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
           `The data provider's one-time key can't be used: ${problem}. Nothing was sent. Check the URL.`,
         );
       }
+
       const { encryptionKey } = signed.key;
       const context = { ...domain, provider, dataset, asker: zeroAddress };
       const reply = generateEncryptionKeyPair();
@@ -88,6 +89,7 @@ export function createSubjectChannel(options: SubjectChannelOptions): SubjectCha
       const draft = { action, subjectKey: publicKey, replyKey: reply.publicKey, at, ...more };
       const signature = subject.sign(subjectRequestHash(draft, encryptionKey, context));
       const sealed = await sealSubjectRequest({ ...draft, signature }, encryptionKey, context);
+
       const answer = await agent.subject(action, { encryptionKey, dataset, sealed });
       const opened = await openSubjectReply(answer.sealed, reply.privateKey, context);
       if (opened.kind !== "refused") return opened;

@@ -30,8 +30,9 @@ export function combineKeyedSubjects(
   const at = (number: number): KeyedSubject => {
     const known = made[number];
     if (known !== undefined) return known;
+
     const others = async (): Promise<readonly GivenConsent[]> =>
-      (await inUse()).flatMap(({ client, state }) => (client === made[number] ? [] : state.consents));
+      (await listStored()).flatMap(({ client, state }) => (client === made[number] ? [] : state.consents));
     const client = make(deriveAdditionalSubjectSecret(secret, number), others);
     made[number] = client;
     return client;
@@ -39,7 +40,7 @@ export function combineKeyedSubjects(
   let newest = at(0);
 
   /** The stored keys, oldest first. */
-  const inUse = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
+  const listStored = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
     const found = [];
     for (let number = 0; number < MAX_KEYS; number += 1) {
       const client = at(number);
@@ -49,18 +50,20 @@ export function combineKeyedSubjects(
     }
     return found;
   };
+
   /** The enrolled keys, newest first. */
-  const enrolled = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
-    const found = (await inUse()).filter(({ state }) => Object.keys(state.persons).length > 0).reverse();
+  const listEnrolled = async (): Promise<{ readonly client: KeyedSubject; readonly state: SubjectState }[]> => {
+    const found = (await listStored()).filter(({ state }) => Object.keys(state.persons).length > 0).reverse();
     newest = found[0]?.client ?? at(0);
     return found;
   };
+
   /**
    * Calls the provider with each key. It doesn't know a key that was replaced, which is fine as long as another one
    * works.
    */
-  const together = async <T>(read: (client: KeyedSubject) => Promise<readonly T[]>): Promise<readonly T[]> => {
-    const [, ...older] = await enrolled();
+  const readAll = async <T>(read: (client: KeyedSubject) => Promise<readonly T[]>): Promise<readonly T[]> => {
+    const [, ...older] = await listEnrolled();
     const parts = [read(newest)];
     for (const { client } of older) {
       parts.push(
@@ -72,9 +75,10 @@ export function combineKeyedSubjects(
     }
     return (await Promise.all(parts)).flat();
   };
+
   /** The client for the key that a question names. Otherwise the newest one, which rejects the question. */
-  const named = async ([x, y]: SubjectKey): Promise<KeyedSubject> => {
-    await enrolled();
+  const findClient = async ([x, y]: SubjectKey): Promise<KeyedSubject> => {
+    await listEnrolled();
     const isNamed = ({ publicKey }: KeyedSubject): boolean => publicKey[0] === x && publicKey[1] === y;
     if (isNamed(newest)) return newest;
     for (let number = 0; number < MAX_KEYS; number += 1) if (isNamed(at(number))) return at(number);
@@ -85,6 +89,7 @@ export function combineKeyedSubjects(
   const restore: SubjectClient["enrol"] = async (parameters) => {
     let found: EnrolledSubject | undefined;
     let refusal: unknown;
+
     for (let number = 0; number < MAX_KEYS; number += 1) {
       try {
         found = await at(number).enrol(parameters);
@@ -96,8 +101,9 @@ export function combineKeyedSubjects(
         if (isUnknown && number > 0) break;
       }
     }
+
     if (found === undefined) throw refusal;
-    await enrolled();
+    await listEnrolled();
     return found;
   };
 
@@ -106,17 +112,18 @@ export function combineKeyedSubjects(
       return newest.publicKey;
     },
     async card() {
-      await enrolled();
+      await listEnrolled();
       return newest.card();
     },
     async enrol(parameters) {
       if (parameters.code === undefined) return await restore(parameters);
+
       let mismatch: unknown;
       for (let number = 0; ; number += 1) {
         const client = at(number);
         try {
           const done = await client.enrol(parameters);
-          await enrolled();
+          await listEnrolled();
           return done;
         } catch (error) {
           // A different identity document means that the key was already enrolled with an earlier code.
@@ -127,12 +134,12 @@ export function combineKeyedSubjects(
         await client.keep();
       }
     },
-    records: () => together((client) => client.records()),
-    accept: async (leaf) => (await together(async (client) => [await client.accept(leaf)])).includes(true),
-    review: async (request) => (await named(request.subjectKey)).review(request),
-    consent: async (request, ...rest) => (await named(request.subjectKey)).consent(request, ...rest),
-    audit: async () => (await together((client) => client.audit())).toSorted((a, b) => b.quotedAt - a.quotedAt),
-    states: async () => (await enrolled()).map(({ state }) => state),
+    records: () => readAll((client) => client.records()),
+    accept: async (leaf) => (await readAll(async (client) => [await client.accept(leaf)])).includes(true),
+    review: async (request) => (await findClient(request.subjectKey)).review(request),
+    consent: async (request, ...rest) => (await findClient(request.subjectKey)).consent(request, ...rest),
+    audit: async () => (await readAll((client) => client.audit())).toSorted((a, b) => b.quotedAt - a.quotedAt),
+    states: async () => (await listEnrolled()).map(({ state }) => state),
   };
 }
 
