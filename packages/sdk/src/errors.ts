@@ -148,6 +148,7 @@ export function decodeContractError(
       options,
     );
   }
+
   const row = contractErrors[name] ??
     queryContractErrors[name] ??
     tokenErrors[name === "Error" ? findTokenError(String(args[0])) : name] ?? {
@@ -156,14 +157,15 @@ export function decodeContractError(
       advice: "Update the package: this version has no advice for it.",
       retry: false,
     };
+
   const named = Object.fromEntries(args.map((value, index) => [inputs[index]?.name || `argument${index}`, value]));
   return new ContractRefused(row, name, named, options);
 }
 
 /** The markets never revert with a string. Tokens that predate ERC-6093 do, such as USDC and DAI. */
-function findTokenError(words: string): string {
-  if (/allowance/i.test(words)) return "ERC20InsufficientAllowance";
-  return /balance/i.test(words) ? "ERC20InsufficientBalance" : "Error";
+function findTokenError(reason: string): string {
+  if (/allowance/i.test(reason)) return "ERC20InsufficientAllowance";
+  return /balance/i.test(reason) ? "ERC20InsufficientBalance" : "Error";
 }
 
 /**

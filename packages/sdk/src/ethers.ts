@@ -35,6 +35,7 @@ export type EthersSigner = {
 export async function fromEthersSigner(signer: EthersSigner): Promise<WalletClient> {
   if (typeof signer.signTypedData !== "function")
     throw new FatalError("WALLET_MISSING", "This isn't a signer of ethers v6. If it's from v5, upgrade ethers.");
+
   const address = getAddress(await signer.getAddress());
   const request = ({ method, params = [] }: { method: string; params?: unknown[] }): Promise<unknown> =>
     send(signer, method, params);
@@ -83,10 +84,11 @@ const TRANSACTION_TYPES: Readonly<Record<string, number>> = { legacy: 0, eip2930
 function toLocalAccount(signer: EthersSigner, address: Address): LocalAccount {
   return toAccount({
     address,
-    signMessage: async ({ message }) =>
-      (await signer.signMessage(
-        typeof message === "string" ? message : typeof message.raw === "string" ? toBytes(message.raw) : message.raw,
-      )) as Hex,
+    async signMessage({ message }) {
+      if (typeof message === "string") return (await signer.signMessage(message)) as Hex;
+      const bytes = typeof message.raw === "string" ? toBytes(message.raw) : message.raw;
+      return (await signer.signMessage(bytes)) as Hex;
+    },
     async signTransaction({
       type = "",
       chainId,

@@ -61,9 +61,11 @@ export function validateOptions(options: {
   const refuse = (why: string): never => {
     throw new FatalError("ACCEPTS_INVALID", `What you accept is malformed: ${why}.`);
   };
+
   const isAccount = (value: unknown): boolean => typeof value === "string" && isAddress(value, { strict: false });
   const isAccounts = (value: unknown): boolean => Array.isArray(value) && value.every(isAccount);
   const isUrl = (url: unknown): boolean => typeof url === "string" && /^https?:/i.test(url) && URL.canParse(url);
+
   if (!(Number.isInteger(accepts?.chainId) && accepts.chainId > 0)) refuse("chainId isn't a chain ID");
   if (!isAccount(accepts.market)) refuse("market isn't an address");
   if (!Array.isArray(rpc) || !rpc.every(isUrl)) refuse("rpc isn't a list of URLs");
@@ -75,6 +77,7 @@ export function validateOptions(options: {
   const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every((each) => typeof each === "string");
   // A Map or a list would pass for no settings.
   const isRecord = Object.prototype.toString.call(settings) === "[object Object]";
+
   if (rules !== undefined && !(typeof rules === "string" && HASH.test(rules))) refuse("rules isn't 64 hex digits");
   if (settings !== undefined && !(isRecord && isTexts(Object.values(settings))))
     refuse("settings isn't an object of strings");
@@ -92,10 +95,12 @@ export function validateOptions(options: {
     refuse("providers isn't a list of addresses");
   if (origins !== undefined && !(Array.isArray(origins) && origins.length > 0))
     refuse("origins isn't a list of recipes");
+
   if (typeof Reflect.get(accepts, "origin") === "object") refuse("write origins, not origin");
   for (const name of ["origins", "rules", "settings", "args", "engine", "notBefore"]) {
     if (Reflect.get(options, name) !== undefined) refuse(`${name} belongs inside accepts`);
   }
+
   // Callers pass objects with other members too, such as a wallet's `provider`.
   const has = (object: object, name: string): boolean =>
     [Reflect.get(object, name)].flat().some((value) => typeof value === "string");
@@ -123,13 +128,17 @@ export function findUnmetRequirement(
     return `It's from market ${market} on chain ${chainId}, which isn't the one you trust.`;
   if (accepts.requester !== undefined && request.requester.toLowerCase() !== accepts.requester.toLowerCase())
     return `The job was requested by ${request.requester}, not by the account that you require.`;
+
   if (accepts.program === undefined) return undefined;
   if (program.kind === "hidden") return "It doesn't show its program, so it can't prove the one that you require.";
   if (program.kind === "unidentified")
     return "Its program can't be identified, so it can't prove the one that you require.";
+
   const names = program.kind === "ready" ? [program.name, `${program.name}@${program.version}`] : [];
-  if (!names.includes(accepts.program) && HASH.exec(accepts.program)?.[1]?.toLowerCase() !== program.sha256)
-    return "The job ran another program than the one that you require.";
+  const hasName = names.includes(accepts.program);
+  const hasHash = HASH.exec(accepts.program)?.[1]?.toLowerCase() === program.sha256;
+  if (!hasName && !hasHash) return "The job ran another program than the one that you require.";
+
   // A rules hash covers the environment and all other code.
   if (program.kind === "ready" || accepts.rules !== undefined) return undefined;
   if (listOwnVariables(pkg?.manifest).length > 0)

@@ -161,20 +161,24 @@ export function parseCertificate(text: string): Certificate {
   let json: unknown;
   const trimmed = text.trim();
   if (trimmed.startsWith("<")) throw invalid("it is a web page, so its address may be wrong");
+
   try {
     const [, part] = /#\/certificate\/(\S+)\s*$/.exec(trimmed) ?? [];
     json = part === undefined ? JSON.parse(trimmed) : unpackLink(part);
   } catch {
     throw invalid("it isn't a certificate file or a link to one");
   }
+
   const { type, version } = (json ?? {}) as { readonly type?: unknown; readonly version?: unknown };
   if (type !== "quorate-certificate") throw invalid("it is something else");
   if (version !== 1 && version !== 2) throw invalid("this program doesn't know its version. Update, and try again");
+
   const parsed = certificateSchema.safeParse(json);
   if (!parsed.success) throw invalid(listInvalidFields(parsed.error));
   const { type: _type, ...fields } = parsed.data;
   const certificate: Certificate = { ...fields, version: 1 };
   if (version < formatVersion(certificate)) throw invalid("version 1 has neither a title nor a program by hash");
+
   try {
     checkRequest(certificate.request, ANY_WINDOW);
   } catch (cause) {

@@ -35,12 +35,14 @@ export async function certifyJob(
   const titled = title === undefined ? {} : { title: parseCertificateTitle(title) };
   const record = await requireRecord(context, jobId);
   const { bytes } = await fetchResult(context, jobId, signal === undefined ? {} : { signal });
+
   const [opened, settled] = await Promise.all(
     (["JobOpened", "JobSettled"] as const).map((name) => findJobLog(context, jobId, name, record.createdAtBlock)),
   );
   if (opened === undefined || settled === undefined) {
     throw new RetryableError("NODE_REFUSED", `The RPC endpoint has no events of job ${jobId}. Ask another one.`);
   }
+
   const shown = shows === "result" ? {} : { package: await fetchShown(context, record, shows, signal) };
   return {
     version: 1,
@@ -65,6 +67,7 @@ async function fetchShown(
   const { pkg } = await fetchRecordPackage({ relays }, record, signal);
   const { contentKey } = derivePackageKeys(hexToBytes(record.packageKey));
   const shown = showPackage(contentKey, pkg, shows);
+
   const small = listShownShared(pkg.manifest);
   const get = (cid: string): Promise<Uint8Array> => relays.getBlock(cid, signal === undefined ? {} : { signal });
   try {

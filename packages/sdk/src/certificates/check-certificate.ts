@@ -139,9 +139,10 @@ export async function checkCertificate(
   const { knownProviders = [] } = options;
   const required = options.accepts.origins && (await parseRequiredOrigins(options.accepts.origins));
   const wording = { ...certificateWording, ...options.wording };
+
   const steps: CertificateStep[] = [];
   let found: Pick<CheckedCertificate, "certificate" | "jobId" | "package" | "shows" | "settlement" | "draw"> = {};
-  /** Ends the check at a step that failed. Nothing that the certificate claims is repeated. */
+  /** Ends the check at a step that failed. The verdict repeats none of the certificate's claims. */
   const stop = (
     id: CertificateStep["id"],
     state: "refused" | "unknown",
@@ -165,10 +166,12 @@ export async function checkCertificate(
     // That message quotes the manifest's keys, which an attacker controls.
     return stop("here", "refused", error.code === "MANIFEST_MALFORMED" ? "Its manifest is malformed." : error.message);
   }
+
   const { request, chainId, market } = certificate;
   const jobId = jobIdOf(request, { chainId, market });
   const shows = getShows(certificate);
   found = { certificate, jobId, package: pkg, shows };
+
   const program =
     pkg === undefined ? ({ kind: "hidden" } as const) : identifyProgram(pkg, { isPartial: shows === "program" });
   const unmet = findUnmetRequirement(options.accepts, { chainId, market, request, program, pkg });
@@ -198,6 +201,7 @@ export async function checkCertificate(
       if (error instanceof FatalError) return stop("chain", "refused", error.message);
       return stop("chain", "unknown", isQuorateError(error) ? error.message : wording.reasons.silent);
     }
+
     found = { ...found, settlement };
     if (accepts.providers !== undefined) {
       if (settlement.providers === undefined) {
@@ -207,6 +211,7 @@ export async function checkCertificate(
       const tooFew = findUnmetProviders(accepts.providers, settlement.providers, request.quorum);
       if (tooFew !== undefined) return stop("chain", "refused", tooFew);
     }
+
     steps.push({ id: "chain", state: "passed", words: describeSettlement(settlement, wording) });
   }
 
@@ -219,8 +224,10 @@ export async function checkCertificate(
     if (draw.state === "refused" || draw.state === "unknown") return stop("draw", draw.state, draw.words);
     steps.push({ id: "draw", state: draw.state, words: draw.words });
   }
+
   // Only a draw that passed has a name.
-  if (accepts.draw !== undefined && !(draw?.name === accepts.draw && draw.seed === "beacon"))
+  const isNamedBeaconDraw = draw?.name === accepts.draw && draw?.seed === "beacon";
+  if (accepts.draw !== undefined && !isNamedBeaconDraw)
     return stop("draw", "refused", "It doesn't prove a draw by a beacon under the name that you require.");
   if (accepts.notBefore !== undefined && draw?.committedAt === undefined)
     return stop("draw", "refused", rulesWording.notLocked);
@@ -228,8 +235,8 @@ export async function checkCertificate(
   const origin = await checkData(certificate, pkg, program, required, { ...options, wording });
   if (origin !== undefined) {
     const { state, words } = origin;
-    if (state === "refused" || (state === "unknown" && required !== undefined))
-      return stop("chain", state, words, { isOrigin: true });
+    const endsCheck = state === "refused" || (state === "unknown" && required !== undefined);
+    if (endsCheck) return stop("chain", state, words, { isOrigin: true });
     steps.push({ id: "chain", isOrigin: true, state, words });
   }
 
@@ -242,6 +249,7 @@ export async function checkCertificate(
     { accepts, shows, pkg, program, rules, draw, origin, settlement, isNotRunAgain },
     wording,
   );
+
   const { origins, disclaimer = wording.disclaimer } = origin ?? {};
   return {
     ...found,
@@ -265,9 +273,10 @@ function getShows({ package: shown }: Certificate): CertificateShows {
 }
 
 function describeSettlement({ isFinal, confirmed }: Settlement, { chain }: CertificateWording): string {
-  return [chain.settled, ...(isFinal === false ? [chain.notFinal] : []), ...(confirmed ? [] : [chain.oneNode])].join(
-    " ",
-  );
+  const sentences = [chain.settled];
+  if (isFinal === false) sentences.push(chain.notFinal);
+  if (!confirmed) sentences.push(chain.oneNode);
+  return sentences.join(" ");
 }
 
 /** A certificate that was given as an object hasn't been through the schema. */
@@ -286,6 +295,7 @@ async function checkSeed(
 ): Promise<VerifiedDraw | undefined> {
   const program = identified.kind === "ready" ? programOfHash(identified.sha256) : undefined;
   if (program === undefined || !program.options.some(({ comesLater }) => comesLater !== undefined)) return undefined;
+
   const { chainId, request, result } = certificate;
   const listHash = getShows(certificate) === "everything" ? toFixedDraw(pkg, []).list : readListHash(result);
   // Most certificates aren't of a draw, so pages load this on demand.
@@ -320,6 +330,7 @@ async function checkData(
   const { client, originRpc = [], signal } = options;
   const isNeeded = required !== undefined || needsTokenHistory(program);
   if (!isNeeded && (pkg === undefined || !hasOrigins(pkg.manifest))) return undefined;
+
   const [{ checkOrigins }, wording] = await Promise.all([loadOrigins(), options.wording.origin()]);
   const rpc = (chainId: number): readonly string[] => [
     ...(typeof originRpc === "function" ? originRpc(chainId) : originRpc),
@@ -355,21 +366,22 @@ async function rerun(
 ): Promise<CertificateStep> {
   const id = "again";
   if (pkg === undefined || getShows(certificate) !== "everything") return { id, state: "skipped", words: words.hidden };
+
   const { previewPackage } = await import("../requester/request/preview-package.ts");
   const run = await previewPackage(pkg, {
     ...(typeof again === "function" ? { run: again } : {}),
     ...(signal === undefined ? {} : { signal }),
   });
   if (run.kind === "report") return { id, state: "unknown", words: `${words.unfinished} ${run.detail}` };
-  return run.kind === "ok" && equalBytes(run.output, certificate.result)
-    ? { id, state: "passed", words: words.same }
-    : { id, state: "refused", words: words.different };
+
+  const isSame = run.kind === "ok" && equalBytes(run.output, certificate.result);
+  return isSame ? { id, state: "passed", words: words.same } : { id, state: "refused", words: words.different };
 }
 
 function createClient(rpc: readonly string[] = [], signal: AbortSignal): PublicClient | undefined {
   if (rpc.length === 0) return undefined;
   // Two spellings of one URL count as one endpoint.
   const urls = new Set(rpc.map((url) => new URL(url).href));
-  const nodes = [...urls].map((url) => http(url, { fetchOptions: { signal }, retryCount: 1 }));
-  return createPublicClient({ transport: fallback(nodes) }) as PublicClient;
+  const endpoints = [...urls].map((url) => http(url, { fetchOptions: { signal }, retryCount: 1 }));
+  return createPublicClient({ transport: fallback(endpoints) }) as PublicClient;
 }

@@ -26,16 +26,19 @@ export async function openShown(
   wording: Required<CertificateWording>,
 ): Promise<Package | undefined> {
   if (given === undefined) return undefined;
+
   const shown = await restoreReadyProgram(given, wording);
   const pkg =
     "parts" in shown
       ? openParts(request.contentHash, shown)
       : openContent(hexToBytes(shown.contentKey), shown.bytes, request.contentHash);
   if (pkg === undefined) throw foreign(wording);
+
   const { program, shared = {} } = pkg.manifest;
   if (!pkg.files.has(program) && !Object.hasOwn(shared, program)) {
     throw new FatalError("CERTIFICATE_INVALID", wording.reasons.noProgram);
   }
+
   const files = Object.entries(shown.shared ?? {});
   // Hashed as a file, not as a block: the root block of a large file has its CID too.
   for (const [name, bytes] of files) {
@@ -49,12 +52,14 @@ async function restoreReadyProgram(shown: ShownPackage, wording: Required<Certif
   if (shown.ready === undefined) return shown;
   const ready = programOfHash(shown.ready);
   if (ready === undefined) throw new FatalError("CERTIFICATE_INVALID", wording.reasons.newerProgram);
+
   const source = utf8(await ready.source());
   if (!("parts" in shown)) {
     const { manifest, files } = decodePackage(shown.bytes);
     if (files.get(manifest.program)?.length !== 0) throw foreign(wording);
     return { ...shown, bytes: encodePackage({ manifest, files: new Map(files).set(manifest.program, source) }) };
   }
+
   const manifest = shown.parts.find(({ index }) => index === 0);
   const program = manifest && readProgramName(manifest.bytes);
   if (!shown.parts.some(({ name, bytes }) => name === program && bytes.length === 0)) throw foreign(wording);

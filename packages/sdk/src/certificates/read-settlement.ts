@@ -69,11 +69,13 @@ async function readState(
       `The RPC endpoint serves chain ${served}, not ${chainId}. Use one on that chain.`,
     );
   }
+
   const read = { address: market, abi: jobMarketAbi, functionName: "jobState", args: [jobId] } as const;
   const { phase, outcome, resultHash, agreeing, seats } = await client.readContract(read);
   if (phase === 0) throw contradiction(reasons.noJob);
   if (phase !== ACCEPTED || outcome !== Outcome.Ok) throw contradiction(reasons.noResult);
   if (!resultHashOf(hexToBytes(resultKey), result).startsWith(resultHash)) throw contradiction(reasons.otherResult);
+
   const isFinal = await client.readContract({ ...read, blockTag: "finalized" }).then(
     (state) => state.phase === ACCEPTED,
     () => undefined,
@@ -94,15 +96,21 @@ async function readPanel(
 ): Promise<Pick<Settlement, "settledAt" | "providers">> {
   const client: MarketClient = { public: reader, chainId, market };
   const signal = AbortSignal.timeout(SEARCH_TIMEOUT_MS);
+
   const opened = await findJobLogNear(client, jobId, "JobOpened", { hint: blocks.opened, fromBlock: 0, signal });
   if (opened === undefined) return {};
+
   const search = { hint: blocks.settled, fromBlock: opened.blockNumber, signal };
   const settled = await findJobLogNear(client, jobId, "JobSettled", search);
   if (settled === undefined) return {};
+
   const { timestamp } = await reader.getBlock({ blockNumber: BigInt(settled.blockNumber) });
   const { places, spares } = opened.args;
-  const getRole = (place: number): PlaceRole =>
-    place < request.seats ? "seat" : place < request.seats + spares ? "spare" : "shadow";
+  const getRole = (place: number): PlaceRole => {
+    if (place < request.seats) return "seat";
+    return place < request.seats + spares ? "spare" : "shadow";
+  };
+
   return {
     settledAt: Number(timestamp),
     providers: places.map(({ provider }, place) => ({

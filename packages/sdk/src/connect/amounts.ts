@@ -20,11 +20,13 @@ export async function loadToken(
 ): Promise<Token> {
   const known = tokensOf(client.chainId).find((token) => isAddressEqual(token.address, address));
   if (known !== undefined) return { address, symbol: known.symbol, decimals: known.decimals };
+
   const { symbol: claimed, decimals, confirmed } = await getToken(client, { token: address });
   const symbol = claimed
     .replace(/[\s\p{C}]+/gu, " ")
     .trim()
     .slice(0, 32);
+
   if (!confirmed && !isLocalChain(client.chainId))
     warn(
       `Only one RPC endpoint says that ${address} is ${symbol} with ${decimals} decimals. ` +
@@ -50,19 +52,21 @@ export function requireToken(token: Token | undefined): Token {
  */
 export function toBaseUnits(amount: unknown, name: string, { symbol, decimals }: Token): bigint {
   if (typeof amount === "bigint" && amount >= 0n) return amount;
+
   const match = typeof amount === "string" ? /^\d+(?:\.(\d+))?$/.exec(amount) : null;
   if (match !== null && (match[1] ?? "").length <= decimals) return parseUnits(match[0], decimals);
-  const problem =
-    amount === undefined
-      ? "is missing"
-      : typeof amount === "number"
-        ? `is the number ${amount}, which could mean ${symbol} or base units`
-        : `can't be ${typeof amount === "string" ? JSON.stringify(amount) : String(amount)}`;
+
   throw new FatalError(
     "USAGE_AMOUNT",
-    `${name} ${problem}. Write a string for ${symbol}, such as "12.5", ` +
+    `${name} ${describeProblem(amount, symbol)}. Write a string for ${symbol}, such as "12.5", ` +
       `with up to ${decimals} decimals and no separators, or a bigint for base units.`,
   );
+}
+
+function describeProblem(amount: unknown, symbol: string): string {
+  if (amount === undefined) return "is missing";
+  if (typeof amount === "number") return `is the number ${amount}, which could mean ${symbol} or base units`;
+  return `can't be ${typeof amount === "string" ? JSON.stringify(amount) : String(amount)}`;
 }
 
 /** Formats base units for display, such as `12.5 USDC`. */

@@ -33,22 +33,28 @@ export function getDefaultHome(): string {
  */
 export function findNetwork(source: string | object, home: string): FoundNetwork {
   if (typeof source === "string" && NETWORK_NAME.test(source)) return findByName(source, home);
-  const isText = typeof source === "string" && source.trimStart().startsWith("{");
-  const isPath = source instanceof URL || (typeof source === "string" && !isText);
-  const json = isPath ? readJsonFile(source) : isText ? parseJson(source, "The network") : source;
-  const file = parseNetworkFile(json);
+
+  const file = parseNetworkFile(readSource(source));
   const confirmations = isLocalChain(file.chainId) ? 1 : (chainOf(file.chainId)?.confirmations ?? 2);
   return { network: { rpc: [], ...file, confirmations } };
+}
+
+function readSource(source: string | object): unknown {
+  if (source instanceof URL) return readJsonFile(source);
+  if (typeof source !== "string") return source;
+  return source.trimStart().startsWith("{") ? parseJson(source, "The network") : readJsonFile(source);
 }
 
 function findByName(name: string, home: string): FoundNetwork {
   const saved = readNetworks(home);
   if (Object.hasOwn(saved, name)) return { network: parseSaved(saved[name], name, home), folder: home };
+
   const folder = resolve(LOCAL_MARKET);
   const local = name === "local" ? readNetworks(folder).local : undefined;
   const network = local === undefined ? undefined : parseSaved(local, name, folder);
   // A folder that came with someone's project mustn't point a wallet at real money.
   if (network !== undefined && isLocalChain(network.chainId)) return { network, folder };
+
   const advice =
     name === "local"
       ? "Start a local market in this folder with quorate devnet start."

@@ -131,10 +131,12 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
       checkOptions("runBatch", batchOptionsSchema, options, { first: batchSchema });
       const terms = parsePricedTerms(context, request);
       requireOriginBlocks(request.origins ?? [], "A batch");
+
       const loaded = await load(context, client, request, { hasTasks: true, rehearse: false, signal: options.signal });
       const pkg = { manifest: loaded.pkg.manifest, files: loaded.pkg.files };
       const tasks = request.tasks.map(({ args = [], ...task }) => ({ ...task, args }));
       requireDistinctFiles(pkg, tasks);
+
       const warnings = [...loaded.warnings];
       const warn = (message: string): void => {
         warnings.push(message);
@@ -145,6 +147,7 @@ export function createJobCalls(context: ConnectionContext, client: JobClient): J
         request.localRun === false
           ? undefined
           : await previewTasks(client, { ...pkg, tasks }, { warn, signal: options.signal });
+
       const parameters = {
         ...pickOptions(request, BATCH_PARAMETERS),
         ...terms,

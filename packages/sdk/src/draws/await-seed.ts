@@ -25,16 +25,19 @@ export async function awaitRound(
 ): Promise<Seed> {
   const { beaconRelays, signal, timeoutMs = getChainTimeouts(chainId).receiptMs, onProgress } = options;
   const round = getRoundFrom(beacon, seedTime);
+
   let dueSince: number | undefined;
   for (;;) {
     // A quiet chain makes no blocks, so its time alone may never get there.
     const now = Math.max(Number((await read(publicClient.getBlock())).timestamp), Math.floor(Date.now() / 1_000));
     const secondsLeft = Math.max(0, getRoundTime(beacon, round) - now);
+
     if (secondsLeft === 0) {
       dueSince ??= Date.now();
       const found = await fetchRound(beacon, round, beaconRelays, signal);
       if (found !== undefined)
         return { seed: `0x${found.seed}`, source: { id, beacon: beacon.name, round, signature: found.signature } };
+
       if (Date.now() - dueSince >= timeoutMs) {
         throw new RetryableError(
           "BEACON_UNREACHABLE",
@@ -44,6 +47,7 @@ export async function awaitRound(
         );
       }
     }
+
     onProgress?.({ step: "waiting", source: beacon.name, secondsLeft });
     await pause(publicClient.pollingInterval, signal);
   }
@@ -65,6 +69,7 @@ export async function awaitBlock(
       );
       return { seed: value.hash, source: { id, block: late } };
     }
+
     onProgress?.({ step: "waiting", source: "block", secondsLeft: Math.max(0, seedTime - Number(head.timestamp)) });
     await pause(publicClient.pollingInterval, signal);
   }

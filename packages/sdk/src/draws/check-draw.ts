@@ -71,22 +71,26 @@ export async function checkDraw(
         "Without it, the draw proves nothing. Try another endpoint.",
     );
   });
+
   const { fixed, decides } = value;
   const others = draw.settings.filter((arg) => arg !== from);
   // The program uses this argument as its seed, even if another one holds the block hash.
   const named = others.find((arg) => arg.startsWith(`${seedName ?? "seed"}=`));
   const seed = named ?? others.find((arg) => seedName === undefined && arg.endsWith(`=${decides.hash}`));
   const settings = others.filter((arg) => arg !== seed);
-  const isTrue =
-    source.chainId === chainId &&
-    seed?.slice(seed.indexOf("=") + 1) === decides.hash &&
-    new Set(draw.settings.map((arg) => arg.split("=")[0])).size === draw.settings.length &&
-    // The note has one setting per line, so a line break would make it ambiguous.
-    !settings.some((arg) => arg.includes("\n")) &&
-    fixed.blockNumber === source.block - DRAW_LATER &&
-    isAddressEqual(fixed.from, requester) &&
+
+  const hasBlockHash = source.chainId === chainId && seed?.slice(seed.indexOf("=") + 1) === decides.hash;
+  const hasUniqueNames = new Set(draw.settings.map((arg) => arg.split("=")[0])).size === draw.settings.length;
+  // The note has one setting per line, so a line break would make it ambiguous.
+  const isUnambiguous = hasUniqueNames && !settings.some((arg) => arg.includes("\n"));
+  const isLockedByRequester = fixed.blockNumber === source.block - DRAW_LATER && isAddressEqual(fixed.from, requester);
+  const isProven =
+    hasBlockHash &&
+    isUnambiguous &&
+    isLockedByRequester &&
     fixed.input === stringToHex(drawNote({ ...draw, settings }));
-  if (isTrue) return;
+  if (isProven) return;
+
   throw new FatalError(
     "DRAW_REFUSED",
     `The seed of this draw isn't what it says: "${from.slice(from.indexOf("=") + 1)}". ` +
@@ -94,7 +98,7 @@ export async function checkDraw(
   );
 }
 
-/** Nodes index only recent transactions by hash, so an old note is read by its position in its block. */
+/** RPC endpoints index only recent transactions by hash, so an old note is read by its position in its block. */
 async function getNote(node: PublicClient, reader: PublicClient, { note, block }: DrawSource): Promise<Transaction> {
   try {
     return await reader.getTransaction({ hash: note });

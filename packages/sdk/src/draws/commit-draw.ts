@@ -33,38 +33,37 @@ export async function commitDraw(
   options: DrawOptions & { readonly beaconRelays: readonly string[] },
 ): Promise<Committed> {
   const { signal, timeoutMs, onProgress } = options;
-  const waiting = { ...(signal && { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
+  const waiting = { signal, timeoutMs };
+
   const find = async (): Promise<Committed | undefined> => {
     const found = await readCommitment(client.public, requireAccount(client).address, id, client.agreement);
     if (found === undefined) return undefined;
+
     const beacon = getBeacons(client.chainId).find(({ name }) => getDrawDigest(draw, name) === found.digest);
     if (beacon === undefined && getDrawDigest(draw, "block") !== found.digest) throw drawConflict(id, found);
     return { ...found, beacon, isNew: false };
   };
+
   // A pending transaction from a closed tab may be this same commitment.
   const earlier = (await find()) ?? (await untilMined(client, waiting).then(find));
   if (earlier !== undefined) return earlier;
 
   const beacon = await chooseBeacon(client.chainId, id, options);
   if (await deployDrawRegistry(client, waiting)) onProgress?.({ step: "deployed" });
+
   const delay = beacon?.margin ?? BLOCK_DELAY[isLocalChain(client.chainId) ? "local" : "real"];
   const data = encodeFunctionData({
     abi: drawRegistryAbi,
     functionName: "commit",
     args: [getNameKey(id), "name" in id ? id.name : "", getDrawDigest(draw, beacon?.name ?? "block"), delay],
   });
-  const failure = await sendCall(
-    client,
-    { to: DRAW_REGISTRY, data, value: 0n },
-    {
-      ...waiting,
-      confirmations: options.confirmations ?? 1,
-    },
-  ).then(
+  const call = { to: DRAW_REGISTRY, data, value: 0n } as const;
+  const failure = await sendCall(client, call, { ...waiting, confirmations: options.confirmations ?? 1 }).then(
     () => undefined,
     (error: unknown) => ({ error }),
   );
   signal?.throwIfAborted();
+
   // The registry is the source of truth, whatever the wallet reported.
   const made = await find();
   if (made !== undefined) return { ...made, isNew: true };
@@ -84,6 +83,7 @@ async function chooseBeacon(
   if (seedFrom === "block") return undefined;
   for (const beacon of getBeacons(chainId))
     if ((await fetchRound(beacon, "latest", beaconRelays, signal)) !== undefined) return beacon;
+
   // Scripts that name no draw ran without a beacon before. Checkers say what such a draw is worth.
   if (seedFrom === undefined && (!("name" in id) || isLocalChain(chainId))) return undefined;
   throw new RetryableError(

@@ -34,18 +34,25 @@ export function describeCommitted(
   const name = "name" in source.id ? source.id.name : undefined;
   const otherDraws = drawCount - 1;
   const others = draw.otherDraws(otherDraws);
+
   const times = new Intl.DateTimeFormat(locale, { dateStyle: "long", timeStyle: "short", timeZone: "UTC" });
   const time = times.format(committedAt * 1_000);
+
+  const getTriesCaveat = (): string | undefined => {
+    if (name === undefined) return draw.clauses.unnamed(others);
+    return otherDraws > 0 ? draw.clauses.others(others) : undefined;
+  };
   const [seed, seedCaveat] = describeSeed(source, chainId, wording);
-  const triesCaveat =
-    name === undefined ? draw.clauses.unnamed(others) : otherDraws > 0 ? draw.clauses.others(others) : undefined;
+  const triesCaveat = getTriesCaveat();
   const caveat = seedCaveat && triesCaveat ? wording.and(seedCaveat, triesCaveat) : (seedCaveat ?? triesCaveat);
+
   const words = [
     name === undefined ? draw.lockedUnnamed(account, time) : draw.lockedAs(account, name, time),
     seed,
     draw.lockedOthers(others),
     name === undefined ? draw.unnamed : draw.named(chainId),
   ].join(" ");
+
   return {
     words,
     account,

@@ -67,8 +67,9 @@ export async function drawSeed(client: MarketClient, parameters: DrawSeedParamet
 
   const { draw, name, label = "", seedFrom, onProgress } = parameters;
   const id = getDrawId(parameters);
-  if ((await findNotedProgram(client, { list: draw.list, name: label })) !== undefined)
-    return await drawByNote(client, parameters);
+  const wasNoted = (await findNotedProgram(client, { list: draw.list, name: label })) !== undefined;
+  if (wasNoted) return await drawByNote(client, parameters);
+
   const { beaconRelays = isLocalChain(client.chainId) ? [] : DRAND_RELAYS } = parameters;
   const options = { ...parameters, beaconRelays };
   let committed = await commitDraw(client, draw, id, options).catch((error: unknown) => {
@@ -77,16 +78,18 @@ export async function drawSeed(client: MarketClient, parameters: DrawSeedParamet
     throw error;
   });
   if (committed === undefined) return await drawByNote(client, parameters);
+
   for (;;) {
     const { beacon, seedTime, isNew }: typeof committed = committed;
     onProgress?.({ step: "committed", isNew, source: beacon?.name ?? "block" });
     const { seed, source } = await (beacon === undefined
       ? awaitBlock(client, { id, seedTime }, options)
       : awaitRound(client, { id, beacon, seedTime }, options));
+
     // A reorg during the wait may have moved the commitment to a later block, and its seed with it.
     committed = await commitDraw(client, draw, id, options);
-    if (committed.seedTime === seedTime && committed.beacon === beacon)
-      return { seed, source: formatSeedSource(source) };
+    const isUnmoved = committed.seedTime === seedTime && committed.beacon === beacon;
+    if (isUnmoved) return { seed, source: formatSeedSource(source) };
   }
 }
 
@@ -101,6 +104,7 @@ async function drawByNote(client: MarketClient, parameters: DrawSeedParameters):
   const waiting = { ...(signal && { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
   const { note, isNew } = await fixDraw(client, { draw, name: label, nothingIsPending, ...waiting });
   onProgress?.({ step: "noted", isNew });
+
   const { number, source } = await readDraw(client, { note, confirmations, ...waiting });
   return { seed: number, source };
 }

@@ -100,15 +100,17 @@ export async function fixDraw(client: MarketClient, parameters: FixDrawParameter
   const { draw, name = "", signal, timeoutMs, nothingIsPending } = parameters;
 
   const { address } = requireAccount(client);
-  const { store, memory } = await locate(client, draw.list, name);
+  const { store, key } = await locate(client, draw.list, name);
   const text = drawNote(draw);
-  const work = async (): Promise<FixDrawReturnType> => {
-    const stored = await store.read(memory);
+
+  const lockOnce = async (): Promise<FixDrawReturnType> => {
+    const stored = await store.read(key);
     let known = stored === undefined ? undefined : (noteSchema.parse(JSON.parse(stored)) as Note);
     const keep = async (next: Note): Promise<void> => {
       known = next;
-      await store.write(memory, JSON.stringify(next));
+      await store.write(key, JSON.stringify(next));
     };
+
     const sender = {
       client,
       signal,
@@ -121,6 +123,7 @@ export async function fixDraw(client: MarketClient, parameters: FixDrawParameter
       load: async () => (known as Note).progress,
       save: (progress: SendProgress<"note">) => keep({ ...(known as Note), progress }),
     };
+
     if (known !== undefined) {
       // The wallet's response was lost, so any pending transaction of the account could be the note.
       if (known.progress.askedWalletAt !== undefined) await untilMined(client, sender);
@@ -135,13 +138,15 @@ export async function fixDraw(client: MarketClient, parameters: FixDrawParameter
         return { note, isNew: false };
       }
     }
+
     const since = await read(client.public.getTransactionCount({ address, blockTag: "latest" }));
     await keep({ text, since, progress: { transactions: [] } });
     const { hash } = await sendJournaled(sender, "note", { to: NOTE_ADDRESS, data: stringToHex(text), value: 0n });
     await keep({ ...(known as unknown as Note), mined: hash });
     return { note: hash, isNew: true };
   };
-  return await store.alone(memory, work, signal);
+
+  return await store.alone(key, lockOnce, signal);
 }
 
 /**
@@ -155,9 +160,10 @@ export async function findNotedProgram(
   client: MarketClient,
   { list, name = "" }: { readonly list: string; readonly name?: string | undefined },
 ): Promise<string | undefined> {
-  const { store, memory } = await locate(client, list, name);
-  const stored = await store.read(memory);
+  const { store, key } = await locate(client, list, name);
+  const stored = await store.read(key);
   if (stored === undefined) return undefined;
+
   const { text, mined, progress } = noteSchema.parse(JSON.parse(stored));
   const isUnsent = mined === undefined && progress.askedWalletAt === undefined && progress.transactions.length === 0;
   return isUnsent ? undefined : text.split("\n")[2]?.slice(-64);
@@ -167,9 +173,9 @@ async function locate(
   client: MarketClient,
   list: string,
   name: string,
-): Promise<{ readonly store: SendingStore; readonly memory: string }> {
+): Promise<{ readonly store: SendingStore; readonly key: string }> {
   const { store, account } = await locateJournal(client, requireAccount(client).address);
-  return { store, memory: `draw-${account}-${sha256(stringToHex(`${list} ${name}`)).slice(2, 34)}` };
+  return { store, key: `draw-${account}-${sha256(stringToHex(`${list} ${name}`)).slice(2, 34)}` };
 }
 
 async function isStillMined(client: MarketClient, { mined }: Note): Promise<Hex | undefined> {

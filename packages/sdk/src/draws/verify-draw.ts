@@ -33,7 +33,7 @@ export type VerifiedDraw = {
   readonly state: "passed" | "refused" | "unknown" | "skipped";
   /** What it means, in full sentences. It can quote the organizer, so show it as text. */
   readonly words: string;
-  /** Where the seed is said to come from. */
+  /** The seed's claimed source. */
   readonly seed: "beacon" | "block" | "typed";
   /** What the reader has to know before relying on the draw: a clause in lowercase, without a period. */
   readonly caveat?: string;
@@ -80,16 +80,20 @@ async function verifySeed(
   const fromName = getOptionName(program, "source");
   const from = settings[fromName] ?? "";
   const source = parseSeedSource(from) ?? readDrawSource(from);
-  const seed = source === undefined ? "typed" : "beacon" in source ? "beacon" : "block";
+  const seed = getSeedKind(source);
+
   const names = Object.keys(settings);
-  if (names.length !== args.length || !names.every((name) => program.options.some((one) => one.name === name))) {
+  const isKnown = (name: string): boolean => program.options.some((option) => option.name === name);
+  if (names.length !== args.length || !names.every(isKnown)) {
     const words = "The draw has a setting twice, or one that its program doesn't have. That could hide a chosen seed.";
     return { state: "refused", seed, words };
   }
+
   if (source === undefined) {
     const { words, clause } = wording.draw.typed;
     return { state: "skipped", seed, words, caveat: clause };
   }
+
   const unchecked = { seed, caveat: "the seed wasn't checked against the chain" } as const;
   try {
     // Most certificates aren't of a draw, so pages load this on demand.
@@ -97,10 +101,12 @@ async function verifySeed(
     const { listHash, requester, chainId, client } = parameters;
     const seedName = getOptionName(program, "number");
     const draw = { program: program.sha256, args, listHash, requester, chainId, client, seedName, fromName, wording };
+
     const checking = "id" in source ? verifyCommitted(draw, source) : verifyNoted(draw, source);
     const aborted = signal === undefined ? [] : [untilAborted(signal).then(() => Promise.reject(signal.reason))];
     const found = await Promise.race([checking, ...aborted]);
     if (found !== undefined) return { ...found, state: "passed", seed };
+
     const signed =
       "beacon" in source ? `The seed is round ${source.round} of ${source.beacon}, and its signature is valid. ` : "";
     return {
@@ -113,6 +119,11 @@ async function verifySeed(
     const words = isQuorateError(error) ? error.message : "The chain didn't say when the list was locked. Try again.";
     return { ...unchecked, state: "unknown", words };
   }
+}
+
+function getSeedKind(source: object | undefined): VerifiedDraw["seed"] {
+  if (source === undefined) return "typed";
+  return "beacon" in source ? "beacon" : "block";
 }
 
 function getOptionName({ options }: VerifyDrawParameters["program"], kind: "number" | "source"): string {

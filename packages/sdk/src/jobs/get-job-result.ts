@@ -43,20 +43,20 @@ export async function getJobResult(
   const call = signal ? { signal } : {};
   const record = await requireRecord(getContext(client), jobId);
   const verified = record.localVote !== undefined;
+
   try {
     const result = await requester.fetchResult(jobId, { ...call, timeoutMs, redelivery, onWait });
-    return {
-      ...result,
-      verified,
-      recomputed: result.from.toLowerCase() === record.request.requester.toLowerCase() && verified,
-    };
+    const isFromSelf = result.from.toLowerCase() === record.request.requester.toLowerCase();
+    return { ...result, verified, recomputed: isFromSelf && verified };
   } catch (error) {
     if (!UNDELIVERED.some((code) => isQuorateError(error, code))) throw error;
+
     onEvent?.({ type: "localRun", purpose: "recover" });
     const view = await waitForSettlement(client, jobId, { signal });
     const { outcome } = await verifyJob(client, view, { signal, onEvent, local, run: true });
     // The record has the local vote now, so this throws RESULT_WRONG.
     if (outcome === "wrong") await requester.fetchResult(jobId, { ...call, timeoutMs: 0, redelivery: false });
+
     const resultHash = view.tally[0]?.resultHash;
     if (outcome !== "result" || local.result?.kind !== "ok" || resultHash === undefined) throw error;
     const bytes = local.result.output;
@@ -99,19 +99,19 @@ async function deliverToSelf(
   const call = signal ? { signal } : {};
   const domain = getMarketDomain(client);
   const provider = request.requester;
+
   try {
     const aad = sealAad({ jobId, provider, ...domain });
     const sealed = await sealTo({ recipient: request.encryptionKey, purpose: "result", aad, plaintext });
     const blocks = blocksOf(sealed);
     for (const { cid, bytes } of blocks) await relays.putBlock(cid, bytes, call);
+
     const body = { provider, place: 0, cids: blocks.map(({ cid }) => cid), size: sealed.length };
     const createdAt = unixSeconds(clock);
     const draft = { kind: "delivery" as const, topic: jobId, body, createdAt, expiry: createdAt + DELIVERY_LIFETIME_S };
     // The hash vouches for a delivery, not its sender, so the wallet needn't be asked.
-    await relays.publish(
-      await signEnvelope<"delivery">(draft, privateKeyToAccount(generatePrivateKey()), domain),
-      call,
-    );
+    const throwaway = privateKeyToAccount(generatePrivateKey());
+    await relays.publish(await signEnvelope<"delivery">(draft, throwaway, domain), call);
   } catch (error) {
     signal?.throwIfAborted();
     logger?.warn("run.self-delivery-failed", { jobId, ...explain(error) });

@@ -34,6 +34,7 @@ export async function verifyJob(
 ): Promise<NonNullable<RunAttempt["end"]>> {
   const { jobId } = view;
   let record = await requireRecord(getContext(client), jobId);
+
   const compute = async (runner: JobClient["run"]): Promise<boolean> => {
     const result = await tryRun({ ...client, run: runner }, jobId, local, signal);
     if (result === undefined) return false;
@@ -41,8 +42,10 @@ export async function verifyJob(
     record = await saveLocalVote(client, record, result);
     return true;
   };
+
   if (run && (local.result === undefined || local.result.kind === "report")) await compute(client.run);
   else if (local.result !== undefined) record = await saveLocalVote(client, record, local.result);
+
   const { outcome, dishonest } = judgeJob(view, record.localVote);
   // A quorum that agrees with the local run has confirmed it already.
   if (dishonest.length > 0 && needsSecondPanel(outcome)) {
@@ -79,6 +82,7 @@ export function judgeJob(view: JobView, localVote: JobRecord["localVote"]): NonN
     localVote !== undefined &&
     isComputed(vote.outcome) &&
     !(vote.outcome === localVote.outcome && vote.resultHash === localVote.resultHash);
+
   const getOutcome = (): AttemptOutcome => {
     const [accepted] = view.tally;
     if (view.statusName !== "accepted" || accepted === undefined) return "inconclusive";
@@ -86,6 +90,7 @@ export function judgeJob(view: JobView, localVote: JobRecord["localVote"]): NonN
     if (isWrong(accepted)) return "wrong";
     return accepted.outcome === Outcome.Ok ? "result" : "failed";
   };
+
   const seated = view.panel.filter(({ role, state }) => role !== "shadow" && state !== "standby");
   return {
     outcome: getOutcome(),

@@ -35,6 +35,7 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
   const isFile =
     Object.hasOwn(source.files ?? {}, program) || statSync(program, { throwIfNoEntry: false })?.isFile() === true;
   if (ready !== undefined && !isFile) return await loadReady(ready, source, { ...options, spelling });
+
   if (ready !== undefined && source.runtime === undefined) {
     throw new FatalError(
       "USAGE_PROGRAM",
@@ -42,7 +43,9 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
         `Write ./${program} for the file, or ${ready.name}@${ready.version} for the program.`,
     );
   }
-  const foreign = settings !== undefined ? "settings" : table.columns !== undefined ? "columns" : undefined;
+
+  const columnsOption = table.columns === undefined ? undefined : "columns";
+  const foreign = settings === undefined ? columnsOption : "settings";
   if (foreign !== undefined) {
     throw new FatalError(
       "USAGE_PROGRAM",
@@ -50,6 +53,7 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
         `Give ${program} its arguments with ${spelling.option("args")}.`,
     );
   }
+
   if (!isFile && /^[a-z][a-z0-9-]*(@[\d.]*)?$/.test(program)) {
     const advice =
       options.findProgram === undefined ? "" : `. If somebody published it: quorate program add ${program}`;
@@ -58,6 +62,7 @@ async function loadSource(source: ProgramSource, options: LoadOptions): Promise<
       `There is no file ${program}, and you have no program of that name. See: quorate program list${advice}`,
     );
   }
+
   return await withConvertedCopies(await packageFiles(source, spelling), table, { ask, spelling });
 }
 
@@ -72,6 +77,7 @@ async function loadReady(
       `${ready.name} takes its settings with ${spelling.option("settings")}, not with ${spelling.option("args")}.`,
     );
   }
+
   const isForHolders = ready.name === "holder-rewards";
   if (isForHolders) requireAmounts(origins);
   const later = ready.options.filter(({ comesLater }) => comesLater !== undefined);
@@ -80,6 +86,7 @@ async function loadReady(
   const placeholders = isRehearsal
     ? later.map(({ name, comesLater = "number" }) => [name, PLACEHOLDERS[comesLater]] as const)
     : [];
+
   const inMemory = Object.keys(source.files ?? {});
   const { data, settings } = withExtraFiles(
     ready,
@@ -89,12 +96,14 @@ async function loadReady(
     },
     inMemory,
   );
+
   const problem = settingsProblem(ready, settings, (name) => spelling.option("settings", `${name}=VALUE`));
   if (problem !== undefined)
     throw new FatalError("USAGE_PROGRAM", `${problem} See: quorate program show ${ready.name}`);
   const program = `${ready.name}.js`;
   if (inMemory.includes(program))
     throw new FatalError("USAGE_FILE", `${program} is the program's name. Give the file another one.`);
+
   const packed = await packageFiles(
     {
       ...source,
@@ -106,6 +115,7 @@ async function loadReady(
     },
     spelling,
   );
+
   const pkg = await withPreparedTables(
     packed,
     ready,

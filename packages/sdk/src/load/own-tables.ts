@@ -17,21 +17,25 @@ export async function withConvertedCopies(
 ): Promise<LoadedProgram> {
   const unused = new Set(Object.entries(reading).flatMap(([name, value]) => (value === undefined ? [] : name)));
   if (unused.size === 0) return pkg;
+
   let { manifest } = pkg;
   const files = new Map(pkg.files);
   const notes = [...(pkg.notes ?? [])];
   const tables: FileReport[] = [];
+
   for (const name of ownFiles(pkg)) {
     const bytes = files.get(name) as Uint8Array;
     if (reading.sheet !== undefined && WORKBOOK.test(name)) {
       const copy = name.replace(WORKBOOK, ".csv");
       if (files.has(copy))
         throw refuse(`The copy of ${name} would replace ${copy}. Give one another name, as name=path.`);
+
       const settling = { file: name, answers: reading, ask, spelling, refuse: unreadable };
       const { columns, rows, report } = await resolveAmbiguities(settling, async (answers) => {
         const { table, report } = selectColumns(await readCells(bytes, { ...answers, name }), { ...answers, name });
         return { ...table, report };
       });
+
       tables.push({ file: name, isCopy: true, ...report });
       files.delete(name);
       files.set(copy, utf8(writeTable([columns, ...rows])));
@@ -46,6 +50,7 @@ export async function withConvertedCopies(
       notes.push(`The program gets ${name} as a copy in UTF-8.`);
     }
   }
+
   if (unused.size > 0)
     throw refuse(
       `No file here needs ${[...unused].map((name) => spelling.option(name)).join(" or ")}. ` +

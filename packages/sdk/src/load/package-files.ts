@@ -37,6 +37,7 @@ export async function packageFiles(source: ProgramSource, spelling: OptionSpelli
   const { program, stdin, files, notes } = readFiles(source, spelling);
   const engine = source.runtime === undefined ? engineOf(source.program) : ENGINES.get(source.runtime);
   const found = engine === undefined ? await loadInterpreter(source, program, files, spelling) : undefined;
+
   // Reject what no provider would accept before anything runs.
   const manifest = parseManifest({
     version: 1,
@@ -61,6 +62,7 @@ async function loadInterpreter(
     ? `Bundle it first: quorate package build ${shellWord(program)}`
     : program.endsWith(".ipynb") && `Make it a script first: jupyter nbconvert --to python ${shellWord(program)}`;
   if (first && runtime === undefined) throw new FatalError("USAGE_RUNTIME", `${program} can't run as it is. ${first}`);
+
   const runtimes = await importRuntimes();
   if (runtimes === undefined) {
     throw new FatalError(
@@ -69,6 +71,7 @@ async function loadInterpreter(
         "Install the full quorate package instead of the slim one, or add @quorate/runtimes.",
     );
   }
+
   const { findRuntime, interpretedBy, languages, loadRuntime, runtimeOf } = runtimes;
   const ending = runtime === undefined ? program : (findRuntime(runtime)?.endings[0] ?? "");
   // The program's own modules may need what only the larger interpreter has. Each counts as a script, whatever its
@@ -76,6 +79,7 @@ async function loadInterpreter(
   const scripts = [...files].filter(([name]) => name === programName || runtimeOf(name) !== undefined);
   const found = runtimeOf(ending, new Map(scripts.map(([name, bytes]) => [`${name}${ending}`, bytes])));
   if (found !== undefined) return { interpretedBy, interpreter: await loadRuntime(found.name, cacheFolder()) };
+
   const choices = `${spelling.option("runtime")} ${[...languages.map(({ name }) => name), "js or wasi"].join(", ")}`;
   throw new FatalError(
     "USAGE_RUNTIME",

@@ -198,10 +198,12 @@ export function mockJobMarket(): MockJobMarket {
         encryptionKey: WORD,
         now: Math.floor(Date.now() / 1_000),
       });
+
       const jobId = jobIdOf(request, accepts);
       // Any 32 bytes work as the result key.
       const resultHash = resultHashOf(hexToBytes(jobId), kind === "forged" ? utf8("another result") : bytes);
       if (kind !== "undone") jobs.push({ jobId, request, resultHash });
+
       const shown = {
         ...(title === undefined ? {} : { title }),
         ...(prepared === undefined || shows === "result" ? {} : { package: show(prepared, shows) }),

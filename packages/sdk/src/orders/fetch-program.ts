@@ -37,6 +37,7 @@ export async function fetchOrderProgram(
     }),
   );
   if (publishedAt === 0) throw unavailable(`Program ${programId} isn't published on this network.`);
+
   const missing = `The RPC endpoint doesn't have the event that published program ${programId}.`;
   const topics = encodeEventTopics({ ...EVENT, args: { programId } }) as [Hex, Hex];
   try {

@@ -125,18 +125,23 @@ class OrderKeeper {
 
   async run(): Promise<OrderState> {
     const { orderId, signal, onEvent } = this.#context;
-    let [seen, awaited, readFailures] = ["", "", 0];
+    let seen = "";
+    let awaited = "";
+    let readFailures = 0;
+
     for (;;) {
       let [head, state, task]: [BlockHead?, OrderState?, Task?] = [];
       try {
         ({ head, state } = await this.#read());
         if (state.status === "none") throw unknownOrder(orderId);
+
         if (seen !== describe(state)) {
           seen = describe(state);
           this.#attempts.clear();
           this.#planner.reset();
           onEvent?.({ type: "state", state });
         }
+
         if (hasOrderEnded(state.status)) return state;
         task = this.#pickTask(await this.#listTasks(state, head.timestamp), head.timestamp);
         readFailures = 0;
@@ -145,11 +150,13 @@ class OrderKeeper {
         await pause(getBackoffMs(++readFailures, 1_000, 60_000), signal);
         continue;
       }
+
       const { step, at: until, perform } = task;
       if (perform !== undefined && head.timestamp >= until) {
         await this.#perform(step, perform, state, head);
         continue;
       }
+
       if (perform !== undefined && awaited !== `${step} ${until}`) onEvent?.({ type: "waiting", step, until });
       awaited = `${step} ${until}`;
       await this.#wait(until, head, signal);
@@ -172,11 +179,13 @@ class OrderKeeper {
     const { order, account, eager } = this.#context;
     const { turn, revealWindow, timeout } = order.terms;
     const { orderedAt, settledAt = 0, keeper } = state;
+
     const isOwnJob = keeper !== undefined && isAddressEqual(keeper, account);
     const delay = eager ? 0 : this.#getDelay();
     // For one turn, the job's keeper gets the whole fee, whoever ends the order.
     const endAt = eager || isOwnJob ? 0 : settledAt + turn + delay;
     const fail = (at: number): Task => ({ step: "fail", at, perform: failOrder });
+
     switch (state.status) {
       case "waiting":
         return [...(await this.#listOpeningTasks(state, now)), fail(orderedAt + timeout + delay)];
@@ -214,10 +223,12 @@ class OrderKeeper {
   async #listOpeningTasks(state: OrderState, now: number): Promise<readonly Task[]> {
     if (this.#isDeclined) return [];
     const { client, jobOrders: address, order, provider } = this.#context;
+
     const [earliest, latest] = await withOrderErrors(
       read(client.public.readContract({ address, abi: jobOrdersAbi, functionName: "turnOf", args: [order, provider] })),
     );
     if (Math.max(now, Number(earliest)) > latest) return [];
+
     const prepared = this.#prepared;
     // Usually an earlier rank opens the job, so the program only runs once the next turn is this keeper's.
     if (prepared?.hasTimeToSpare !== true)
@@ -245,6 +256,7 @@ class OrderKeeper {
     const { jobId, request, spares, places } = (await findLatestJob(this.#context)).args;
     const terms = termsOf(request, spares, places);
     const { revealDeadline } = await getJob(client, { jobId, terms });
+
     if (revealDeadline === undefined)
       return { step: "settle", at: now, perform: (context) => recoverSettlement(context, jobId, request) };
 
@@ -262,6 +274,7 @@ class OrderKeeper {
       if (context.signal.aborted || isQuorateError(error, "ORDER_DECLINED")) throw error;
       return undefined;
     });
+
     try {
       await deliverOrder(context, this.#prepared?.result);
     } catch (error) {
@@ -283,6 +296,7 @@ class OrderKeeper {
     const watching = this.#waitForChange(state, head, signal).finally(() => stop.abort());
     const costs = this.#costs;
     let hasFailed = false;
+
     try {
       await perform({ ...this.#context, signal });
     } catch (error) {

@@ -176,11 +176,10 @@ function createContract(context: KeeperContext, { parts }: OrderProgram, latest:
 /** Checks that the keeper's balance covers the order's stake, or throws `ORDER_FUNDS_MISSING`. */
 export async function requireStake({ client, jobOrders, account, order }: KeeperContext): Promise<void> {
   const { token } = order.terms;
-  const [balance, required] = [
-    await getOrderBalance(client, { jobOrders, token, account }),
-    getOrderStake(order.terms),
-  ];
+  const balance = await getOrderBalance(client, { jobOrders, token, account });
+  const required = getOrderStake(order.terms);
   if (balance >= required) return;
+
   throw new RetryableError(
     "ORDER_FUNDS_MISSING",
     `Opening this order's job takes a stake of ${describeAmount(client, required, token)}, ` +

@@ -36,10 +36,12 @@ export async function prepareOrder(context: KeeperContext): Promise<PreparedOrde
   const program = await loadProgram(context);
   const pkg = withOrderInput(program, hexToBytes(context.input));
   requireAccepted(decline?.(pkg));
+
   const whole = await completePackage(pkg, (file) => readShared(context, file));
   const result = await runLocally({ run }, whole, signal);
   signal.throwIfAborted();
   context.onEvent?.({ type: "ran", result });
+
   if (result.kind === "report") {
     throw new RetryableError(
       "LOCAL_RUN_UNFINISHED",
@@ -59,6 +61,7 @@ async function loadProgram({ client, jobOrders, order, programStore, signal }: K
   const key = `program-${programId.slice(2)}`;
   const cached = parseCached(await programStore?.get(key).catch(() => undefined));
   if (cached?.id === programId) return cached;
+
   const program = await fetchOrderProgram(client, { jobOrders, programId, signal });
   // A full disk mustn't cost the order.
   await programStore?.put(key, JSON.stringify(bytesToHex(encodePackage(program.package)))).catch(() => {});
@@ -91,6 +94,7 @@ async function readShared(context: KeeperContext, file: SharedFile, blocks: Bloc
     }
     return installed.find((block) => block.cid === cid)?.bytes ?? relays.getBlock(cid, { signal });
   };
+
   try {
     return await readSharedFile(file, async (cid) => {
       const bytes = await cacheBlock(cid, () => fetch(cid));

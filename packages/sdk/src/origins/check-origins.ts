@@ -64,6 +64,7 @@ export type CheckOriginsParameters = {
 };
 
 const MAX_QUOTED_LENGTH = 400;
+const NEWLINE = 10;
 
 /** Thrown with the reason why the data isn't what its origin says. */
 class Refusal extends Error {}
@@ -80,6 +81,7 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
   const stop = (state: "refused" | "unknown", words: string): OriginFindings => {
     return { state, words, caveats: [{ id: "originUnchecked", ...toCaveat(words) }] };
   };
+
   if (pkg === undefined) return stop("refused", wording.hidden);
   const origins = decodeOrigins(pkg.manifest);
   if (origins === "malformed") return stop("refused", wording.malformed);
@@ -87,6 +89,7 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
   if (origins.length === 0 && required === undefined) return stop("unknown", wording.notFromChain);
   if (!isWhole) return stop(required === undefined ? "unknown" : "refused", wording.hidden);
   if (origins.some(({ file }) => !pkg.files.has(file))) return stop("refused", wording.malformed);
+
   const otherFiles = listDataFiles(pkg, program).filter((name) => !origins.some(({ file }) => file === name));
   if (required !== undefined && (otherFiles.length > 0 || !meetsRequirement(origins, required)))
     return stop("refused", wording.notRequired);
@@ -95,10 +98,12 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
   const signal = AbortSignal.any([timeout, ...(endpoints.signal === undefined ? [] : [endpoints.signal])]);
   const client = parameters.connect(signal);
   if (client === undefined) return stop("unknown", wording.offline);
+
   const context = { ...parameters, client, wording, endpoints: { ...endpoints, signal } };
   const isOnlyData = origins.length === 1 && otherFiles.length === 0;
   // A custom transport may ignore the signal.
   const aborted = untilAborted(signal).then(() => undefined);
+
   const checked: CheckedOrigin[] = [];
   let unknown: string | undefined;
   let holdersDoubt: string | undefined;
@@ -115,12 +120,15 @@ export async function checkOrigins(parameters: CheckOriginsParameters): Promise<
     } catch (error) {
       endpoints.signal?.throwIfAborted();
       if (error instanceof Refusal) return stop("refused", error.message);
-      const obstacle = timeout.aborted ? "tooLarge" : error instanceof NoAnswer ? error.obstacle : "silent";
+
+      const reported = error instanceof NoAnswer ? error.obstacle : "silent";
+      const obstacle = timeout.aborted ? "tooLarge" : reported;
       const place = origin.kind === "job" ? origin.file : wording.place(origin.file, origin.chainId, origin.block);
       // A later origin may still prove the certificate wrong.
       unknown ??= wording.unchecked(place, wording.obstacles[obstacle]);
     }
   }
+
   if (unknown !== undefined) return stop("unknown", unknown);
   const words = checked.map(({ sentence, description }) => `${sentence} ${description}`).join(" ");
   const partial = { id: "originPartial", ...wording.otherFilesCaveat(otherFiles.join(", ")) } as const;
@@ -208,6 +216,7 @@ async function checkResult(
   const isAccepted = state.phase === ACCEPTED && state.outcome === Outcome.Ok;
   if (!isAccepted || !resultHashOf(hexToBytes(resultKey), bytes).startsWith(state.resultHash))
     throw new Refusal(wording.notResult(file, jobId));
+
   const description = [wording.checkThatJob, ...(sure ? [] : [wording.oneEndpoint])].join(" ");
   const doubt = needsTokenHistory(program) ? wording.notFromChain : undefined;
   return { sentence: wording.result(file, jobId), description, doubt };
@@ -215,14 +224,22 @@ async function checkResult(
 
 /** Quotes the first line in which two files differ. */
 function describeDifference(file: string, given: Uint8Array, held: Uint8Array, wording: OriginWording): string {
-  let [at, start, line] = [0, 0, 1];
-  for (; at < given.length && given[at] === held[at]; at += 1) if (given[at] === 10) [start, line] = [at + 1, line + 1];
+  let at = 0;
+  let start = 0;
+  let line = 1;
+  for (; at < given.length && given[at] === held[at]; at += 1) {
+    if (given[at] !== NEWLINE) continue;
+    start = at + 1;
+    line += 1;
+  }
+
   // In a long line, the quote starts shortly before the difference.
   const from = Math.max(start, at - MAX_QUOTED_LENGTH + 80);
   const quote = (bytes: Uint8Array): string => {
     const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes.subarray(from, from + MAX_QUOTED_LENGTH));
     return visibleText(JSON.stringify(text.split("\n")[0]));
   };
+
   if (start >= given.length) return wording.lineMissing(file, line, quote(held));
   if (start >= held.length) return wording.lineAdded(file, line, quote(given));
   return wording.lineChanged(file, line, quote(given), quote(held));

@@ -4,7 +4,7 @@ import { isResumable } from "../jobs/engine/claim.ts";
 import { getRunKey, hashForAccount } from "../jobs/engine/identity.ts";
 import { isUnpaid } from "../jobs/run-job.ts";
 import { listRuns, RUN_PREFIX } from "../jobs/storage/run-record.ts";
-import type { RunSnapshot } from "../jobs/types.ts";
+import type { Run, RunSnapshot } from "../jobs/types.ts";
 import { type FetchedOrigin, type FetchOriginsOptions, fetchOrigins } from "./fetch-origins.ts";
 import { type OriginRecipe, parseJobRecipes } from "./recipe.ts";
 
@@ -34,21 +34,24 @@ export async function fetchOriginsForRun(
   const { signal } = options;
   const parsed = parseJobRecipes(recipes);
   const key = hashForAccount(client, parsed);
-  const candidates = (await listRuns(runStore)).filter(
-    (run) =>
-      run.snapshot?.key === key &&
-      (id === undefined
-        ? !run.key.startsWith(`${RUN_PREFIX}id-`) && isResumable(run, clock.now())
-        : run.key === getRunKey(client, id)),
-  );
+
+  const isSameRun = (run: Run): boolean => {
+    if (id !== undefined) return run.key === getRunKey(client, id);
+    return !run.key.startsWith(`${RUN_PREFIX}id-`) && isResumable(run, clock.now());
+  };
+  const runs = await listRuns(runStore);
+  const candidates = runs.filter((run) => run.snapshot?.key === key && isSameRun(run));
+
   let blocks: RunSnapshot["blocks"] | undefined;
   for (const { attempts, snapshot } of candidates) {
     // An id keeps its package, paid or not.
     if (id !== undefined || !(await isUnpaid(client, attempts[0] as (typeof attempts)[0], signal)))
       blocks ??= snapshot?.blocks;
   }
+
   const certify: FetchOriginsOptions["certify"] = (jobId) => requester.certify(jobId, signal && { signal });
   const origins = await fetchOrigins(parsed, { ...options, client: market.public, certify, blocks });
+
   const chosen = origins.flatMap(({ origin }, index) =>
     origin.kind === "job" || Reflect.get(parsed[index] ?? {}, "block") !== undefined
       ? []

@@ -56,9 +56,11 @@ export async function readTable(
       ? readEvents(send, origin, maxLength, logRange)
       : readCalls(send, origin, maxLength);
   });
+
   if (new Set(answers.map((each) => (typeof each === "string" ? each : each.text))).size > 1)
     throw new NoAnswer("disagree");
   if (typeof answers[0] === "string") return answers[0];
+
   const { text, ...facts } = answers[0];
   const votes = answers.map((each) => typeof each !== "string" && each.isFromCreation);
   const isFromCreation = votes.includes(true) && !votes.includes(false);
@@ -74,6 +76,7 @@ async function readEvents(
   const event = parseSignature("event", origin.event);
   const query = { address: origin.contract, topic: event.hash, from: origin.fromBlock, to: origin.block };
   const topics = 1 + event.inputs.filter(({ indexed }) => indexed).length;
+
   let text = toLine(event.columns);
   let [rows, others, firstBlock] = [0, 0, query.to + 1];
   for await (const log of readLogs(send, query, logRange)) {
@@ -82,12 +85,14 @@ async function readEvents(
       others += 1;
       continue;
     }
+
     const cells = decodeLog(event, log);
     if (cells === undefined) return "undecodable";
     text += toLine([String(log.blockNumber), log.transactionHash, ...cells]);
     rows += 1;
     if (text.length > maxLength) break;
   }
+
   await requireHistory(send, { ...query, to: firstBlock - 1 });
   if (rows === 0 && others > 0) return "lookAlike";
   // Only an archive endpoint can tell.
@@ -115,6 +120,7 @@ async function readCalls(send: Send, origin: ChainOrigin & { kind: "calls" }, ma
   const calls = origin.args.map((args) => args.map(String));
   const call = (args: readonly string[]): Promise<Hex | undefined> =>
     callContract(send, origin, concat([slice(hash, 0, 4), encodeCells(inputs, args) as Hex]));
+
   let text = toLine(columns);
   let [rows, others] = [0, 0];
   while (rows < calls.length && text.length <= maxLength) {

@@ -34,18 +34,18 @@ const CELL_TYPE = /^((address|bool|u?int\d+|bytes\d+)(\[\])?|bytes|string)$/;
  * @throws SyntaxError that says what to change, and never repeats the text.
  */
 export function parseSignature(kind: "event" | "function", given: string): Signature {
-  const item = tryParse(
-    `${kind} ${given
-      .trim()
-      .replace(/^(event|function)\s+|;$/g, "")
-      .replace(/\s+/g, " ")}`,
-  );
+  const declaration = given
+    .trim()
+    .replace(/^(event|function)\s+|;$/g, "")
+    .replace(/\s+/g, " ");
+  const item = tryParse(`${kind} ${declaration}`);
   const example =
     kind === "event"
       ? "Transfer(address indexed from, address indexed to, uint256 value)"
       : "balanceOf(address account) returns (uint256 balance)";
   const { name = "", inputs = [], outputs = [] } = item ?? {};
   const all = [...inputs, ...outputs];
+
   if (!NAME.test(name) || (kind === "function" && outputs.length === 0))
     throw new SyntaxError(`write it like ${example}`);
   if (!all.every((each) => NAME.test(each.name ?? ""))) throw new SyntaxError(`name every parameter, like ${example}`);
@@ -54,6 +54,7 @@ export function parseSignature(kind: "event" | "function", given: string): Signa
     throw new SyntaxError("tuples, nested and fixed-size arrays, and arrays of bytes or strings aren't supported");
   if (kind === "function" && !inputs.every(({ type }) => WORD_TYPE.test(type)))
     throw new SyntaxError("arguments can't be arrays, bytes or strings");
+
   const getNames = (list: readonly Parameter[]): string[] => list.map((each) => each.name);
   const columns =
     kind === "event"
@@ -61,6 +62,7 @@ export function parseSignature(kind: "event" | "function", given: string): Signa
       : [...getNames(inputs), "status", ...getNames(outputs)];
   if (new Set(columns.map((column) => column.toLowerCase())).size < columns.length)
     throw new SyntaxError("two columns would have the same name, so rename a parameter");
+
   const format = (list: readonly Parameter[]): string =>
     list.map((each) => `${each.type}${each.indexed ? " indexed" : ""} ${each.name}`).join(", ");
   return {

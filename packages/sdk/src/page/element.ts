@@ -73,13 +73,16 @@ const MAX_INLINE_LENGTH = 10_000;
 /** The verdict first, then the result, then who and how. */
 function show(checked: CheckedCertificate): readonly Node[] {
   const { verdict, sentence, caveats, explanation, facts, title, settlement, certificate } = checked;
-  const tone = verdict !== "accepted" ? verdict : caveats.length === 0 ? "yes" : "untrusted";
+  const acceptedTone = caveats.length === 0 ? "yes" : "untrusted";
+  const tone = verdict === "accepted" ? acceptedTone : verdict;
   const box = element("div", { className: `verdict ${tone}` });
   box.setAttribute("role", verdict === "refused" ? "alert" : "status");
   box.append(element("h2", { textContent: sentence }));
+
   // The result isn't confirmed, so don't repeat any of the certificate's claims.
   if (verdict !== "accepted" || certificate === undefined) return [box];
   box.append(...explanation.map((words) => element("p", { className: "soft", textContent: words })));
+
   const details = element("details");
   details.append(
     element("summary", { textContent: "What ran, and who computed it" }),

@@ -149,6 +149,7 @@ export function createContext(options: RequesterOptions): RequesterContext {
   const preset = chainOf(client.chainId);
   const { pollIntervalMs = preset ? getPollIntervalMs(preset) : 1_000 } = options;
   const sources = options.sources ?? [viemBlockSource(client.public as Parameters<typeof viemBlockSource>[0])];
+
   const account = client.wallet?.account;
   const wallet = client.wallet;
   const walletSigner: EnvelopeSigner | undefined =
@@ -159,6 +160,7 @@ export function createContext(options: RequesterOptions): RequesterContext {
           signTypedData: (typedData: Parameters<typeof wallet.signTypedData>[0]) =>
             wallet.signTypedData({ ...typedData, account }),
         };
+
   return {
     client,
     contract: options.contract,

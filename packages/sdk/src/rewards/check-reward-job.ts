@@ -26,6 +26,7 @@ export type CheckRewardJobParameters = {
 export async function checkRewardJob(client: MarketClient, parameters: CheckRewardJobParameters): Promise<void> {
   const { distributor, request, selection } = parameters;
   await readDistributorToken(client, distributor);
+
   const contract = { address: distributor, abi: distributorAbi } as const;
   const voters = selection.chosen.filter(({ role }) => role !== "shadow").map(({ offer }) => offer.provider);
   const [market, agreed, quorum, [disputed, , , , objector], numbers] = await read(
@@ -39,12 +40,14 @@ export async function checkRewardJob(client: MarketClient, parameters: CheckRewa
       ),
     ]),
   );
+
   const maxVoters = await read(client.public.readContract({ ...contract, functionName: "maxVoters" })).catch(
     (error: unknown) => {
       if (isQuorateError(error, "CONTRACT_ERROR_UNKNOWN")) return undefined;
       throw error;
     },
   );
+
   const [, , firstPanel] =
     objector === ZERO_ADDRESS
       ? [undefined, undefined, 0n]
@@ -65,11 +68,13 @@ export async function checkRewardJob(client: MarketClient, parameters: CheckRewa
       `It allows ${maxVoters} seats and spares together, not ${voters.length}, ` +
         "so that others can answer an objection. Order fewer.",
     );
+
   for (const [index, number] of numbers.entries()) {
     if (number === 0n) reasons.push(`${voters[index]} isn't one of its providers. Choose another.`);
     else if ((firstPanel >> (number - 1n)) % 2n === 1n)
       reasons.push(`${voters[index]} was on the panel of the disputed job. Choose another.`);
   }
+
   if (reasons.length > 0)
     throw new FatalError(
       "REWARD_JOB_REFUSED",

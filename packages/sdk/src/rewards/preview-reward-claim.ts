@@ -50,6 +50,7 @@ export async function previewRewardClaim(
 ): Promise<RewardClaimPreview> {
   const { distributor, reward } = parameters;
   const token = await readDistributorToken(client, distributor);
+
   // One block for everything, or another claim in between would make the figures disagree.
   const blockNumber = await read(client.public.getBlockNumber({ cacheTime: 0 }));
   const contract = { address: distributor, abi: distributorAbi, blockNumber } as const;
@@ -62,23 +63,28 @@ export async function previewRewardClaim(
       client.public.readContract({ ...contract, functionName: "claimedBy", args: [reward.account] }),
     ]),
   );
+
   const due = reward.amount > claimed ? reward.amount - claimed : 0n;
   const preview = (status: RewardClaimPreview["status"], payable = 0n): RewardClaimPreview => {
     return { status, token, claimed, payable, unpaid: due - payable };
   };
+
   const listRoot = reward.root.toLowerCase();
   if (listRoot !== root) return preview(listRoot === proposedRoot ? "proposed" : "other-list");
   if (due === 0n) return preview("claimed");
+
   try {
     const args = [reward.account, reward.amount, reward.proof] as const;
     await client.public.simulateContract({ ...contract, functionName: "claim", args });
   } catch (error) {
     const refusal = toContractError(error);
     if (!(refusal instanceof ContractRefused) && refusal.code !== "CONTRACT_ERROR_UNKNOWN") throw refusal;
+
     const name = decodeErrorName(getRevertData(error));
     if (name === "NotInTheList") return preview("other-list");
     return preview(name === "TotalExceeded" ? "total-exceeded" : "transfer-fails");
   }
+
   return preview("payable", due < total - paid ? due : total - paid);
 }
 

@@ -27,6 +27,7 @@ export async function findPoisonTasks(
   const { manifest, files, tasks, perJob, leaveOut } = work;
   const all = tasks.slice(first, first + perJob).flatMap((_, at) => (leaveOut?.has(first + at) ? [] : [first + at]));
   const found = new Map<number, string>();
+
   const bisect = async (numbers: readonly number[]): Promise<void> => {
     // Each gets the fuel that it had in the job.
     const fuel = Math.max(1, Math.floor(manifest.limits.fuel / all.length)) * numbers.length;
@@ -34,12 +35,14 @@ export async function findPoisonTasks(
     const { kind, detail = "" } = await run(
       packageTasks({ manifest: { ...manifest, limits: { ...manifest.limits, fuel } }, files }, some),
     );
+
     if (kind !== "report") return;
     if (numbers.length === 1) return void found.set(numbers[0] as number, detail);
     const half = numbers.length >> 1;
     await bisect(numbers.slice(0, half));
     await bisect(numbers.slice(half));
   };
+
   if (all.length > 0) await bisect(all);
   return found;
 }

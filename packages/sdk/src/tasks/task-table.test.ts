@@ -47,12 +47,12 @@ test("writes names and values as they were printed", () => {
 test("extracts the failure reason for each language", () => {
   const { lines } = taskTable([{}], [{ kind: "failed", cause: "FuelExhausted", exitCode: 0 }]);
   assert.deepEqual(lines, [{ problem: "it needs more time, or never ends" }]);
-  for (const said of [
+  for (const stderr of [
     'Traceback (most recent call last):\n  File "a.py", line 1\nValueError: no rows',
     "started\nUncaught Error: no rows\n    at a.js:1",
     "lua: a.lua:1: no rows\nstack traceback:\n\t[C]: in ?",
     "a.rb:1:in 'f': no rows (RuntimeError)\n\tfrom a.rb:2",
     "thread 'main' panicked at a.rs:1:\nno rows\nnote: run with `RUST_BACKTRACE=1`",
   ])
-    assert.match(findErrorLine(said), /no rows/);
+    assert.match(findErrorLine(stderr), /no rows/);
 });

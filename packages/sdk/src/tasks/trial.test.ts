@@ -6,10 +6,10 @@ import { buildTrialPackage, fitTasks, readTrialResults } from "./trial.ts";
 
 test("tasks that each need most of a job's limits pass the trial, and get one job each", async () => {
   const { manifest, files } = scriptPackage("export default () => { let n = 0; while (n < 1e5) n += 1; return n; }");
-  const alone = await runPackage({ manifest, files });
-  assert.ok(alone.kind === "ok");
+  const single = await runPackage({ manifest, files });
+  assert.ok(single.kind === "ok");
   const pkg = {
-    manifest: { ...manifest, limits: { ...manifest.limits, fuel: Math.ceil(1.2 * alone.usage.fuel) } },
+    manifest: { ...manifest, limits: { ...manifest.limits, fuel: Math.ceil(1.2 * single.usage.fuel) } },
     files,
   };
   const tasks = ["a", "b", "c"].map((word) => ({ args: [word] }));

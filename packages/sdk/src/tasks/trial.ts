@@ -63,11 +63,11 @@ export function readTrialResults(
 ): readonly TriedTask[] {
   // The engine counts the tasks that it was given.
   const [, ...parts] = diagnostics.split(/^task (\d+): /m);
-  const said = new Map(parts.flatMap((text, at) => (at % 2 === 0 ? [[Number(text), parts[at + 1] ?? ""]] : [])));
+  const outputs = new Map(parts.flatMap((text, at) => (at % 2 === 0 ? [[Number(text), parts[at + 1] ?? ""]] : [])));
   return readTaskResults(output).map((result, index) => ({
     number: numbers[index] as number,
     result,
-    said: (said.get(index + 1) ?? "").trimEnd(),
+    said: (outputs.get(index + 1) ?? "").trimEnd(),
   }));
 }
 

@@ -37,7 +37,7 @@ export function buildForgeries({ everything, program, another, pkg }: Genuine): 
     certificate: { ...from, ...change },
   });
   const { result, request, resultKey } = everything;
-  const { package: _, ...alone } = everything;
+  const { package: _, ...resultOnly } = everything;
   const { manifest, files } = pkg;
   const repacked = (other: Package): Partial<Certificate> => ({
     package: { ...everything.package, ready: undefined, bytes: encodePackage(other) } as ShownPackage,
@@ -56,7 +56,7 @@ export function buildForgeries({ everything, program, another, pkg }: Genuine): 
     forge("no result", OTHER_RESULT, { result: new Uint8Array() }),
     forge("the result of another job under its key", OTHER_RESULT, { resultKey: another.resultKey }),
     forge("another result key", OTHER_RESULT, { resultKey: flip(resultKey) }),
-    forge("another job", OTHER_RESULT, { request: another.request }, alone),
+    forge("another job", OTHER_RESULT, { request: another.request }, resultOnly),
     forge("another job with its program and data", OTHER_RESULT, {
       request: another.request,
       package: another.package,
@@ -67,7 +67,7 @@ export function buildForgeries({ everything, program, another, pkg }: Genuine): 
         `a request with another ${member}`,
         NO_JOB,
         { request: { ...request, [member]: changed(value) } as Request },
-        alone,
+        resultOnly,
       ),
     ),
     forge(

@@ -39,14 +39,20 @@ export function buildHistory(jobs: Iterable<JobFacts>, policy: TrustPolicy, requ
   const knownProviders = new Map(
     policy.allow.map(({ provider, organization }) => [provider.toLowerCase(), nameKey(organization ?? provider)]),
   );
+
   const histories = new Map<string, ProviderHistory>();
   for (const job of jobs) {
     if (job.settled === undefined) continue;
+
     const isOwn = knownRequesters.has(job.request.requester.toLowerCase());
     job.settled.results.forEach(({ verdict }, place) => {
       const provider = job.terms.places[place]?.provider;
       if (provider === undefined || verdict === Verdict.Standby || verdict === Verdict.None) return;
-      if (!isOwn && getCoPanelists(job, provider, knownProviders) < policy.history.leastKnownCoPanelists) return;
+
+      const isVouchedFor =
+        isOwn || countCoPanelists(job, provider, knownProviders) >= policy.history.leastKnownCoPanelists;
+      if (!isVouchedFor) return;
+
       const before = getProviderHistory(histories, provider);
       histories.set(provider.toLowerCase(), {
         provider,
@@ -58,19 +64,20 @@ export function buildHistory(jobs: Iterable<JobFacts>, policy: TrustPolicy, requ
       });
     });
   }
+
   return histories;
 }
 
-/** The known organizations that computed the same job, other than the provider's own. */
-function getCoPanelists(job: JobFacts, provider: Address, known: ReadonlyMap<string, string>): number {
+/** Counts the known organizations that computed the same job, other than the provider's own. */
+function countCoPanelists(job: JobFacts, provider: Address, known: ReadonlyMap<string, string>): number {
   const own = known.get(provider.toLowerCase());
   const organizations = new Set<string>();
   job.terms.places.forEach((place, index) => {
     const verdict = job.settled?.results[index]?.verdict;
     const organization = known.get(place.provider.toLowerCase());
     // Only a co-panelist whose answer was accepted vouches for the provider's.
-    if (organization !== undefined && organization !== own && verdict === Verdict.Aligned)
-      organizations.add(organization);
+    const vouches = organization !== undefined && organization !== own && verdict === Verdict.Aligned;
+    if (vouches) organizations.add(organization);
   });
   return organizations.size;
 }

@@ -79,16 +79,18 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
       ? undefined
       : findBackingProblem(policy, offer, facts.backing);
   if (problem !== undefined) against.push(problem);
-  if (denied !== undefined)
+  if (denied !== undefined) {
     against.push(`the provider is on the deny list${denied.reason ? `: ${denied.reason}` : ""}`);
+  }
+
   const { formatAmount: format = String } = facts;
-  const { highestPrice, leastBond } = policy.tokens?.[facts.request.token.toLowerCase()] ?? policy;
+  const { highestPrice, leastBond: minBond } = policy.tokens?.[facts.request.token.toLowerCase()] ?? policy;
   if (highestPrice !== undefined && offer.price > highestPrice) {
     against.push(`its price ${format(offer.price)} is above the policy's highest price ${format(highestPrice)}`);
   }
-  if (leastBond !== undefined && facts.request.bond < leastBond) {
+  if (minBond !== undefined && facts.request.bond < minBond) {
     against.push(
-      `the request's bond ${format(facts.request.bond)} is below the policy's minimum bond ${format(leastBond)}`,
+      `the request's bond ${format(facts.request.bond)} is below the policy's minimum bond ${format(minBond)}`,
     );
   }
 
@@ -97,14 +99,12 @@ export function judgeOffer(policy: TrustPolicy, offer: SignedOffer, facts: Offer
 
   const roles = getRoles(offer, facts);
   if (roles === 0) {
-    against.push(
-      facts.onProbation && (offer.roles & (Role.Seat | Role.Spare)) !== 0
-        ? faultReasons.OnProbation
-        : faultReasons.RoleNotAccepted,
-    );
+    const isBarredFromVoting = facts.onProbation && (offer.roles & (Role.Seat | Role.Spare)) !== 0;
+    against.push(isBarredFromVoting ? faultReasons.OnProbation : faultReasons.RoleNotAccepted);
   } else if (facts.onProbation && roles === Role.Shadow) {
     inFavor.push("the provider is on probation, so it can only take part without a vote");
   }
+
   const accepted = against.length === 0;
   return {
     accepted,
@@ -133,11 +133,13 @@ export function findBackingProblem(
     );
   }
   if (standing === "own") return undefined;
+
   const pinned = policy.allow.find((trusted) => isAddressEqual(trusted.provider, provider))?.agents;
   if (pinned !== undefined) {
     const isPinned = pinned.some((agent) => address !== undefined && isAddressEqual(agent, address));
     return isPinned ? undefined : `${address} signed it, but your trust policy doesn't list that agent`;
   }
+
   if (standing === "none") return faultReasons.BadSignature;
   if (standing === "proven") return undefined;
   return (

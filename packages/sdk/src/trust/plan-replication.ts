@@ -26,14 +26,15 @@ export type ReplicationPlan = {
  * @throws FatalError `TRUST_POLICY_INVALID` if the limits allow no panel.
  */
 export function planReplication(history: TrustedHistory, policy: Pick<TrustPolicy, "replication">): ReplicationPlan {
-  const { target, mostSeats, mostSpares } = policy.replication;
-  const leastSeats = Math.max(2, policy.replication.leastSeats);
-  if (leastSeats > mostSeats) {
+  const { target, mostSeats: maxSeats, mostSpares: maxSpares } = policy.replication;
+  const minSeats = Math.max(2, policy.replication.leastSeats);
+  if (minSeats > maxSeats) {
     throw new FatalError(
       "TRUST_POLICY_INVALID",
-      `replication: from ${leastSeats} to ${mostSeats} seats isn't a valid range.`,
+      `replication: from ${minSeats} to ${maxSeats} seats isn't a valid range.`,
     );
   }
+
   const ranked = [...history.values()]
     .map(({ jobs, aligned, missed }) => ({
       answers: (jobs - missed + 1) / (jobs + 2),
@@ -41,10 +42,11 @@ export function planReplication(history: TrustedHistory, policy: Pick<TrustPolic
     }))
     .sort((a, b) => b.answers * b.aligned - a.answers * a.aligned);
   const unknown = { answers: 0.5, aligned: 0.5 };
+
   let best: ReplicationPlan | undefined;
-  for (let seats = leastSeats; seats <= mostSeats; seats++) {
+  for (let seats = minSeats; seats <= maxSeats; seats++) {
     const quorum = getMinQuorum(seats);
-    for (let spares = 0; spares <= Math.min(mostSpares, 16 - seats); spares++) {
+    for (let spares = 0; spares <= Math.min(maxSpares, 16 - seats); spares++) {
       const panel = Array.from({ length: seats + spares }, (_, index) => ranked[index] ?? unknown);
       const chance = getQuorumProbability(panel, seats, quorum);
       const plan = { seats, quorum, spares, chance, belowTarget: chance < target };
@@ -69,6 +71,7 @@ function getQuorumProbability(
       const key = `${filled},${right}`;
       next.set(key, (next.get(key) ?? 0) + chance);
     };
+
     for (const [key, chance] of states) {
       const [filled, right] = key.split(",").map(Number) as [number, number];
       if (filled === seats) {
@@ -81,6 +84,7 @@ function getQuorumProbability(
     }
     states = next;
   }
+
   let sum = 0;
   for (const [key, chance] of states) {
     if (Number(key.split(",")[1]) >= quorum) sum += chance;

@@ -69,13 +69,16 @@ export function selectOffers(params: {
       refused.push({ offer: candidate.offer, reasons: ["trusted, but every place it accepts went to a better offer"] });
     }
   }
+
   const missing: string[] = [];
   if (seats.length < request.seats) {
     missing.push(`found ${seats.length} of ${request.seats} providers that you trust`);
   }
   if (spares.length < request.spares) missing.push(`found ${spares.length} of ${request.spares} spare providers`);
-  if (shadows.length < request.shadows)
+  if (shadows.length < request.shadows) {
     missing.push(`found ${shadows.length} of ${request.shadows} non-voting providers`);
+  }
+
   return {
     chosen: [
       ...seats.map((candidate) => choose(candidate, "seat")),
@@ -98,10 +101,12 @@ function compareOffers(a: JudgedOffer, b: JudgedOffer, jobId: Hex, rank: (provid
   const seatB = (b.judgement.roles & Role.Seat) !== 0;
   // Otherwise an organization's cheaper shadow would push its seat out.
   if (seatA !== seatB) return seatA ? -1 : 1;
+
   const byRank = rank(a.offer.provider) - rank(b.offer.provider);
   if (byRank !== 0) return byRank;
   if (a.offer.price !== b.offer.price) return a.offer.price < b.offer.price ? -1 : 1;
   if (a.judgement.onAllowList !== b.judgement.onAllowList) return a.judgement.onAllowList ? -1 : 1;
+
   const tieA = getTiebreaker(jobId, a.offer.provider);
   const tieB = getTiebreaker(jobId, b.offer.provider);
   if (tieA !== tieB) return tieA < tieB ? -1 : 1;
@@ -121,6 +126,7 @@ function dedupeOffers(
   const taken = new Set<string>();
   const kept: JudgedOffer[] = [];
   const passedOver: UnchosenOffer[] = [];
+
   for (const candidate of ranked) {
     const provider = `provider ${candidate.offer.provider.toLowerCase()}`;
     const organization = `organization ${nameKey(candidate.judgement.organization)}`;
@@ -152,19 +158,23 @@ function assign(
     for (const candidate of taken) free.delete(candidate);
     return taken;
   };
+
   const seats = take(Role.Seat, request.seats);
   const spares = take(Role.Spare, request.spares);
+
   // A seat-only offer may be left over while a seated one could be a spare. If so, swap them.
   while (spares.length < request.spares) {
     const newcomer = [...free].find((candidate) => accepts(candidate, Role.Seat));
     const index = seats.findLastIndex((candidate) => accepts(candidate, Role.Spare));
     const mover = seats[index];
     if (newcomer === undefined || mover === undefined) break;
+
     seats.splice(index, 1);
     seats.push(newcomer);
     spares.push(mover);
     free.delete(newcomer);
   }
+
   // Shadowing is how a provider that can't be seated earns its way back, so those come first, whatever the price.
   const rehabilitating = [...free].filter(
     (candidate) => accepts(candidate, Role.Shadow) && !accepts(candidate, Role.Seat),
@@ -172,5 +182,6 @@ function assign(
   const shadows = rehabilitating.slice(0, request.shadows);
   for (const candidate of shadows) free.delete(candidate);
   shadows.push(...take(Role.Shadow, request.shadows - shadows.length));
+
   return { seats, spares, shadows };
 }

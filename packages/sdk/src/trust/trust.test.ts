@@ -300,12 +300,12 @@ test("no panel that fills as many places has cheaper seats", () => {
     fc.property(fc.array(arbitraryOffer, { maxLength: 7 }), fc.nat(2), (items, wanted) => {
       const offers = items.map(({ price, roles }, index) => judged(index, { offer: { price }, roles }));
       const { chosen, complete, spares } = select(offers, { spares: wanted });
-      const most = [2, 1, 0].find((count) => count <= wanted && cheapest(offers, 3, count) !== undefined);
-      assert.equal(complete, most !== undefined);
-      if (most === undefined) return;
-      assert.equal(spares, most);
+      const maxSpares = [2, 1, 0].find((count) => count <= wanted && cheapest(offers, 3, count) !== undefined);
+      assert.equal(complete, maxSpares !== undefined);
+      if (maxSpares === undefined) return;
+      assert.equal(spares, maxSpares);
       const paid = chosen.filter(({ role }) => role === "seat").reduce((sum, { offer }) => sum + offer.price, 0n);
-      assert.equal(paid, cheapest(offers, 3, most));
+      assert.equal(paid, cheapest(offers, 3, maxSpares));
     }),
     { numRuns: 200 },
   );

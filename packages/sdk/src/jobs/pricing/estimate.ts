@@ -86,8 +86,8 @@ export function estimateWithProviders(
 ): JobEstimate | undefined {
   const { requirements, packageBytes, preferred = [] } = parameters;
   const trusted = filterTrusted(providers, policy).filter(({ isOnline }) => isOnline);
-  const compare = (wishes: PlannedJob["wishes"]): TermsComparison =>
-    compareTerms(trusted, { wishes, requirements, packageBytes });
+  const compare = (planned: PlannedJob["wishes"]): TermsComparison =>
+    compareTerms(trusted, { wishes: planned, requirements, packageBytes });
   const { commitWindow = getDefaultWindows(requirements.limits.wallTimeMs).commitWindow } = parameters.options;
   const resolve = (priceCeiling: bigint): CostEstimate["options"] =>
     resolveRunTerms({ ...parameters, options: { ...parameters.options, commitWindow, priceCeiling } }).options;

@@ -32,29 +32,38 @@ export async function runPeriod(earlier: PeriodState | undefined, ports: PeriodP
     last = state;
     return state;
   };
+
   const finish = async (saved: PeriodState): Promise<"done"> => {
     let period = saved;
     const getTotal = async (): Promise<bigint> =>
       period.cost + (period.state === "begun" ? await ports.getCost(period.jobId) : 0n);
+
     try {
-      if (period.state === "begun")
-        period = await save({ jobId: await ports.finish(period.jobId), cost: await getTotal(), state: "accepted" });
+      if (period.state === "begun") {
+        const jobId = await ports.finish(period.jobId);
+        period = await save({ jobId, cost: await getTotal(), state: "accepted" });
+      }
       await ports.certify(period.jobId);
     } catch (error) {
       if (isNoResult(error)) await save({ ...period, cost: await getTotal(), state: "no result" });
       throw error;
     }
+
     await save({ ...period, state: "certified" });
     return "done";
   };
-  if (last?.state === "accepted" || (last?.state === "begun" && !(await ports.isUnpaid(last.jobId)))) {
+
+  const isResumable = last?.state === "accepted" || (last?.state === "begun" && !(await ports.isUnpaid(last.jobId)));
+  if (last !== undefined && isResumable) {
     try {
       return await finish(last);
     } catch (error) {
       if (!isNoResult(error)) throw error;
     }
   }
+
   const cost = last?.cost ?? 0n;
   const jobId = await ports.request(cost);
-  return jobId === undefined ? "no data" : finish(await save({ jobId, cost, state: "begun" }));
+  if (jobId === undefined) return "no data";
+  return finish(await save({ jobId, cost, state: "begun" }));
 }

@@ -20,7 +20,7 @@ import { findRun, getRunCost, listRuns } from "../storage/run-record.ts";
 import { createSeriesStore, type SeriesState, type SeriesStore } from "../storage/series-store.ts";
 import type { RunEvent, RunOptions, RunParameters } from "../types.ts";
 import { getPeriod, listPeriods, type PeriodLength } from "./periods.ts";
-import { runPeriod } from "./run-period.ts";
+import { type PeriodPorts, runPeriod } from "./run-period.ts";
 
 /** A job that is repeated for each month, week or day. */
 export type SeriesParameters = {
@@ -90,74 +90,117 @@ export async function runSeries(
   const optionNames: OptionNames<SeriesOptions> = { ...RUN_OPTIONS, onCertificate: true, store: true };
   checkArguments("runSeries", { parameters: [parameters, PARAMETERS], "last argument": [options, optionNames] });
 
-  const { client: market, runStore, requester, clock = systemClock } = client;
-  const { every, budget, shows = "result" } = parameters;
+  const { runStore, clock = systemClock } = client;
+  const { every } = parameters;
   const key = `series-${hashForAccount(client, parameters.id)}`;
-  const { store = createSeriesStore(runStore, key), onCertificate, signal } = options;
+  const { store = createSeriesStore(runStore, key) } = options;
+
   const unlock = await requireLock(client, key);
   try {
-    let state = (await store.load()) ?? createSeries(parameters, clock.now());
-    if (state.every !== every)
+    const state = (await store.load()) ?? createSeries(parameters, clock.now());
+    if (state.every !== every) {
       throw new FatalError(
         "SERIES_INVALID",
         `This series runs every ${state.every}, not every ${every}. Nothing was paid. Use another id.`,
       );
-    await store.save(state);
-    const output = { done: [] as string[], missing: [] as string[] };
-    let failure: QuorateError | undefined;
-    for (const period of listPeriods(every, state.from, getPeriod(every, clock.now()))) {
-      if (state.periods[period]?.state === "certified") continue;
-      const call = {
-        ...pickOptions(options, RUN_OPTIONS),
-        onEvent: (event: RunEvent) => options.onEvent?.({ ...event, period }),
-      };
-      try {
-        const outcome = await runPeriod(state.periods[period], {
-          async request(spent) {
-            const job = await parameters.getJob(period, budget - spent);
-            if (job === undefined) return undefined;
-            const excluded = uniqueAddresses([...(job.excluded ?? []), ...(await findDishonest(client, state))]);
-            return requestWithin(client, { ...job, excluded }, budget - spent, call);
-          },
-          isUnpaid: (jobId) => cancelIfUnpaid(client, jobId, signal),
-          finish: async (jobId) => (await resumeRun(client, jobId, call)).jobId,
-          getCost: async (jobId) => getRunCost((await findRun(runStore, jobId)) ?? { attempts: [] }),
-          async certify(jobId) {
-            await getJobResult(client, jobId, call);
-            const certificate = await requester.certify(jobId, { shows, ...(signal && { signal }) });
-            const check = {
-              accepts: getMarketDomain(market),
-              client: market.public,
-              ...(signal && { signal }),
-            };
-            const checked = await checkCertificate(certificate, check);
-            if (checked.verdict !== "accepted") throw new RetryableError("CERTIFICATE_REFUSED", checked.sentence);
-            await onCertificate(period, certificate, checked);
-          },
-          async save(next) {
-            state = { ...state, periods: { ...state.periods, [period]: next } };
-            await store.save(state);
-          },
-        });
-        output[outcome === "done" ? "done" : "missing"].push(period);
-        if (outcome === "done")
-          options.onEvent?.({ type: "periodDone", period, cost: state.periods[period]?.cost ?? 0n });
-      } catch (error) {
-        if (signal?.aborted || !isQuorateError(error)) throw error;
-        const Class = error instanceof RetryableError ? RetryableError : FatalError;
-        const named = new Class(error.code, `${period}: ${error.message}`, {
-          cause: error.cause,
-          details: { ...error.details, period },
-        });
-        options.onEvent?.({ type: "periodFailed", period, error: named });
-        failure ??= named;
-      }
     }
-    if (failure !== undefined) throw failure;
-    return output;
+    await store.save(state);
+
+    const periods = listPeriods(every, state.from, getPeriod(every, clock.now()));
+    return await runPeriods({ client, parameters, options, store, state }, periods);
   } finally {
     await unlock();
   }
+}
+
+/** A call that holds a series' lock. */
+type SeriesCall = {
+  readonly client: JobClient;
+  readonly parameters: SeriesParameters;
+  readonly options: SeriesOptions;
+  readonly store: SeriesStore;
+  state: SeriesState;
+};
+
+/** Runs the periods that have no certificate. One that fails doesn't hold up the later ones. */
+async function runPeriods(series: SeriesCall, periods: Iterable<string>): Promise<SeriesOutput> {
+  const { options } = series;
+  const done: string[] = [];
+  const missing: string[] = [];
+  let failure: QuorateError | undefined;
+
+  for (const period of periods) {
+    const earlier = series.state.periods[period];
+    if (earlier?.state === "certified") continue;
+
+    try {
+      const outcome = await runPeriod(earlier, createPorts(series, period));
+      if (outcome === "no data") {
+        missing.push(period);
+        continue;
+      }
+      done.push(period);
+      options.onEvent?.({ type: "periodDone", period, cost: series.state.periods[period]?.cost ?? 0n });
+    } catch (error) {
+      if (options.signal?.aborted || !isQuorateError(error)) throw error;
+
+      const named = withPeriod(error, period);
+      options.onEvent?.({ type: "periodFailed", period, error: named });
+      failure ??= named;
+    }
+  }
+
+  if (failure !== undefined) throw failure;
+  return { done, missing };
+}
+
+function createPorts(series: SeriesCall, period: string): PeriodPorts {
+  const { client, parameters, options, store } = series;
+  const { client: market, runStore, requester } = client;
+  const { budget, shows = "result" } = parameters;
+  const { onCertificate, signal } = options;
+  const call = {
+    ...pickOptions(options, RUN_OPTIONS),
+    onEvent: (event: RunEvent) => options.onEvent?.({ ...event, period }),
+  };
+
+  return {
+    isUnpaid: (jobId) => cancelIfUnpaid(client, jobId, signal),
+    finish: async (jobId) => (await resumeRun(client, jobId, call)).jobId,
+    getCost: async (jobId) => getRunCost((await findRun(runStore, jobId)) ?? { attempts: [] }),
+
+    async request(spent) {
+      const job = await parameters.getJob(period, budget - spent);
+      if (job === undefined) return undefined;
+
+      const dishonest = await findDishonest(client, series.state);
+      const excluded = uniqueAddresses([...(job.excluded ?? []), ...dishonest]);
+      return requestWithin(client, { ...job, excluded }, budget - spent, call);
+    },
+
+    async certify(jobId) {
+      await getJobResult(client, jobId, call);
+      const certificate = await requester.certify(jobId, { shows, ...(signal && { signal }) });
+
+      const check = { accepts: getMarketDomain(market), client: market.public, ...(signal && { signal }) };
+      const checked = await checkCertificate(certificate, check);
+      if (checked.verdict !== "accepted") throw new RetryableError("CERTIFICATE_REFUSED", checked.sentence);
+      await onCertificate(period, certificate, checked);
+    },
+
+    async save(next) {
+      series.state = { ...series.state, periods: { ...series.state.periods, [period]: next } };
+      await store.save(series.state);
+    },
+  };
+}
+
+function withPeriod(error: QuorateError, period: string): QuorateError {
+  const Class = error instanceof RetryableError ? RetryableError : FatalError;
+  return new Class(error.code, `${period}: ${error.message}`, {
+    cause: error.cause,
+    details: { ...error.details, period },
+  });
 }
 
 /**
@@ -208,6 +251,7 @@ async function requestWithin(
       { details: { needed: String(needed), available: String(budget) } },
     );
   }
+
   // Two periods with the same data must not share a run, so each has an id of its own.
   const id = crypto.randomUUID();
   return startCheckedRun(client, { ...job, id, maxTotal: maxTotal > budget ? budget : job.maxTotal }, options);

@@ -52,12 +52,12 @@ async function requireBacking(
 }
 
 function offersRefused(offers: readonly SignedOffer[], bad: readonly RefusedOffer[]): FatalError {
-  const words = bad.map(
+  const reasons = bad.map(
     ({ place, fault }) => `${offers[place]?.provider} (place ${place}): ${offerFaultReason(fault)}`,
   );
   return new FatalError(
     "OFFERS_REFUSED",
-    `The market would refuse ${bad.length} of ${offers.length} offers now. ${words.join("; ")}. You haven't paid. ` +
+    `The market would refuse ${bad.length} of ${offers.length} offers now. ${reasons.join("; ")}. You haven't paid. ` +
       "Select again without them.",
     {
       details: {

@@ -1,11 +1,17 @@
-import { type Hex, type Request, RetryableError } from "@quorate/core";
+import { type Hex, type Request, type Requirements, RetryableError } from "@quorate/core";
 import { getAccount } from "../../actions/get-account.ts";
 import { getFunds } from "../../actions/get-funds.ts";
 import { getBlockHead } from "../../internal/reading/head.ts";
 import type { RequesterContext } from "../context.ts";
 import { getMaxEscrow } from "../request/build-request.ts";
 import { describeClockSkew } from "../request/clock-skew.ts";
-import { compareTerms, describeChange, type TermsAnswer, type TermsChange } from "../request/compare-terms.ts";
+import {
+  compareTerms,
+  describeChange,
+  type TermsAnswer,
+  type TermsChange,
+  type TermsComparison,
+} from "../request/compare-terms.ts";
 import { assertNotCanceled } from "../storage/update-record.ts";
 import { requireRecord } from "../tracking/recover-job.ts";
 import { estimateChainTime, getSharedHead } from "../tracking/shared-reads.ts";
@@ -41,6 +47,7 @@ export async function* collectOffers(
   const stop = (): void => controller.abort();
   options.signal?.addEventListener("abort", stop, { once: true });
   if (options.signal?.aborted) stop();
+
   const head = await getSharedHead(context);
   const leftMs = Math.max(0, (record.request.expiry - head.timestamp) * 1000);
   // setTimeout takes at most 2^31 - 1 milliseconds.
@@ -118,101 +125,151 @@ export async function diagnoseOffers(
   }: DiagnoseOffersOptions = {},
 ): Promise<readonly OfferDiagnosis[]> {
   const { request, requirements } = await requireRecord(context, jobId);
-  const { free, wallet } = await getFunds(context.client, { token: request.token, account: request.requester });
-  const funds = { available: free + wallet, needed: getMaxEscrow(request) };
+  const found = [...(await diagnoseRequest(context, request, format)), ...diagnoseRefusals(received)];
 
-  const found: OfferDiagnosis[] = [];
-  const add = (code: OfferDiagnosis["code"], message: string): void => {
-    found.push({ code, message });
-  };
-  const head = await getBlockHead(context.client);
-  if (head.timestamp >= request.expiry) {
-    add("REQUEST_EXPIRED", "The request has expired, so providers won't answer it any more. Request again.");
-  }
-  if (funds.available < funds.needed) {
-    add(
-      "REQUESTER_CANNOT_FUND",
-      `The job can need ${format(funds.needed)} and the account has ${format(funds.available)}. ` +
-        "Providers ignore requests that can't be paid for. Deposit more, or ask for less.",
-    );
-  }
-  const offers = received.filter((item) => item.kind === "offer");
-  const refused = offers.filter(({ judgement }) => !judgement.accepted);
-  if (offers.length > 0 && refused.length === offers.length) {
-    const reasons = [...new Set(refused.flatMap(({ judgement }) => judgement.reasons))].join("; ");
-    add("ALL_OFFERS_REFUSED", `${offers.length} offers arrived, but your trust policy refused them all: ${reasons}.`);
-  }
   let known: readonly KnownProvider[];
   try {
-    known = await listProviders(context.relays, { clock: context.clock, ...(signal === undefined ? {} : { signal }) });
+    known = await listProviders(context.relays, { clock: context.clock, ...(signal && { signal }) });
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof RetryableError)) throw error;
-    add(
-      "NO_RELAY_REACHABLE",
+
+    const message =
       `None of ${context.relays.urls.length} relays can be reached, so no offer can arrive. ` +
-        "Check the connection, or add relays.",
-    );
-    return found;
+      "Check the connection, or add relays.";
+    return [...found, { code: "NO_RELAY_REACHABLE", message }];
   }
-  const clock = describeClockSkew(context.relays);
-  if (clock !== undefined) {
-    // With a wrong clock, messages arrive but are dropped for their timestamps.
-    add("CLOCK_WRONG", clock);
-    return found;
-  }
+
+  // With a wrong clock, messages arrive but are dropped for their timestamps.
+  const skew = describeClockSkew(context.relays);
+  if (skew !== undefined) return [...found, { code: "CLOCK_WRONG", message: skew }];
+
   const online = filterTrusted(known, context.policy).filter(({ isOnline }) => isOnline);
-  const { engine } = requirements;
   // The package size is no longer known, but it's the smallest part of a price.
   const comparison = compareTerms(online, { wishes: request, requirements, packageBytes: 0 });
-  const { takers, others, needed, changes } = comparison;
-  const codes = others.map(({ objections }) => objections.map(({ code }) => code));
-  if (known.length === 0) {
-    add("NO_PROFILES", "The relays don't know any providers. Use relays that providers listen on.");
-  } else if (online.length === 0) {
-    add(
-      "NO_PROVIDER_ONLINE",
-      `The relays know ${known.length} providers, and none of them that you could choose is online now. ` +
-        "Wait, or use other relays.",
-    );
-  } else if (codes.filter((own) => own.includes("ENGINE_NOT_OFFERED")).length === online.length) {
-    add(
-      "NO_ENGINE",
-      `${online.length} providers are online, and none runs ${engine.name} ${engine.version}. ` +
-        "Use an engine and version that providers offer.",
-    );
-  } else if (takers.length < needed) {
-    const isPrice = codes.flat().every((code) => code === "PRICE_ABOVE_CEILING" || code === "GAS_NOT_COVERED");
-    const todo =
-      changes.length === 0
-        ? comparison.reasons.join("; ")
-        : `Request again with ${changes.map(describe).join(" and ")}`;
-    add(
-      isPrice ? "PRICE_TOO_LOW" : "TERMS_NOT_TAKEN",
-      isPrice
-        ? `You pay at most ${format(request.priceCeiling)}, ` +
-            `and ${others.length} of ${online.length} providers ask more. ${todo}.`
-        : `${others.length} of ${online.length} providers that are online don't take this job. ${todo}.`,
-    );
+  const mismatch =
+    diagnoseProviders(known.length, comparison, requirements) ?? diagnoseTerms(comparison, request, format, describe);
+  if (mismatch !== undefined) found.push(mismatch);
+
+  return found.length > 0 ? found : [await diagnoseSilence(context, request, comparison.takers, format)];
+}
+
+type FormatAmount = (amount: bigint) => string;
+
+/** Why providers would ignore the request, whatever their terms. */
+async function diagnoseRequest(
+  { client }: RequesterContext,
+  request: Request,
+  format: FormatAmount,
+): Promise<OfferDiagnosis[]> {
+  const { free, wallet } = await getFunds(client, { token: request.token, account: request.requester });
+  const head = await getBlockHead(client);
+
+  const found: OfferDiagnosis[] = [];
+  if (head.timestamp >= request.expiry) {
+    found.push({
+      code: "REQUEST_EXPIRED",
+      message: "The request has expired, so providers won't answer it any more. Request again.",
+    });
   }
-  if (found.length > 0) return found;
-  const fitting = takers.length;
-  const able = await countFunded(context, request, takers.slice(0, MAX_BALANCE_READS));
-  if (able < Math.min(request.seats, fitting)) {
-    add(
-      "BOND_NOT_COVERED",
-      `${fitting} providers that fit are online, ` +
-        `and ${able} of them can lock the bond of ${format(request.bond)} now. ` +
-        "Wait until their other jobs end, or ask for a lower bond.",
-    );
-  } else {
-    add(
-      "NO_ANSWER_YET",
-      `${fitting} providers that fit are online and have not answered, or not enough of them. Wait. ` +
-        "They answer only some requests of one account at a time: open your other jobs first.",
-    );
+
+  const available = free + wallet;
+  const needed = getMaxEscrow(request);
+  if (available < needed) {
+    found.push({
+      code: "REQUESTER_CANNOT_FUND",
+      message:
+        `The job can need ${format(needed)} and the account has ${format(available)}. ` +
+        "Providers ignore requests that can't be paid for. Deposit more, or ask for less.",
+    });
   }
   return found;
+}
+
+function diagnoseRefusals(received: readonly ReceivedOffer[]): OfferDiagnosis[] {
+  const offers = received.filter((item) => item.kind === "offer");
+  if (offers.length === 0 || offers.some(({ judgement }) => judgement.accepted)) return [];
+
+  const reasons = [...new Set(offers.flatMap(({ judgement }) => judgement.reasons))].join("; ");
+  const message = `${offers.length} offers arrived, but your trust policy refused them all: ${reasons}.`;
+  return [{ code: "ALL_OFFERS_REFUSED", message }];
+}
+
+/** Why no provider could run the job, at any price. */
+function diagnoseProviders(
+  known: number,
+  { takers, others }: TermsComparison,
+  { engine }: Requirements,
+): OfferDiagnosis | undefined {
+  if (known === 0) {
+    return {
+      code: "NO_PROFILES",
+      message: "The relays don't know any providers. Use relays that providers listen on.",
+    };
+  }
+
+  const online = takers.length + others.length;
+  if (online === 0) {
+    const message =
+      `The relays know ${known} providers, and none of them that you could choose is online now. ` +
+      "Wait, or use other relays.";
+    return { code: "NO_PROVIDER_ONLINE", message };
+  }
+
+  const withoutEngine = others.filter(({ objections }) => objections.some(({ code }) => code === "ENGINE_NOT_OFFERED"));
+  if (withoutEngine.length < online) return undefined;
+
+  const message =
+    `${online} providers are online, and none runs ${engine.name} ${engine.version}. ` +
+    "Use an engine and version that providers offer.";
+  return { code: "NO_ENGINE", message };
+}
+
+/** Why too few providers accept the job's terms. */
+function diagnoseTerms(
+  { takers, others, needed, changes, reasons }: TermsComparison,
+  { priceCeiling }: Request,
+  format: FormatAmount,
+  describe: (change: TermsChange) => string,
+): OfferDiagnosis | undefined {
+  if (takers.length >= needed) return undefined;
+
+  const share = `${others.length} of ${takers.length + others.length} providers`;
+  const remedy =
+    changes.length === 0 ? reasons.join("; ") : `Request again with ${changes.map(describe).join(" and ")}`;
+  const isAboutPrice = others
+    .flatMap(({ objections }) => objections)
+    .every(({ code }) => code === "PRICE_ABOVE_CEILING" || code === "GAS_NOT_COVERED");
+
+  if (isAboutPrice) {
+    return {
+      code: "PRICE_TOO_LOW",
+      message: `You pay at most ${format(priceCeiling)}, and ${share} ask more. ${remedy}.`,
+    };
+  }
+  return { code: "TERMS_NOT_TAKEN", message: `${share} that are online don't take this job. ${remedy}.` };
+}
+
+/** Why providers whose terms fit haven't offered. */
+async function diagnoseSilence(
+  context: RequesterContext,
+  request: Request,
+  takers: readonly TermsAnswer[],
+  format: FormatAmount,
+): Promise<OfferDiagnosis> {
+  const funded = await countFunded(context, request, takers.slice(0, MAX_BALANCE_READS));
+  if (funded < Math.min(request.seats, takers.length)) {
+    const message =
+      `${takers.length} providers that fit are online, ` +
+      `and ${funded} of them can lock the bond of ${format(request.bond)} now. ` +
+      "Wait until their other jobs end, or ask for a lower bond.";
+    return { code: "BOND_NOT_COVERED", message };
+  }
+
+  const message =
+    `${takers.length} providers that fit are online and have not answered, or not enough of them. Wait. ` +
+    "They answer only some requests of one account at a time: open your other jobs first.";
+  return { code: "NO_ANSWER_YET", message };
 }
 
 /** The maximum number of providers whose balance is read for a diagnosis. */

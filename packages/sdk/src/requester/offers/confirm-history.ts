@@ -20,8 +20,13 @@ export async function confirmHistory(context: RequesterContext, request: Request
   const { client, policy, history } = context;
   const isKnown = policy.allow.some((trusted) => isAddressEqual(trusted.provider, provider));
   const { aligned, counted } = getProviderHistory(history, provider);
-  const { leastAligned } = policy.history;
-  if (policy.accept !== "history" || isKnown || aligned < leastAligned || leastAligned === 0) return true;
+  const { leastAligned: minAligned } = policy.history;
+  const reliesOnHistory = policy.accept === "history" && !isKnown && minAligned > 0;
+  if (!reliesOnHistory || aligned < minAligned) return true;
+
+  const hasEnough = (found: readonly JobFacts[]): boolean =>
+    getProviderHistory(buildHistory(found, policy, request.requester), provider).aligned >= minAligned;
+
   const { value: jobs, sure } = await quorumRead(client, async (reader) => {
     const found: JobFacts[] = [];
     for (const jobId of counted.slice(-MAX_JOBS).toReversed()) {
@@ -31,15 +36,11 @@ export async function confirmHistory(context: RequesterContext, request: Request
         throw error;
       });
       if (job !== undefined) found.push(job);
-      if (alignedIn(found) >= leastAligned) break;
+      if (hasEnough(found)) break;
     }
     return found;
   });
-  return sure && alignedIn(jobs) >= leastAligned;
-
-  function alignedIn(found: readonly JobFacts[]): number {
-    return getProviderHistory(buildHistory(found, policy, request.requester), provider).aligned;
-  }
+  return sure && hasEnough(jobs);
 }
 
 /** Reads only a job's panel and verdicts. The events in between don't matter here. */
@@ -47,8 +48,10 @@ async function readSettled(context: RequesterContext, client: MarketClient, jobI
   const at = { ...context, client };
   const opened = await findOpening(at, jobId);
   if (opened === undefined) return undefined;
+
   const settled = await findJobLog(at, jobId, "JobSettled", opened.blockNumber);
   if (settled === undefined) return undefined;
+
   const facts = foldJobEvent(undefined, { eventName: "JobOpened", args: opened.args, timestamp: 0 });
   return foldJobEvent(facts, { eventName: "JobSettled", args: settled.args, timestamp: 0 });
 }

@@ -115,9 +115,11 @@ async function judgeOpened(
   const { client, policy, history } = context;
   const { offer } = opened;
   const { request } = record;
+
   const check = await quorumRead(client, (reader) => checkSingleOffer(reader, request, offer));
   const faults = check.value;
   const facts = await readProviderFacts(context, request, offer, faults);
+
   const known: OfferFacts = {
     request,
     faults,
@@ -125,10 +127,12 @@ async function judgeOpened(
     history: getProviderHistory(history, offer.provider),
     now: estimateChainTime(context),
   };
+
   const received = { ...opened, kind: "offer" as const, faults, facts };
   const judgement = judgeOffer(policy, offer, known);
   // Evidence costs RPC calls, which a flood of unwanted offers mustn't trigger.
   if (!judgement.accepted) return { ...received, judgement };
+
   const backing = await readBacking(context, record, offer, check);
   return { ...received, backing, judgement: judgeOffer(policy, offer, { ...known, backing }) };
 }
@@ -187,6 +191,7 @@ export async function readBacking(
   const { client, domain, relays, fromBlock, clock } = context;
   const { jobId, request } = record;
   const { provider, signature } = offer;
+
   const given = {
     provider,
     digest: offerDigest({ jobId, ...offer }, domain),
@@ -196,8 +201,9 @@ export async function readBacking(
     profile: async () => (await relays.getProfile(provider))?.profile,
     fromBlock,
   };
-  const isTaken = !check.value.some((fault) => signerFaults.includes(fault));
-  const signer = await verifySigner(client, given, { value: isTaken, sure: check.sure });
+
+  const isSignerAccepted = !check.value.some((fault) => signerFaults.includes(fault));
+  const signer = await verifySigner(client, given, { value: isSignerAccepted, sure: check.sure });
   return { signer, historySure: await confirmHistory(context, request, provider) };
 }
 
@@ -215,7 +221,7 @@ async function checkSingleOffer(
   else if ((offer.roles & Role.Spare) !== 0 && request.spares > 0) places.push({ place: request.seats, spares: 1 });
   if ((offer.roles & Role.Shadow) !== 0 && request.shadows > 0) places.push({ place: request.seats, spares: 0 });
   if (places.length === 0) return ["RoleNotAccepted"];
-  const found = new Set<keyof typeof OfferFault>();
+
   const perPlace = await Promise.all(
     places.map(async ({ place, spares }) => {
       const size = Math.max(request.seats, place + 1);
@@ -224,8 +230,7 @@ async function checkSingleOffer(
       return bad.filter((item) => item.place === place).map(({ fault }) => fault);
     }),
   );
-  for (const fault of perPlace.flat()) found.add(fault);
-  return [...found];
+  return [...new Set(perPlace.flat())];
 }
 
 const blank: SignedOffer = {

@@ -74,6 +74,7 @@ export async function gatherOffers(
   const awaited = trustPolicy.allow
     .map(({ provider }) => provider)
     .filter((provider) => !hasAddress(unwanted, provider));
+
   const received: ReceivedOffer[] = [];
   const quiet = new AbortController();
   const limit = signal === undefined ? quiet.signal : AbortSignal.any([signal, quiet.signal]);
@@ -101,6 +102,7 @@ export async function gatherOffers(
       const answered = getCandidates(received).filter((provider) => !hasAddress(exclude, provider));
       const isFull = selection.missing.length === 0;
       if (isFull && answered.length >= (minOffers ?? Number.POSITIVE_INFINITY)) break;
+
       const hasEveryone =
         trustPolicy.accept === "allow-list" && awaited.every((provider) => hasAddress(answered, provider));
       if (hasEveryone && options.waitForUntrusted !== true) break;

@@ -37,12 +37,12 @@ export type BuildRequestParameters = {
 
 /** Fills in the defaults that {@link buildRequest} uses. */
 export function completeJobOptions(
-  wishes: JobOptions,
+  given: JobOptions,
 ): Omit<
   Request,
   "requester" | "packageHash" | "contentHash" | "requirementsHash" | "encryptionKey" | "expiry" | "nonce"
 > {
-  const options = resolveJobOptions(wishes);
+  const options = resolveJobOptions(given);
   return {
     token: options.token,
     priceCeiling: options.priceCeiling,
@@ -57,7 +57,7 @@ export function completeJobOptions(
     commitWindow: options.commitWindow,
     revealWindow: options.revealWindow,
     // The low-level API only uses set votes when asked to.
-    flags: (options.acceptProbation ? Flag.AcceptProbation : 0) + (wishes.setVotes === true ? Flag.SetVotes : 0),
+    flags: (options.acceptProbation ? Flag.AcceptProbation : 0) + (given.setVotes === true ? Flag.SetVotes : 0),
     callback: options.callback ?? ZERO_ADDRESS,
     callbackGas: options.callbackGas,
   };
@@ -69,15 +69,15 @@ export function completeJobOptions(
  * @throws FatalError `INVALID_REQUEST_…` naming the field.
  */
 export function buildRequest(parameters: BuildRequestParameters): Request {
-  const { wishes, prepared } = parameters;
+  const { wishes: options, prepared } = parameters;
   const request: Request = {
-    ...completeJobOptions(wishes),
+    ...completeJobOptions(options),
     requester: parameters.requester,
     packageHash: prepared.encrypted.root,
     contentHash: prepared.contentHash,
     requirementsHash: prepared.requirementsHash,
     encryptionKey: parameters.encryptionKey,
-    expiry: parameters.now + (wishes.offerWindow ?? JOB_DEFAULTS.offerWindow),
+    expiry: parameters.now + (options.offerWindow ?? JOB_DEFAULTS.offerWindow),
     nonce: parameters.nonce ?? bytesToBigInt(crypto.getRandomValues(new Uint8Array(32))),
   };
   checkRequest(request, parameters.windowLimits ?? defaultWindowLimits);

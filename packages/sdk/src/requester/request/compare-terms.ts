@@ -64,6 +64,7 @@ export function compareTerms(providers: readonly KnownProvider[], job: PlannedJo
   const takers = answers.filter(({ objections }) => objections.length === 0);
   const needed = Math.min(job.wishes.seats ?? JOB_DEFAULTS.seats, providers.length);
   const others = answers.filter(({ objections }) => objections.length > 0);
+
   const objections = others.flatMap((other) => other.objections);
   const lasting = objections.filter(({ figure }) => figure === undefined);
   return {
@@ -80,17 +81,20 @@ function byPrice({ price: a = 0n }: TermsAnswer, { price: b = 0n }: TermsAnswer)
 }
 
 function applyTerms(provider: KnownProvider, job: PlannedJob): TermsAnswer {
-  const { wishes, requirements, packageBytes } = job;
-  const { priceCeiling } = wishes;
-  const request = resolveJobOptions({ ...wishes, priceCeiling: priceCeiling ?? 0n });
-  const bond = priceCeiling === undefined ? wishes.bond : request.bond;
+  const { wishes: options, requirements, packageBytes } = job;
+  const { priceCeiling } = options;
+  const request = resolveJobOptions({ ...options, priceCeiling: priceCeiling ?? 0n });
+  const bond = priceCeiling === undefined ? options.bond : request.bond;
   const asked: AskedTerms = { ...request, priceCeiling, bond, requirements, packageBytes };
+
   const { profile, terms } = provider;
   if (terms !== undefined) return { provider, ...evaluateProviderTerms(terms, asked) };
+
   // Without published terms, fall back to the profile.
   const { engines, prices = [] } = profile.body;
   const { engine } = requirements;
-  const price = prices.find(({ token }) => token.toLowerCase() === wishes.token.toLowerCase())?.from;
+  const price = prices.find(({ token }) => token.toLowerCase() === options.token.toLowerCase())?.from;
+
   const objections: TermsObjection[] = [];
   if (!engines.some(({ name, version }) => name === engine.name && version === engine.version))
     objections.push({ code: "ENGINE_NOT_OFFERED", message: `engine ${engine.name} ${engine.version} is not offered` });
@@ -101,6 +105,7 @@ function applyTerms(provider: KnownProvider, job: PlannedJob): TermsAnswer {
       figure: "priceCeiling",
       least: price,
     });
+
   return { provider, ...(price === undefined ? {} : { price }), objections };
 }
 
@@ -112,6 +117,7 @@ function planChanges(answers: readonly TermsAnswer[], needed: number, job: Plann
     .slice(0, needed)
     .map(({ provider }) => provider);
   if (easiest.length < needed) return [];
+
   const changes = new Map<TermsFigure, number | bigint>();
   for (let round = 0; round < ROUNDS; round++) {
     const changed = withChanges(job, changes);
@@ -128,29 +134,30 @@ function planChanges(answers: readonly TermsAnswer[], needed: number, job: Plann
 function getDistance({ objections }: TermsAnswer): number {
   return objections
     .filter(({ figure }) => figure !== "priceCeiling")
-    .reduce((sum, { found = 0, least = 0, most = least }) => {
-      return sum + Math.abs(Math.log((Number(found) + 1) / (Number(most) + 1)));
+    .reduce((sum, { found = 0, least: min = 0, most: bound = min }) => {
+      return sum + Math.abs(Math.log((Number(found) + 1) / (Number(bound) + 1)));
     }, 0);
 }
 
 /** Records the value that satisfies this objection and the earlier ones. */
 function note(
   changes: Map<TermsFigure, number | bigint>,
-  { figure, least, most }: TermsObjection,
+  { figure, least: min, most: max }: TermsObjection,
   { requirements }: PlannedJob,
 ): void {
   if (figure === undefined) return;
-  if (least !== undefined) {
-    const to = figure === "priceCeiling" ? roundPrice(BigInt(least)) : least;
+
+  if (min !== undefined) {
+    const to = figure === "priceCeiling" ? roundPrice(BigInt(min)) : min;
     const known = changes.get(figure);
     changes.set(figure, known === undefined || to > known ? to : known);
-  } else if (most !== undefined) {
+  } else if (max !== undefined) {
     const hasDerivedFuel = figure === "fuel" && isFuelDerived(requirements);
-    const own = hasDerivedFuel ? "wallTimeMs" : figure;
-    const ms = hasDerivedFuel ? (Number(most) / fuelFor(60_000)) * 60_000 : Number(most);
-    const to = own === "wallTimeMs" ? Math.max(1_000, Math.floor(ms / 1_000) * 1_000) : most;
-    const known = changes.get(own);
-    changes.set(own, known === undefined || to < known ? to : known);
+    const setting = hasDerivedFuel ? "wallTimeMs" : figure;
+    const ms = hasDerivedFuel ? (Number(max) / fuelFor(60_000)) * 60_000 : Number(max);
+    const to = setting === "wallTimeMs" ? Math.max(1_000, Math.floor(ms / 1_000) * 1_000) : max;
+    const known = changes.get(setting);
+    changes.set(setting, known === undefined || to < known ? to : known);
   }
 }
 
@@ -190,6 +197,7 @@ export function describeChange({ figure, to }: TermsChange, format: (amount: big
   const seconds = Number(to) / (figure === "wallTimeMs" ? 1_000 : 1);
   const time = seconds % 60 === 0 ? `${seconds / 60} min` : `${seconds} s`;
   const size = `${Math.floor(Number(to) / 1_048_576)} MiB`;
+
   switch (figure) {
     case "wallTimeMs":
       return `a time limit of ${time}`;

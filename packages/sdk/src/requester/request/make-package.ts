@@ -64,16 +64,11 @@ export function makePackage(parameters: MakePackageParameters): PreparedPackage 
     const bytes = files.get(name);
     return bytes === undefined ? [] : [{ name, ...shareFile(bytes) }];
   });
-  const manifest: Manifest =
-    names.size === 0
-      ? parameters.manifest
-      : {
-          ...parameters.manifest,
-          shared: {
-            ...parameters.manifest.shared,
-            ...Object.fromEntries(shared.map((file) => [file.name, file.shared])),
-          },
-        };
+
+  const references = Object.fromEntries(shared.map((file) => [file.name, file.shared]));
+  const given = parameters.manifest;
+  const manifest: Manifest = names.size === 0 ? given : { ...given, shared: { ...given.shared, ...references } };
+
   const pkg: Package = { manifest, files };
   const plaintext = encodePackage(pkg);
   const packageKey = parameters.packageKey ?? generatePackageKey();

@@ -31,12 +31,14 @@ export async function uploadPackage(
   const options = signal === undefined ? {} : { signal };
   let complete = new Set(context.relays.urls);
   const incomplete = new Map<string, QuorateError>();
+
   // Upload the leaves first, so that a readable root implies readable leaves.
   for (const { cid, bytes } of [...blocks].reverse()) {
     const report = await context.relays.putBlock(cid, bytes, { ...options, until });
     complete = new Set(report.accepted.filter((url) => complete.has(url)));
     for (const { url, error } of report.failed) if (!incomplete.has(url)) incomplete.set(url, error);
   }
+
   if (complete.size < context.leastRelays) {
     throw new RetryableError(
       "PACKAGE_NOT_STORED",
@@ -45,6 +47,7 @@ export async function uploadPackage(
       { details: { found: complete.size, required: context.leastRelays } },
     );
   }
+
   const root = blocks[0];
   // Read it back through the client, which verifies the bytes, rather than trusting the relay's "accepted".
   if (root !== undefined) await context.relays.getBlock(root.cid, options);
@@ -80,21 +83,17 @@ export type PublishReport = {
 export async function publishRequest(
   context: RequesterContext,
   record: JobRecord,
-  options: { readonly via: PublishVia; readonly signal?: AbortSignal },
+  options: { readonly via: PublishVia; readonly signal?: AbortSignal | undefined },
 ): Promise<PublishReport> {
   const { request, requirements, chainId, market } = record;
   const { signer } = context;
   const rest = options.signal === undefined ? {} : { signal: options.signal };
+
   let relays: readonly string[];
   if (options.via === "chain") {
-    const once = privateKeyToAccount(generatePrivateKey());
-    relays = await send(
-      context,
-      request.expiry,
-      once,
-      { kind: "requirements", body: { requirements, chainId, market } },
-      rest,
-    );
+    const throwaway = privateKeyToAccount(generatePrivateKey());
+    const body = { requirements, chainId, market };
+    relays = await send(context, request.expiry, throwaway, { kind: "requirements", body }, rest);
   } else if (signer === undefined) {
     throw new FatalError(
       "SIGNER_MISSING",
@@ -102,22 +101,22 @@ export async function publishRequest(
         'Publish with `via: "chain"`.',
     );
   } else {
-    relays = await send(
-      context,
-      request.expiry,
-      signer,
-      { kind: "request", body: { request, requirements, chainId, market } },
-      rest,
-    );
+    const body = { request, requirements, chainId, market };
+    relays = await send(context, request.expiry, signer, { kind: "request", body }, rest);
   }
   if (options.via === "relays") return { relays };
-  if (context.contract)
-    return { relays, announcement: (await context.contract.announce(request, options.signal)).hash };
+
+  if (context.contract) {
+    const { hash } = await context.contract.announce(request, options.signal);
+    return { relays, announcement: hash };
+  }
+
   // A shared account's owners may take their time, and the announcement is of use until the request expires.
   const leftMs = Math.min((request.expiry - unixSeconds(context.clock)) * 1_000, HOUR_MS);
   const { receiptMs } = getChainTimeouts(context.client.chainId);
-  const isPatient = context.client.wallet?.account?.type !== "local" && leftMs > receiptMs;
-  const { hash } = await announceJob(context.client, { request, ...rest, ...(isPatient && { timeoutMs: leftMs }) });
+  const waitsLonger = context.client.wallet?.account?.type !== "local" && leftMs > receiptMs;
+  const timeoutMs = waitsLonger ? leftMs : undefined;
+  const { hash } = await announceJob(context.client, { request, signal: options.signal, timeoutMs });
   return { relays, announcement: hash };
 }
 
@@ -134,6 +133,7 @@ async function send(
   const now = unixSeconds(context.clock);
   const draft = { ...content, topic: REQUESTS_TOPIC, createdAt: now, expiry: Math.max(until, now + 1) };
   const report = await context.relays.publish(await signEnvelope(draft, signer, context.domain), options);
+
   if (report.accepted.length < context.leastRelays) {
     const what = content.kind === "request" ? "request" : "requirements of the request";
     throw new RetryableError(

@@ -76,6 +76,7 @@ export async function requestJob(
     getBlockHead(client),
     shareRead(client, "window limits", Number.POSITIVE_INFINITY, () => readWindowLimits(context)),
   ]);
+
   const secret = parameters.public === true ? publicSecret : options.secret;
   const { prepared, encryption, nonce } = await resolveKeys(context, parameters, requester, secret);
   const request = buildRequest({
@@ -87,10 +88,12 @@ export async function requestJob(
     nonce,
     windowLimits,
   });
+
   const jobId = jobIdOf(request, domain);
   if ((await keyStore.get(jobId)) !== undefined) {
     throw new FatalError("JOB_KNOWN", `Job ${jobId} is already in the key store. Resume it, or choose another nonce.`);
   }
+
   const record: JobRecord = {
     version: 1,
     jobId,
@@ -107,6 +110,7 @@ export async function requestJob(
     transactions: [],
   };
   await keyStore.put(record);
+
   return sendRequest(context, record, { prepared, via: parameters.via }, options.signal);
 }
 
@@ -148,12 +152,15 @@ async function sendRequest(
 ): Promise<RequestedJob> {
   const { prepared, via = await resolveVia(context) } = parameters;
   const { expiry, commitWindow } = record.request;
+
   // Most relays already have shared files such as interpreters.
   const shared = await uploadPackage(context, prepared.sharedBlocks ?? [], signal, expiry + 2 * commitWindow);
   const uploaded = await uploadPackage(context, prepared.encrypted.blocks, signal);
-  const published = await publishRequest(context, record, { via, ...(signal === undefined ? {} : { signal }) });
+  const published = await publishRequest(context, record, { via, signal });
+
   const publishedAt = context.clock.now();
   const next = await updateRecord(context, record.jobId, (current) => ({ ...current, publishedAt }));
+
   const missingRelays = context.relays.urls.filter(
     (url) => ![shared.complete, uploaded.complete, published.relays].every((having) => having.includes(url)),
   );
@@ -177,6 +184,7 @@ async function resolveKeys(
     requestedKeys.add(own.packageKey);
     return { prepared: own, encryption: generateEncryptionKeyPair(), nonce: nonce ?? randomNonce() };
   }
+
   let unique = randomNonce();
   if (context.contract !== undefined) unique = (context.contract.noncePrefix << 128n) | lowerHalf(unique);
   if (nonce !== undefined) {
@@ -186,6 +194,7 @@ async function resolveKeys(
     if (equalBytes(prepared.packageKey, packageKey)) return { prepared, encryption, nonce };
     unique = ((unique >> 128n) << 128n) | lowerHalf(nonce);
   }
+
   const { packageKey, encryption } = await deriveJobKeys(secret, unique, domain);
   return { prepared: await context.makePackage({ ...prepared.package, packageKey }), encryption, nonce: unique };
 }

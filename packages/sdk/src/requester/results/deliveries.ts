@@ -64,26 +64,20 @@ export async function tryDeliveries(
   signal: AbortSignal,
   reach: { isReached: boolean },
 ): Promise<JobResult | undefined> {
-  let deliveries: readonly Envelope<"delivery">[];
+  let envelopes: readonly Envelope[];
   try {
-    const envelopes = await context.relays.list(record.jobId, { signal });
+    envelopes = await context.relays.list(record.jobId, { signal });
     reach.isReached = true;
-    const perSender = new Map<string, number>();
-    deliveries = envelopes.filter((envelope): envelope is Envelope<"delivery"> => {
-      if (envelope.kind !== "delivery") return false;
-      const count = (perSender.get(envelope.sender) ?? 0) + 1;
-      perSender.set(envelope.sender, count);
-      return count <= MAX_PER_SENDER;
-    });
   } catch (error) {
     if (!signal.aborted) context.logger.warn("result.relays-failed", { jobId: record.jobId, ...explain(error) });
     return undefined;
   }
-  const candidates = deliveries
+
+  const candidates = limitDeliveries(envelopes)
     .map(({ sender, body }) => ({ body, key: JSON.stringify(body), rank: rankDelivery(expected, sender, body) }))
-    // Bad content stays bad, but a relay that failed to serve a block may have it next time.
-    .filter(({ key }) => /^(BLOCK_|RELAY|$)/.test(tried.get(key)?.code ?? ""))
+    .filter(({ key }) => isWorthTrying(tried.get(key)))
     .sort((a, b) => a.rank - b.rank || Number(tried.has(a.key)) - Number(tried.has(b.key)));
+
   for (const { body, key } of candidates.slice(0, MAX_DELIVERIES)) {
     const { provider, place } = body;
     try {
@@ -94,6 +88,7 @@ export async function tryDeliveries(
         aad: sealAad({ jobId: record.jobId, provider, ...context.domain }),
         sealed,
       });
+
       // The contract stores 27 bytes, and its event has all 32.
       const isSettled = found.startsWith(expected.hashPrefix) && found === (expected.panel?.resultHash ?? found);
       if (isSettled) return { outcome: "ok", bytes, resultHash: found, from: provider };
@@ -104,7 +99,24 @@ export async function tryDeliveries(
     }
     context.logger.warn("result.bad-delivery", { jobId: record.jobId, provider, place, code: tried.get(key)?.code });
   }
+
   return undefined;
+}
+
+/** The first few deliveries of each sender. */
+function limitDeliveries(envelopes: readonly Envelope[]): readonly Envelope<"delivery">[] {
+  const perSender = new Map<string, number>();
+  return envelopes.filter((envelope): envelope is Envelope<"delivery"> => {
+    if (envelope.kind !== "delivery") return false;
+    const count = (perSender.get(envelope.sender) ?? 0) + 1;
+    perSender.set(envelope.sender, count);
+    return count <= MAX_PER_SENDER;
+  });
+}
+
+/** Bad content stays bad, but a relay that failed to serve a block may have it next time. */
+function isWorthTrying(earlier: DeliveryProblem | undefined): boolean {
+  return earlier === undefined || /^(BLOCK_|RELAY)/.test(earlier.code);
 }
 
 /**
@@ -141,13 +153,15 @@ async function fetchDelivery(
   signal: AbortSignal,
 ): Promise<Uint8Array> {
   const { outputBytes } = record.requirements.limits;
-  const most = outputBytes + Math.ceil(outputBytes / 8) + SEAL_OVERHEAD_BYTES;
-  if (body.size > most || body.cids.length > Math.ceil(most / MAX_BLOCK_BYTES) + 1) {
+  const maxBytes = outputBytes + Math.ceil(outputBytes / 8) + SEAL_OVERHEAD_BYTES;
+  const maxBlocks = Math.ceil(maxBytes / MAX_BLOCK_BYTES) + 1;
+  if (body.size > maxBytes || body.cids.length > maxBlocks) {
     throw new FatalError(
       "DELIVERY_TOO_LARGE",
       `The delivery of ${body.provider} says ${body.size} bytes, but the job's output is limited to ${outputBytes}.`,
     );
   }
+
   const sealed = new Uint8Array(body.size);
   let offset = 0;
   for (const cid of body.cids) {
@@ -156,6 +170,7 @@ async function fetchDelivery(
     sealed.set(block, offset);
     offset += block.length;
   }
+
   if (offset !== body.size) throw wrongSize(body);
   return sealed;
 }

@@ -58,6 +58,7 @@ export async function fetchResult(
     ({ value }) => value.phase !== "none" && value.phase !== "open",
     { pauseMs: context.pollIntervalMs, signal },
   );
+
   if (job.phase === "none") assertNotCanceled(record);
   if (job.phase === "none" || job.phase === "open") {
     throw new RetryableError(
@@ -74,11 +75,14 @@ export async function fetchResult(
       { docsPath: "protocol/lifecycle.md#money" },
     );
   }
+
   const senders = await recoverSenders(context, record);
   const isReport = job.outcome === Outcome.Report;
   const openings = sure && !isReport ? [] : await readOpenings(context, record, senders, signal);
   const signed = sure ? undefined : findQuorumVote(openings, record.request.quorum);
-  if (signed !== undefined && !(signed.outcome === job.outcome && signed.resultHash.startsWith(job.resultHashPrefix))) {
+  const differsFromChain = (vote: { readonly outcome: number; readonly resultHash: Hex }): boolean =>
+    vote.outcome !== job.outcome || !vote.resultHash.startsWith(job.resultHashPrefix);
+  if (signed !== undefined && differsFromChain(signed)) {
     throw new RetryableError(
       "RESULT_DISPUTED",
       `Your RPC endpoint says that job ${jobId} ended with a different result from the one its providers signed. ` +
@@ -86,15 +90,15 @@ export async function fetchResult(
       { details: { jobId } },
     );
   }
+
   if (isReport) {
     const codes = new Map(openings.map(({ opening, reportCode }) => [opening.place, reportCode]));
-    throw agreedReport(
-      jobId,
-      [...codes.values()].filter((code) => code !== undefined),
-    );
+    const reported = [...codes.values()].filter((code) => code !== undefined);
+    throw agreedReport(jobId, reported);
   }
+
   const { localVote } = record;
-  if (localVote && !(localVote.outcome === job.outcome && localVote.resultHash.startsWith(job.resultHashPrefix))) {
+  if (localVote && differsFromChain(localVote)) {
     throw new FatalError(
       "RESULT_WRONG",
       `The providers of job ${jobId} agreed on something other than what the program gives on this machine, ` +
@@ -102,13 +106,32 @@ export async function fetchResult(
       { details: { jobId } },
     );
   }
+
   const resultKey = deriveResultKey(hexToBytes(record.packageKey), jobId);
   if (job.outcome === Outcome.Failed) throw agreedFailure(jobId, resultKey, job.resultHashPrefix);
 
   const panel = await readPanel(context, record, job.resultHashPrefix);
+  const expected = { panel, senders, resultKey, hashPrefix: job.resultHashPrefix };
+  const result = await awaitDelivery(context, record, expected, panel?.settledAt, options);
+
+  const confirmed = sure || signed?.resultHash === result.resultHash;
+  if (!confirmed) context.logger.warn("result.by-one-node", { jobId });
+  return { ...result, confirmed };
+}
+
+/** Polls the relays until a delivery matches the settled hash. It asks for redelivery once, if one is bad or overdue. */
+async function awaitDelivery(
+  context: RequesterContext,
+  record: JobRecord,
+  expected: Expected,
+  settledAt: number | undefined,
+  options: FetchResultOptions,
+): Promise<JobResult> {
+  const { jobId } = record;
+  const { signal } = options;
   const done = new AbortController();
   const { deadline, isOverdue } = startDeliveryTimer(context, record, {
-    settledAt: panel?.settledAt,
+    settledAt,
     timeoutMs: options.timeoutMs,
     onWait: options.onWait,
     signal: done.signal,
@@ -120,31 +143,22 @@ export async function fetchResult(
   let wasRedeliveryRequested = false;
   const reach = { isReached: false };
   const delivered = new Pulse();
-  void listenForDeliveries(context, jobId, senders, delivered, done.signal);
+  void listenForDeliveries(context, jobId, expected.senders, delivered, done.signal);
 
   const waiting = waitingJobs.get(context) ?? { count: 0 };
   waitingJobs.set(context, waiting);
   waiting.count += 1;
   try {
     for (;;) {
-      const result = await tryDeliveries(
-        context,
-        record,
-        { panel, senders, resultKey, hashPrefix: job.resultHashPrefix },
-        tried,
-        limit,
-        reach,
-      );
-      if (result !== undefined) {
-        const confirmed = sure || signed?.resultHash === result.resultHash;
-        if (!confirmed) context.logger.warn("result.by-one-node", { jobId });
-        return { ...result, confirmed };
-      }
+      const result = await tryDeliveries(context, record, expected, tried, limit, reach);
+      if (result !== undefined) return result;
+
       signal?.throwIfAborted();
       if (!hasAsked && (tried.size > 0 || deadline.aborted || isOverdue())) {
         hasAsked = true;
         wasRedeliveryRequested = await requestRedelivery(context, record, signal);
       }
+
       if (deadline.aborted) {
         const clock = describeClockSkew(context.relays);
         if (clock !== undefined) throw new RetryableError("CLOCK_WRONG", clock);
@@ -152,6 +166,7 @@ export async function fetchResult(
           ? undelivered(jobId, [...tried.values()], wasRedeliveryRequested)
           : relaysUnreachable(jobId);
       }
+
       await delivered.wait(limit, POLL_MS * Math.ceil(waiting.count / MAX_POLLS));
       signal?.throwIfAborted();
     }
@@ -260,15 +275,16 @@ function undelivered(jobId: Hex, problems: readonly DeliveryProblem[], asked: bo
         `${outlook}, or add the relays that they use.`,
     );
   }
-  const words = problems.map(({ provider, place, code }) => `${provider} (place ${place}): ${code}`).join("; ");
+
+  const list = problems.map(({ provider, place, code }) => `${provider} (place ${place}): ${code}`).join("; ");
   const mismatch = problems.some(({ code }) => code === "RESULT_MISMATCH" || code === "SEAL_DOES_NOT_OPEN");
   return new RetryableError(
     mismatch ? "RESULT_MISMATCH" : "RESULT_NOT_DELIVERED",
     mismatch
-      ? `What was delivered for job ${jobId} is not the result that the chain accepted. ${words}. ` +
+      ? `What was delivered for job ${jobId} is not the result that the chain accepted. ${list}. ` +
           `${asked ? "The other providers that agreed were asked to deliver. Try again later" : "Come back"}, ` +
           "and deny these providers."
-      : `The deliveries of job ${jobId} could not be fetched. ${words}. Try again later, or add relays.`,
+      : `The deliveries of job ${jobId} could not be fetched. ${list}. Try again later, or add relays.`,
     { details: { deliveries: problems.length } },
   );
 }

@@ -66,15 +66,15 @@ export async function waitForFinality(
     return { blocks, seconds, estimate: Math.ceil(Math.max(seconds, blocks * secondsPerBlock)) };
   };
 
-  let least = Number.POSITIVE_INFINITY;
+  let minRemaining = Number.POSITIVE_INFINITY;
   let advancedAt = performance.now();
   for (let polls = 0; performance.now() - advancedAt < stallMs; polls++) {
     const left = await readRemaining().catch((error: unknown) => void logger.debug("finality.unread", explain(error)));
     signal.throwIfAborted();
     if (left?.estimate === 0) return polls === 0 ? "already final" : "final";
 
-    if (left !== undefined && left.blocks + left.seconds < least) {
-      least = left.blocks + left.seconds;
+    if (left !== undefined && left.blocks + left.seconds < minRemaining) {
+      minRemaining = left.blocks + left.seconds;
       advancedAt = performance.now();
       onEstimate(left.estimate);
     }

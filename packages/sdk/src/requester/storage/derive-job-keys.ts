@@ -86,12 +86,10 @@ export async function deriveRequesterSecrets(client: MarketClient): Promise<read
   const sign = async (): Promise<readonly [Hex, ...Hex[]]> => {
     const wallet = client.wallet;
     if (wallet === undefined) throw new TypeError("unreachable: the account came from the wallet");
-    return listSignatureEncodings(
-      await wallet.signTypedData({ account, ...typedData }),
-      hashTypedData(typedData),
-      account.address,
-    );
+    const signature = await wallet.signTypedData({ account, ...typedData });
+    return listSignatureEncodings(signature, hashTypedData(typedData), account.address);
   };
+
   const [first, ...others] = await sign();
   // A Safe that signs on chain returns no bytes, and everyone knows their hash.
   if (first === "0x" || (await sign())[0] !== first) {
@@ -103,6 +101,7 @@ export async function deriveRequesterSecrets(client: MarketClient): Promise<read
         "Use random keys and keep a backup of the key store.",
     );
   }
+
   const deriveSecret = (signature: Hex): Uint8Array => hexToBytes(keccak256(signature));
   return [deriveSecret(first), ...others.map(deriveSecret)];
 }
@@ -117,15 +116,18 @@ async function listSignatureEncodings(signature: Hex, hash: Hex, signer: Address
   const given = signature.toLowerCase() as Hex;
   const size = (given.length - 2) / 2;
   if (size !== 64 && size !== 65) return [given];
+
   const r = slice(given, 0, 32);
   const sBytes = hexToBytes(slice(given, 32, 64));
   if (size === 64) sBytes[0] = (sBytes[0] ?? 0) & 0x7f;
   const s = bytesToHex(sBytes);
+
   for (const yParity of [0, 1]) {
     // The signer's address determines the parity, whatever the last byte says.
     const usual = concatHex([r, s, numberToHex(27 + yParity)]);
     const found = await recoverSigner(hash, usual);
     if (found === undefined || !isAddressEqual(found, signer)) continue;
+
     const compact = serializeCompactSignature({ r, yParityAndS: yParity === 0 ? s : withTopBit(sBytes) });
     return [...new Set([usual, given, concatHex([r, s, numberToHex(yParity, { size: 1 })]), compact])] as [Hex];
   }

@@ -122,8 +122,10 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
       const found = await files.peek(jobId);
       if (found === undefined) return undefined;
       if ("text" in found) return toSummary(decode(jobId, found.text));
+
       const open = openSchema.safeParse(found.open);
       if (open.success) return { jobId, ...open.data };
+
       const record = await read(jobId);
       return record === undefined ? undefined : toSummary(record);
     },
@@ -131,6 +133,7 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
       for (const jobId of await files.ids()) {
         const found = await files.peek(jobId);
         if (found === undefined || !("text" in found)) continue;
+
         let record: JobRecord;
         try {
           record = decode(jobId, found.text);
@@ -138,9 +141,11 @@ export function fileKeyStore(options: FileKeyStoreOptions): FileKeyStore {
           // A damaged file is reported when its job is requested.
           continue;
         }
+
         const { request } = record;
-        if (request.requester.toLowerCase() === requester.toLowerCase() && request.expiry + IDLE_AFTER_S < now)
-          await put(record);
+        const isOwn = request.requester.toLowerCase() === requester.toLowerCase();
+        const isIdle = request.expiry + IDLE_AFTER_S < now;
+        if (isOwn && isIdle) await put(record);
       }
     },
   };

@@ -15,11 +15,13 @@ export function cacheHead(source: BlockSource, maxAgeMs: number): BlockSource {
     if (askedAt > (newest?.askedAt ?? 0)) newest = { askedAt, header };
     return header;
   };
+
   // The source may be a class instance, and spreading it would lose its methods.
   return new Proxy({} as BlockSource, {
     get(_, name) {
+      if (name === "latest") return latest;
       const member: unknown = Reflect.get(source, name);
-      return name === "latest" ? latest : typeof member === "function" ? member.bind(source) : member;
+      return typeof member === "function" ? member.bind(source) : member;
     },
   });
 }

@@ -128,6 +128,7 @@ export function buildJobView(input: {
 }): JobView {
   const { jobId, facts, head, messages, help, wasOpen = false } = input;
   const status = statusAt(facts, head.timestamp);
+
   const common = {
     jobId,
     status: status.status,
@@ -142,7 +143,13 @@ export function buildJobView(input: {
     const gone = wasOpen ? { openingIsGone: true as const } : {};
     return { ...common, ...gone, panel: [], tally: [], money: { escrow: 0n } };
   }
+
   const { settled } = facts;
+  const payouts = settled && {
+    refunded: settled.refunded,
+    burnt: settled.burnt,
+    paid: settled.results.reduce((sum, { paid }) => sum + paid, 0n),
+  };
   return {
     ...common,
     terms: facts.terms,
@@ -151,16 +158,7 @@ export function buildJobView(input: {
     revealDeadline: status.revealDeadline,
     panel: facts.terms.places.map((_, place) => buildSeatView(place, facts, status, head.timestamp)),
     tally: tallyVotes(facts),
-    money: {
-      escrow: escrowOf(facts.terms),
-      ...(settled === undefined
-        ? {}
-        : {
-            refunded: settled.refunded,
-            burnt: settled.burnt,
-            paid: settled.results.reduce((sum, { paid }) => sum + paid, 0n),
-          }),
-    },
+    money: { escrow: escrowOf(facts.terms), ...payouts },
   };
 }
 
@@ -171,6 +169,7 @@ function buildSeatView(place: number, facts: JobFacts, status: StatusView, now: 
   const opening = facts.openings.find((item) => item.place === place);
   const result = facts.settled?.results[place];
   const deadline = status.deadlines[seat];
+
   return {
     place,
     provider,

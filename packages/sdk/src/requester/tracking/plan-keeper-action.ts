@@ -35,6 +35,7 @@ export function planKeeperAction(input: {
 }): KeeperPlan | undefined {
   const { facts, now, mode } = input;
   if (mode === "off" || facts.settled !== undefined) return undefined;
+
   const always = mode === "always";
   const status = statusAt(facts, now);
   const { commitWindow, revealWindow } = facts.terms;
@@ -45,15 +46,20 @@ export function planKeeperAction(input: {
         const deadline = status.deadlines[status.occupants.indexOf(place)] ?? facts.openedAt + commitWindow;
         return 2 * (deadline - now) <= commitWindow;
       });
+
       // Once one commitment is due, submit the others with it, since each extra one costs little. With set votes, the
       // first half of the window is reserved for the set.
       const isSetTime = (facts.request.flags & Flag.SetVotes) !== 0 && 2 * (now - facts.openedAt) < commitWindow;
-      if (open.length > 0 && ((always && !isSetTime) || isDue))
-        return { action: "carry-commitments", commitments: open };
+      const shouldSubmit = isDue || (always && !isSetTime);
+      if (open.length > 0 && shouldSubmit) return { action: "carry-commitments", commitments: open };
+
       const until = promotionDeadline(facts);
-      if (status.vacant.length === 0 || status.sparesLeft.length === 0 || now >= until) return undefined;
+      const canPromote = status.vacant.length > 0 && status.sparesLeft.length > 0 && now < until;
+      if (!canPromote) return undefined;
+
       const vacantSince = Math.min(...status.vacant.map((seat) => getVacancyStart(seat, facts, status)));
-      return always || 2 * (now - vacantSince) >= until - vacantSince ? { action: "promote" } : undefined;
+      const isPromotionDue = 2 * (now - vacantSince) >= until - vacantSince;
+      return always || isPromotionDue ? { action: "promote" } : undefined;
     }
     case JobStatus.Revealing: {
       const openings = input.openings.filter(({ place }) => !facts.openings.some((opening) => opening.place === place));

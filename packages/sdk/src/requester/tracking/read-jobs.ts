@@ -22,6 +22,7 @@ export type ReadJobsParameters = {
  */
 export async function readJobs(parameters: ReadJobsParameters): Promise<readonly JobFacts[]> {
   const { domain, sources, fromBlock, signal, clock, logger } = parameters;
+
   let events: ReturnType<typeof getJobEvents> = [];
   const follower = createFollower<undefined>({
     sources,
@@ -39,6 +40,7 @@ export async function readJobs(parameters: ReadJobsParameters): Promise<readonly
     },
   });
   await follower.sync(signal ?? new AbortController().signal);
+
   const jobs = new Map<Hex, JobFacts>();
   for (const { event } of events) {
     const { jobId } = event.args;

@@ -45,6 +45,7 @@ export async function requireRecord(context: RequesterContext, jobId: Hex): Prom
       { details: { jobId } },
     );
   }
+
   const { chainId, market } = context.domain;
   if (record.chainId !== chainId || record.market.toLowerCase() !== market.toLowerCase()) {
     throw new FatalError(
@@ -101,9 +102,11 @@ async function rebuildRecord(
   const { request } = args;
   // The ID is the request's hash, so an RPC endpoint can't forge the request.
   if (jobIdOf(request, domain) !== jobId.toLowerCase()) return undefined;
+
   for (const secret of [...context.secrets, publicSecret]) {
     const { packageKey, encryption } = await deriveJobKeys(secret, request.nonce, domain);
     if (encryption.publicKey !== request.encryptionKey.toLowerCase()) continue;
+
     const { timestamp } = await read(client.public.getBlock({ blockNumber: BigInt(blockNumber) }));
     const record: JobRecord = {
       version: 1,
@@ -120,6 +123,7 @@ async function rebuildRecord(
       publishedAt: Number(timestamp) * 1_000,
       transactions: [],
     };
+
     // Someone else's public job is returned, but not stored.
     const isOurs = request.requester.toLowerCase() === client.wallet?.account?.address.toLowerCase();
     if (secret !== publicSecret || isOurs) await keyStore.put(record);

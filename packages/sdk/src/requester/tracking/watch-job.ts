@@ -76,17 +76,20 @@ export async function* watchJob(
   let last: JobView | undefined;
   let wasOpen = false;
   let since: number | undefined;
+
   try {
     while (await pulse.wait(signal)) {
       if (failure !== undefined) throw (failure as { error: unknown }).error;
       const now = update as JobUpdate | undefined;
       if (now === undefined) continue;
+
       const { facts, head } = now;
       since ??= head.timestamp;
       if (facts !== undefined) keeper.consider(facts, head.timestamp, messages);
       // This also catches a reorg from before the watch began. A lagging endpoint will show the job shortly.
       else if (wasOpen || head.timestamp >= since + KEEPER_RETRY_S) keeper.reopen(head.timestamp);
       wasOpen ||= facts !== undefined;
+
       // The last view also lists the keeper action that ended the job.
       if (now.settlementIsFinal) await keeper.stop();
       const view = buildJobView({
@@ -101,6 +104,7 @@ export async function* watchJob(
         markObserved(context, `settled ${jobId}`);
         rememberPanel(context, now);
       }
+
       if (last === undefined || !isSameView(last, view)) yield view;
       last = view;
       if (now.settlementIsFinal) return;
@@ -147,20 +151,15 @@ function createKeeper(
       return now < validUntil;
     };
 
-  const help = async (facts: JobFacts, now: number, messages: typeof noMessages): Promise<void> => {
+  const actIfDue = async (facts: JobFacts, now: number, messages: typeof noMessages): Promise<void> => {
     const openings = getValidReveals(messages, facts, domain).map(({ opening }) => opening);
     // Only ask the chain who may sign if there would be work to do with every message taken at face value.
     const claimed = [...messages.commitments.values()].flat();
     if (planKeeperAction({ facts, now, mode, commitments: claimed, openings }) === undefined) return;
-    const plan = planKeeperAction({
-      facts,
-      now,
-      mode,
-      openings,
-      commitments: (await getSubmittableCommitments(messages, facts, domain, mayAct(facts.terms.token, now))).map(
-        ({ place, commitment, signature }) => ({ place, commitment, signature }),
-      ),
-    });
+
+    const submittable = await getSubmittableCommitments(messages, facts, domain, mayAct(facts.terms.token, now));
+    const commitments = submittable.map(({ place, commitment, signature }) => ({ place, commitment, signature }));
+    const plan = planKeeperAction({ facts, now, mode, commitments, openings });
     if (plan === undefined) return;
     await act(plan.action, now, () => perform(context, facts, plan, signal));
   };
@@ -180,6 +179,7 @@ function createKeeper(
       logger.warn("help.failed", { jobId, action, ...explain(error) });
       done = [...done.slice(-20), { action, state: "failed", reason }];
     }
+
     // Until a new block shows the effect, the same facts would produce the same plan.
     notBefore = now + KEEPER_RETRY_S;
     onChange();
@@ -195,7 +195,7 @@ function createKeeper(
   };
 
   return {
-    consider: (facts, now, messages) => begin(now, () => help(facts, now, messages)),
+    consider: (facts, now, messages) => begin(now, () => actIfDue(facts, now, messages)),
     reopen: (now) =>
       begin(now, async () => {
         notBefore = now + KEEPER_RETRY_S;
